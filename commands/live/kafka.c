@@ -160,7 +160,7 @@ const struct live_broker live_kafka = {
                                      OF_LIBRARY,
                                      NULL},
     .applied = (const char *const[]){"queues.*.election.kind", "queues.*.election.eligible",
-                                     "consumers.*.heartbeat-timeout", NULL},
+                                     "consumers.*.heartbeat-timeout", "producers.*.retry.ack-timeout", NULL},
     .port = KAFKA_PORT,
     .stop_signal = SIGTERM,
     .size_max_bytes = 999000,

@@ -3,7 +3,7 @@
 
 #define PROBLEM_BYTES 400
 #define SOCKET_TIMEOUT_MAX_MS 300000
-#define REQUEST_TIMEOUT_MS 30000 /* the default: how long a leader waits for its followers */
+#define ACK_TIMEOUT_MAX_MS 900000
 #define IN_FLIGHT_MAX 1000000
 #define IN_FLIGHT_IDEMPOTENT 5
 
@@ -29,14 +29,14 @@ char *kafka_producer_settings(const struct scenario *scenario, const struct scen
     static const int acks[] = {[ACKS_NONE] = 0, [ACKS_LEADER] = 1, [ACKS_ALL] = -1};
     bool idempotent = scenario_is_idempotent(scenario, producer);
     uint32_t in_flight = idempotent ? IN_FLIGHT_IDEMPOTENT : IN_FLIGHT_MAX;
-    int64_t request_ms = producer->retry_timeout_ns > 0 ? whole_ms(producer->retry_timeout_ns) : REQUEST_TIMEOUT_MS;
+    int64_t ack_ms = producer->ack_timeout_ns > 0 ? whole_ms(producer->ack_timeout_ns) : ACK_TIMEOUT_MAX_MS;
     GString *settings = g_string_new(NULL);
     connection_add(settings, producer->retry_timeout_ns, producer->connect_timeout_ns);
     number_add(settings, "acks", acks[scenario_acks(scenario, producer)]);
     number_add(settings, "enable.idempotence", idempotent);
     number_add(settings, "retries", producer->attempts_max > 0 ? producer->attempts_max - 1 : INT32_MAX);
     number_add(settings, "message.timeout.ms", whole_ms(producer->deadline_ns));
-    number_add(settings, "request.timeout.ms", MIN(request_ms, REQUEST_TIMEOUT_MS));
+    number_add(settings, "request.timeout.ms", ack_ms);
     number_add(settings, "max.in.flight", MIN(producer->in_flight_max - 1, in_flight - 1) + 1); /* 0: unlimited */
     number_add(settings, "linger.ms", whole_ms(producer->linger_ns));
     number_add(settings, "batch.size", producer->batch_bytes);

@@ -30,4 +30,16 @@ static inline uint32_t list_pop(const struct arena *block, struct list *list)
     return at;
 }
 
+/* Moves the object behind `before` to the front. With 0, the first one stays there. */
+static inline void list_promote(const struct arena *block, struct list *list, uint32_t before)
+{
+    if (before == 0)
+        return;
+    uint32_t at = *list_link(block, before);
+    *list_link(block, before) = *list_link(block, at);
+    *list_link(block, at) = list->first;
+    list->first = at;
+    list->last = list->last == at ? before : list->last;
+}
+
 #endif

@@ -12,7 +12,7 @@
  * With `serial_requests`, a publish is parked while an earlier request of its connection has no answer. Kafka reads
  * nothing from a connection meanwhile (SocketServer.scala: processCompletedReceives, in 4.1.0), so a leader that waits
  * for a follower has stored one batch only. Its clients collect larger batches during the wait; here all parked
- * publishes become the next request. */
+ * publishes become the next request. After an error only one batch does, because the wait goes on. */
 #include "models/broker/rulebook.h"
 
 #define ALARM_BITS 2
@@ -164,7 +164,8 @@ void alarms_release(struct step *step)
     uint32_t before = 0, at = broker_of(node)->parked.first;
     for (const struct buffered *item; at != 0; before = at, at = item->next) {
         item = object_at(node, at);
-        const struct connection *sender = connection_at(node, (uint16_t)item->slot);
+        struct connection *sender = connection_at(node, (uint16_t)item->slot);
+        sender->reading &= !sender->erred || (item->frame.flags & FRAME_BATCHED) != 0;
         if (sender->first != FIRST_WAITS && !request_waits(broker_of(node), sender))
             break;
     }

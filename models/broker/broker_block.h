@@ -66,7 +66,10 @@ static inline void *object_at(const struct node *node, uint32_t at)
 /* An element of a list of things that wait. Each list names the member of the union that it uses. */
 struct buffered {
     uint32_t next;
-    uint32_t purged; /* a PURGE in an inbox: the messages that it has removed so far */
+    union {
+        uint32_t purged; /* a PURGE in an inbox: the messages that it has removed so far */
+        uint32_t due_ms; /* a confirm in an outbox: 1 + the low 31 bits of the time of its time-out; 0: none */
+    };
     union {
         uint64_t node; /* in an inbox or outbox: the node of the session */
         uint64_t slot; /* in broker.parked: the connection */

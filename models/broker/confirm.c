@@ -112,6 +112,7 @@ static void confirm_send(struct step *step, struct ticket *ticket)
                           .tag = ticket->tag,
                           .channel = channel->number};
     bool oldest = ticket->before == 0 && !channel->lapsed && ticket_is_confirmed(ticket);
+    connection_at(node, channel->slot)->erred = ticket->retriable && broker_of(node)->serial_requests;
     ticket_leave_channel(node, channel, ticket);
     while (oldest && channel->first_ticket != 0 && ticket_is_confirmed(ticket_at(node, channel->first_ticket))) {
         frame.flags = FRAME_MULTIPLE;

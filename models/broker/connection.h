@@ -25,7 +25,8 @@ struct connection {
     uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */
     uint8_t first : 2;    /* enum first_publish */
     uint8_t reading : 1;  /* with broker.serial_requests: its parked publishes enter as one request */
-    uint8_t reserved : 4;
+    uint8_t erred : 1;    /* ... its last answer was a retriable error */
+    uint8_t reserved : 3;
     uint8_t stopped : 1; /* its client must wait with further publishes, because of `forwarded` */
     uint16_t alarms;     /* ... because of these */
     uint16_t parked;     /* its publishes in broker.parked */

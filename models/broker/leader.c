@@ -168,7 +168,7 @@ static void publish_perform(struct step *step, uint16_t from, const struct reque
     if (rejects && queue->lends && from != node->node) /* RESUMED could not tell of a rejection that got lost */
         connection_close(step, peer_slot(node, from));
     else if (!request->forward.no_reply)
-        publish_answer(step, request->queue, from, rejects, safety);
+        publish_answer(step, request, from, rejects, safety);
 }
 
 static void resume_perform(struct step *step, uint16_t from, const struct request *request)

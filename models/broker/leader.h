@@ -12,7 +12,8 @@ struct leader {
     struct list inbox;  /* struct buffered: requests that it could not perform yet */
     struct list outbox; /* struct buffered: replies that are not safe yet */
     uint32_t term;      /* in which this node is the leader; 0: it is not */
-    uint32_t leads;     /* it has begun to apply commands */
+    uint16_t leads;     /* it has begun to apply commands */
+    uint16_t passes;    /* a reply in the outbox may be due before those that need followers */
 };
 
 /* The leader's counters for the session of one node. */
@@ -46,7 +47,9 @@ bool leader_can_deliver(const struct node *node, uint16_t queue);
 bool retry_answer(struct step *step, uint16_t from, const struct request *request);
 
 /* outbox.c. A reply goes to the node `to`, which is this one or a connected one. */
-void publish_answer(struct step *step, uint16_t queue, uint16_t to, bool rejected, struct safety safety);
+void publish_answer(struct step *step, const struct request *request, uint16_t to, bool rejected, struct safety safety);
+/* Lets the confirms time out that are due at `at_ms`. Returns when the next one is; 0: none is. */
+int64_t publishes_time_out(const struct step *step, uint16_t queue, int64_t at_ms);
 void publish_turn_back(struct step *step, uint16_t queue, uint16_t to); /* with a retriable error */
 /* Waits for `safety` and for all earlier replies. */
 void reply_later(struct node *node, uint16_t to, const struct reply *reply, struct safety safety);

@@ -66,8 +66,10 @@ static bool session_takes(const struct node *node, uint16_t queue)
 static struct request_forward forward_of(struct content_ref content, const struct frame *publish)
 {
     uint8_t flags = publish == NULL ? 0 : publish->flags & (FRAME_EARLY | FRAME_IDEMPOTENT | FRAME_RETRIES);
-    return (struct request_forward){
-        .content = content, .flags = flags, .gap = flags & FRAME_IDEMPOTENT ? publish->count : 0};
+    return (struct request_forward){.content = content,
+                                    .flags = flags,
+                                    .gap = flags & FRAME_IDEMPOTENT ? publish->count : 0,
+                                    .timeout_ms = flags & FRAME_RETRIES ? publish->epoch : 0};
 }
 
 static void parcel_send(struct step *step, uint16_t queue, uint32_t at, const struct frame *publish)

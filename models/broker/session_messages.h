@@ -35,7 +35,8 @@ struct request_forward {
     /* Of the client's PUBLISH, if this node is the leader. No frame has them */
     uint8_t flags;
     uint8_t reserved[2];
-    uint32_t gap; /* see FRAME_IDEMPOTENT */
+    uint32_t gap;        /* see FRAME_IDEMPOTENT */
+    uint32_t timeout_ms; /* see frame.epoch */
 };
 
 struct request_resume {
@@ -102,7 +103,7 @@ struct request {
         struct request_passed passed;
     };
 };
-static_assert(sizeof(struct request_forward) == 12 && sizeof(struct request_consume) == 24 &&
+static_assert(sizeof(struct request_forward) == 16 && sizeof(struct request_consume) == 24 &&
                   sizeof(struct request_ack) == 16 && sizeof(struct request_passed) == 16 &&
                   sizeof(struct request) == 40,
               "no padding in stored structs");

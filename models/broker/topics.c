@@ -33,6 +33,7 @@ static void topic_want_timer(const struct step *step, uint16_t queue)
     const struct topic *topic = topic_at(pool, queue);
     struct bell *bell = &topics_of(step->node)->bell;
     int64_t check_ms = ms_rounded_up(topic->config.retention.check_ns);
+    bell_want(bell, publishes_time_out(step, queue, step_ms(step)));
     if (topic->config.role == TOPIC_GROUP)
         bell_want(bell, topic_is_served(step->node, queue) ? group_due_ms(pool, topic) : 0);
     else if (check_ms != 0 && topic->config.timed)
@@ -50,6 +51,7 @@ void topics_timer(struct step *step)
         int64_t check_ms = ms_rounded_up(topic->config.retention.check_ns);
         if (topic->term == 0)
             continue;
+        publishes_time_out(step, queue, at_ms);
         if (topic->config.role == TOPIC_GROUP && topic_is_served(node, queue)) {
             coordinator_timer(step, queue, at_ms);
         } else if (check_ms != 0 && (armed_ms - 1) / check_ms != at_ms / check_ms) {

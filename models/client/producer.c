@@ -489,6 +489,7 @@ static void producer_send(struct step *step, uint32_t index, bool batched)
                                 .count = producer_gap(client, copy),
                                 .tag = copy->publish[index].tag,
                                 .message = message,
+                                .epoch = client->config.ack_timeout_ms,
                                 .hint = client->config.ttl_hint});
     struct observation *seen = client_observe(step, link, OBSERVE_SENT);
     seen->message = message;

@@ -218,7 +218,7 @@ struct frame {
         struct {       /* between a client and a node */
             uint16_t channel;
             uint16_t consumer; /* CONSUME, DELIVER: a number that the client chooses, unique on its connection */
-            uint32_t epoch;    /* 0, except for members (topics.h) */
+            uint32_t epoch;    /* members (topics.h). PUBLISH to a log: the ms until it times out; 0: never */
         };
     };
     uint64_t hint;

@@ -1,7 +1,7 @@
 name: Kafka 4.4
 description: >
   Cases of docs/reference/fidelity.md: each variant is a fault of n1, and each topic is one role of n1 and one kind of producer.
-  The clients give up a request after 12 s instead of 60 s, except in the variant machine-dies.
+  The clients give up a request after 12 s instead of 60 s, except in machine-dies and long-cut.
 profile: kafka-4
 duration: 5s
 warm-up: 3s
@@ -20,12 +20,12 @@ queues: # their first leaders are n1, n2, n3, n1 and so on
   partitions: {kind: log, partitions: 3, replication: passive, min-in-sync: 2, lag-timeout: 30s, election: {eligible: true}}
   acks-0: *topic
 producers:
-  p1: {queue: idempotent, client: librdkafka, every: 50ms, acks: all, idempotent: true, retry: &retry {timeout: 12s}}
+  p1: {queue: idempotent, client: librdkafka, every: 50ms, acks: all, idempotent: true, retry: &retry {timeout: 12s, ack-timeout: 12s}}
   p2: {queue: follower, client: librdkafka, every: 50ms, acks: all, idempotent: false, retry: *retry}
   p3: {queue: follower-acks-1, client: librdkafka, every: 50ms, acks: 1, idempotent: false, retry: *retry}
   p4: {queue: acks-all, client: librdkafka, every: 50ms, acks: all, idempotent: false, retry: *retry}
-  p5: {queue: follower-impatient, client: librdkafka, every: 50ms, acks: all, idempotent: false, retry: {timeout: 3s}}
-  p6: {queue: follower-impatient-idempotent, client: librdkafka, every: 50ms, acks: all, idempotent: true, retry: {timeout: 3s}}
+  p5: {queue: follower-impatient, client: librdkafka, every: 50ms, acks: all, idempotent: false, retry: {timeout: 3s, ack-timeout: 3s}}
+  p6: {queue: follower-impatient-idempotent, client: librdkafka, every: 50ms, acks: all, idempotent: true, retry: {timeout: 3s, ack-timeout: 3s}}
   p7: {queue: acks-1, client: librdkafka, every: 50ms, acks: 1, idempotent: false, retry: *retry}
   p8: {queue: follower-needed, client: librdkafka, every: 50ms, acks: all, idempotent: true, retry: *retry}
   p9: {queue: partitions, client: librdkafka, every: 50ms, keys: 3, acks: all, idempotent: true, retry: *retry}
@@ -59,5 +59,11 @@ variants:
     duration: 72s
     consumers: {w1: &patient {heartbeat-timeout: 60s}, w2: *patient, w3: *patient, w4: *patient, w5: *patient, w6: *patient,
                 w7: *patient, w8: *patient, w9: *patient, w10: *patient}
-    producers: {p1: &usual {retry: {timeout: 60s}}, p2: *usual, p3: *usual, p4: *usual, p7: *usual, p8: *usual, p9: *usual, p10: *usual}
+    producers: {p1: &usual {retry: {timeout: 60s, ack-timeout: 30s}}, p2: *usual, p3: *usual, p4: *usual, p7: *usual, p8: *usual, p9: *usual, p10: *usual}
     faults: [{name: power, at: uniform(4s..6s), power-off: n1}]
+  long-cut:
+    duration: 62s
+    consumers: {w1: *patient, w2: *patient, w3: *patient, w4: *patient, w5: *patient, w6: *patient, w7: *patient, w8: *patient,
+                w9: *patient, w10: *patient}
+    producers: {p1: *usual, p2: *usual, p3: *usual, p4: *usual, p7: *usual, p8: *usual, p9: *usual, p10: *usual}
+    faults: [{name: cut, at: uniform(4s..6s), cut: n1 <-> n2, for: 48s}]

@@ -253,6 +253,7 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
     const struct message *message = &frame->message;
     DEMAND(frame->kind == FRAME_PUBLISH && frame->queue == config->queue && frame->hint == config->ttl_hint &&
                message->flags == config->message_flags && message->priority == config->priority &&
+               frame->epoch == config->ack_timeout_ms &&
                (frame->flags | (config->publish_flags & FRAME_BATCHED) |
                 (client_renews_epoch(config) ? FRAME_IDEMPOTENT : 0)) == config->publish_flags,
            "a publish has the settings of its producer");

@@ -89,4 +89,12 @@ static inline bool scenario_confirms_early(const struct scenario *scenario, cons
            (producer->acks == ACKS_LEADER || (scenario->fencing && scenario_acks(scenario, producer) != ACKS_ALL));
 }
 
+/* Whether a leader answers this producer with an error after its `retry.ack-timeout`. */
+static inline bool scenario_limits_acks(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return producer->ack_timeout_ns != 0 && scenario_meets_leader(scenario, producer) &&
+           scenario->queues[producer->queue].is_log && scenario_acks(scenario, producer) == ACKS_ALL &&
+           (producer->retries_errors || scenario_deduplicates(scenario, producer));
+}
+
 #endif

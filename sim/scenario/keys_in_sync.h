@@ -48,6 +48,10 @@
      .zero = "exact", .fallback = "exact", .range = "8*-|<10..500>ms",                                                 \
      .line = "as in librdkafka: the producer looks for timeouts at this interval, and with retriable errors a "        \
              "publish also times out at its deadline"},                                                                \
+    {IN_RETRY, "ack-timeout", KEY_DURATION, FIELD(scenario_producer, ack_timeout_ns), .min = MS,                       \
+     .max = INT64_C(900000) * MS, .zero = "never", .fallback = "never", .range = "3*-|<200..3000>ms",                  \
+     .line = "as in librdkafka: the leader of a log keeps a publish for which it has awaited its followers so long, "  \
+             "and answers with a retriable error"},                                                                    \
     {IN_RETRY, "lookup", KEY_WORD, FIELD(scenario_producer, asks_metadata), .words = "hints|metadata",                 \
      .fallback = "hints", .range = "5*-|metadata",                                                                     \
      .line = "how it finds the leader: it tries nodes and follows their hints, or it asks one that it reaches, as "    \

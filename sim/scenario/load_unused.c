@@ -27,6 +27,11 @@ static bool takes_hints(const struct usage *usage, uint32_t producer)
     return !scenario_asks_metadata(usage->scenario, &usage->scenario->producers[producer]);
 }
 
+static bool awaits_all_acks(const struct usage *usage, uint32_t producer)
+{
+    return !scenario_limits_acks(usage->scenario, &usage->scenario->producers[producer]);
+}
+
 static bool has_no_sessions(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
@@ -304,6 +309,8 @@ static const struct {
      "with 'confirms: false', the client expects no answers"},
     {IN_PRODUCER, "retry", "lookup", NULL, takes_hints, "it needs one queue whose clients are redirected"},
     {IN_PRODUCER, "retry", "reconnect", NULL, takes_hints, "it needs 'retry.lookup: metadata'"},
+    {IN_PRODUCER, "retry", "ack-timeout", "never", awaits_all_acks,
+     "it needs a log with 'replication: passive', 'acks: all' and 'retry.errors: retriable'"},
     {IN_PRODUCER, "retry", "attempts", "1", asks_for_no_answer,
      "with 'confirms: false', the client sends each message once"},
     {IN_PRODUCER, NULL, "max-in-flight", "unlimited", asks_for_no_answer,

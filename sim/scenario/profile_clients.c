@@ -142,6 +142,7 @@ static const struct profile_row librdkafka[] = {
     {FOR_PRODUCERS, "connect-timeout", "30s", "rdkafka_conf.c: socket.connection.setup.timeout.ms", .since = 3},
     {FOR_PRODUCERS, "socket-buffer", "28KiB", "measured: it keeps the default send buffer of Linux", .since = 3},
     {FOR_PRODUCERS, "retry.check", "1s", "rdkafka_broker.c: rkb_timeout_scan_intvl", .since = 3},
+    {FOR_PRODUCERS, "retry.ack-timeout", "30s", "rdkafka_conf.c: request.timeout.ms", .since = 3},
     {FOR_PRODUCERS, "deadline", "5m", .source = "rdkafka_conf.c: message.timeout.ms"},
     {FOR_PRODUCERS, "retry.timeout", "60s", .source = "rdkafka_conf.c: socket.timeout.ms"},
     {FOR_PRODUCERS, "retry.errors", "retriable", .source = "rdkafka_request.c: rd_kafka_handle_Produce_error"},

@@ -174,6 +174,7 @@ struct scenario_producer {
     uint8_t retries_errors; /* `retry.errors: retriable` */
     uint8_t asks_metadata;  /* `retry.lookup: metadata`, as written; scenario_asks_metadata() has its effect */
     int64_t retry_check_ns; /* 0: it notices a retry timeout at once */
+    int64_t ack_timeout_ns; /* 0: a leader waits for its followers without a limit */
     int64_t reconnect_ns[2]; /* the first and the longest wait between two connections to a node; 0: none */
     struct variate interval; /* POISSON: exponential; PERIODIC: any distribution */
     int64_t *trace_ns;       /* TRACE: times since the load phase began */

@@ -82,6 +82,8 @@ static const struct setting {
     {"kafka*", "producers.*.idempotent", "enable.idempotence", "the producer", .words = "false=false true=true"},
     {"kafka*", "producers.*.retry.attempts", "retries", "the producer", "unlimited=2147483647", .more = -1,
      .most = INT32_MAX},
+    {"kafka*", "producers.*.retry.ack-timeout", "request.timeout.ms", "a producer with librdkafka",
+     .step_ns = NS_PER_MS, .least = 1, .most = 900000},
     {"kafka*", "consumers.*.session-timeout", "session.timeout.ms", "the consumer; brokers accept 6 s to 30 min",
      .step_ns = NS_PER_MS, .least = 6000, .most = 1800000}, /* GroupCoordinatorConfig.java in 4.1.0 */
     {"kafka*", "consumers.*.heartbeat-interval", "heartbeat.interval.ms", "the consumer", .step_ns = NS_PER_MS},

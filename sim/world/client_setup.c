@@ -24,7 +24,7 @@ static void producer_setup(const struct scenario_producer *producer, bool timed,
 
 /* Kafka's clients wait for an answer at most until the deadline: librdkafka 2.0.2 shortens the request
  * (rd_kafka_buf_calc_timeout), and the Java client 4.1.0 refuses other settings (configureDeliveryTimeout). */
-static void retries_setup(const struct scenario *scenario, const struct scenario_producer *producer,
+static void retries_setup(const struct scenario *scenario, const struct scenario_producer *producer, bool timed,
                           struct client_config *config)
 {
     if (config->replicas != 0 || scenario->model != MODEL_BROKER)
@@ -35,6 +35,8 @@ static void retries_setup(const struct scenario *scenario, const struct scenario
                                       (scenario->serial_requests ? FRAME_BATCHED : 0));
     config->looks_up = !producer->confirms && scenario->fencing && scenario_meets_leader(scenario, producer) &&
                        scenario->guest == NULL;
+    if (scenario_limits_acks(scenario, producer) && (timed || scenario->check.timeouts > 0))
+        config->ack_timeout_ms = (uint32_t)((producer->ack_timeout_ns + NS_PER_MS - 1) / NS_PER_MS);
     if (retries && config->deadline_ns != 0 && config->retry_timeout_ns > config->deadline_ns)
         config->retry_timeout_ns = config->deadline_ns;
 }
@@ -94,7 +96,7 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
     else
         consumer_setup(&scenario->consumers[group], timed, config);
     if (config->kind == CLIENT_PRODUCER)
-        retries_setup(scenario, &scenario->producers[group], config);
+        retries_setup(scenario, &scenario->producers[group], timed, config);
     if (config->kind != CLIENT_CONSUMER || !timed)
         return;
     const struct scenario_consumer *consumer = &scenario->consumers[group];

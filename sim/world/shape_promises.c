@@ -75,6 +75,8 @@ static bool is_hasty(const struct world_shape *shape, const struct scenario_prod
         timeout_ns = producer->deadline_ns;
     if (scenario->serial_requests) /* it also waits for the request before */
         timeout_ns /= 2;
+    if (scenario_limits_acks(scenario, producer) && (timeout_ns == 0 || producer->ack_timeout_ns < timeout_ns))
+        timeout_ns = producer->ack_timeout_ns;
     return shape->purpose == SHAPE_RUN && timeout_ns > 0 && (timeout_ns - wait_ns) / ways < way_ns;
 }
 

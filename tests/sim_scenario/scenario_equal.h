@@ -125,6 +125,7 @@ static inline void assert_producers_equal(const struct scenario_producer *a, con
     assert_int_equal(a->lanes, b->lanes);
     assert_int_equal(a->retries_errors, b->retries_errors);
     assert_int_equal(a->retry_check_ns, b->retry_check_ns);
+    assert_int_equal(a->ack_timeout_ns, b->ack_timeout_ns);
     assert_int_equal(a->asks_metadata, b->asks_metadata);
     assert_memory_equal(a->reconnect_ns, b->reconnect_ns, sizeof a->reconnect_ns);
     assert_int_equal(a->attempts_max, b->attempts_max);
