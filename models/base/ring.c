@@ -3,9 +3,11 @@
 
 #include <string.h>
 
+#define ROW_ITEMS 16U
+
 static void *ring_slot(const struct arena *block, const struct ring *ring, uint32_t slot)
 {
-    return arena_at(block, ring->at + slot * ring->item_units);
+    return arena_at(block, ring->at + slot * ring->item_units + slot / ROW_ITEMS * ring->gap_units);
 }
 
 static uint32_t ring_slot_of(const struct ring *ring, uint32_t index)
@@ -22,6 +24,30 @@ bool ring_init(struct arena *block, struct ring *ring, uint32_t item_units, uint
         return false;
     *ring = (struct ring){.at = at, .item_units = item_units, .capacity = capacity};
     return true;
+}
+
+static uint32_t row_units(const struct ring *ring)
+{
+    return (ring->capacity % ROW_ITEMS == 0 ? ROW_ITEMS : ring->capacity) * ring->item_units;
+}
+
+/* Rings with an incomplete row follow each other instead. */
+bool ring_init_shared(struct arena *block, struct ring *ring, uint32_t item_units, uint32_t capacity, uint32_t count)
+{
+    CHECK(count > 0 && capacity <= UINT32_MAX / count);
+    if (!ring_init(block, ring, item_units, capacity * count))
+        return false;
+    ring->capacity = capacity;
+    ring->gap_units = capacity % ROW_ITEMS == 0 ? (count - 1) * row_units(ring) : 0;
+    return true;
+}
+
+struct ring ring_beside(const struct ring *first, uint32_t number)
+{
+    CHECK(first->count == 0);
+    struct ring ring = *first;
+    ring.at += number * row_units(first);
+    return ring;
 }
 
 void *ring_push(struct arena *block, struct ring *ring)

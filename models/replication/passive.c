@@ -82,7 +82,7 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
     bool extended = is_extended(settings);
     leadership_at(node, queue)->state = node_reserve(node, replica_bytes(config) + extended * sizeof(struct extension));
     struct replica *replica = replica_at(node, queue);
-    CHECK(ring_init(&node->pool.arena, &replica->history.ring, UNITS_OF(struct operation), operations_max(config)));
+    history_init(node, queue, &settings->topic, operations_max(config));
     bool falls_back = settings->fall_back_ns > 0 && settings->confirm_after != CONFIRM_AFTER_PRIMARY;
     replica->settings = (struct passive_settings){
         .ship_every_ns = settings->ship_every_ns,

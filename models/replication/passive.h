@@ -486,6 +486,7 @@ void passive_hand_over(struct node *node, uint16_t queue);
 void hand_over_review(struct step *step, uint16_t queue); /* the leader steps down if a follower can take over */
 
 /* passive_history.c */
+void history_init(struct node *node, uint16_t queue, const struct topic_config *topic, uint32_t operations);
 const struct operation *operation_at(const struct node *node, uint16_t queue, uint64_t index); /* in the ring */
 uint64_t history_first(const struct node *node, uint16_t queue); /* the oldest operation in the ring */
 void history_append(struct node *node, uint16_t queue, const struct operation *operation);

@@ -11,6 +11,17 @@
 
 #include "models/replication/passive.h"
 
+/* The first partition of a topic reserves the rings of all. */
+void history_init(struct node *node, uint16_t queue, const struct topic_config *topic, uint32_t operations)
+{
+    struct ring *ring = &replica_at(node, queue)->history.ring;
+    if (topic->role == TOPIC_PARTITION && queue != topic->first)
+        *ring = ring_beside(&replica_at(node, topic->first)->history.ring, queue + 1U - topic->further);
+    else
+        CHECK(ring_init_shared(&node->pool.arena, ring, UNITS_OF(struct operation), operations,
+                               topic->role == TOPIC_PARTITION ? topic->partitions : 1));
+}
+
 const struct operation *operation_at(const struct node *node, uint16_t queue, uint64_t index)
 {
     const struct history *history = &replica_at(node, queue)->history;

@@ -76,12 +76,29 @@ static void a_block_without_room_has_no_ring(void **state)
     assert_true(ring_init(block, &ring, 1, 7));
 }
 
+static void rings_that_share_their_memory_keep_their_own_items(void **state)
+{
+    struct arena *block = *state;
+    for (uint32_t capacity = 31; capacity <= 32; capacity++) {
+        struct ring rings[3];
+        assert_true(ring_init_shared(block, &rings[0], 2, capacity, 3));
+        rings[1] = ring_beside(&rings[0], 1);
+        rings[2] = ring_beside(&rings[0], 2);
+        for (uint64_t i = 0; i < UINT64_C(3) * capacity; i++)
+            *(uint64_t *)ring_push(block, &rings[i % 3]) = i;
+        for (uint32_t i = 0; i < 3 * capacity; i++)
+            assert_int_equal(*(uint64_t *)ring_item(block, &rings[i % 3], i / 3), i);
+        assert_ptr_equal(ring_item(block, &rings[2], capacity - 1), arena_at(block, block->top - 2));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_BLOCK(a_ring_is_first_in_first_out_and_restarts_when_empty),
         IN_BLOCK(the_newest_item_can_be_dropped),
         IN_BLOCK(an_emptied_ring_is_byte_for_byte_a_new_one),
+        IN_BLOCK(rings_that_share_their_memory_keep_their_own_items),
         IN_BLOCK(a_block_without_room_has_no_ring),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,6 @@
 name: members with the rules of librdkafka lose their coordinator and their leaders
 duration: 20s
-drain: {for: 3m}
+drain: {for: 3m, heal: none}
 cluster: {nodes: 3}
 queues: {orders: {kind: log, partitions: 2, replication: passive, deliver-after: all}}
 producers: {web: {queue: orders, rate: 20/s, keys: 2, idempotent: true}}
