@@ -227,6 +227,17 @@ static void join_prepare(struct client *client)
     member->claimed = 0;
 }
 
+/* Without a clock, two ids take turns. The old one needs a closed connection then, to fall silent. */
+static void id_renew(struct step *step)
+{
+    struct client *client = step->client;
+    struct member *member = member_of(client);
+    bool timed = member_config(client)->timed;
+    member->id = timed ? member_id(client->config.actor, step->in->now_ns) : member->id ^ 1;
+    if (!timed && (member->open >> coordinator_of(client)->node & 1))
+        member_disconnect(step, coordinator_of(client)->node);
+}
+
 /* False: the commits of a session that it has ended are still open. They need its old id. */
 static bool loss_take(struct step *step)
 {
@@ -234,8 +245,8 @@ static bool loss_take(struct step *step)
     struct member *member = member_of(client);
     if (member->commits > 0)
         return false;
-    if (member->expired != 0) /* without a clock, two ids take turns */
-        member->id = member_config(client)->timed ? member_id(client->config.actor, step->in->now_ns) : member->id ^ 1;
+    if (member->expired != 0)
+        id_renew(step);
     member->expired = member->lost = 0;
     changes_begin(client, true);
     return true;
