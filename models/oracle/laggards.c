@@ -12,10 +12,10 @@ static void follower_owes(const struct judgement *judgement, struct follower_vie
     follower->owed_ns = node_now_ns(judgement, judgement->seen->actor);
 }
 
-void laggards_begins(const struct judgement *judgement)
+void laggards_begins(const struct judgement *judgement, bool doubtful)
 {
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++)
-        *follower_view(judgement->oracle, judgement->seen->queue, node) = (struct follower_view){0};
+        *follower_view(judgement->oracle, judgement->seen->queue, node) = (struct follower_view){.unknown = doubtful};
 }
 
 void laggards_performed(const struct judgement *judgement)
@@ -57,7 +57,7 @@ void laggards_copied(const struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
     if (set_view(judgement->oracle, seen->queue)->members >> seen->actor & 1)
-        follower_view(judgement->oracle, seen->queue, seen->actor)->copied = 1;
+        follower_view(judgement->oracle, seen->queue, seen->actor)->unknown = 1;
 }
 
 static int64_t lag_at_most_ns(const struct judgement *judgement, uint32_t node)
@@ -69,7 +69,7 @@ static int64_t lag_at_most_ns(const struct judgement *judgement, uint32_t node)
 bool lag_is_over(const struct judgement *judgement, uint32_t follower)
 {
     uint16_t queue = judgement->seen->queue;
-    return follower_view(judgement->oracle, queue, follower)->copied ||
+    return follower_view(judgement->oracle, queue, follower)->unknown ||
            lag_at_most_ns(judgement, follower) + ROUNDING_NS >= judged_lag_ns(judgement, queue);
 }
 

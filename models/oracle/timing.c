@@ -34,9 +34,9 @@ static void set_role(struct judgement *judgement, struct set_view *set)
     const struct observation *seen = judgement->seen;
     const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
     if (seen->value == ROLE_PRIMARY && seen->tag > set->term) {
+        laggards_begins(judgement, set->term == 0 && set->operation != 0);
         *set =
             (struct set_view){.term = (uint32_t)seen->tag, .leader = seen->actor, .members = (uint16_t)seen->position};
-        laggards_begins(judgement);
     } else if (seen->value == ROLE_CANDIDATE && state->config.fences) {
         fences_contested(judgement);
     } else if (seen->value == ROLE_ELECT && state->config.fences && !(state->in_sync >> seen->actor & 1)) {
@@ -51,7 +51,7 @@ static void set_observed(struct judgement *judgement)
     if (seen->kind == OBSERVE_ROLE)
         set_role(judgement, set);
     if (seen->kind == OBSERVE_LOSS) /* the next leader may repeat a term */
-        *set = (struct set_view){0};
+        *set = (struct set_view){.operation = set->operation};
     if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_COPY)
         laggards_copied(judgement);
     if (set->term == 0 || seen->actor != set->leader)

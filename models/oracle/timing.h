@@ -48,7 +48,7 @@ struct follower_view {
     int64_t owed_ns;                   /* ... but not `owed`, which the leader had at this time */
     uint32_t owed;                     /* an index; 0: it has acknowledged all */
     uint8_t lag_reviews, lost_reviews; /* see rules_overdue() */
-    uint8_t copied;                    /* it got a copy while in sync, so the leader ignored some acknowledgements */
+    uint8_t unknown; /* it may lag for longer: the leader has ignored acknowledgements during a copy, or led before */
     uint8_t reserved[9];
 };
 static_assert(sizeof(struct timing) == 48 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
@@ -111,7 +111,8 @@ bool set_must_change(const struct judgement *judgement, uint16_t queue);
 
 void retries_observed(struct judgement *judgement); /* by a producer with circumstances->retries */
 
-void laggards_begins(const struct judgement *judgement);    /* the observer leads in a new term */
+/* The observer leads in a new term. `doubtful`: after a loss of logs, so it may also go on with its old one. */
+void laggards_begins(const struct judgement *judgement, bool doubtful);
 void laggards_performed(const struct judgement *judgement); /* the leader may have made an operation */
 void laggards_heard(const struct judgement *judgement);     /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
 void laggards_copied(const struct judgement *judgement);    /* WIRE_COPY */

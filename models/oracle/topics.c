@@ -83,7 +83,7 @@ static void partition_observed(struct judgement *judgement)
     }
 }
 
-/* A record waits for the newest one of its segment, and for the next check. */
+/* A record waits for the newest one of its segment, for the next check, and until enough replicas have it. */
 static void retention_review(struct judgement *judgement, uint16_t queue)
 {
     const struct topic_config *config = judged_topic(judgement, queue);
@@ -94,7 +94,10 @@ static void retention_review(struct judgement *judgement, uint16_t queue)
     bool old = retention->time_ns != 0 && age_ns - retention->segment_ns > retention->time_ns;
     bool full =
         retention->bytes != 0 && probe->bytes > retention->bytes + retention->segment_bytes + view->largest_bytes;
-    if (probe->offset == 0 || (!old && !full) || !topic_is_led(judgement, queue)) {
+    const struct queue_state *state = queue_state(judgement->oracle, queue);
+    bool few =
+        state->config.replication == REPLICATION_PASSIVE && bits_count(state->in_sync) < state->config.min_in_sync;
+    if (probe->offset == 0 || (!old && !full) || few || !topic_is_led(judgement, queue)) {
         probe->due_ns = 0;
         return;
     }
@@ -180,6 +183,16 @@ static void partitions_end(struct judgement *judgement)
             partition_find_skipped(judgement, queue);
 }
 
+/* A deposed leader applies retention, too, while a confirm may still be on its way. Then the replicas differ. */
+static void record_expired(struct judgement *judgement)
+{
+    const struct queue_state *state = queue_state(judgement->oracle, judgement->seen->queue);
+    struct live *live = message_live(judgement->oracle, &judgement->seen->message);
+    if (live != NULL && state->config.replication == REPLICATION_PASSIVE && state->primary != judgement->seen->actor)
+        live->flags |= LIVE_UNEVEN;
+    durability_exhausted(judgement);
+}
+
 /* Only retention may remove a record that a group has not processed. Where a group may skip records, the leader also
  * folds such records, which are still in the log. */
 static void record_leaves(struct judgement *judgement)
@@ -189,7 +202,7 @@ static void record_leaves(struct judgement *judgement)
     const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
     bool retains = seen->reason == REMOVAL_EXPIRED ? topic->retention.time_ns != 0 : topic->retention.bytes != 0;
     if (seen->kind == OBSERVE_DROPPED && retains)
-        durability_exhausted(judgement);
+        record_expired(judgement);
     if (seen->kind != OBSERVE_SETTLED || !may_skip(judgement, seen->queue) || topic->groups == 0 ||
         (state->config.replication == REPLICATION_PASSIVE && state->primary != seen->actor))
         return;
