@@ -204,13 +204,20 @@ static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
     return sent_ns;
 }
 
+/* What it has postponed must stay in order, so an earlier wait is never cut short. */
+static void wakes_at(struct simulator *sim, uint32_t node, bool for_nodes, int64_t time_ns)
+{
+    int64_t *wakes_ns = &sim->host_slots[node].wakes_ns[for_nodes];
+    *wakes_ns = time_ns > *wakes_ns ? time_ns : *wakes_ns;
+}
+
 /* After a long cut, a fenced broker learns of its successors only with its next SYN. Its clients can be back sooner,
  * and it confirms to `acks: 1` what they send. Its heartbeats have a connection of their own, on which one is waiting
  * (NodeToControllerChannelManager.scala). */
 static void link_healed(struct simulator *sim, uint32_t node, int64_t cut_ns)
 {
     if (sim->sessions.fenced >> node & 1)
-        sim->host_slots[node].wakes_ns[1] = next_opening_ns(sim, cut_ns);
+        wakes_at(sim, node, true, next_opening_ns(sim, cut_ns));
     if (node >= scenario_brokers(sim->scenario))
         return;
     sim->sessions.of[node].beats_ns = next_opening_ns(sim, cut_ns);
@@ -304,8 +311,8 @@ void sessions_woken(struct simulator *sim, uint32_t node)
     const int64_t *lag_ns = sim->scenario->handover_lag_ns;
     if (node >= scenario_brokers(sim->scenario) || !(sim->sessions.fenced >> node & 1))
         return;
-    sim->host_slots[node].wakes_ns[0] = sim->now_ns + controller_draw_ns(sim, (const int64_t[]){0, lag_ns[1]});
-    sim->host_slots[node].wakes_ns[1] = sim->now_ns + controller_draw_ns(sim, lag_ns);
+    wakes_at(sim, node, false, sim->now_ns + controller_draw_ns(sim, (const int64_t[]){0, lag_ns[1]}));
+    wakes_at(sim, node, true, sim->now_ns + controller_draw_ns(sim, lag_ns));
 }
 
 /* ---- timers of the brokers ---- */

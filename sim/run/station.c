@@ -307,6 +307,8 @@ static void station_too_early(struct simulator *sim, const struct due *due)
     int64_t again_ns = lane->retransmitting ? sim->now_ns + 200 * NS_PER_MS : lane->last_due_ns;
     if (due->argument != ACTION_NOTICE || world_frames_under_way(sim->world, due->connection, due->end) == 0)
         return;
+    if (station_wakes(sim, due))
+        return; /* behind the frames that it has postponed */
     if (again_ns <= sim->now_ns && cpu_is_busy(sim, due->actor))
         cpu_wait(sim, due);
     else
