@@ -113,7 +113,8 @@ struct audit_client {
     uint8_t steady;    /* ... on the same connection */
     uint8_t stuck;     /* reviews in a row with the same `oldest`, or with a message that waits for a consumer */
     uint8_t tried;     /* producer: it has sent a publish since the last review */
-    uint8_t reserved[6];
+    uint16_t offline;  /* producer: reviews in a row with messages to send, and without any connection */
+    uint8_t reserved[4];
     union {
         struct taker taker;       /* consumer */
         struct affinity affinity; /* producer */

@@ -168,6 +168,13 @@ static void offset_reset(const struct reading *reading)
     jump_review(reading);
 }
 
+/* A member that is back in its group has no excuse for reading the partitions of others. */
+static void generation_shown(const struct reading *reading)
+{
+    if (reading->judgement->seen->tag > reading->member->generation)
+        reading->member->generation = (uint32_t)reading->judgement->seen->tag;
+}
+
 static void offset_committed(const struct reading *reading)
 {
     const struct observation *seen = reading->judgement->seen;
@@ -175,6 +182,7 @@ static void offset_committed(const struct reading *reading)
                   MISMATCH(COMMITS_EARLY, reading->actor, reading->share->reached, seen->value));
     if (reading->share->owner == reading->actor)
         reading->share->committed = seen->value;
+    generation_shown(reading);
 }
 
 /* ---- members come and go ---- */
@@ -265,6 +273,7 @@ void members_observed(struct judgement *judgement)
         break;
     case OBSERVE_RENEWED:
         reading.member->renewed_ns = judgement->circumstances->now_ns;
+        generation_shown(&reading);
         break;
     case OBSERVE_ABANDONS:
         member_abandons(&reading);

@@ -3,6 +3,7 @@
  *
  *   delivered           a consumer with room gets a message, if messages wait or the others get many
  *   answered, serves    the oldest publish on a connection enters its queue and gets its answer
+ *   serves              a producer with messages to send finds a node
  *   redundancy-returns  a replica that is behind its leader moves on
  *
  * A client that connects again and again is overdue when it has also had enough connections to find the leader. While a
@@ -244,6 +245,23 @@ static bool producer_is_owed(const struct review *review, const struct client_vi
     return !(review->flags & REVIEW_PRODUCERS);
 }
 
+/* It may try each silent node, and back off before each attempt. The review's `tag` says how long the latter takes. */
+static void offline_review(const struct review *review, uint32_t view, bool owed)
+{
+    const struct oracle *oracle = review->oracle;
+    struct audit_client *client = audit_client(oracle, view);
+    const struct client_view *sender = client_view(oracle, view_client(oracle, view));
+    bool seeks =
+        owed && !client_link(oracle, view)->open && !client->reopened && sender->attempted > client->producer.sent;
+    uint64_t patience =
+        REVIEWS * (1 + (uint64_t)oracle->config.nodes - bits_count(review->nodes)) + review->judgement->seen->tag;
+    client->offline = seeks ? (uint16_t)(client->offline + 1) : 0;
+    if (client->offline <= patience)
+        return;
+    client->offline = 0;
+    client_judge(review, view, REVIEWS, PROPERTY_SERVES);
+}
+
 static void producer_review(const struct review *review, uint32_t view, bool owed, bool refuses)
 {
     const struct oracle *oracle = review->oracle;
@@ -278,6 +296,7 @@ static void sender_review(const struct review *review, const struct client_view 
     }
     for (uint32_t i = 0; i <= sender->config.further_count; i++) {
         messages_survey(review, view_of_queue(oracle, sender, i));
+        offline_review(review, view_of_queue(oracle, sender, i), owed);
         producer_review(review, view_of_queue(oracle, sender, i), owed, refuses);
     }
 }

@@ -49,7 +49,7 @@ struct member_view {
     uint64_t id;                 /* of which `heard_by` has heard at `heard_ns` */
     int64_t heard_ns, polled_ns; /* only in runs */
     int64_t renewed_ns;          /* ... it has heard its coordinator */
-    uint32_t generation;         /* in which it last took or gave up a partition */
+    uint32_t generation;         /* in which it last took a partition, or got an answer */
     uint32_t expelled;           /* 1 + the newest generation from which it was removed */
     uint32_t batch;              /* records that it has polled and not processed */
     uint16_t heard_by;

@@ -216,9 +216,11 @@ static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 void fault_again(struct simulator *sim, const struct due *due)
 {
+    uint32_t generation = sim->host_slots[due->actor].generation;
     sim->host_slots[due->actor].stop = 0;
     sim->scenario->faults[due->argument].kind->begin(sim, due->argument, due->actor);
-    if (!world_actor_up(sim->world, due->actor)) /* faults may have begun since the shutdown did */
+    /* Faults may have begun since the shutdown did. The next process may be up already. */
+    if (!world_actor_up(sim->world, due->actor) || sim->host_slots[due->actor].generation != generation)
         fault_end_of_process(sim, due->actor);
 }
 

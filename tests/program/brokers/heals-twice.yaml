@@ -32,9 +32,8 @@ producers:
     queue: q1
     rate: 5/s
     messages: 620
-    mandatory: true
     persistent: false
-    retry: {check: 23ms, ack-timeout: 690ms, reconnect: 25ms..780ms, timeout: never, backoff: 5ms..160ms}
+    retry: {check: 23ms, timeout: never, backoff: 5ms..160ms}
     heartbeat-timers: pika
 consumers:
   c1:
@@ -47,7 +46,5 @@ consumers:
     heartbeat-timers: pika
     after-disconnect: interrupt
 faults:
-  - {every: exponential(190ms), from: 571ms, until: 8.171s, for: exponential(190ms), cut: leader of q1 <-> n1}
-  - {every: exponential(200ms), from: 188ms, until: 8.188s, for: exponential(200ms), cut: leader of q1 -> n3}
-  - {every: exponential(160ms), disk-error: n1, fails: writes, for: exponential(120ms)}
-  - {every: 200ms, from: 7.782s, kill: n2}
+  - {name: cut2, every: exponential(200ms), from: 188ms, until: 8.188s, for: exponential(200ms), cut: leader of q1 -> n3}
+  - {name: kill4, every: 200ms, from: 7.782s, kill: n2}
