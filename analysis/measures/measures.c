@@ -47,6 +47,16 @@ static double messages_kept(const struct measured_run *run)
     return (double)run->traffic->counts.kept;
 }
 
+static double messages_kept_unconfirmed(const struct measured_run *run)
+{
+    return (double)run->traffic->counts.kept_unconfirmed;
+}
+
+static double forced_stops(const struct measured_run *run)
+{
+    return run->recorder->view == VIEW_ALL ? (double)run->totals->forced_stops : NAN;
+}
+
 static double messages_missing(const struct measured_run *run)
 {
     return (double)(run->traffic->counts.attempted - run->traffic->counts.delivered);
@@ -411,6 +421,8 @@ const struct measure_row measure_rows[] = {
      measured_erased},
     {"messages.kept", MEASURE_COUNT, BARE_EXACTLY, "acknowledged, not delivered, and still in a queue at the end",
      messages_kept},
+    {"messages.kept_unconfirmed", MEASURE_COUNT, BARE_EXACTLY, "the same for those that asked for no confirm",
+     messages_kept_unconfirmed},
     {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
      messages_missing},
     {"messages.recovered", MEASURE_COUNT, BARE_EXACTLY, "delivered without acknowledgement", messages_recovered},
@@ -423,7 +435,7 @@ const struct measure_row measure_rows[] = {
     {"messages.exhausted", MEASURE_COUNT, BARE_EXACTLY,
      "removed, because their delivery failed too often (delivery-limit)", messages_exhausted},
     {"messages.stuck", MEASURE_COUNT, BARE_EXACTLY,
-     "held by a stalled or paused consumer for longer than measures.deadline", messages_stuck},
+     "held by a stalled or paused consumer for longer than measures.deadline, or by a looping group", messages_stuck},
     {"messages.at_risk", MEASURE_COUNT, BARE_AT_LEAST,
      "the most that were confirmed and not delivered when a fault hit a node of their queue", messages_at_risk},
     {"messages.expired", MEASURE_COUNT, BARE_EXACTLY,
@@ -501,6 +513,8 @@ const struct measure_row measure_rows[] = {
     {"system.little_error", MEASURE_NUMBER, BARE_AT_MOST,
      "relative error of Little's law in a run that ends empty: 0 up to rounding", little_error},
     {"system.stuck_max", MEASURE_SECONDS, BARE_AT_MOST, "longest time for which a message was stuck", stuck_max},
+    {"system.forced_stops", MEASURE_COUNT, BARE_EXACTLY, "graceful stops that were not complete after 10 s",
+     forced_stops},
     {"system.downtime", MEASURE_SECONDS, BARE_AT_MOST,
      "longest time in which a queue could not serve, if no outage shows it", downtime},
     {"queues.*.leader_changes", MEASURE_COUNT, BARE_EXACTLY, "number of times that another node became the primary",
@@ -509,8 +523,9 @@ const struct measure_row measure_rows[] = {
      in_sync_min},
     {"queues.*.lag_mean|lag_max", MEASURE_NUMBER, BARE_AT_MOST,
      "messages behind the committed offsets of the slowest group (log)", queue_lag},
-    {"queues.*.rebalances|offset_resets|poll_timeouts|uncoordinated", MEASURE_COUNT, BARE_EXACTLY,
-     "rebalances after the first; missed offsets; polls that took too long; groups left without a coordinator (log)",
+    {"queues.*.rebalances|offset_resets|poll_timeouts|uncoordinated|looping", MEASURE_COUNT, BARE_EXACTLY,
+     "rebalances after the first; missed offsets; polls that took too long; groups left without a coordinator; "
+     "partitions that a group repeats to the end without a commit (log)",
      measured_group_changes},
     {"queues.*.divergent_messages", MEASURE_COUNT, BARE_EXACTLY, "messages that only some replicas appended (active)",
      divergent_messages},

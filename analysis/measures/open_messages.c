@@ -87,6 +87,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool routed = open->queue < open->recorder->scenario->queue_count;
     outages_message_open(open->recorder, open->traffic, sequence, entry, held, &open->series);
     counts->kept += kept;
+    counts->kept_unconfirmed += !delivered && held && (entry->flags & LEDGER_NO_CONFIRM) != 0;
     counts->lost += lost;
     counts->skipped += skipped;
     if (lost)
@@ -114,7 +115,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_UNROUTABLE, !routed},
                 {WITNESS_IN_PROGRESS, in_progress},
                 {WITNESS_LOST_AFTER_DELIVERY, unprocessed && !removed && !in_progress},
-                {WITNESS_UNDELIVERED, !delivered && (entry->flags & LEDGER_NO_CONFIRM) != 0},
+                {WITNESS_UNDELIVERED, !delivered && !held && (entry->flags & LEDGER_NO_CONFIRM) != 0},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
     if (held)

@@ -68,9 +68,10 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
     uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
     uint64_t in_progress;                                                          /* of the unprocessed ones */
+    uint64_t kept_unconfirmed;
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
-    uint64_t logs, rebalances, offset_resets, poll_timeouts, skipped, erased, uncoordinated; /* see topics.h */
+    uint64_t logs, rebalances, offset_resets, poll_timeouts, skipped, erased, uncoordinated, looping; /* see topics.h */
 };
 
 struct priority_wait { /* until the first deliveries of one priority */

@@ -4,10 +4,19 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
+#define LOOP_TURNS 3
+
+/* A group has gone back to its commit again and again, without a new one. */
+struct loop {
+    uint64_t turns, reached;
+    int64_t since_ns;
+};
+
 struct offsets { /* of a partition */
     uint64_t term, start, end;
     uint64_t position[GROUPS_MAX], committed[GROUPS_MAX]; /* by group */
     uint64_t overtaken[GROUPS_MAX]; /* ... `start`, when retention had last removed its position */
+    struct loop loop[GROUPS_MAX];
     struct erasures erasures;
     uint32_t coordinator; /* of a replicated group instead: 1 + the node that leads it in `term`; 0: none does */
 };
@@ -168,12 +177,25 @@ static const struct observation *record_observed(struct recorder *recorder, int6
     return NULL;
 }
 
+static void loop_review(struct offsets *offsets, uint32_t group, int64_t now_ns, const struct observation *seen)
+{
+    struct loop *loop = &offsets->loop[group];
+    if (seen->value != offsets->committed[group]) {
+        *loop = (struct loop){0};
+    } else if (seen->kind == OBSERVE_SOUGHT && seen->value < offsets->position[group]) {
+        loop->since_ns = loop->turns++ == 0 ? now_ns : loop->since_ns;
+        loop->reached = MAX(loop->reached, offsets->position[group]);
+    }
+}
+
 static const struct observation *member_observed(struct recorder *recorder, int64_t now_ns,
                                                  const struct observation *seen, struct observation *ret_changed)
 {
     const struct producer_record *member = &recorder->producers[seen->actor - recorder->nodes];
     struct offsets *offsets = &recorder->topics->offsets[seen->queue];
     uint32_t group = member->consumes->member.number;
+    if (seen->kind == OBSERVE_SOUGHT || seen->kind == OBSERVE_COMMITTED)
+        loop_review(offsets, group, now_ns, seen);
     switch (seen->kind) {
     case OBSERVE_DELIVERED:
         offset_set(recorder, now_ns, seen->queue, &offsets->position[group], seen->tag + 1);
@@ -316,6 +338,23 @@ bool topics_passed(const struct recorder *recorder, const struct producer_record
 
 /* ---- the measures ---- */
 
+/* The records that such a group repeats are stuck. */
+static void loops_close(struct recorder *recorder, uint32_t queue)
+{
+    const struct offsets *offsets = &recorder->topics->offsets[queue];
+    struct message_counts *counts = &recorder->traffic[scenario_topic(recorder->scenario, queue)].counts;
+    uint64_t most = 0;
+    for (uint32_t group = 0; group < GROUPS_MAX; group++) {
+        const struct loop *loop = &offsets->loop[group];
+        if (loop->turns < LOOP_TURNS)
+            continue;
+        most = MAX(most, loop->reached - MIN(loop->reached, offsets->committed[group]));
+        recorder->stuck_max_ns = MAX(recorder->stuck_max_ns, recorder->end_ns - loop->since_ns);
+    }
+    counts->looping += most > 0;
+    counts->stuck += most;
+}
+
 void topics_close(struct recorder *recorder, uint64_t *lost_from)
 {
     const struct scenario *scenario = recorder->scenario;
@@ -324,6 +363,7 @@ void topics_close(struct recorder *recorder, uint64_t *lost_from)
         uint64_t erased = erasures_count(&recorder->topics->offsets[queue].erasures);
         recorder->traffic[topic].counts.erased += erased;
         recorder->traffic[topic].counts.uncoordinated += lacks_coordinator(recorder, queue);
+        loops_close(recorder, queue);
         if (!scenario->queues[topic].confirms_early && !disks_excuse(recorder, topic))
             lost_from[topic] += erased;
     }
@@ -344,7 +384,7 @@ double measured_skipped(const struct measured_run *run)
 double measured_group_changes(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->recorder->traffic[run->subject].counts;
-    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts,
-                                counts->uncoordinated};
+    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts, counts->uncoordinated,
+                                counts->looping};
     return counts->logs > 0 ? (double)changes[run->name] : NAN;
 }

@@ -12,11 +12,20 @@ struct aim {
     GPtrArray *best;              /* struct json_object */
 };
 
-/* All kinds of losses are one aim. Otherwise a producer without confirms would lose the fewest messages. */
-static struct interval losses_of(struct json_object *variant)
+static bool is_part(const struct harm_kind *harm)
 {
-    struct interval sum = entry_harm(variant, harm_kinds);
-    for (const struct harm_kind *kind = harm_kinds + 1; kind->severity == SEVERITY_LOST; kind++) {
+    return harm != NULL && harm != harm_kinds &&
+           (harm->severity == SEVERITY_LOST || harm == harm_kind_named("kept_unconfirmed"));
+}
+
+/* All kinds of losses are one aim, and so are all messages that stay in a queue. Otherwise a producer without confirms
+ * would have the fewest. The parts follow their aim in the table. */
+static struct interval aim_value(const struct harm_kind *harm, struct json_object *variant)
+{
+    if (harm == NULL)
+        return entry_interval(variant, "latency.confirm.p50");
+    struct interval sum = entry_harm(variant, harm);
+    for (const struct harm_kind *kind = harm + 1; kind < harm_kinds + HARM_KINDS && is_part(kind); kind++) {
         struct interval more = entry_harm(variant, kind);
         if (more.centre > 0 && isnan(sum.centre))
             sum = (struct interval){0};
@@ -27,13 +36,6 @@ static struct interval losses_of(struct json_object *variant)
         }
     }
     return sum;
-}
-
-static struct interval aim_value(const struct harm_kind *harm, struct json_object *variant)
-{
-    if (harm == harm_kinds)
-        return losses_of(variant);
-    return harm != NULL ? entry_harm(variant, harm) : entry_interval(variant, "latency.confirm.p50");
 }
 
 /* The variants that held and are not clearly worse than the best of them. If the best one never had the harm, the
@@ -78,6 +80,16 @@ static char *aim_words(const struct harm_kind *harm)
     return g_strconcat(harm->severity == SEVERITY_UNAVAILABLE ? "the shortest " : "the fewest ", harm->noun, NULL);
 }
 
+/* The variants that held and never lost a message. */
+static GPtrArray *lossless_of(const GPtrArray *variants)
+{
+    GPtrArray *lossless = g_ptr_array_new();
+    for (guint i = 0; i < variants->len; i++)
+        if (field_is(variants->pdata[i], "verdict", "held") && !(aim_value(harm_kinds, variants->pdata[i]).centre > 0))
+            g_ptr_array_add(lossless, variants->pdata[i]);
+    return lossless;
+}
+
 /* What follows "choose". `first` is the first aim that gave advice. */
 static char *advice_words(const struct aim *aim, const struct aim *first)
 {
@@ -113,12 +125,15 @@ void advice_add(struct chapter *chapter, struct json_object *list)
     for (guint i = 0; i < field_count(list, ""); i++)
         if (entry_is_decided(field_item(list, "", i)))
             g_ptr_array_add(variants, field_item(list, "", i));
+    g_autoptr(GPtrArray) lossless = lossless_of(variants);
     for (size_t i = 0; i <= HARM_KINDS; i++) {
         const struct harm_kind *harm = i < HARM_KINDS ? &harm_kinds[i] : NULL;
-        bool is_part = i > 0 && harm != NULL && harm->severity == SEVERITY_LOST;
-        g_autoptr(GPtrArray) best = is_part ? NULL : best_find(variants, harm);
+        g_autoptr(GPtrArray) best = is_part(harm) ? NULL : best_find(variants, harm);
         if (best == NULL || harm == harm_kind_named("downtime")) /* the others may have it as an outage */
             continue;
+        g_autoptr(GPtrArray) safe = lossless_of(best);
+        if (first.best == NULL && lossless->len > 0 && safe->len < best->len) /* a rare loss is a cost, too */
+            first = (struct aim){harm_kinds, g_ptr_array_ref(lossless)};
         if (first.best == NULL)
             first = (struct aim){harm, g_ptr_array_ref(best)};
         g_ptr_array_add(aims, aim_words(harm));

@@ -9,6 +9,7 @@ struct effect {
     const char *one, *several; /* follow the count */
     const char *time, *lead;   /* a measure in seconds and the words before it, or NULL */
     const char *of_logs;       /* follows the words if the scenario has a log */
+    enum severity severity;    /* unless the count is a harm itself */
 };
 
 #define WAS(noun, rest) .one = noun " was " rest, .several = noun "s were " rest
@@ -21,6 +22,11 @@ static const struct effect effects[] = {
     {"availability.delivery.connections_lost", .one = "connection of a consumer was lost",
      .several = "connections of consumers were lost"},
     {"messages.stuck", WAS("message", "stuck at a consumer"), "system.stuck_max", ", for up to"},
+    {"looping", .one = "partition was read again and again to the end, because its group could not commit",
+     .several = "partitions were read again and again to the end, because their groups could not commit",
+     .severity = SEVERITY_STUCK},
+    {"system.forced_stops", .one = "graceful stop was not complete after 10 s, so the process was killed",
+     .several = "graceful stops were not complete after 10 s, so the processes were killed"},
     {"messages.removed.ttl", WAS("message", "removed by a TTL"), .of_logs = " or by 'retention.time'"},
     {"messages.removed.max_length", WAS("message", "dropped by a length limit"), .of_logs = " or by 'retention.size'"},
     {"messages.overflowed", WAS("message", "refused by a full queue")},
@@ -96,7 +102,7 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     if (harm == harm_kind_named("dead_letters_lost"))
         g_string_append(text, " Unless it was processed, such a message also counts as lost. A crash can lose a dead "
                               "letter, and so can a next queue that is full, unavailable or not bound.");
-    chapter_harm(subject->chapter, harm != NULL ? harm->severity : SEVERITY_NONE, "%s", text->str);
+    chapter_harm(subject->chapter, harm != NULL ? harm->severity : effect->severity, "%s", text->str);
 }
 
 static void priorities_add(const struct subject *subject, const char *queue)

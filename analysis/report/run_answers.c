@@ -191,6 +191,7 @@ static void fates_add(const struct subject *subject)
                      unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
     harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
     harm_fate_add(subject, "kept", "are is", "still in a queue");
+    harm_fate_add(subject, "kept_unconfirmed", "are is", "still in a queue, without a confirm");
     fate_add(subject, NULL, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
 }
 
@@ -200,7 +201,8 @@ static void unconfirmed_add(const struct subject *subject, bool missing_told)
 {
     struct json_object *result = subject->result;
     double missing = total(result, "messages.missing") - total(result, "messages.lost") -
-                     total(result, "messages.kept") - total(result, "messages.expired");
+                     total(result, "messages.kept") - total(result, "messages.expired") -
+                     fmax(0, total(result, "messages.kept_unconfirmed"));
     double unanswered = harm_total(result, "unanswered"), rejected = total(result, "messages.rejected");
     bool unasked = harm_total(result, "undelivered") > 0;
     bool all_unanswered = !unasked && !(rejected > 0) && missing <= unanswered;

@@ -18,7 +18,7 @@ enum severity {
 /* "lost messages" */
 const char *severity_words(enum severity severity);
 
-enum { HARM_KINDS = 17, HARM_PARTS_MAX = 5 };
+enum { HARM_KINDS = 18, HARM_PARTS_MAX = 6 };
 
 /* A harm in a run: a measure, less those of its parts that are other kinds or harmless. */
 struct harm_kind {

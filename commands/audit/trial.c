@@ -68,8 +68,8 @@ static void figures_read(const struct reading *reading)
         rejected += measure_of(reading, "messages.unanswered");
     } else {
         expired = fmax(expired, removed_for_good(reading) - discarded);
-        lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") - rejected -
-                              expired);
+        lost = fmax(lost, measure_of(reading, "messages.missing") - measure_of(reading, "messages.kept") -
+                              measure_of(reading, "messages.kept_unconfirmed") - rejected - expired);
     }
     figure_offer(reading, HARM_LOST, lost + harm_amount(harm_kind_named("lost_after_delivery"), measure_of, reading));
     if (reading->source->unsynced)

@@ -22,7 +22,9 @@ static const char *const usual_paths[] = {"messages.lost",
                                           "cost.frames_per_message"};
 
 /* Only if a run has a value above 0. */
-static const char *const rule_paths[] = {"messages.expired",
+static const char *const rule_paths[] = {"messages.unprocessed",
+                                         "messages.stuck",
+                                         "messages.expired",
                                          "messages.dead_lettered",
                                          "messages.dead_letters_lost",
                                          "messages.erased",

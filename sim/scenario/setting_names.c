@@ -87,6 +87,8 @@ static const struct setting {
     {"kafka*", "consumers.*.session-timeout", "session.timeout.ms", "the consumer; brokers accept 6 s to 30 min",
      .step_ns = NS_PER_MS, .least = 6000, .most = 1800000}, /* GroupCoordinatorConfig.java in 4.1.0 */
     {"kafka*", "consumers.*.heartbeat-interval", "heartbeat.interval.ms", "the consumer", .step_ns = NS_PER_MS},
+    {"kafka*", "consumers.*.heartbeat-timeout", "request.timeout.ms",
+     "the Java consumer; socket.timeout.ms in librdkafka", .step_ns = NS_PER_MS, .least = 10, .most = 300000},
     {"kafka*", "consumers.*.poll-timeout", "max.poll.interval.ms", "the consumer", .step_ns = NS_PER_MS},
     {"kafka*", "consumers.*.poll-records", "max.poll.records", .place = "the Java consumer"},
     {"kafka*", "consumers.*.commit", "enable.auto.commit", "the consumer", .words = "auto=true manual=false"},

@@ -61,7 +61,9 @@ static char *session_text(const struct detector_config *detector, const char *va
     int64_t session_ns = ns_later(detector->interval_ns, detector->alpha_ns);
     if (detector->kind != DETECTOR_FRESHNESS || !is_within(&limit, detector->interval_ns) ||
         !is_within(&limit, session_ns) || session_ns < 2 * detector->interval_ns)
-        return g_strdup_printf("%s (the controllers)" NO_VALUE "%s", limit.name, value);
+        return g_strdup_printf("%s (the controllers; whole milliseconds, and alpha at least the interval)" NO_VALUE
+                               "%s",
+                               limit.name, value);
     return g_strdup_printf("broker.heartbeat.interval.ms = %" PRId64 " and %s = %" PRId64 " (brokers and controllers)",
                            detector->interval_ns / NS_PER_MS, limit.name, session_ns / NS_PER_MS);
 }

@@ -57,6 +57,7 @@ struct history_totals { /* kept by the scheduler */
     uint64_t events; /* actions applied */
     uint64_t frames, frame_bytes, fsyncs, stored_bytes; /* heartbeats included */
     uint64_t heartbeats;
+    uint64_t forced_stops;
     uint64_t exercised[PROPERTY_COUNT], breaches[PROPERTY_COUNT];
     uint32_t violated; /* bits of enum property: broken where they are promised */
     uint32_t pending;  /* ... obligations still open at the end of the run, too recent to judge */

@@ -108,6 +108,13 @@ static void advice_tells_the_cost_of_a_lesser_aim(void **state)
                 "For the fastest confirms, choose a, at the cost of more lost messages; without that cost, choose c.");
 }
 
+static void advice_tells_of_a_loss_that_was_too_rare_for_advice_of_its_own(void **state)
+{
+    (void)state;
+    assert_says("variants", HARMED("a", "held", HARM("lost_after_delivery", 1, 2), 1) HARMED("b", "held", "", 3),
+                "For the fastest confirms, choose a, at the cost of more lost messages.");
+}
+
 static void harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst(void **state)
 {
     (void)state;
@@ -172,6 +179,7 @@ int main(void)
         cmocka_unit_test(advice_names_no_variant_that_failed_or_was_not_tested_or_had_avoidable_harm),
         cmocka_unit_test(advice_against_losses_counts_those_without_a_confirm),
         cmocka_unit_test(advice_tells_the_cost_of_a_lesser_aim),
+        cmocka_unit_test(advice_tells_of_a_loss_that_was_too_rare_for_advice_of_its_own),
         cmocka_unit_test(harm_that_differs_precedes_harm_that_is_alike_but_not_the_worst),
         cmocka_unit_test(a_sweep_counts_clear_wins_and_names_the_strongest_parameter),
         cmocka_unit_test(the_measure_that_differs_most_comes_first),

@@ -13,7 +13,8 @@
 
 static const struct key stop_keys[] = {
     {IN_FAULT, "stop", KEY_OWN,
-     .line = "graceful shutdown: hands over leadership, completes fsyncs, then closes its connections"},
+     .line = "graceful shutdown: hands over leadership, completes fsyncs, then closes its connections; after 10 s it "
+             "is killed"},
     {IN_FAULT, "grace", KEY_DURATION, FAULT_FIELD(grace_ns), .max = 3600 * NS_PER_S, .fallback = "10s",
      .line = "the program of 'crashq serve': time from SIGTERM to SIGKILL", .not_drawn = "it needs a real program"},
     {.name = NULL},
@@ -58,6 +59,7 @@ static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
     stop_complete_work(sim, actor);
     struct host_slot *host = &sim->host_slots[actor];
     bool restarts = host->restarts;
+    sim->totals.forced_stops += host->stops_by_ns != 0 && sim->now_ns >= host->stops_by_ns && !host->granted;
     host->stopped = host->stops_by_ns != 0 && host->pauses == 0;
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
