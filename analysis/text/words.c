@@ -19,6 +19,7 @@ static const struct {
     {"messages.dead_letters_lost", "lost dead letters", "dead letters that vanished on their way or in a later queue"},
     {"messages.erased", "erased messages", "confirmed and processed, and then lost by their log"},
     {"messages.stuck", "stuck messages", NULL},
+    {"messages.unprocessed", "unprocessed messages", "delivered, not processed, and no longer in a queue"},
     {"messages.timed_out", "consumer timeouts", NULL},
     {"alarms.blocked", "time of alarms", NULL},
     {"availability.fall_back.count", "fall-backs", NULL},
