@@ -21,8 +21,8 @@ static_assert(sizeof(struct ring) == 32, "no padding in stored structs");
 
 /* Reserves memory for `capacity` items. Returns false when the block is full. */
 bool ring_init(struct arena *block, struct ring *ring, uint32_t item_units, uint32_t capacity);
-/* The same for `count` rings, of which this is the first. Their items take turns in rows, so rings that are mostly empty
- * use few pages. ring_beside() makes the others. */
+/* The same for `count` rings, of which this is the first. Their items take turns in rows, so rings that are mostly
+ * empty use few pages. ring_beside() makes the others. */
 bool ring_init_shared(struct arena *block, struct ring *ring, uint32_t item_units, uint32_t capacity, uint32_t count);
 struct ring ring_beside(const struct ring *first, uint32_t number);
 /* Adds a zeroed item at the end; NULL: the ring is full. */

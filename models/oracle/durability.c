@@ -241,7 +241,8 @@ static bool live_has_replicas(const struct oracle *oracle, const struct live *li
     uint32_t holders = 0;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         holders += live_held_by(live, node) || (((live->wiped & state->damage.unsound) | state->doubted) >> node & 1);
-    return !queue_confirms_everywhere(state) || (live->flags & LIVE_UNEVEN) != 0 || holders >= state->config.min_in_sync;
+    return !queue_confirms_everywhere(state) || (live->flags & LIVE_UNEVEN) != 0 ||
+           holders >= state->config.min_in_sync;
 }
 
 /* From now on, the message must survive until a consumer settles it. */

@@ -33,7 +33,8 @@ static void the_library_gets_the_keys_of_a_producer(G_GNUC_UNUSED void **state)
                                  "linger.ms=5", NULL});
     library_has(kafka_producer_settings(scenario, &scenario->producers[1]),
                 (const char *[]){"acks=1", "enable.idempotence=false", "retries=0", "max.in.flight=9",
-                                 "message.timeout.ms=7000", "socket.timeout.ms=2000", "request.timeout.ms=2000", NULL});
+                                 "message.timeout.ms=7000", "socket.timeout.ms=2000", "request.timeout.ms=900000",
+                                 NULL});
     scenario_free(scenario);
 }
 

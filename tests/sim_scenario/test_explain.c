@@ -103,7 +103,7 @@ static const char *drawn_value(GRand *rand, const struct key *key)
     case KEY_DURATION:
         if (key->place == IN_SIZES)
             return one_of(rand, "1us|10ms");
-        if (key->max != 0 && key->max <= UINT64_C(60000000000))
+        if (key->max != 0 && key->max <= UINT64_C(900000000000))
             return key->zero && g_rand_boolean(rand) ? key->zero : one_of(rand, "1ms|1.000001s");
         return key->zero && g_rand_boolean(rand) ? key->zero
                : key->place == IN_MEASURES       ? one_of(rand, "1ms|1.000001s|90s") /* within the load phase */
