@@ -282,22 +282,20 @@ void durability_delivered(struct judgement *judgement)
 }
 
 /* The message need not survive any more. */
-static void durability_ends(struct judgement *judgement)
+static void durability_ends(struct oracle *oracle, const struct message *message)
 {
-    const struct observation *seen = judgement->seen;
-    struct oracle *oracle = judgement->oracle;
-    struct client_view *producer = message_producer(oracle, &seen->message);
+    struct client_view *producer = message_producer(oracle, message);
     if (producer == NULL)
         return;
-    if (!seqset_add(&oracle->arena, &producer->settled, seen->message.sequence, NULL))
+    if (!seqset_add(&oracle->arena, &producer->settled, message->sequence, NULL))
         oracle->full = 1;
-    struct live *live = producer_live(oracle, producer, seen->message.sequence);
+    struct live *live = producer_live(oracle, producer, message->sequence);
     if (live == NULL)
         return;
     live->flags = LIVE_DONE;
     live->held = 0;
     if (live_is_over(oracle, live))
-        live_end(oracle, producer, seen->message.sequence);
+        live_end(oracle, producer, message->sequence);
 }
 
 /* An acknowledgement settles the message. So does a rejection without requeue, unless its dead letter must arrive. */
@@ -309,15 +307,19 @@ void durability_acked(struct judgement *judgement)
     if (negative && (seen->flags & FRAME_REQUEUE) != 0)
         return;
     if (!negative || !routable(oracle, &seen->message) || !queue_state(oracle, seen->message.route)->config.passes_on)
-        durability_ends(judgement);
+        durability_ends(judgement->oracle, &seen->message);
 }
 
-/* An old leader may still remove messages, but the others do not follow it. */
+/* An old leader may still remove messages, but the others follow it only if it is elected again. */
 void durability_exhausted(struct judgement *judgement)
 {
-    const struct queue_state *queue = queue_state(judgement->oracle, judgement->seen->queue);
-    if (queue->config.replication != REPLICATION_PASSIVE || queue->primary == judgement->seen->actor)
-        durability_ends(judgement);
+    const struct observation *seen = judgement->seen;
+    const struct queue_state *queue = queue_state(judgement->oracle, seen->queue);
+    struct live *live = message_live(judgement->oracle, &seen->message);
+    if (queue->config.replication != REPLICATION_PASSIVE || queue->primary == seen->actor)
+        durability_ends(judgement->oracle, &seen->message);
+    else if (live != NULL && (queue->leading >> seen->actor & 1) != 0)
+        live->flags |= LIVE_DOOMED;
 }
 
 /* ---- automatic acknowledgements: messages on their way to a consumer ---- */
@@ -381,7 +383,10 @@ static void live_inherited(struct judgement *judgement, struct live *live, const
 {
     if (live->failures > 0)
         live->flags |= LIVE_UNSURE;
-    live_viewed(judgement, live, message);
+    if ((live->flags & LIVE_DOOMED) == LIVE_DOOMED && !live_held_by(live, judgement->seen->actor))
+        durability_ends(judgement->oracle, message);
+    else
+        live_viewed(judgement, live, message);
 }
 
 void durability_view(struct judgement *judgement, bool inherits)

@@ -47,7 +47,7 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
     const struct age *age = item_age(hearing->oracle, item);
     bool timed = circumstances->ttl_ns >= 0 && circumstances->now_ns != 0;
     bool bounded = age->known || circumstances->clocks == NULL; /* a wrong clock can read less than 0 */
-    bool early = timed && bounded && oldest_ns(hearing, item) < item->ttl_ns;
+    bool early = timed && bounded && item->ttl_ns > 0 && oldest_ns(hearing, item) < item->ttl_ns;
     rules_judge(hearing->judgement, PROPERTY_TTL, !early && rank_is_next(hearing, item),
                 early ? MISMATCH(EXPIRED_EARLY, (uint64_t)item->ttl_ns, age_ns(hearing, item))
                       : MISMATCH(REMOVED_NOT_NEXT, ledger_head_key(hearing)));

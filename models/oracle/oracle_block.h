@@ -41,6 +41,7 @@ enum live_flag {
     LIVE_RESENT = 32,   /* its producer sent it again, and a node accepted it again */
     LIVE_UNSURE = 64,   /* `failures` may be too high, because a node has crashed or a new leader begins */
     LIVE_DEPOSED = 128, /* ... too low, because a deposed leader has counted more and may be elected again */
+    LIVE_DOOMED = LIVE_UNEVEN | LIVE_DEPOSED, /* a deposed leader has removed it by a declared rule */
 };
 
 struct live_copies {  /* the copies of one message on one node */

@@ -246,6 +246,8 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
         members_observed(&judgement);
     else if (seen->kind == OBSERVE_ROLE || seen->kind == OBSERVE_PROPOSED)
         exposure_review(&judgement);
+    else if (seen->kind == (enum observation_kind)OBSERVE_LOSS)
+        topic_view(oracle, seen->queue)->term = 0; /* the next leader may repeat a term */
     else if (seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET)
         topics_review(&judgement);
     if (seen->kind == OBSERVE_QUIET || (seen->kind == OBSERVE_REVIEW && (seen->flags & REVIEW_LAST) != 0))
