@@ -186,6 +186,8 @@ void replica_boot(struct step *step, uint16_t queue)
     } else { /* the records that were read may not be safe yet */
         mark_if(&node->marks, MARK_RECOVERED_WITHOUT_POSITION, replica->unplaced);
         history_reset(node, queue, replica->history.last);
+        if (replica->settings.remembers)
+            producers_resume(node, queue);
         replica->view_unsafe = replica->data_unsafe = node->log.end;
         work_add(node, WORK_SYNC, queue);
         (replica->settings.fences ? fsync_hurry_views : fsync_hurry)(step);

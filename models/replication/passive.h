@@ -460,6 +460,7 @@ void lag_removed(struct step *step, uint16_t queue);                  /* a new i
 
 /* passive_producers.c. All need settings.remembers. */
 void producers_entered(struct node *node, uint16_t queue, const struct message *message);
+void producers_resume(struct node *node, uint16_t queue);
 void producers_undo(struct step *step, uint16_t queue, const struct message *message);                 /* one output */
 void producers_left(struct node *node, uint16_t queue, uint64_t place, const struct message *message); /* a leader */
 /* The next part of a copy. False: it has all producers. */

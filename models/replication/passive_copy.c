@@ -183,6 +183,21 @@ bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last)
     return first > end && first <= last && last <= COUNTER_MASK && seqset_append(&node->pool.arena, kept, first, last);
 }
 
+#define REPLACEMENT_OUTPUTS 7
+
+/* The messages from a replaced one on are not the leader's. They leave from the last one on, so that the numbers of
+ * their producers stay right if the copy is interrupted. Those for which the step has no room leave later. */
+static void copy_truncate(struct step *step, uint16_t queue, uint64_t place)
+{
+    struct node *node = step->node;
+    for (uint64_t last = UINT64_MAX; last != place;) {
+        last = step_has_room(step, 3 + REPLACEMENT_OUTPUTS) ? replica_last_place(node, queue) : place;
+        struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, last)};
+        producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
+        follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+    }
+}
+
 static bool copy_enter(struct step *step, uint16_t queue, const struct passive_copy_message *copied)
 {
     struct node *node = step->node;
@@ -196,8 +211,8 @@ static bool copy_enter(struct step *step, uint16_t queue, const struct passive_c
     }
     mark_if(&node->marks, MARK_COPY_REPLACES, ref.at != 0);
     if (ref.at != 0 && replica_at(node, queue)->settings.remembers)
-        producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
-    if (ref.at != 0)
+        copy_truncate(step, queue, copied->place);
+    else if (ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
     return follow_restore(step, queue, content_new(&node->pool, &copied->message), copied->place,
                           copied->message.failures);

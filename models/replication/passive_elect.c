@@ -117,6 +117,8 @@ static void history_restart(struct node *node, uint16_t queue)
     uint64_t index = replica->history.last.index, place = replica_last_place(node, queue);
     mark_hit(&node->marks, MARK_ELECTED_WITHOUT_POSITION);
     replica->unplaced = 0;
+    if (replica->settings.remembers)
+        producers_resume(node, queue);
     history_reset(node, queue, (struct position){.term = replica->term, .index = index > place ? index : place});
 }
 

@@ -128,6 +128,19 @@ void producers_copied(struct step *step, uint16_t queue, const struct passive_pr
     sequences_write(step, queue, part);
 }
 
+/* A copy that was interrupted may have lowered the numbers, but has not removed the messages that they stood for. Only
+ * a message without a gap before it counts, because an earlier one may have been replaced. */
+void producers_resume(struct node *node, uint16_t queue)
+{
+    struct entry_ref ref;
+    for (uint64_t place = 0; omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, place, &place, &ref.at);
+         place++) {
+        const struct message *message = content_at(&node->pool, entry_at(&node->pool, ref)->content);
+        if (message->sequence == UINT64_C(1) + sequence_of(node, queue, message->producer))
+            producers_entered(node, queue, message);
+    }
+}
+
 /* ---- the log ---- */
 
 void producers_pin(struct node *node, uint16_t queue)
