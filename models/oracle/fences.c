@@ -44,16 +44,17 @@ void fences_removed(struct judgement *judgement, uint32_t followers)
 }
 
 /* A node that has just started knows no leader for a moment, so it may support an election. Slow elections can go on
- * long after their fault. */
+ * long after their fault. Where a session is a connection, the restart of the leader ends it. */
 void fences_contested(struct judgement *judgement)
 {
     const struct set_view *set = set_view(judgement->oracle, judgement->seen->queue);
     const struct circumstances *given = judgement->circumstances;
     struct timing *timing = timing_of(judgement->oracle);
     bool leads = (queue_state(judgement->oracle, judgement->seen->queue)->leading >> set->leader & 1) != 0;
+    uint32_t restarted = timing->restarted & ~((uint32_t)given->broker->gets_sessions << set->leader);
     if (given->now_ns < given->broker->queue[judgement->seen->queue].session_ns)
         timing->spared_ns = 1 + given->now_ns;
-    else if (set->term != 0 && (timing->restarted & ~(1U << set->leader)) == 0 && (leads || timing->spared_ns != 0))
+    else if (set->term != 0 && restarted == 0 && (leads || timing->spared_ns != 0))
         fencing_judge(judgement, set->leader);
 }
 

@@ -8,7 +8,7 @@ struct timed_delivery {
     int64_t due_ns;
     uint64_t sequence;
     uint64_t view;
-    uint64_t reserved;
+    uint64_t unsent; /* 1: it timed out while its frame waited for the send window */
 };
 #define DELIVERY_UNITS (sizeof(struct timed_delivery) / UNIT_BYTES)
 
@@ -25,6 +25,15 @@ static void deliveries_forget(struct oracle *oracle, uint64_t first, uint64_t la
         arena_give(&oracle->arena, omap_remove(&oracle->arena, deliveries, first), DELIVERY_UNITS);
 }
 
+static void delivery_add(struct oracle *oracle, uint64_t key, const struct timed_delivery *delivery)
+{
+    uint32_t at = arena_take(&oracle->arena, DELIVERY_UNITS);
+    if (at != 0 && omap_put(&oracle->arena, &rules_state(oracle)->deliveries, key, at))
+        *(struct timed_delivery *)arena_at(&oracle->arena, at) = *delivery;
+    else
+        oracle->full = 1;
+}
+
 static void delivery_sent(const struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;
@@ -33,17 +42,16 @@ static void delivery_sent(const struct judgement *judgement)
     if (!audit_judges(oracle, seen->queue, PROPERTY_CONSUMER_TIMEOUT) || producer == NULL ||
         client_view(oracle, seen->connection / 2U)->config.auto_ack)
         return;
-    uint32_t at = arena_take(&oracle->arena, DELIVERY_UNITS);
     uint64_t key = delivery_key(seen->actor, seen->connection, seen->tag);
-    if (at == 0 || !omap_put(&oracle->arena, &rules_state(oracle)->deliveries, key, at)) {
-        oracle->full = 1;
-        return;
-    }
+    uint32_t at = omap_get(&oracle->arena, &rules_state(oracle)->deliveries, key);
     int64_t timeout_ns = judged_rules(judgement, seen->queue)->consumer_timeout_ns;
-    *(struct timed_delivery *)arena_at(&oracle->arena, at) =
-        (struct timed_delivery){.due_ns = ns_later(node_now_ns(judgement, seen->actor), timeout_ns),
-                                .sequence = seen->message.sequence,
-                                .view = view_number(oracle, producer)};
+    if (at != 0 && ((struct timed_delivery *)arena_at(&oracle->arena, at))->unsent)
+        deliveries_forget(oracle, key, key);
+    else
+        delivery_add(oracle, key,
+                     &(struct timed_delivery){.due_ns = ns_later(node_now_ns(judgement, seen->actor), timeout_ns),
+                                              .sequence = seen->message.sequence,
+                                              .view = view_number(oracle, producer)});
 }
 
 /* If only the message returns, its consumer still has it beside the next one. */
@@ -59,7 +67,7 @@ static void delivery_timed_out(struct judgement *judgement)
     if (!audit_judges(oracle, subject.route, PROPERTY_CONSUMER_TIMEOUT))
         return;
     uint64_t timeout_ns = (uint64_t)judged_rules(judgement, subject.route)->consumer_timeout_ns, held_ns = 0;
-    if (at != 0) {
+    if (at != 0 && !((struct timed_delivery *)arena_at(&oracle->arena, at))->unsent) {
         const struct timed_delivery *delivery = arena_at(&oracle->arena, at);
         subject = view_message(oracle, (uint32_t)delivery->view, delivery->sequence);
         int64_t now_ns = node_now_ns(judgement, seen->actor);
@@ -73,8 +81,11 @@ static void delivery_timed_out(struct judgement *judgement)
     if (early && audit_end(oracle, seen->actor, seen->connection)->blocked == 0)
         judge_breach(judgement, PROPERTY_CONSUMER_TIMEOUT, &subject,
                      MISMATCH(TIMEOUT_EARLY, timeout_ns, held_ns, slot_client(oracle, seen->connection)));
-    if (queue_state(oracle, subject.route)->config.retakes)
-        deliveries_forget(oracle, key, key);
+    if (!queue_state(oracle, subject.route)->config.retakes)
+        return;
+    deliveries_forget(oracle, key, key);
+    if (at == 0 && audit_end(oracle, seen->actor, seen->connection)->blocked != 0)
+        delivery_add(oracle, key, &(struct timed_delivery){.unsent = 1});
 }
 
 /* A timer needs no other node, so one calm interval is enough. */
@@ -83,8 +94,11 @@ static void deliveries_review(struct judgement *judgement)
     const struct oracle *oracle = judgement->oracle;
     const struct rules *rules = rules_state(oracle);
     uint32_t at = 0;
-    for (uint64_t key = 0; omap_ceiling(&oracle->arena, &rules->deliveries, key, &key, &at); key |= UINT32_MAX, key++) {
+    for (uint64_t key = 0; omap_ceiling(&oracle->arena, &rules->deliveries, key, &key, &at); key++) {
         const struct timed_delivery *oldest = arena_at(&oracle->arena, at);
+        if (oldest->unsent)
+            continue;
+        key |= UINT32_MAX;
         struct message subject = view_message(oracle, (uint32_t)oldest->view, oldest->sequence);
         int64_t timeout_ns = judged_rules(judgement, subject.route)->consumer_timeout_ns;
         int64_t slack_ns = judged_rules(judgement, subject.route)->consumer_tick_ns + ROUNDING_NS;
