@@ -36,7 +36,8 @@ void laggards_performed(const struct judgement *judgement)
     }
 }
 
-/* A follower that joins again may have less than before, and the leader forgets its acknowledgements. */
+/* A follower that joins again may have less than before, and the leader forgets its acknowledgements. It also
+ * ignores those of a follower that needs operations which it no longer has. */
 void laggards_heard(const struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
@@ -48,7 +49,8 @@ void laggards_heard(const struct judgement *judgement)
     } else if (seen->tag >> 32 == set->term && (uint32_t)seen->tag >= (uint32_t)set->operation) {
         follower->owed = 0;
     } else if (seen->tag >> 32 == set->term && (uint32_t)seen->tag >= follower->owed && follower->owed != 0) {
-        follower->caught_ns = follower->owed_ns;
+        if (set->operation - seen->tag <= judgement->circumstances->broker->operations_max)
+            follower->caught_ns = follower->owed_ns;
         follower_owes(judgement, follower);
     }
 }
