@@ -191,6 +191,17 @@ static bool fault_hit_program(struct simulator *sim, uint32_t fault, uint32_t ac
     return true;
 }
 
+/* A process that outlives the beginning of its shutdown runs again. */
+static void fault_wake(struct simulator *sim, uint32_t actor)
+{
+    for (uint64_t index = 0; index < sim->targets.count && sim->host_slots[actor].stop != 0; index++) {
+        const struct fault_target *target = vector_at(&sim->targets, index);
+        const struct fault_kind *kind = sim->scenario->faults[target->fault].kind;
+        if (target->actor == actor && kind->of_process && (kind->effects & FAULT_SILENCES))
+            kind->end(sim, target->fault, actor);
+    }
+}
+
 /* Returns false if the fault has no effect on this actor now. */
 static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
@@ -205,8 +216,10 @@ static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
     if (!reached || (kind->begin != NULL && !kind->begin(sim, fault, actor)))
         return false;
     fault_started(sim, fault, actor, actor);
-    if ((kind->effects & FAULT_CRASHES) && kind->disk != FAULT_FAILS_DISK)
+    if ((kind->effects & FAULT_CRASHES) && kind->disk != FAULT_FAILS_DISK) {
+        fault_wake(sim, actor);
         fault_end_of_process(sim, actor);
+    }
     if (kind->ends_with == NULL)
         fault_ended(sim, sim->targets.count - 1);
     else

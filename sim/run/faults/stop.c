@@ -79,7 +79,7 @@ static int64_t stop_hand_over(struct simulator *sim, uint32_t actor)
 static int64_t stop_ask_controller(struct simulator *sim, uint32_t node)
 {
     struct host_slot *host = &sim->host_slots[node];
-    if (host->stops_by_ns == 0 && host->pauses == 0)
+    if (host->stops_by_ns == 0)
         host->stops_by_ns = ns_later(sim->now_ns, STOP_PATIENCE_NS);
     if (host->granted || sim->now_ns >= host->stops_by_ns)
         return sim->now_ns;
@@ -96,8 +96,8 @@ static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
     return sim->shape->keeps_sessions && shape_is_node(sim->shape, actor);
 }
 
-/* Called again until the node can stop. A paused node does nothing before it stops. False: another fault is stopping
- * the node already. */
+/* Called again until the node can stop. A paused node does nothing before it stops, but a broker of Kafka is woken, as
+ * systemd does it. False: another fault is stopping the node already. */
 static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     if (sim->host_slots[actor].stop != 0)
