@@ -13,7 +13,7 @@
  * queues cost almost nothing. */
 #include <string.h>
 
-#include "models/oracle/audit.h"
+#include "models/oracle/timing.h"
 #include "models/oracle/working.h"
 
 /* ---- the nodes that work ---- */
@@ -385,16 +385,24 @@ static bool group_catches_up(const struct oracle *oracle, uint16_t queue)
     return !is_majority(oracle, state, level);
 }
 
+/* The nodes that no controller has a reason to fence. */
+static uint32_t nodes_heard(const struct oracle *oracle, const struct queue_state *state, uint32_t nodes)
+{
+    return state->config.fences && (oracle->config.timing & TIMING_SETS) ? nodes & timing_of(oracle)->control.heard
+                                                                         : nodes;
+}
+
 /* While a minority is away, the other replicas must be in sync all the same. */
 static void minority_review(struct judgement *judgement, uint16_t queue, uint32_t nodes, bool excused)
 {
     const struct queue_state *state = queue_state(judgement->oracle, queue);
+    uint32_t due = state->config.replicas & nodes_heard(judgement->oracle, state, nodes);
     if ((judgement->seen->flags & REVIEW_LAST) != 0) /* `serves` has taken its place */
         judge_exercise(judgement, PROPERTY_ANSWERED);
     if (judgement->oracle->config.audits && audit_judges(judgement->oracle, queue, PROPERTY_REDUNDANCY_RETURNS))
         obligation_review(judgement, queue, OVERDUE_REPLICAS, PROPERTY_REDUNDANCY_RETURNS, each_review,
                           !excused && state->config.elected && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
-                              (state->config.replicas & nodes & ~(uint32_t)state->in_sync) != 0);
+                              (due & ~(uint32_t)state->in_sync) != 0);
 }
 
 static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t nodes)
@@ -426,7 +434,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, uint32_t n
                       (excused & PROGRESS_DELIVERIES) == 0 && (state->waits & WAIT_DELIVERIES) != 0);
     if (state->config.replication == REPLICATION_PASSIVE && whole)
         obligation_review(judgement, queue, OVERDUE_REPLICAS, PROPERTY_REDUNDANCY_RETURNS, each_review,
-                          (excused & PROGRESS_REPLICAS) == 0 && queue_lacks_replicas(state, nodes));
+                          (excused & PROGRESS_REPLICAS) == 0 &&
+                              queue_lacks_replicas(state, nodes_heard(oracle, state, nodes)));
     if (!whole)
         minority_review(judgement, queue, nodes, (excused & PROGRESS_REPLICAS) != 0);
 }

@@ -67,3 +67,6 @@ variants:
                 w9: *patient, w10: *patient}
     producers: {p1: *usual, p2: *usual, p3: *usual, p4: *usual, p7: *usual, p8: *usual, p9: *usual, p10: *usual}
     faults: [{name: cut, at: uniform(4s..6s), cut: n1 <-> n2, for: 48s}]
+  two-kills:
+    duration: 32s
+    faults: [{name: kill, at: uniform(4s..5s), kill: n1, restart: 20s}, {name: next, at: uniform(10s..11s), kill: n2, restart: 14s}]
