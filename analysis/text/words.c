@@ -26,6 +26,7 @@ static const struct {
     {"availability.fall_back.at_risk", "time at risk", "time from a fall-back until followers had caught up"},
     {"messages.missing", "missing messages", "attempted and never delivered, with or without a confirm"},
     {"messages.duplicated", "messages processed twice", "processed again by a consumer"},
+    {"messages.unanswered", "messages without an answer", NULL},
     {"messages.rejected", "rejected messages", "refused by the broker"},
     {"availability.publish.requests", "publishes confirmed in time", "share confirmed within measures.deadline"},
     {"availability.delivery.requests", "messages delivered in time", "share delivered within measures.deadline"},
