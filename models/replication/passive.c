@@ -290,7 +290,7 @@ static void passive_timeout(struct node *node, uint16_t queue)
     replica->election.retried = replica->election.suspects = 0;
     if (replica->role == ROLE_LEADER)
         as_leader(replica)->absent |= (uint16_t)~nodes_present(node);
-    else
+    else if (replica->role == ROLE_CANDIDATE || !elect_awaits_named(node, queue))
         replica->election.candidacy = CANDIDACY_NOW;
     replica_changed(node, queue);
 }

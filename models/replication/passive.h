@@ -428,6 +428,7 @@ void elect_replied(struct step *step, uint16_t queue, uint16_t peer, uint64_t te
                    const struct passive_vote_reply *reply);
 void elect_count(struct step *step, uint16_t queue);  /* a candidate asks for votes, or wins */
 void elect_finish(struct step *step, uint16_t queue); /* ROLE_ELECT becomes ROLE_LEADER when its view is recorded */
+bool elect_awaits_named(const struct node *node, uint16_t queue);
 bool elect_is_wanted(const struct node *node, uint16_t queue); /* a majority has no leader */
 
 /* passive_fencing.c. All need settings.fences. */

@@ -88,6 +88,17 @@ static bool others_have_leader(const struct node *node, uint16_t queue)
     return false;
 }
 
+/* Kafka's controller names the first replica that is not fenced, even a silent one. The others wait for its session. */
+bool elect_awaits_named(const struct node *node, uint16_t queue)
+{
+    const struct replica *replica = replica_at(node, queue);
+    if (!replica->settings.fences || !node_gets_sessions(node))
+        return false;
+    uint32_t complete = replica->view.in_sync & (~(uint32_t)replica->doubted | fencing_barred(node, replica));
+    uint16_t named = elect_next_in_turn(node, queue);
+    return named != NODES_MAX && named != node->node && (complete >> named & 1) != 0;
+}
+
 static bool elect_may_start(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
@@ -98,7 +109,7 @@ static bool elect_may_start(const struct node *node, uint16_t queue)
         return (in_turn || (next && waited)) && !others_have_leader(node, queue) &&
                (replica->election.had_leader || (replica->view.in_sync & ~open) == 0 ||
                 (replica->settings.unclean && waited));
-    return (in_turn || waited) && elect_is_wanted(node, queue);
+    return (in_turn || (waited && !elect_awaits_named(node, queue))) && elect_is_wanted(node, queue);
 }
 
 static uint64_t elect_term(const struct node *node, uint16_t queue)

@@ -314,11 +314,14 @@ uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes)
     return nodes == 0 ? NODES_MAX : (uint16_t)__builtin_ctz(behind_first != 0 ? behind_first : nodes);
 }
 
-/* A leader that has stepped down comes last. If all candidates are doubted, the last leader comes first. */
+/* A leader that has stepped down comes last. If all candidates are doubted, the last leader comes first. The controller
+ * notices a crash only at the end of a session, so it can name a dead replica. */
 uint16_t fencing_next_leader(const struct node *node, const struct replica *replica)
 {
-    uint32_t present = fencing_electable(node, replica) & nodes_present(node) & ~(uint32_t)replica->fenced;
-    uint32_t complete = present & ~(uint32_t)replica->doubted, last = node_bit(replica->view.leader);
+    uint32_t alive = node_gets_sessions(node) ? UINT32_MAX : nodes_present(node);
+    uint32_t unfenced = ~(uint32_t)replica->fenced, unnoticed = fencing_barred(node, replica) & unfenced;
+    uint32_t present = fencing_electable(node, replica) & alive & unfenced;
+    uint32_t complete = (present & ~(uint32_t)replica->doubted) | unnoticed, last = node_bit(replica->view.leader);
     const uint32_t ranks[] = {complete & replica->view.in_sync & ~last, complete & replica->view.in_sync,
                               complete & replica->view.eligible, present & last};
     for (uint32_t i = 0; i < sizeof ranks / sizeof *ranks; i++)
