@@ -17,6 +17,7 @@ const struct compared_measure compared_measures[COMPARED_MEASURES] = {
     {"unanswered", "without an answer", "messages.unanswered", MEASURE_COUNT},
     {"publish_outages", "total outage of publishing", "outage.publish.total", MEASURE_SECONDS},
     {"delivery_outages", "total outage of delivery", "outage.delivery.total", MEASURE_SECONDS},
+    {"missing", "never delivered", "messages.missing", MEASURE_COUNT},
     {"consumed", "processed", "messages.consumed", MEASURE_COUNT},
     {"expired", "expired or dropped", "messages.expired", MEASURE_COUNT},
     {"dead_lettered", "dead-lettered", "messages.dead_lettered", MEASURE_COUNT},

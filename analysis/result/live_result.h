@@ -16,8 +16,8 @@ struct compared_measure {
     const char *path; /* below queues.NAME */
     enum measure_unit unit;
 };
-#define COMPARED_MEASURES 16
-#define COMPARED_ALWAYS 10 /* the others only in a scenario with rules */
+#define COMPARED_MEASURES 17
+#define COMPARED_MISSING 10 /* only without confirms. Those before: always. Those behind: in a scenario with rules */
 extern const struct compared_measure compared_measures[COMPARED_MEASURES];
 
 struct json_object;

@@ -54,12 +54,15 @@ static void machines_json(struct json *json, const GArray *machines)
     json_close(json, '}');
 }
 
-static size_t compared_count(const struct scenario *scenario)
+/* Without confirms no message counts as lost, so only the missing ones show a loss. */
+static bool is_compared(const struct scenario *scenario, uint32_t queue, size_t measure)
 {
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        if (rules_are_observed(&scenario->queues[i].rules))
-            return COMPARED_MEASURES;
-    return COMPARED_ALWAYS;
+    bool compared = measure < COMPARED_MISSING;
+    for (uint32_t i = 0; measure == COMPARED_MISSING && i < scenario->producer_count; i++)
+        compared |= !scenario->producers[i].confirms && scenario_producer_enters(&scenario->producers[i], queue);
+    for (uint32_t i = 0; measure > COMPARED_MISSING && i < scenario->queue_count; i++)
+        compared |= rules_are_observed(&scenario->queues[i].rules);
+    return compared;
 }
 
 char *measurement_text(const struct live_plan *plan, const struct experiment *experiment, const GArray *machines)
@@ -73,7 +76,9 @@ char *measurement_text(const struct live_plan *plan, const struct experiment *ex
     for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++) {
         json_open(&json, NULL, '{');
         json_string(&json, "name", experiment->scenario->queues[queue].name);
-        for (size_t i = 0; i < compared_count(experiment->scenario); i++) {
+        for (size_t i = 0; i < COMPARED_MEASURES; i++) {
+            if (!is_compared(experiment->scenario, queue, i))
+                continue;
             g_autofree double *values = queue_values(experiment, queue, &compared_measures[i]);
             json_open(&json, compared_measures[i].key, '[');
             json.one_line = TRUE;

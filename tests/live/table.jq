@@ -11,7 +11,7 @@ def figure: {"availability.publish.max_gap": "the outage of publishing", "outage
   "availability.delivery.max_gap": "the outage of delivery", "outage.delivery.total": "the outage of delivery",
   "availability.publish.connections_lost": "lost connections", "availability.delivery.connections_lost": "lost connections",
   "messages.lost": "lost messages", "messages.rejected": "rejected publishes", "messages.unanswered": "unanswered publishes",
-  "messages.duplicated": "duplicates", "messages.consumed": "processed messages"}[.measure]
+  "messages.missing": "missing messages", "messages.duplicated": "duplicates", "messages.consumed": "processed messages"}[.measure]
   // if .measure | startswith("wait_") then "the waits of priorities" else "messages that rules remove" end;
 def shown($side): "\(.[$side].median | short)\(if .measure | test("gap|total|wait_") then " s" else "" end)";
 
