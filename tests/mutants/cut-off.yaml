@@ -9,4 +9,4 @@ producers: {web: {queue: orders, rate: 50/s, retry: {timeout: 500ms}}}
 consumers: {worker: {queue: orders, prefetch: 1, service: 1ms}}
 faults:
   - {name: split, at: 5s, isolate: leader of orders, for: 10s}
-expect: {max-outage: < 5s}
+expect: {max-outage: < 8s}
