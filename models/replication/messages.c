@@ -9,7 +9,8 @@
  *   VIEW_REQUEST  RECORD                                                                                 report
  *   VIEW_REPLY    RECORDED                                 version                                       report
  *   FENCED        FENCED                                                                    term         report
- *   OPERATION     SHIP           operation_flags[kind]     term - its term     its index    place        message
+ *   OPERATION     SHIP           operation_flags[kind]     term - its term     its index    hidden,      message
+ *                                                                                           place
  *   ACK           SHIPPED                                                      safe.index   safe.term    report
  *   REWIND        REWIND                                                       its index    its term
  *   COPY_BEGIN    COPY           FIRST
@@ -36,6 +37,7 @@
 #include "models/base/check.h"
 
 #define JOIN_PLACE_SHIFT 16
+#define HIDDEN_SHIFT 48
 #define ELIGIBLE_SHIFT 48 /* in view.data_epoch */
 
 static const uint8_t operation_flags[] = {
@@ -119,12 +121,12 @@ static struct passive_join join_decode(const struct frame *frame)
 
 static void operation_encode(const struct passive_operation *operation, struct frame *frame)
 {
-    CHECK(frame->term - operation->position.term <= UINT32_MAX);
+    CHECK(frame->term - operation->position.term <= UINT32_MAX && operation->place >> HIDDEN_SHIFT == 0);
     frame->kind = FRAME_SHIP;
     frame->flags = operation_flags[operation->kind];
     frame->count = (uint32_t)(frame->term - operation->position.term);
     frame->tag = operation->position.index;
-    frame->hint = operation->place;
+    frame->hint = (uint64_t)operation->hidden << HIDDEN_SHIFT | operation->place;
     frame->message = operation->message;
 }
 
@@ -135,7 +137,8 @@ static void operation_decode(const struct frame *frame, struct passive_operation
                           : has_flag(frame, FRAME_REQUEUE) ? OPERATION_FAIL
                           : has_flag(frame, FRAME_SETTLE)  ? OPERATION_LEAVE
                                                            : OPERATION_ENTER;
-    ret_operation->place = frame->hint;
+    ret_operation->hidden = (uint16_t)(frame->hint >> HIDDEN_SHIFT);
+    ret_operation->place = frame->hint & ((UINT64_C(1) << HIDDEN_SHIFT) - 1);
     ret_operation->message = frame->message;
 }
 

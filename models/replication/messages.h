@@ -84,7 +84,8 @@ struct passive_fenced {
 struct passive_operation {
     struct position position; /* its term is at most the sender's, and less than 2^32 below it */
     enum operation_kind kind;
-    uint64_t place;         /* of the message; 0 for OPERATION_BEGIN */
+    uint16_t hidden;        /* 1 + how many operations up to this one the leader hides from consumers; 0: not told */
+    uint64_t place;         /* of the message, below 2^48; 0 for OPERATION_BEGIN */
     struct message message; /* with the number of its failed deliveries after this operation */
 };
 

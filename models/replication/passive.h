@@ -36,6 +36,7 @@
  *   passive_copy.c       a follower that has missed too many gets a copy of the queue
  *   passive_damage.c     a node whose log was damaged reports its repair, or the loss of the queue
  *   passive_fencing.c    Kafka's controllers decide which nodes are gone, and which replicas can be elected
+ *   passive_watermark.c  which messages consumers may get
  *   passive_lag.c        a follower that lags for too long leaves the in-sync set
  *   passive_producers.c  the last message of each producer, by which a leader recognises a repeated one
  *   passive_peers.c      connections, and the messages that wait for them; passive_receive.c takes incoming ones */
@@ -113,6 +114,7 @@ struct remote {
             uint64_t known;  /* it has the messages up to this place, and perhaps some that have left since */
         };
         struct position rewind_to; /* REMOTE_REWINDS */
+        uint64_t answered;         /* REMOTE_FOLLOWS: the last operation for its open fetch; 0: none has left yet */
     };
     uint8_t notices; /* bits of enum notice */
     uint8_t state;   /* enum remote_state */
@@ -265,6 +267,7 @@ static_assert(sizeof(struct replica) == 392, "no padding in stored structs");
 struct extension {
     int64_t session_ns, lag_ns; /* see struct queue_config */
     /* passive_fencing.c */
+    uint64_t watermark;   /* passive_watermark.c: 1 + the last operation that consumers may get; 0: unknown */
     uint64_t complete_at; /* 1 + the operation of its leader with which a doubted follower is complete; 0: unknown */
     struct {
         uint16_t missed, unmet; /* see struct passive_sessions */
@@ -279,7 +282,7 @@ struct extension {
     uint64_t written_from; /* 1 + the position at which it began; 0: none is in progress */
     struct omap sequences; /* producer -> its last message */
 };
-static_assert(sizeof(struct extension) == 112, "no padding in stored structs");
+static_assert(sizeof(struct extension) == 120, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
 {
@@ -451,6 +454,13 @@ uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes); /* NO
 uint16_t fencing_next_leader(const struct node *node, const struct replica *replica);
 /* The eligible replicas of the view that follows the present one with this in-sync set. */
 uint16_t fencing_eligible(const struct replica *replica, uint32_t in_sync);
+
+/* passive_watermark.c */
+/* A leader computes leadership.hidden. `replicated`: the last operation that all awaited followers have. */
+void watermark_advance(struct node *node, uint16_t queue, uint64_t replicated, bool enough_in_sync);
+uint16_t watermark_told(const struct node *node, uint16_t queue, uint64_t index); /* see struct passive_operation */
+void watermark_heard(struct node *node, uint16_t queue, const struct passive_operation *shipped);
+void watermark_new_set(struct node *node, uint16_t queue); /* a follower has a later view of the same term */
 
 /* passive_lag.c. All need a leader with settings.lags. */
 void lag_review(struct step *step, uint16_t queue, bool in_step); /* `in_step`: the timer has just fired */

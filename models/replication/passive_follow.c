@@ -227,6 +227,8 @@ static bool follow_in_order(struct step *step, uint16_t queue, const struct pass
         follow_failures(step, queue, shipped->place, operation.failures, next.index);
     }
     history_append(node, queue, &operation);
+    if (replica->settings.fences)
+        watermark_heard(node, queue, shipped);
     if (shipped->kind == OPERATION_BEGIN) /* the view record tells a recovery the term of the next operations */
         follow_placed(step, queue, PLACED_BY_EPOCH);
     follow_acknowledge(step, queue);

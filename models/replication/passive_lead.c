@@ -5,6 +5,9 @@
  * state, as a difference to its own (passive_copy.c). If the replica has operations that the leader lacks, it must
  * first go back to the last position that both can have (REWIND).
  *
+ * With fencing, a follower fetches, as in Kafka: the leader answers with the operations that it has, and sends more
+ * only after the acknowledgement. So a follower that is paused or cut off finds one answer, not all that it has missed.
+ *
  * Operations can be delayed (ship_every_ns, ship_delay_ns). Their times are only compared with each other, never with
  * the present: a process that was paused arms its timer for times that have passed, and the host fires it at once.
  *
@@ -158,13 +161,19 @@ void lead_joined(struct node *node, uint16_t queue, uint16_t peer, const struct 
     }
 }
 
+/* Whether the follower has all earlier answers, and waits for the next one. */
+static bool remote_fetches(const struct replica *replica, const struct remote *remote)
+{
+    return replica->settings.fences && remote->state == REMOTE_FOLLOWS && remote->answered == 0;
+}
+
 void lead_note_caught_up(struct node *node, uint16_t queue, uint16_t peer)
 {
     struct remote *remote = remote_at(node, queue, peer);
     const struct replica *replica = replica_at(node, queue);
     bool outside = !((replica->view.in_sync | node->suspected | replica->fenced | replica->doubted) >> peer & 1);
-    if (replica->settings.lags && lead_has_data(node, queue, peer)) /* confirms would wait for the rest */
-        return;
+    if (replica->settings.lags && lead_has_data(node, queue, peer) && !remote_fetches(replica, remote))
+        return; /* confirms would wait for the rest */
     if (outside && remote->state == REMOTE_FOLLOWS && (remote->flags & REMOTE_ACKED) && remote->acked >= remote->target)
         remote->flags |= REMOTE_CAUGHT_UP;
 }
@@ -181,6 +190,11 @@ void lead_acknowledged(struct node *node, uint16_t queue, uint16_t peer, uint64_
     remote->flags |= REMOTE_ACKED;
     if (remote->acked < ack->safe.index)
         remote->acked = ack->safe.index;
+    if (remote->answered != 0 && remote->acked >= remote->answered) {
+        remote->answered = 0;
+        if (lead_has_data(node, queue, peer))
+            work_add(node, WORK_SEND + peer, queue);
+    }
     bool member = (replica->view.in_sync >> peer & 1) != 0;
     if (as_leader(replica)->lagging != 0)
         lag_acknowledged(node, queue, peer);
@@ -198,8 +212,9 @@ bool lead_has_data(const struct node *node, uint16_t queue, uint16_t peer)
     const struct remote *remote = remote_at(node, queue, peer);
     if (replica->role != ROLE_LEADER || remote->state == REMOTE_WAITS)
         return false;
-    return remote->state != REMOTE_FOLLOWS || remote->next <= as_leader(replica)->released ||
-           remote->next < history_first(node, queue);
+    if (remote->state != REMOTE_FOLLOWS || remote->next < history_first(node, queue))
+        return true;
+    return remote->next <= (remote->answered != 0 ? remote->answered : as_leader(replica)->released);
 }
 
 void operation_message(const struct node *node, uint16_t queue, uint64_t index, struct passive_message *ret_message)
@@ -210,6 +225,7 @@ void operation_message(const struct node *node, uint16_t queue, uint64_t index, 
     shipped->position = (struct position){.term = operation->term, .index = index};
     shipped->kind = (enum operation_kind)operation->kind;
     shipped->place = operation->place;
+    shipped->hidden = replica_at(node, queue)->settings.fences ? watermark_told(node, queue, index) : 0;
     shipped->message =
         operation->content.at != 0 ? content_message(&node->pool, operation->content) : (struct message){0};
     shipped->message.failures = operation->failures;
@@ -234,6 +250,8 @@ bool lead_next_message(struct node *node, uint16_t queue, uint16_t peer, struct 
     if (remote->state == REMOTE_COPIES)
         return copy_next(node, queue, remote, ret_message);
     if (remote->state == REMOTE_FOLLOWS && remote->next >= history_first(node, queue)) {
+        if (remote_fetches(replica_at(node, queue), remote))
+            remote->answered = as_leader(replica_at(node, queue))->released;
         operation_message(node, queue, remote->next++, ret_message);
         return true;
     }

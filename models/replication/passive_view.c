@@ -174,6 +174,8 @@ void view_requested(struct step *step, uint16_t queue, uint16_t peer, const stru
         term_raise(node, queue, view->term, (uint16_t)(1 + peer));
     if (newer)
         replica->view = *view;
+    if (newer && !changes)
+        watermark_new_set(node, queue);
     if (raised || newer)
         view_store(step, queue);
     remote_notify(node, queue, peer, NOTICE_VIEW_REPLY);
@@ -244,20 +246,6 @@ static bool enough_in_sync(const struct node *node, uint16_t queue)
     return (committed < proposed ? committed : proposed) >= replica->settings.min_in_sync;
 }
 
-/* The high watermark of Kafka. With fencing it stands still while too few replicas are in sync, so that an eligible
- * replica has all that a consumer got (Partition.scala: maybeIncrementLeaderHW, in 3.8.0 and 4.1.0). */
-static void visible_advance(struct node *node, uint16_t queue, uint64_t replicated)
-{
-    const struct replica *replica = replica_at(node, queue);
-    struct leadership *leadership = leadership_at(node, queue);
-    uint64_t *shown = &as_leader(replica)->shown;
-    uint64_t visible = leadership->hidden == 0 ? replica->history.last.index : leadership->hidden - 1;
-    if (replica->settings.extended && *shown < visible)
-        *shown = visible;
-    bool stands = replica->settings.fences && !enough_in_sync(node, queue);
-    leadership->hidden = (stands ? *shown : replicated) + 1; /* 0 without a follower */
-}
-
 /* With CONFIRM_AFTER_ONE, the follower must be in both sets. Otherwise the next election could succeed without it. */
 static void commit_advance(struct node *node, uint16_t queue)
 {
@@ -266,11 +254,11 @@ static void commit_advance(struct node *node, uint16_t queue)
     uint32_t set = as_leader(replica)->committed | replica->view.in_sync;
     struct leadership *leadership = leadership_at(node, queue);
     work_add(node, WORK_RELEASE, queue);
+    leadership->rejects = !enough_in_sync(node, queue);
     if (replica->settings.delivers_committed) {
-        visible_advance(node, queue, acked_by_all(node, queue, (set | joining) & ~self));
+        watermark_advance(node, queue, acked_by_all(node, queue, (set | joining) & ~self), !leadership->rejects);
         work_add(node, WORK_DELIVER, queue);
     }
-    leadership->rejects = !enough_in_sync(node, queue);
     if (leadership->rejects) {
         mark_hit(&node->marks, MARK_TOO_FEW_IN_SYNC);
         leadership->committed = 0;

@@ -81,7 +81,8 @@ static struct members passive_members(const struct passive_message *message)
     case PASSIVE_OPERATION:
         position_members(&list, &message->operation.position, UINT32_MAX);
         MEMBER(&list, message->operation.kind, OPERATION_FAIL);
-        MEMBER(&list, message->operation.place, ANY);
+        MEMBER(&list, message->operation.hidden, UINT16_MAX);
+        MEMBER(&list, message->operation.place, (UINT64_C(1) << 48) - 1);
         MEMBER(&list, message->operation.message, ANY);
         break;
     case PASSIVE_ACK:

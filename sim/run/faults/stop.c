@@ -97,7 +97,7 @@ static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
 }
 
 /* Called again until the node can stop. A paused node does nothing before it stops, but a broker of Kafka is woken, as
- * systemd does it. False: another fault is stopping the node already. */
+ * in `crashq live`. False: another fault is stopping the node already. */
 static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     if (sim->host_slots[actor].stop != 0)
