@@ -4,7 +4,7 @@
  *      Otherwise, the part that went away is to be explained.
  *   2. Omit each of the nearest suspects alone. Those whose absence removes this part are needed together.
  *   3. If there is none, omit more and more suspects until this part is gone, and then put back each one that does not
- *      bring it back.
+ *      bring it back. Those whose absence in step 2 has halved the harm are causes, too.
  *
  * One repetition answers for all harms that are settled when it stops. */
 #include "commands/experiment/proof.h"
@@ -278,8 +278,8 @@ static gint nearer_first(gconstpointer a, gconstpointer b, gpointer context)
     return distances_ns[0] < distances_ns[1] ? -1 : distances_ns[0] > distances_ns[1];
 }
 
-/* Step 2. False: a repetition was not possible. */
-static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest)
+/* Step 2. It adds the suspects that at least double the harm to `doubling`. False: a repetition was not possible. */
+static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest, GArray *doubling)
 {
     for (guint i = 0; i < MIN(nearest->len, SINGLES_MAX); i++) {
         guint suspect = g_array_index(nearest, guint, i);
@@ -291,9 +291,12 @@ static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray
         if (left <= inquiry->gone) {
             g_array_append_val(harm->faults, suspect);
             harm->remaining = MAX(harm->remaining, left);
-        } else if (left <= harm->amount / 2 && (harm->aggravating == 0 || left < harm->milder)) {
-            harm->aggravating = 1 + suspect;
-            harm->milder = left;
+        } else if (left <= harm->amount / 2) {
+            g_array_append_val(doubling, suspect);
+            if (harm->aggravating == 0 || left < harm->milder) {
+                harm->aggravating = 1 + suspect;
+                harm->milder = left;
+            }
         }
     }
     return true;
@@ -330,6 +333,21 @@ static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const
     return harm->faults->len == 1 ? FINDING_NEEDED : finding;
 }
 
+/* The group of step 3 suffices to remove the harm, but perhaps not to cause it. */
+static enum finding group_complete(struct harm *harm, const GArray *doubling, enum finding finding)
+{
+    for (guint i = 0; i < doubling->len && finding != FINDING_UNPROVED; i++) {
+        guint suspect = g_array_index(doubling, guint, i), at = 0;
+        while (at < harm->faults->len && g_array_index(harm->faults, guint, at) != suspect)
+            at++;
+        if (at < harm->faults->len)
+            continue;
+        g_array_append_val(harm->faults, suspect);
+        finding = FINDING_PARTS;
+    }
+    return finding;
+}
+
 static gint index_order(gconstpointer a, gconstpointer b)
 {
     return *(const guint *)a < *(const guint *)b ? -1 : *(const guint *)a > *(const guint *)b;
@@ -351,11 +369,12 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
     for (guint suspect = 0; suspect < harm->suspects; suspect++)
         g_array_append_val(nearest, suspect);
     g_array_sort_with_data(nearest, nearer_first, inquiry);
-    bool complete = needed_find(inquiry, harm, nearest);
+    g_autoptr(GArray) doubling = g_array_new(FALSE, FALSE, sizeof(guint));
+    bool complete = needed_find(inquiry, harm, nearest, doubling);
     if (harm->faults->len > 0)
         return FINDING_NEEDED;
     harm->aggravating = 0;
-    return complete ? group_find(inquiry, harm, nearest) : FINDING_UNPROVED;
+    return complete ? group_complete(harm, doubling, group_find(inquiry, harm, nearest)) : FINDING_UNPROVED;
 }
 
 static void harm_prove(struct inquiry *inquiry, guint index)
