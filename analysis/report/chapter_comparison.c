@@ -2,6 +2,7 @@
 #include "analysis/figure/door.h"
 #include "analysis/report/bounds.h"
 #include "analysis/report/conclusion.h"
+#include "analysis/report/entries.h"
 #include "analysis/report/parts.h"
 
 enum { COLUMNS_MAX = 5, STORIES_MAX = 3 };
@@ -105,6 +106,16 @@ static void figures_add(const struct subject *subject)
     seeds_figure_add(subject);
 }
 
+static char *permitted_words(struct json_object *variant)
+{
+    g_autoptr(GPtrArray) nouns = g_ptr_array_new();
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (entry_harm(variant, kind).centre > 0)
+            g_ptr_array_add(nouns, (gpointer)kind->noun);
+    g_autofree char *list = list_words(nouns);
+    return nouns->len > 0 ? g_strdup_printf("Permitted harm: %s.", list) : g_strdup("");
+}
+
 /* An earlier release stored the failures only in the folder of the variant. */
 static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
                          struct json_object *run)
@@ -115,7 +126,7 @@ static void verdict_fill(const struct subject *subject, struct page_table *table
     g_autofree char *reason = g_strconcat(failures, *failures != '\0' && *untested != '\0' ? " " : "", untested, NULL);
     cell_add(table, field_text(variant, "name"));
     cell_add(table, field_text(variant, "verdict"));
-    cell_add(table, reason);
+    cell_take(table, outcome == CASE_PASSED && *reason == '\0' ? permitted_words(variant) : g_strdup(reason));
     row_mark(table, outcome != CASE_PASSED);
     chapter_case(subject->chapter, outcome, reason, "variant %s", field_text(variant, "name"));
 }

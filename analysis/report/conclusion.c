@@ -167,6 +167,16 @@ static bool entry_is_lossless(struct json_object *entry)
     return entry_is_decided(entry) && entry_interval(entry, "messages.lost").centre == 0 && !entry_has_loss(entry);
 }
 
+static void lossless_say(struct chapter *chapter, const GPtrArray *names, GPtrArray *entries)
+{
+    bool expired = false;
+    for (guint i = 0; i < entries->len; i++)
+        expired = expired || entry_harm(entries->pdata[i], harm_kind_named("expired")).centre > 0;
+    g_autofree char *bound = bound_sentence_of_all(entries, "a loss");
+    g_autofree char *limit = g_strconcat(expired ? ", apart from those that expired. " : ". ", bound, NULL);
+    names_say(chapter, SEVERITY_NONE, "No run lost a confirmed message with", names, limit);
+}
+
 static void variants_without_loss(struct chapter *chapter, struct json_object *variants)
 {
     g_autoptr(GPtrArray) safe = g_ptr_array_new(), bounded = g_ptr_array_new();
@@ -177,8 +187,24 @@ static void variants_without_loss(struct chapter *chapter, struct json_object *v
         g_ptr_array_add(safe, entry_name(variant));
         g_ptr_array_add(bounded, variant);
     }
-    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
-    names_say(chapter, SEVERITY_NONE, "No run lost a confirmed message with", safe, limit);
+    lossless_say(chapter, safe, bounded);
+}
+
+/* Only if it is true of each entry with this outage. */
+static void slow_service_append(GString *text, struct json_object *entries, const struct harm_kind *kind)
+{
+    struct json_object *entry, *slowest = NULL;
+    double most = 0;
+    for (guint i = 0; kind != NULL && (entry = field_item(entries, "", i)) != NULL; i++) {
+        double wait = field_number(field(field(entry, "harm"), kind->key), "slow_service");
+        if (entry_harm(entry, kind).centre > 0 && isnan(wait))
+            return;
+        slowest = wait > most ? entry : slowest;
+        most = fmax(most, wait);
+    }
+    g_autofree char *slow = entry_slow_service(slowest, kind);
+    if (slow != NULL)
+        g_string_append_printf(text, " %s", slow);
 }
 
 static void variants_rank(struct chapter *chapter, struct json_object *variants, const char *path, const char *subject)
@@ -204,6 +230,7 @@ static void variants_rank(struct chapter *chapter, struct json_object *variants,
         g_string_append_printf(text, " is %s with %s, and not clearly higher with %s. It reaches %s with %s.", low,
                                entry_name(ranking.lowest), others, high, entry_name(ranking.highest));
     }
+    slow_service_append(text, variants, harm_kind_at(path));
     chapter_harm(chapter, severity, "%s", text->str);
 }
 
@@ -312,8 +339,7 @@ static void points_without_loss(struct chapter *chapter, const struct grid *grid
         if (incomplete)
             g_ptr_array_add(missing, grid_name(grid, variant));
     }
-    g_autofree char *bound = bound_sentence_of_all(bounded, "a loss"), *limit = g_strconcat(". ", bound, NULL);
-    names_say(chapter, SEVERITY_NONE, "No run lost a confirmed message with", safe, limit);
+    lossless_say(chapter, safe, bounded);
     names_say(chapter, SEVERITY_UNFINISHED, "Some messages never reached a consumer with", missing, ".");
 }
 
@@ -404,6 +430,7 @@ static void points_rank(struct chapter *chapter, const struct grid *grid, const 
     }
     if (!g_str_equal(low, high))
         strongest_append(text, grid, path);
+    slow_service_append(text, grid->points, harm_kind_at(path));
     chapter_harm(chapter, ranking_severity(&ranking, path), "%s", text->str);
 }
 

@@ -56,6 +56,15 @@ char *entry_harm_words(struct json_object *entry, const struct harm_kind *kind)
                            queues->len > 0 ? ", in " : "", names);
 }
 
+char *entry_slow_service(struct json_object *entry, const struct harm_kind *kind)
+{
+    double slowest = kind != NULL ? field_number(field(field(entry, "harm"), kind->key), "slow_service") : NAN;
+    g_autofree char *time = value_words(MEASURE_SECONDS, slowest);
+    return isnan(slowest)
+               ? NULL
+               : g_strdup_printf("Service was slow, but did not stop: no message waited for more than %s.", time);
+}
+
 /* Runs with little chance in them have intervals so narrow that a trifle would separate them. */
 bool is_clearly_above(struct interval upper, struct interval lower)
 {

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "analysis/report/causes.h"
+#include "analysis/report/entries.h"
 #include "analysis/report/run_answers.h"
 
 static double outage_length(struct json_object *outage)
@@ -86,6 +87,10 @@ static void side_answer_add(const struct subject *subject, bool delivery)
                         outages_are_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
     }
     slowest_append(text, result, delivery, longest.most);
+    g_autofree char *slow =
+        entry_slow_service(field(result, "summary"), harm_kind_named(delivery ? "delivery_outage" : "publish_outage"));
+    if (slow != NULL)
+        g_string_append_printf(text, " %s", slow);
     chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 

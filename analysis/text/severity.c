@@ -31,7 +31,7 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
      .path = "messages.dead_letters_lost"},
     {"erased", SEVERITY_LOST, "erased messages", "Processed messages were erased from a log",
      .path = "messages.erased"},
-    {"expired", SEVERITY_UNFINISHED, "expired messages", "Messages were expired, dropped or purged",
+    {"expired", SEVERITY_UNFINISHED, "expired messages", "Undelivered messages were expired, dropped or purged",
      .path = "messages.expired"},
     {"discarded", SEVERITY_UNFINISHED, "discarded messages", "Messages were discarded after a delivery",
      .path = "messages.discarded"},

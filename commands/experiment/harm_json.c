@@ -20,6 +20,21 @@ double run_harm(const struct scenario *scenario, const struct run_result *run, s
     return harm_amount(&harm_kinds[kind], value_of_run, run);
 }
 
+/* The longest wait of a message, if the outage is a series of much shorter waits that all ended well. Otherwise NAN. */
+static double slow_service(const struct experiment *experiment, const struct harm_kind *kind, double outage)
+{
+    bool delivery = kind == harm_kind_named("delivery_outage");
+    double slowest = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        double wait = result_value(run, delivery ? "latency.delivery.max" : "latency.confirm.max");
+        if (isnan(wait) || result_value(run, "messages.missing") > 0 || result_value(run, "error_rate.publish") > 0)
+            return NAN;
+        slowest = fmax(slowest, wait);
+    }
+    return (delivery || kind == harm_kind_named("publish_outage")) && outage > 4 * slowest ? slowest : NAN;
+}
+
 void harm_json(struct json *json, const struct experiment *experiment)
 {
     guint runs = experiment->results->len;
@@ -40,6 +55,9 @@ void harm_json(struct json *json, const struct experiment *experiment)
         json_unsigned(json, "runs", count);
         json_number(json, "mean", mean.centre);
         json_number(json, "half_width", mean.half_width);
+        double slowest = slow_service(experiment, &harm_kinds[kind], mean.centre);
+        if (!isnan(slowest))
+            json_number(json, "slow_service", slowest);
         json_close(json, '}');
     }
     json_close(json, '}');
