@@ -18,6 +18,14 @@ uint32_t erasures_newest(const struct erasures *erasures)
     return erasures->branches != NULL ? erasures->branches->len : 0;
 }
 
+uint32_t erasures_owner(const struct erasures *erasures, uint64_t offset)
+{
+    uint32_t number = erasures_newest(erasures);
+    while (number != 0 && branch_at(erasures, number)->first > offset)
+        number = branch_at(erasures, number)->parent;
+    return number;
+}
+
 void erasures_branch(struct erasures *erasures, uint64_t term, uint64_t last_term, uint64_t end)
 {
     uint32_t newest = erasures_newest(erasures), parent = newest;

@@ -17,6 +17,7 @@ struct erasures {
 void erasures_branch(struct erasures *erasures, uint64_t term, uint64_t last_term, uint64_t end);
 uint32_t erasures_newest(const struct erasures *erasures);     /* 1 + the number of the branch; 0: there is none */
 void erasures_trim(struct erasures *erasures, uint64_t start); /* retention has removed the offsets below */
+uint32_t erasures_owner(const struct erasures *erasures, uint64_t offset); /* the branch that has it now */
 /* A record is confirmed and processed. `branch` is an earlier result of erasures_newest(). */
 void erasures_finish(struct erasures *erasures, uint32_t branch, uint64_t offset);
 uint64_t erasures_count(const struct erasures *erasures);

@@ -36,6 +36,7 @@ struct topics_record {
 #define POLLED_BY(group) (1U << (group))
 #define PROCESSED_BY(group) (1U << (GROUPS_MAX + (group)))
 #define FOLDED (1U << 2 * GROUPS_MAX)
+#define APPENDED_AGAIN (FOLDED << 1)
 
 void topics_begin(struct recorder *recorder)
 {
@@ -131,8 +132,18 @@ static void leader_observed(struct recorder *recorder, int64_t now_ns, const str
         erasures_trim(&offsets->erasures, seen->value);
     if (hold == NULL)
         return;
+    hold->copies |= hold->position != 0 ? APPENDED_AGAIN : 0;
     hold->position = 1 + seen->value;
     hold->branch = erasures_newest(&offsets->erasures);
+}
+
+/* A later leader can lack the last copy of a record, and have an earlier one. */
+static void record_copy_polled(const struct erasures *erasures, struct ledger_hold *hold, uint64_t offset)
+{
+    if (erasures_owner(erasures, hold->position - 1) == hold->branch)
+        return;
+    hold->position = 1 + offset;
+    hold->branch = erasures_owner(erasures, offset);
 }
 
 /* `other` is the flag that the record must have already: it is confirmed and processed with this observation. */
@@ -160,6 +171,8 @@ static const struct observation *record_observed(struct recorder *recorder, int6
     bool again = hold == NULL || (hold->copies & own) != 0;
     if (hold != NULL)
         hold->copies |= own;
+    if (polled && hold != NULL && (hold->copies & APPENDED_AGAIN))
+        record_copy_polled(&recorder->topics->offsets[seen->queue].erasures, hold, seen->tag);
     if (!polled && hold != NULL && (hold->copies & all) == all)
         record_finished(recorder, seen, LEDGER_ACKNOWLEDGED);
     if (named && (hold == NULL || (hold->copies & all) == all))

@@ -63,8 +63,9 @@ void lag_check(struct step *step, uint16_t queue)
     leader->lagging = lagging & replica->view.in_sync;
     leader->lag =
         (struct lag){.newest = replica->history.last.index, .older = leader->lag.newest, .overdue = leader->lag.older};
-    if (followers_behind(node, queue, leader->lag.newest) == 0)
-        leader->lag = (struct lag){0};
+    uint64_t kept = leader->lagging != 0 ? leader->lag.overdue : 0;
+    if ((followers_behind(node, queue, leader->lag.newest) & ~leader->lagging) == 0) /* the timer may stop */
+        leader->lag = (struct lag){.newest = kept, .older = kept, .overdue = kept};
     lag_review(step, queue, true);
 }
 

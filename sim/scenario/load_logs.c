@@ -154,10 +154,19 @@ static void replicas_place(struct scenario_queue *queue, uint32_t first, uint32_
         queue->replicas |= (uint16_t)(1U << (first + i) % brokers);
 }
 
-static void coordinator_configure(struct scenario_queue *queue, uint32_t brokers, bool fences)
+/* A node has one time for all its queues. */
+static int64_t coordinator_lag_ns(const struct scenario *scenario)
 {
-    if (queue->replication != REPLICATION_PASSIVE && fences && brokers > 1)
-        queue->lag_timeout_ns = GROUP_LAG_NS;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].lag_timeout_ns != 0)
+            return scenario->queues[i].lag_timeout_ns;
+    return GROUP_LAG_NS;
+}
+
+static void coordinator_configure(const struct scenario *scenario, struct scenario_queue *queue, uint32_t brokers)
+{
+    if (queue->replication != REPLICATION_PASSIVE && scenario->fencing && brokers > 1)
+        queue->lag_timeout_ns = coordinator_lag_ns(scenario);
     if (queue->replication != REPLICATION_PASSIVE)
         queue->on_disconnect = queue->on_suspect = variate_constant(0);
     replicas_place(queue, brokers - 1, MIN(brokers, GROUP_REPLICAS), brokers);
@@ -206,7 +215,7 @@ static void topic_add(struct loading *loading, uint32_t named, const struct log_
     for (uint32_t number = 0; number < groups->count; number++) {
         char *name = g_strdup_printf("%s/%s", topic->name, group_name(groups->first[number]));
         struct scenario_queue *queue = queue_add(loading, named, name);
-        coordinator_configure(queue, brokers, scenario->fencing);
+        coordinator_configure(scenario, queue, brokers);
         queue->topic.number = (uint16_t)number;
         queue->topic.assignment = groups->first[number]->member.assignment;
     }

@@ -38,7 +38,7 @@ void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, c
         struct observation *seen =
             wire_report(shape, node, slot, frame->kind == FRAME_JOIN ? WIRE_JOINED : WIRE_ACKNOWLEDGED, effects);
         seen->queue = frame->queue;
-        seen->tag = frame->term << 32 | (uint32_t)frame->tag;
+        seen->tag = (frame->kind == FRAME_JOIN ? frame->term : frame->hint) << 32 | (uint32_t)frame->tag;
         seen->position = slot / 2U - shape->client_count;
     }
 }
