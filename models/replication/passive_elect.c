@@ -42,9 +42,10 @@ bool elect_is_possible(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
     bool member = nodes_eligible(node, replica) >> node->node & 1;
+    bool unnoticed = replica->settings.fences && replica->damage.stage == DAMAGE_NONE; /* an empty disk */
     return replica->booted && member && replica->view.term != 0 &&
-           (replica->history.last.term != 0 || damage_leaves_no_history(node, queue)) && !replica->disk_lost &&
-           !replica_trusts_leader(node, replica) && !role_leads(replica) &&
+           (replica->history.last.term != 0 || unnoticed || damage_leaves_no_history(node, queue)) &&
+           !replica->disk_lost && !replica_trusts_leader(node, replica) && !role_leads(replica) &&
            replica_repair_phase(replica) == REPAIR_NONE;
 }
 
@@ -150,7 +151,7 @@ static void elected(struct step *step, uint16_t queue, uint32_t with)
     struct replica *replica = replica_at(node, queue);
     CHECK(replica->voted == 1 + node->node);
     bool blank = replica->history.last.term == 0;
-    uint32_t others = blank ? damage_last_copies(step, queue) : 0;
+    uint32_t others = blank && replica->damage.stage != DAMAGE_NONE ? damage_last_copies(step, queue) : 0;
     if (others == 0 && (replica->unplaced || blank))
         history_restart(node, queue);
     uint16_t in_sync = (uint16_t)((blank ? others : replica->view.in_sync & with) | 1u << node->node);
@@ -212,7 +213,7 @@ static bool candidate_is_eligible(const struct node *node, uint16_t queue, uint1
 static bool candidate_is_behind(const struct node *node, uint16_t queue, const struct replica_report *candidate)
 {
     const struct replica *replica = replica_at(node, queue);
-    if (replica->settings.fences && candidate->last.term != 0)
+    if (replica->settings.fences)
         return false;
     return (candidate->view.in_sync >> node->node & 1) != 0 &&
            position_behind(&candidate->last, &replica->history.last);

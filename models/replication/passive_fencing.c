@@ -19,7 +19,8 @@
  * crash can break this. So a replica is doubted after each boot, unless it has stopped in good order, until it has
  * caught up with a leader (ReplicationControlManager.java: handleBrokerShutdown). A doubted replica leaves the in-sync
  * set, and is elected only if all other members are back and doubted, too (canElectLastKnownLeader). Kafka has this
- * rule only with eligible replicas; without them, it elects the last member of the set, even after a crash.
+ * rule only with eligible replicas; without them, it elects the last member of the set, even after a crash. The
+ * controller knows no logs, so the winner can have an empty disk. The other replicas then discard their messages.
  *
  * Nothing is confirmed while fewer than `min_in_sync` replicas are in sync. So the replicas that leave such a set still
  * have all confirmed messages, and stay eligible (KIP-966). With min_in_sync 2:

@@ -38,5 +38,8 @@ variants:
   last-replica:
     duration: 46s
     faults: [{name: follower, at: 4s, kill: n2, restart: 16s}, {name: leader, at: 19s, kill: n1, restart: 16s}]
+  last-replica-wiped:
+    duration: 46s
+    faults: [{name: follower, at: 4s, kill: n2, restart: 16s}, {name: leader, at: 19s, kill: n1, disk: wipe, restart: 12s}]
   followers-killed: {duration: 30s, faults: [{name: kill, at: uniform(4s..6s), kill: [n2, n3], restart: 14s}]}
   follower-cut: {duration: 36s, faults: [{name: cut, at: uniform(4s..6s), cut: n1 <-> n2, for: 18s}]}

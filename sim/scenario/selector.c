@@ -336,6 +336,10 @@ static const char *link_wrong(const struct scenario *scenario, const struct scen
 
 static void link_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
 {
+    if (node->kind == TREE_LIST) {
+        problem_add(&loading->problems, node->at, "a list is not a link: write a <-> b, or a -> b for one direction");
+        return;
+    }
     const char *text = bind_text(loading, node, fault->kind->keys[0].name);
     if (!text)
         return;
