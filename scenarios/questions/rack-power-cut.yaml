@@ -2,7 +2,7 @@ name: My broker confirms before fsync. What does a power cut of the whole rack c
 description: >
   You lose confirmed messages that are still in the queue and not yet on disk. Here 600 messages wait for a restart of the worker, and
   530 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
-  With an fsync before the confirm, nothing is lost in either case, and a confirm takes 1.8 ms instead of 0.3 ms.
+  With an fsync before the confirm, nothing is lost in either case, and a confirm takes 2.0 ms instead of 0.3 ms.
 profile: kafka
 duration: 40s
 measures: {deadline: 50ms, window: 100ms}
