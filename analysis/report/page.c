@@ -206,7 +206,7 @@ guint page_table_rows(const struct page_table *table)
 
 void cell_take(struct page_table *table, char *text)
 {
-    if (page_table_rows(table) <= TABLE_ROWS_MAX) {
+    if (table->whole || page_table_rows(table) <= TABLE_ROWS_MAX) {
         g_ptr_array_add(table->cells, text);
         return;
     }

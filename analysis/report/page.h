@@ -37,6 +37,7 @@ struct page_table {
     GArray *marked;   /* guint: rows that show harm; the head is row 0 */
     guint64 omitted;  /* cells after TABLE_ROWS_MAX rows */
     bool folds;       /* a name and a number in each row: the terminal puts several rows on a line */
+    bool whole;       /* it omits no rows */
     bool flush;       /* the terminal does not indent it */
     /* A grid: a letter of enum grid_tone for each cell. HTML shows it above the conclusion. NULL: a plain table */
     GString *tones;

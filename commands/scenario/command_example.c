@@ -72,7 +72,7 @@ static int examples_list(const char *root, const GPtrArray *names)
     int status = EXIT_HELD;
     struct chapter *chapter = chapter_new();
     struct page_table *table = chapter_table(chapter, "", "k:|t:");
-    table->flush = true; /* the completion reads the first word of each line */
+    table->flush = table->whole = true; /* the completion reads the first word of each line */
     for (guint i = 0; i < names->len; i++) {
         const char *name = names->pdata[i];
         g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
