@@ -4,7 +4,7 @@
  *      Otherwise, the part that went away is to be explained.
  *   2. Omit each of the nearest suspects alone. Those whose absence removes this part are needed together.
  *   3. If there is none, omit more and more suspects until this part is gone, and then put back each one that does not
- *      bring it back. Those whose absence in step 2 has halved the harm are causes, too.
+ *      bring it back.
  *
  * One repetition answers for all harms that are settled when it stops. */
 #include "commands/experiment/proof.h"
@@ -278,8 +278,8 @@ static gint nearer_first(gconstpointer a, gconstpointer b, gpointer context)
     return distances_ns[0] < distances_ns[1] ? -1 : distances_ns[0] > distances_ns[1];
 }
 
-/* Step 2. It adds the suspects that at least double the harm to `doubling`. False: a repetition was not possible. */
-static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest, GArray *doubling)
+/* Step 2. Returns how many suspects were tried: fewer if a repetition was not possible. */
+static guint needed_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest)
 {
     for (guint i = 0; i < MIN(nearest->len, SINGLES_MAX); i++) {
         guint suspect = g_array_index(nearest, guint, i);
@@ -287,19 +287,13 @@ static bool needed_find(struct inquiry *inquiry, struct harm *harm, const GArray
         inquiry->omitted[suspect] = true;
         int64_t left = remaining(inquiry);
         if (left == AMOUNT_UNKNOWN)
-            return false;
+            return i;
         if (left <= inquiry->gone) {
             g_array_append_val(harm->faults, suspect);
             harm->remaining = MAX(harm->remaining, left);
-        } else if (left <= harm->amount / 2) {
-            g_array_append_val(doubling, suspect);
-            if (harm->aggravating == 0 || left < harm->milder) {
-                harm->aggravating = 1 + suspect;
-                harm->milder = left;
-            }
         }
     }
-    return true;
+    return MIN(nearest->len, SINGLES_MAX);
 }
 
 /* Step 3. It ends, because the harm is gone without all suspects. */
@@ -333,19 +327,27 @@ static enum finding group_find(struct inquiry *inquiry, struct harm *harm, const
     return harm->faults->len == 1 ? FINDING_NEEDED : finding;
 }
 
-/* The group of step 3 suffices to remove the harm, but perhaps not to cause it. */
-static enum finding group_complete(struct harm *harm, const GArray *doubling, enum finding finding)
+static bool is_cause(const struct harm *harm, guint suspect)
 {
-    for (guint i = 0; i < doubling->len && finding != FINDING_UNPROVED; i++) {
-        guint suspect = g_array_index(doubling, guint, i), at = 0;
-        while (at < harm->faults->len && g_array_index(harm->faults, guint, at) != suspect)
-            at++;
-        if (at < harm->faults->len)
-            continue;
-        g_array_append_val(harm->faults, suspect);
-        finding = FINDING_PARTS;
+    for (guint i = 0; i < harm->faults->len; i++)
+        if (g_array_index(harm->faults, guint, i) == suspect)
+            return true;
+    return false;
+}
+
+/* The causes suffice to remove the harm, but most of it can need a further fault. Step 2 has made the repetitions. */
+static void aggravating_find(struct inquiry *inquiry, struct harm *harm, const GArray *nearest, guint tried)
+{
+    for (guint i = 0; i < tried; i++) {
+        guint suspect = g_array_index(nearest, guint, i);
+        omit_all(inquiry, false);
+        inquiry->omitted[suspect] = true;
+        int64_t left = remaining(inquiry);
+        if (!is_cause(harm, suspect) && left <= harm->amount / 2 && (harm->aggravating == 0 || left < harm->milder)) {
+            harm->aggravating = 1 + suspect;
+            harm->milder = left;
+        }
     }
-    return finding;
 }
 
 static gint index_order(gconstpointer a, gconstpointer b)
@@ -369,12 +371,13 @@ static enum finding cause_find(struct inquiry *inquiry, struct harm *harm)
     for (guint suspect = 0; suspect < harm->suspects; suspect++)
         g_array_append_val(nearest, suspect);
     g_array_sort_with_data(nearest, nearer_first, inquiry);
-    g_autoptr(GArray) doubling = g_array_new(FALSE, FALSE, sizeof(guint));
-    bool complete = needed_find(inquiry, harm, nearest, doubling);
-    if (harm->faults->len > 0)
-        return FINDING_NEEDED;
-    harm->aggravating = 0;
-    return complete ? group_complete(harm, doubling, group_find(inquiry, harm, nearest)) : FINDING_UNPROVED;
+    guint tried = needed_find(inquiry, harm, nearest);
+    enum finding finding = harm->faults->len > 0                     ? FINDING_NEEDED
+                           : tried == MIN(nearest->len, SINGLES_MAX) ? group_find(inquiry, harm, nearest)
+                                                                     : FINDING_UNPROVED;
+    if (finding != FINDING_UNPROVED)
+        aggravating_find(inquiry, harm, nearest, tried);
+    return finding;
 }
 
 static void harm_prove(struct inquiry *inquiry, guint index)

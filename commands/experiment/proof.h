@@ -32,7 +32,7 @@ struct harm {
     enum finding finding;
     int64_t remaining;  /* the most that remains without the faults of the finding; for NO_FAULT, without any fault */
     GArray *faults;     /* guint: indexes of occurrences, ascending */
-    guint aggravating;  /* NEEDED: 1 + an occurrence that is not needed, but at least doubles the harm; 0: none */
+    guint aggravating;  /* 1 + an occurrence that is not among the causes, but at least doubles the harm; 0: none */
     int64_t milder;     /* ... what remains without it */
     uint32_t resources; /* NO_FAULT: bits of enum resource; see resource_is_too_slow() */
     double busy;        /* ... or else the share of the outage in which the consumers worked; NAN: not the reason */
