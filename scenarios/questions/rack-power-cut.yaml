@@ -1,8 +1,8 @@
 name: My broker confirms before fsync. What does a power cut of the whole rack cost?
 description: >
-  You lose confirmed messages that are still in the queue and not yet on disk. Here 600 messages wait for a restart of the worker, and
-  530 of them are lost on average. If only one machine loses power, the other replicas still have them, and nothing is lost.
-  With an fsync before the confirm, nothing is lost in either case, and a confirm takes 2.0 ms instead of 0.3 ms.
+  You lose the confirmed messages that are in the queue but not yet on disk. In this scenario, the queue holds 600 messages because the
+  worker is down, and the power cut loses 530 on average. If only one machine loses power, the other replicas keep all messages.
+  An fsync before each confirm prevents the loss, but a confirm then takes 2.0 ms instead of 0.3 ms.
 profile: kafka
 duration: 40s
 measures: {deadline: 50ms, window: 100ms}
