@@ -259,8 +259,8 @@ static void run_inside(void *context)
     run->schedule = schedule_new(&run->cluster);
     run_load(run);
     run_drain(run);
-    if (run->cluster.plan->broker == &live_rabbitmq)
-        log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.scenario));
+    if (run->cluster.plan->broker != &live_nats)
+        log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
     log->uncounted = run_failed(run) || !run_count_rest(run) || log->count > log->capacity;
     if (log->count > log->capacity)
         live_doubt(log, "the queues have kept too many messages to list them");

@@ -7,6 +7,7 @@
 #include <gsl/gsl_statistics_double.h>
 
 #include "models/base/bits.h"
+#include "sim/scenario/in_sync.h"
 
 #define SAMPLES 31
 #define CLOSED_PORT 1
@@ -56,25 +57,43 @@ int64_t machine_fsync_ns(void)
     return (int64_t)gsl_stats_median(samples_ns, 1, SAMPLES);
 }
 
-/* There and back: between client and node, between that node and the leader, and between leader and follower. 0: it is
- * unknown, or the confirm also waits for timers. */
-static int confirm_trips(const struct scenario *scenario, const struct observation *sent)
+/* What a confirm waits for. */
+struct confirm_path {
+    int trips; /* 0: it is unknown, or the confirm also waits for timers */
+    int64_t other_ns;
+};
+
+/* There and back: between client and node, between that node and the leader, and between leader and follower. */
+static struct confirm_path path_of_queue(const struct live_log *log, const struct scenario_queue *queue,
+                                         const struct observation *sent)
 {
-    if (sent->message.route >= scenario->queue_count)
-        return 0;
-    const struct scenario_queue *queue = &scenario->queues[sent->message.route];
     if (queue->replication != REPLICATION_NONE && !queue->quorum)
-        return 0;
-    return 2 * (1 + (sent->connection / 2 != queue->first) + (bits_count(queue->replicas) > 1));
+        return (struct confirm_path){0};
+    return (struct confirm_path){2 * (1 + (sent->connection / 2 != queue->first) + (bits_count(queue->replicas) > 1)),
+                                 log->machine.fsync_ns};
 }
 
-int64_t machine_trip_ns(const struct live_log *log, const struct scenario *scenario)
+/* Kafka's clients talk to the leader, which makes no fsync. In the warm-up, Java still compiles its code. */
+static struct confirm_path path_of_log(const struct world_shape *shape, const struct history_event *sent)
+{
+    const struct scenario *scenario = shape->scenario;
+    const struct scenario_producer *producer = &scenario->producers[shape->actors[sent->observation->actor].group];
+    bool replicates =
+        scenario_acks(scenario, producer) == ACKS_ALL && bits_count(scenario->queues[producer->queue].replicas) > 1;
+    if (!producer->confirms || sent->time_ns < scenario->warm_up_ns)
+        return (struct confirm_path){0};
+    return (struct confirm_path){replicates ? 4 : 2, producer->linger_ns};
+}
+
+int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape)
 {
     struct {
         int64_t sent_ns;
         uint32_t open;
-        int trips;
+        struct confirm_path path;
     } producers[LIVE_ACTORS_MAX] = {0};
+    const struct scenario *scenario = shape->scenario;
+    uint8_t begins = scenario->has_logs ? OBSERVE_ATTEMPTED : OBSERVE_SENT; /* librdkafka does not tell the latter */
     double samples_ns[TRIPS_MAX];
     size_t count = 0;
     struct history_event event;
@@ -84,15 +103,19 @@ int64_t machine_trip_ns(const struct live_log *log, const struct scenario *scena
         if (event.kind == HISTORY_FAULT_BEGINS)
             break;
         const struct observation *seen = event.observation;
-        if (event.kind != HISTORY_OBSERVED || (seen->kind != OBSERVE_SENT && seen->kind != OBSERVE_ANSWERED))
+        if (event.kind != HISTORY_OBSERVED || (seen->kind != begins && seen->kind != OBSERVE_ANSWERED))
             continue;
         uint32_t actor = seen->actor;
-        if (seen->kind == OBSERVE_SENT) {
-            producers[actor].trips = producers[actor].open++ == 0 ? confirm_trips(scenario, seen) : 0;
+        struct confirm_path *path = &producers[actor].path;
+        if (seen->kind == begins) {
+            bool known = producers[actor].open++ == 0 && seen->message.route < scenario->queue_count;
+            *path = !known               ? (struct confirm_path){0}
+                    : scenario->has_logs ? path_of_log(shape, &event)
+                                         : path_of_queue(log, &scenario->queues[seen->message.route], seen);
             producers[actor].sent_ns = event.time_ns;
-        } else if (--producers[actor].open == 0 && producers[actor].trips != 0 && !(seen->flags & FRAME_NEGATIVE)) {
-            int64_t wait_ns = event.time_ns - producers[actor].sent_ns - log->machine.fsync_ns;
-            samples_ns[count++] = (double)MAX(wait_ns, 0) / producers[actor].trips;
+        } else if (--producers[actor].open == 0 && path->trips != 0 && !(seen->flags & FRAME_NEGATIVE)) {
+            int64_t wait_ns = event.time_ns - producers[actor].sent_ns - path->other_ns;
+            samples_ns[count++] = (double)MAX(wait_ns, 0) / path->trips;
         }
     }
     return count == 0 ? 0 : (int64_t)gsl_stats_median(samples_ns, 1, count);

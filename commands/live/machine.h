@@ -3,7 +3,7 @@
 #define CRASHQ_LIVE_MACHINE_H
 
 #include "commands/live/lan.h"
-#include "sim/scenario/scenario.h"
+#include "sim/world/shape.h"
 
 struct processor_time { /* of the processors that this process may use, in ticks */
     double busy, all;
@@ -16,6 +16,6 @@ int64_t machine_fsync_ns(void);
 
 /* The median time of one trip between two processes, with their waking and their work. It follows from the confirms
  * before the first fault for which a producer has waited alone. 0: there is none. */
-int64_t machine_trip_ns(const struct live_log *log, const struct scenario *scenario);
+int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape);
 
 #endif

@@ -5,17 +5,22 @@
 
 enum { PRODUCER = 3, LEADER_SLOT = 0, FOLLOWER_SLOT = 2, US = 1000 };
 
+#define QUORUM "cluster: {nodes: 3}\nqueues: {q: {replication: quorum}}\nproducers: {p: {queue: q, rate: 1/s}}\n"
+#define KAFKA(acks)                                                                                                    \
+    "profile: kafka-4\nwarm-up: 1s\ncluster: {nodes: 3}\nqueues: {q: {replication: passive}}\n"                        \
+    "producers: {p: {queue: q, rate: 1/s, client: librdkafka, batch: {linger: 5ms}, acks: " acks "}}\n"
+
 struct bench {
     struct scenario *scenario;
+    struct world_shape *shape;
     struct live_log *log;
 };
 
 static int begin(void **state)
 {
     struct bench *bench = g_new(struct bench, 1);
-    bench->scenario = loaded_with("cluster: {nodes: 3}\nqueues: {q: {replication: quorum}}\n"
-                                  "producers: {p: {queue: q, rate: 1/s}}\n",
-                                  NULL);
+    bench->scenario = loaded_with(*state != NULL ? *state : QUORUM, NULL);
+    bench->shape = shape_new(bench->scenario, SHAPE_RUN);
     bench->log = live_log_new();
     bench->log->machine.fsync_ns = INT64_C(200) * US;
     *state = bench;
@@ -26,6 +31,7 @@ static int end(void **state)
 {
     struct bench *bench = *state;
     live_log_free(bench->log);
+    shape_free(bench->shape);
     scenario_free(bench->scenario);
     g_free(bench);
     return 0;
@@ -42,7 +48,7 @@ static void a_confirm_of_the_leader_takes_four_trips_and_an_fsync(void **state)
     const struct bench *bench = *state;
     sees(bench, 0, OBSERVE_SENT, LEADER_SLOT);
     sees(bench, 2600, OBSERVE_ANSWERED, LEADER_SLOT);
-    assert_int_equal(machine_trip_ns(bench->log, bench->scenario), 600 * US);
+    assert_int_equal(machine_trip_ns(bench->log, bench->shape), 600 * US);
 }
 
 static void a_confirm_through_a_follower_takes_six_trips(void **state)
@@ -50,7 +56,7 @@ static void a_confirm_through_a_follower_takes_six_trips(void **state)
     const struct bench *bench = *state;
     sees(bench, 0, OBSERVE_SENT, FOLLOWER_SLOT);
     sees(bench, 2600, OBSERVE_ANSWERED, FOLLOWER_SLOT);
-    assert_int_equal(machine_trip_ns(bench->log, bench->scenario), 400 * US);
+    assert_int_equal(machine_trip_ns(bench->log, bench->shape), 400 * US);
 }
 
 static void confirms_that_overlap_or_follow_a_fault_do_not_count(void **state)
@@ -63,7 +69,26 @@ static void confirms_that_overlap_or_follow_a_fault_do_not_count(void **state)
     live_log_add(bench->log, &(struct history_event){.kind = HISTORY_FAULT_BEGINS});
     sees(bench, 4000, OBSERVE_SENT, LEADER_SLOT);
     sees(bench, 9000, OBSERVE_ANSWERED, LEADER_SLOT);
-    assert_int_equal(machine_trip_ns(bench->log, bench->scenario), 0);
+    assert_int_equal(machine_trip_ns(bench->log, bench->shape), 0);
+}
+
+static int64_t kafka_trip_ns(const struct bench *bench)
+{
+    sees(bench, 0, OBSERVE_ATTEMPTED, LEADER_SLOT);
+    sees(bench, 90000, OBSERVE_ANSWERED, LEADER_SLOT);
+    sees(bench, 1000000, OBSERVE_ATTEMPTED, LEADER_SLOT);
+    sees(bench, 1009000, OBSERVE_ANSWERED, LEADER_SLOT);
+    return machine_trip_ns(bench->log, bench->shape);
+}
+
+static void after_the_warm_up_acks_all_takes_the_linger_and_four_trips(void **state)
+{
+    assert_int_equal(kafka_trip_ns(*state), 1000 * US);
+}
+
+static void after_the_warm_up_acks_1_takes_the_linger_and_two_trips(void **state)
+{
+    assert_int_equal(kafka_trip_ns(*state), 2000 * US);
 }
 
 int main(void)
@@ -72,6 +97,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_confirm_of_the_leader_takes_four_trips_and_an_fsync, begin, end),
         cmocka_unit_test_setup_teardown(a_confirm_through_a_follower_takes_six_trips, begin, end),
         cmocka_unit_test_setup_teardown(confirms_that_overlap_or_follow_a_fault_do_not_count, begin, end),
+        cmocka_unit_test_prestate_setup_teardown(after_the_warm_up_acks_all_takes_the_linger_and_four_trips, begin, end,
+                                                 KAFKA("all")),
+        cmocka_unit_test_prestate_setup_teardown(after_the_warm_up_acks_1_takes_the_linger_and_two_trips, begin, end,
+                                                 KAFKA("1")),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
