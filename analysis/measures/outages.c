@@ -56,12 +56,19 @@ static bool delivery_is_measured(const struct recorder *recorder, const struct q
     return traffic->consumed && !models[recorder->scenario->model].facts.keeps_messages;
 }
 
-/* Whether the wait had no period of the minimum length in which no consumer worked. Only the last such period of the
- * queue can overlap a wait that ends now by that much, or the present one. */
-static bool consumers_were_busy(const struct serving *serving, int64_t since_ns, int64_t now_ns)
+/* Whether the wait had a period of the minimum length without work. Only the last such period can overlap a wait that
+ * ends now by that much, or the present one. */
+static bool was_idle(const struct serving *serving, const struct spare_time *spare, bool works, int64_t since_ns,
+                     int64_t now_ns)
 {
-    bool idle = serving->working == 0 && now_ns - MAX(since_ns, serving->idle_since_ns) >= serving->min_length_ns;
-    return !idle && serving->long_idle_end_ns - since_ns < serving->min_length_ns;
+    bool idle = !works && now_ns - MAX(since_ns, spare->idle_since_ns) >= serving->min_length_ns;
+    return idle || spare->long_idle_end_ns - since_ns >= serving->min_length_ns;
+}
+
+/* Whether a message that came due a minimum length later was polled without a wait. */
+static bool was_bypassed(const struct serving *serving, const struct spare_time *spare, int64_t since_ns)
+{
+    return spare->prompt_since_ns - since_ns >= serving->min_length_ns;
 }
 
 void recorder_waits_end_at(struct recorder *recorder, int64_t end_ns)
@@ -74,23 +81,66 @@ static int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
     return recorder->waits_end_ns > 0 ? MIN(end_ns, recorder->waits_end_ns) : end_ns;
 }
 
+static void wait_count(struct serving *serving, enum side side, int64_t since_ns, int64_t until_ns)
+{
+    if (serving->outages[side] == NULL)
+        serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    union_add(serving->outages[side], since_ns, until_ns);
+}
+
+/* `spared`: a consumer is known to have had time for the message. */
+static bool delivery_wait_judge(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
+                                int64_t now_ns, bool spared)
+{
+    struct serving *serving = &traffic->serving;
+    since_ns = MAX(since_ns, serving->subscribed_ns);
+    now_ns = wait_end_ns(recorder, now_ns);
+    if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns)
+        return false;
+    if (!spared && now_ns - since_ns <= recorder->scenario->deadline_ns &&
+        !was_idle(serving, &serving->spare, serving->working > 0, since_ns, now_ns))
+        return false;
+    wait_count(serving, SIDE_DELIVERY, since_ns, now_ns);
+    return true;
+}
+
 bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                            int64_t since_ns, int64_t now_ns)
 {
-    struct serving *serving = &traffic->serving;
+    if (side == SIDE_DELIVERY)
+        return delivery_wait_judge(recorder, traffic, since_ns, now_ns, false);
     now_ns = wait_end_ns(recorder, now_ns);
-    if (now_ns - since_ns < serving->min_length_ns)
+    if (now_ns - since_ns < traffic->serving.min_length_ns)
         return false;
-    if (side == SIDE_DELIVERY) {
-        since_ns = MAX(since_ns, serving->subscribed_ns);
-        if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns ||
-            (now_ns - since_ns <= recorder->scenario->deadline_ns && consumers_were_busy(serving, since_ns, now_ns)))
-            return false;
-    }
-    if (serving->outages[side] == NULL)
-        serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
-    union_add(serving->outages[side], since_ns, now_ns);
+    wait_count(&traffic->serving, side, since_ns, now_ns);
     return true;
+}
+
+void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct ledger_entry *entry,
+                    int64_t now_ns)
+{
+    struct serving *serving = &member->traffic->serving;
+    struct spare_time *spare = &member->work.spare;
+    int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
+    if (since_ns == NS_NEVER)
+        return;
+    if (now_ns - since_ns < serving->min_length_ns) {
+        spare->prompt_since_ns = MAX(spare->prompt_since_ns, since_ns);
+        serving->spare.prompt_since_ns = MAX(serving->spare.prompt_since_ns, since_ns);
+    } else if (was_bypassed(serving, spare, since_ns) ||
+               was_idle(serving, spare, member->work.works, since_ns, now_ns)) {
+        delivery_wait_judge(recorder, member->traffic, since_ns, now_ns, true);
+    }
+}
+
+void outages_undelivered(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                         int64_t now_ns)
+{
+    int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
+    entry->waits_since_ns[SIDE_DELIVERY] = NS_NEVER;
+    if (since_ns != NS_NEVER)
+        delivery_wait_judge(recorder, traffic, since_ns, now_ns,
+                            was_bypassed(&traffic->serving, &traffic->serving.spare, since_ns));
 }
 
 void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
@@ -117,7 +167,7 @@ void outages_failed(const struct recorder *recorder, struct producer_record *pro
         producer->failing = true;
     }
     outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
-    outages_wait_ends(recorder, producer->traffic, entry, SIDE_DELIVERY, now_ns);
+    outages_undelivered(recorder, producer->traffic, entry, now_ns);
 }
 
 void outages_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -183,7 +233,7 @@ void outages_message_open(const struct recorder *recorder, struct queue_traffic 
 {
     int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
     if (held || entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER) {
-        outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, recorder->end_ns);
+        outages_undelivered(recorder, traffic, entry, recorder->end_ns);
     } else if (since_ns != NS_NEVER && (entry->flags & LEDGER_REMOVED) == 0) {
         if (series->last == 0 || sequence != series->last + 1) {
             outages_series_end(recorder, traffic, series);
@@ -199,16 +249,23 @@ void outages_message_open(const struct recorder *recorder, struct queue_traffic 
  *
  * A consumer processes its messages in order, so it has work until it has finished the last one that it received. */
 
+static void spare_time_change(const struct serving *serving, struct spare_time *spare, bool works, int64_t now_ns)
+{
+    if (!works)
+        spare->idle_since_ns = now_ns;
+    else if (now_ns - spare->idle_since_ns >= serving->min_length_ns)
+        spare->long_idle_end_ns = now_ns;
+}
+
 static void work_set(struct serving *serving, struct consumer_work *work, bool hangs, int64_t now_ns)
 {
     bool works = work->sequence != 0 && !hangs;
     if (works == work->works)
         return;
     work->works = works;
-    if (!works)
-        serving->idle_since_ns = --serving->working == 0 ? now_ns : serving->idle_since_ns;
-    else if (serving->working++ == 0 && now_ns - serving->idle_since_ns >= serving->min_length_ns)
-        serving->long_idle_end_ns = now_ns;
+    spare_time_change(serving, &work->spare, works, now_ns);
+    if (works ? serving->working++ == 0 : --serving->working == 0)
+        spare_time_change(serving, &serving->spare, works, now_ns);
 }
 
 static void work_observed(struct serving *serving, struct consumer_work *work, bool hangs, int64_t now_ns,

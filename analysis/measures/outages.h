@@ -52,6 +52,15 @@ static inline void outages_published(const struct recorder *recorder, struct pro
 void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                        int64_t now_ns);
 
+/* A member polls a message of a log as the first of its group. Other partitions and groups go on while one stands
+ * still, so the wait also counts if this member alone had time for the message. */
+void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct ledger_entry *entry,
+                    int64_t now_ns);
+
+/* The wait for the delivery ends without one. */
+void outages_undelivered(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                         int64_t now_ns);
+
 /* The broker has rejected the message, or its producer has given it up. */
 void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
                     int64_t now_ns);

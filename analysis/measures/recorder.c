@@ -291,6 +291,8 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
+    if (recorder->topics != NULL && traffic->counts.logs && seen->actor - recorder->nodes < recorder->clients)
+        outages_polled(recorder, &recorder->producers[seen->actor - recorder->nodes], entry, now_ns);
     if (outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns) && !letter)
         outages_overtaken(recorder, producer, seen->message.sequence, now_ns);
     timeline_delivered(recorder->timeline, now_ns);

@@ -89,19 +89,25 @@ enum service_state {
 
 enum side { SIDE_PUBLISH, SIDE_DELIVERY };
 
+struct spare_time {           /* signs that a consumer, or all those of a queue, had time for a message */
+    int64_t idle_since_ns;    /* valid while none works */
+    int64_t long_idle_end_ns; /* the end of the last period of at least min_length_ns in which none worked */
+    int64_t prompt_since_ns;  /* in a log: the latest begin of a wait that a poll ended within min_length_ns */
+};
+
 struct consumer_work {
     uint64_t sequence; /* with `producer`, the last message that it received; 0: it has finished or lost all of them */
     uint32_t producer;
     bool works; /* it has a message, and does not hang */
+    struct spare_time spare;
 };
 
 struct serving { /* how a queue serves its clients; see outages.h */
     int64_t min_length_ns;
-    bool asked;               /* a message came due after the warm-up */
-    uint32_t working;         /* number of consumers */
-    int64_t idle_since_ns;    /* valid while none works */
-    int64_t long_idle_end_ns; /* the end of the last period of at least min_length_ns in which none worked */
-    int64_t subscribed_ns;    /* if only the guest consumes: the time of its first request */
+    bool asked;       /* a message came due after the warm-up */
+    uint32_t working; /* number of consumers */
+    struct spare_time spare;
+    int64_t subscribed_ns; /* if only the guest consumes: the time of its first request */
     struct consumer_work guest;
     GArray *outages[2]; /* by side: struct outage, in ascending order and with gaps between them; NULL: none */
 };
@@ -193,7 +199,7 @@ struct producer_record {
     uint32_t client;
     uint32_t further; /* the record of its second queue, followed by those of the other queues; 0: it has one queue */
     struct ledger *ledger;
-    GHashTable *journeys; /* letters.c; NULL: none */
+    GHashTable *journeys;                  /* letters.c; NULL: none */
     uint32_t queue, partition;             /* the second one as a queue of sim/scenario/logs.h */
     struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
     struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
@@ -233,21 +239,21 @@ struct recorder {
     uint64_t in_system;
     int64_t in_system_since_ns;
     int128 in_system_integral;
-    int128 completion_sum_ns; /* over all messages, including the warm-up, for Little's law */
-    GArray *active_faults;    /* struct active_fault, in the order in which they began */
-    uint32_t *fault_targets;  /* by fault: its number of active targets */
-    bool *down;               /* by actor */
-    struct queue_watch *watches;  /* also of further partitions */
-    struct topics_record *topics; /* topics.c; NULL: there is no log, or its nodes are real */
-    uint32_t contested;       /* number of queues that several nodes serve as primary */
-    uint16_t serving;         /* bit per node that has recovered since its last start */
-    struct silence *silences; /* faults.c */
-    GArray *lost;             /* struct lost_message; filled at the end of the run */
-    GArray *failovers;        /* struct failover */
+    int128 completion_sum_ns;      /* over all messages, including the warm-up, for Little's law */
+    GArray *active_faults;         /* struct active_fault, in the order in which they began */
+    uint32_t *fault_targets;       /* by fault: its number of active targets */
+    bool *down;                    /* by actor */
+    struct queue_watch *watches;   /* also of further partitions */
+    struct topics_record *topics;  /* topics.c; NULL: there is no log, or its nodes are real */
+    uint32_t contested;            /* number of queues that several nodes serve as primary */
+    uint16_t serving;              /* bit per node that has recovered since its last start */
+    struct silence *silences;      /* faults.c */
+    GArray *lost;                  /* struct lost_message; filled at the end of the run */
+    GArray *failovers;             /* struct failover */
     int32_t isolations[NODES_MAX]; /* by node: its links that are cut because it is isolated */
     bool service_over;             /* service_fault() has seen the end of the load */
-    GArray *down_periods;     /* service.c; NULL: none */
-    int64_t downtime_ns;      /* the longest one of measures.downtimes; set at the end of the run */
+    GArray *down_periods;          /* service.c; NULL: none */
+    int64_t downtime_ns;           /* the longest one of measures.downtimes; set at the end of the run */
     uint64_t elections_held, elections_split, detections, mistakes;
     int64_t detection_sum_ns, detection_max_ns;
     uint16_t mistaken[NODES_MAX];    /* by node: bit per other node that it suspects by mistake */
@@ -341,7 +347,7 @@ void cluster_trusted(struct recorder *recorder, const struct history_event *even
 void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the time of detectors until now */
 
 /* service.c */
-void service_changed(struct recorder *recorder, int64_t now_ns);              /* a node; also at the end */
+void service_changed(struct recorder *recorder, int64_t now_ns); /* a node; also at the end */
 void service_fault(struct recorder *recorder, const struct history_event *event);
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */
 /* At the end of the run, before outages_judge(). Returns measures.downtimes. */

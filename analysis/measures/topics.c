@@ -177,6 +177,9 @@ static const struct observation *record_observed(struct recorder *recorder, int6
         record_finished(recorder, seen, LEDGER_ACKNOWLEDGED);
     if (named && (hold == NULL || (hold->copies & all) == all))
         return seen;
+    struct producer_record *member = &recorder->producers[seen->actor - recorder->nodes];
+    if (polled && !again)
+        outages_polled(recorder, member, holdings_entry(recorder, &seen->message), now_ns);
     struct observation work = *seen;
     work.message.sequence = named ? seen->message.sequence : 1 + seen->tag;
     outages_consumer(recorder, now_ns, &work);
