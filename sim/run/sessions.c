@@ -283,8 +283,8 @@ static bool node_leads(const struct simulator *sim, uint32_t node)
     return false;
 }
 
-/* Each broker applies a decision of the controller at its own pace, and the one that stops was the slowest in each
- * recording. So it hears nothing of other nodes for `handover-lag`, and confirms to `acks: 1` meanwhile. */
+/* Each broker applies a decision of the controller at its own pace, and the one that stops is mostly the slowest.
+ * So it hears nothing of other nodes for `handover-lag`, and confirms to `acks: 1` meanwhile. */
 int64_t sessions_leave(struct simulator *sim, uint32_t node)
 {
     if (node >= scenario_brokers(sim->scenario) || sessions_refuse(sim, node))

@@ -35,7 +35,7 @@ static const struct profile_row rows[] = {
     /* The fetch timeout of 2 s began up to 500 ms before. A split vote adds an election timeout of up to 2 s. */
     {FOR_CLUSTER, "controller-failover", "1500ms..4s",
      "QuorumConfig.java: the fetch and election timeouts; KafkaRaftClient.java: MAX_FETCH_WAIT_MS", .since = 3},
-    {FOR_CLUSTER, "handover-lag", "20ms..80ms", "measured on 4.4.0, in the logs of four controlled shutdowns",
+    {FOR_CLUSTER, "handover-lag", "0s..80ms", "measured on 4.4.0, in the logs of five controlled shutdowns",
      .since = 3},
     {FOR_CLUSTER, "tcp", "linux", "Linux 7.3, measured with TCP_INFO", .since = 3},
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
