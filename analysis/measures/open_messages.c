@@ -29,11 +29,15 @@ static void open_request(const struct open_messages *open, const struct ledger_e
         availability_failure(open->traffic->delivery, entry->intended_ns);
 }
 
-/* Whether a log may still have the message, but a group will not read it any more. */
+/* Whether a log may still have the message, but a group will not read it any more. A message that one group works on
+ * is kept for another one that has not polled it. */
 static bool open_is_passed(const struct open_messages *open, const struct ledger_entry *entry)
 {
-    return record_has_topic(open->recorder, open->record) && (entry->flags & LEDGER_REMOVED) == 0 &&
-           topics_passed(open->recorder, open->record, entry);
+    if (!record_has_topic(open->recorder, open->record) || (entry->flags & LEDGER_REMOVED) != 0 ||
+        !topics_passed(open->recorder, open->record, entry))
+        return false;
+    return (entry->flags & LEDGER_DELIVERED) != 0 || topics_holds(open->recorder, open->record) == 1 ||
+           !topics_at_members(open->recorder, open->record, entry);
 }
 
 static enum letter_fate open_end(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry)
@@ -46,13 +50,20 @@ static enum letter_fate open_end(const struct open_messages *open, uint64_t sequ
 }
 
 /* With automatic acknowledgements, the queue has deleted a message that its consumer still works on. */
-static bool open_at_consumer(const struct recorder *recorder, const struct ledger_entry *entry)
+bool holder_works_on(const struct recorder *recorder, struct holder holder)
 {
-    uint32_t client = entry->consumer - recorder->nodes;
+    uint32_t client = holder.actor - recorder->nodes;
     if (client >= recorder->clients || client == recorder->guest)
         return false;
     const struct producer_record *consumer = &recorder->producers[client];
-    return consumer->consumes != NULL && consumer->consumes->auto_ack && entry->delivered_ns > consumer->dropped_ns;
+    return consumer->consumes != NULL && consumer->consumes->auto_ack && holder.since_ns > consumer->dropped_ns;
+}
+
+static bool open_at_consumer(const struct open_messages *open, const struct ledger_entry *entry)
+{
+    if (topics_holds(open->recorder, open->record) > 1)
+        return topics_at_members(open->recorder, open->record, entry);
+    return holder_works_on(open->recorder, (struct holder){entry->consumer, entry->delivered_ns});
 }
 
 void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -82,7 +93,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool lost = acknowledged && !delivered && !held && !removed;
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
                        (removed || !letter_stood_in(open->recorder, open->record, sequence));
-    bool in_progress = unprocessed && !removed && open_at_consumer(open->recorder, entry);
+    bool in_progress = unprocessed && !removed && open_at_consumer(open, entry);
     bool skipped = lost && open_is_passed(open, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
     outages_message_open(open->recorder, open->traffic, sequence, entry, held, &open->series);
@@ -118,8 +129,10 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_UNDELIVERED, !delivered && !held && (entry->flags & LEDGER_NO_CONFIRM) != 0},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
-    if (held)
+    if (held || in_progress) {
         stuck_release(open->recorder, open->traffic, entry, &message, open->recorder->end_ns);
+        topics_release(open->recorder, open->record, entry, &message);
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
         if (rows[i].shown)
             traffic_witness(open->traffic, rows[i].kind, entry->intended_ns, &message);

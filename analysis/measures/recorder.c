@@ -157,7 +157,7 @@ static struct producer_record *record_open(const struct recorder *recorder, stru
         return producer;
     struct message any = {.producer = recorder->nodes + producer->client};
     bool gaps = producer->client == recorder->guest || guest_route(recorder->scenario, &any) != NULL;
-    producer->ledger = (gaps ? ledger_new_sparse : ledger_new)(recorder->nodes + record_has_topic(recorder, producer));
+    producer->ledger = (gaps ? ledger_new_sparse : ledger_new)(recorder->nodes + topics_holds(recorder, producer));
     return producer;
 }
 

@@ -71,6 +71,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t kept_unconfirmed;
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
+    uint64_t retriable_errors;
     uint64_t logs, rebalances, offset_resets, poll_timeouts, skipped, erased, uncoordinated, looping; /* see topics.h */
 };
 
@@ -320,9 +321,19 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from);
 /* An actor has crashed or lost a connection. */
 void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struct observation *seen);
 
+struct holder {     /* a consumer that has received a message, and not processed it */
+    uint32_t actor; /* 0: none */
+    int64_t since_ns;
+};
+
+/* Whether it still has a message that its queue has deleted, or its group has passed. */
+bool holder_works_on(const struct recorder *recorder, struct holder holder);
+
 /* stuck.c */
 void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
-/* The message no longer waits at its consumer. */
+/* The message no longer waits at this consumer, or at the one that its entry names. */
+void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                 struct holder holder, const struct message *message, int64_t now_ns);
 void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
                    const struct message *message, int64_t now_ns);
 

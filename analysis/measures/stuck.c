@@ -23,15 +23,14 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     outages_consumer_hangs(consumer, event->time_ns);
 }
 
-void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
-                   const struct message *message, int64_t now_ns)
+void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                 struct holder holder, const struct message *message, int64_t now_ns)
 {
-    uint32_t client = entry->consumer - recorder->nodes;
-    entry->consumer = 0;
+    uint32_t client = holder.actor - recorder->nodes;
     if (client >= recorder->clients || (entry->flags & LEDGER_COMPLETED) != 0)
         return;
     const struct producer_record *consumer = &recorder->producers[client];
-    int64_t since_ns = MAX(entry->delivered_ns, consumer->hung_ns);
+    int64_t since_ns = MAX(holder.since_ns, consumer->hung_ns);
     int64_t waited_ns = (consumer->hangs > 0 ? now_ns : consumer->resumed_ns) - since_ns;
     if (waited_ns <= recorder->scenario->deadline_ns)
         return;
@@ -39,4 +38,11 @@ void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, str
     entry->flags |= LEDGER_STUCK;
     recorder->stuck_max_ns = MAX(recorder->stuck_max_ns, waited_ns);
     traffic_witness(traffic, WITNESS_STUCK, since_ns, message);
+}
+
+void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
+                   const struct message *message, int64_t now_ns)
+{
+    stuck_judge(recorder, traffic, entry, (struct holder){entry->consumer, entry->delivered_ns}, message, now_ns);
+    entry->consumer = 0;
 }

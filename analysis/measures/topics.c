@@ -159,6 +159,23 @@ static void record_finished(struct recorder *recorder, const struct observation 
         erasures_finish(&recorder->topics->offsets[producer->partition].erasures, hold->branch, hold->position - 1);
 }
 
+/* With several groups, each has a further hold. Its `copies` is the member that has polled the record and not processed
+ * it, or 0, and its `position` is the time of that poll. */
+static struct holder holder_of(const struct ledger_hold *hold, uint32_t group)
+{
+    return (struct holder){hold[1 + group].copies, (int64_t)hold[1 + group].position};
+}
+
+static void holder_change(struct recorder *recorder, int64_t now_ns, const struct observation *seen, uint32_t group)
+{
+    struct ledger_entry *entry = holdings_entry(recorder, &seen->message);
+    struct ledger_hold *hold = &entry->hold[recorder->nodes];
+    stuck_judge(recorder, recorder->producers[seen->actor - recorder->nodes].traffic, entry, holder_of(hold, group),
+                &seen->message, now_ns);
+    bool holds = seen->kind == OBSERVE_DELIVERED && (hold->copies & PROCESSED_BY(group)) == 0;
+    hold[1 + group] = (struct ledger_hold){.position = (uint64_t)now_ns, .copies = holds ? seen->actor : 0};
+}
+
 /* Only the last group passes a record on to the other measures. They also count the repetitions after that. */
 static const struct observation *record_observed(struct recorder *recorder, int64_t now_ns,
                                                  const struct observation *seen, uint32_t group)
@@ -171,6 +188,8 @@ static const struct observation *record_observed(struct recorder *recorder, int6
     bool again = hold == NULL || (hold->copies & own) != 0;
     if (hold != NULL)
         hold->copies |= own;
+    if (hold != NULL && topic->groups > 1)
+        holder_change(recorder, now_ns, seen, group);
     if (polled && hold != NULL && (hold->copies & APPENDED_AGAIN))
         record_copy_polled(&recorder->topics->offsets[seen->queue].erasures, hold, seen->tag);
     if (!polled && hold != NULL && (hold->copies & all) == all)
@@ -300,6 +319,8 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
     if (seen->actor >= recorder->nodes) {
         const struct scenario_consumer *consumer = recorder->producers[seen->actor - recorder->nodes].consumes;
         bool is_member = consumer != NULL && scenario->queues[consumer->queue].is_log;
+        if (seen->kind == OBSERVE_ANSWER && (seen->flags & FRAME_RETRIES) != 0)
+            recorder->producers[seen->actor - recorder->nodes].traffic->counts.retriable_errors++;
         if (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) == 0)
             record_finished(recorder, seen, LEDGER_COMPLETED);
         return is_member ? member_observed(recorder, now_ns, seen, ret_changed) : seen;
@@ -337,19 +358,44 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
 }
 
 /* A member that has polled a record can still die, and then its successor reads on from the commit. */
+static bool group_passed(const struct offsets *offsets, const struct ledger_hold *hold, uint32_t group)
+{
+    uint64_t next = (hold->copies & POLLED_BY(group)) != 0 ? offsets->committed[group] : offsets->position[group];
+    return (hold->copies & PROCESSED_BY(group)) == 0 && hold->position != 0 && hold->position <= next;
+}
+
 bool topics_passed(const struct recorder *recorder, const struct producer_record *producer,
                    const struct ledger_entry *entry)
 {
     const struct ledger_hold *hold = &entry->hold[recorder->nodes];
-    const struct offsets *offsets = &recorder->topics->offsets[producer->partition];
     if ((hold->copies & FOLDED) != 0 || !holdings_keep(recorder, producer->partition, entry))
         return (hold->copies & FOLDED) != 0;
     bool passed = false;
-    for (uint32_t group = 0; group < recorder->scenario->queues[producer->queue].topic.groups; group++) {
-        uint64_t next = (hold->copies & POLLED_BY(group)) != 0 ? offsets->committed[group] : offsets->position[group];
-        passed |= (hold->copies & PROCESSED_BY(group)) == 0 && hold->position != 0 && hold->position <= next;
-    }
+    for (uint32_t group = 0; group < recorder->scenario->queues[producer->queue].topic.groups; group++)
+        passed |= group_passed(&recorder->topics->offsets[producer->partition], hold, group);
     return passed;
+}
+
+bool topics_at_members(const struct recorder *recorder, const struct producer_record *producer,
+                       const struct ledger_entry *entry)
+{
+    const struct ledger_hold *hold = &entry->hold[recorder->nodes];
+    bool gone = (hold->copies & FOLDED) != 0 || !holdings_keep(recorder, producer->partition, entry);
+    for (uint32_t group = 0; group < recorder->scenario->queues[producer->queue].topic.groups; group++) {
+        bool passed = gone ? (hold->copies & PROCESSED_BY(group)) == 0
+                           : group_passed(&recorder->topics->offsets[producer->partition], hold, group);
+        if (passed && !holder_works_on(recorder, holder_of(hold, group)))
+            return false;
+    }
+    return true;
+}
+
+void topics_release(struct recorder *recorder, const struct producer_record *producer, struct ledger_entry *entry,
+                    const struct message *message)
+{
+    for (uint32_t group = 0; group + 1 < topics_holds(recorder, producer); group++)
+        stuck_judge(recorder, producer->traffic, entry, holder_of(&entry->hold[recorder->nodes], group), message,
+                    recorder->end_ns);
 }
 
 /* ---- the measures ---- */
@@ -400,7 +446,7 @@ double measured_skipped(const struct measured_run *run)
 double measured_group_changes(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->recorder->traffic[run->subject].counts;
-    const uint64_t changes[] = {counts->rebalances, counts->offset_resets, counts->poll_timeouts, counts->uncoordinated,
-                                counts->looping};
+    const uint64_t changes[] = {counts->rebalances,    counts->offset_resets, counts->poll_timeouts,
+                                counts->uncoordinated, counts->looping,       counts->retriable_errors};
     return counts->logs > 0 ? (double)changes[run->name] : NAN;
 }

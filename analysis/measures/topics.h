@@ -19,9 +19,26 @@ void topics_close(struct recorder *recorder, uint64_t *lost_from);
 bool topics_passed(const struct recorder *recorder, const struct producer_record *producer,
                    const struct ledger_entry *entry);
 
+/* Whether each group that has passed the record has a living member that still holds it. */
+bool topics_at_members(const struct recorder *recorder, const struct producer_record *producer,
+                       const struct ledger_entry *entry);
+
+/* At the end of a run: stuck_release() for the members of all groups. */
+void topics_release(struct recorder *recorder, const struct producer_record *producer, struct ledger_entry *entry,
+                    const struct message *message);
+
 static inline bool record_has_topic(const struct recorder *recorder, const struct producer_record *producer)
 {
     return recorder->topics != NULL && scenario_role(recorder->scenario, producer->queue) != TOPIC_NONE;
+}
+
+/* The holds that a message needs besides those of the nodes: one for its log, and one for each of several groups. */
+static inline uint32_t topics_holds(const struct recorder *recorder, const struct producer_record *producer)
+{
+    if (!record_has_topic(recorder, producer))
+        return 0;
+    uint32_t groups = recorder->scenario->queues[producer->queue].topic.groups;
+    return 1 + (groups > 1 ? groups : 0);
 }
 
 #endif

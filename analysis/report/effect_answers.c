@@ -13,9 +13,13 @@ struct effect {
 };
 
 #define WAS(noun, rest) .one = noun " was " rest, .several = noun "s were " rest
+#define RETRIED                                                                                                        \
+    " got a retriable error, as when too few replicas are in sync. That is no rejection: the producer sends again "    \
+    "until its 'deadline', and then gives up"
 
 static const struct effect effects[] = {
     {"messages.rejected", .one = "publish was rejected", .several = "publishes were rejected"},
+    {"retriable_errors", .one = "publish" RETRIED, .several = "publishes" RETRIED},
     {"messages.duplicated", WAS("duplicate", "processed")},
     {"availability.publish.connections_lost", .one = "connection of a producer was lost",
      .several = "connections of producers were lost"},
