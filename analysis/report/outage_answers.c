@@ -64,6 +64,17 @@ static void slowest_append(GString *text, struct json_object *result, bool deliv
     g_string_append_c(text, '.');
 }
 
+static void standstill_append(GString *text, struct json_object *result, double outage)
+{
+    double gap = summary_over(result, "availability.delivery.max_gap").most;
+    g_autofree char *time = value_words(MEASURE_SECONDS, gap);
+    if (field(result, "summary.settings.logs") != NULL && gap < outage / 2)
+        g_string_append_printf(text,
+                               " The longest gap between two deliveries was %s, so for part of the outage only some "
+                               "partitions stood still, or a group worked off its lag.",
+                               time);
+}
+
 static bool side_is_measured(struct json_object *result, bool delivery)
 {
     return summary_over(result, outage_path(result, delivery)).measured > 0;
@@ -91,6 +102,8 @@ static void side_answer_add(const struct subject *subject, bool delivery)
         entry_slow_service(field(result, "summary"), harm_kind_named(delivery ? "delivery_outage" : "publish_outage"));
     if (slow != NULL)
         g_string_append_printf(text, " %s", slow);
+    else if (delivery && longest.hits > 0)
+        standstill_append(text, result, longest.most);
     chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 

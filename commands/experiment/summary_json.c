@@ -70,18 +70,22 @@ struct backlog {
     double messages, since_s, gone_s; /* INFINITY: it stayed */
 };
 
-/* Keeps the backlog that was gone last. One that is gone within a window is ordinary queueing. */
+/* Keeps the backlog that was gone last. One that is gone within a window is ordinary queueing. A busy log always has
+ * messages on their way to a member, so there a message must also have waited that long. */
 static void backlogs_offer(const struct experiment *experiment, uint32_t queue, struct backlog *last)
 {
     const struct scenario *scenario = experiment->scenario;
     g_autofree char *length = queue_measure_path(scenario, queue, "length_max");
     g_autofree char *since = queue_measure_path(scenario, queue, "backlog_since");
     g_autofree char *gone = queue_measure_path(scenario, queue, "backlog_gone");
+    g_autofree char *slowest = queue_measure_path(scenario, queue, "latency.delivery.max");
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = experiment->results->pdata[i];
         struct backlog backlog = {run, queue, result_value(run, length), result_value(run, since),
                                   fmin(result_value(run, gone), INFINITY)};
-        if (backlog.gone_s - backlog.since_s > seconds(scenario->window_ns) && backlog.messages > 1 &&
+        bool flows = scenario->queues[queue].is_log && isfinite(backlog.gone_s) &&
+                     result_value(run, slowest) <= seconds(scenario->window_ns);
+        if (!flows && backlog.gone_s - backlog.since_s > seconds(scenario->window_ns) && backlog.messages > 1 &&
             backlog.gone_s > last->gone_s)
             *last = backlog;
     }

@@ -18,7 +18,7 @@ struct copies {
     uint32_t written; /* have it on disk */
     uint32_t memory;  /* had it only in memory when they stopped */
     uint32_t removed;
-    bool stored; /* a node had the message at any time */
+    bool stored;  /* a node had the message at any time */
     bool entered; /* ... or it was published to this queue */
 };
 
@@ -45,6 +45,7 @@ struct selection {
     GArray *waiting;       /* MESSAGE: struct event that belong to the story if the message has another event */
     struct copies *copies; /* of the message, by queue */
     uint32_t leaders;      /* bit for each node that leads its queue */
+    GHashTable *holders;   /* MESSAGE: consumers with `ack: auto` that have received it, and not processed it */
 };
 
 static bool actor_is_named(const struct world_shape *shape, uint32_t actor, char **only)
@@ -269,6 +270,22 @@ static void leaders_note(struct selection *selection, const struct event *event)
         selection->leaders &= ~node;
 }
 
+static bool acks_at_once(const struct world_shape *shape, uint32_t actor)
+{
+    return actor < shape->actor_count && actor != shape->guest && shape->actors[actor].kind == CLIENT_CONSUMER &&
+           shape->scenario->consumers[shape->actors[actor].group].auto_ack;
+}
+
+/* No later event of the message would show the death of such a consumer. */
+static void holders_note(struct selection *selection, const struct event *event)
+{
+    bool own = message_same(&event->message, &selection->filter->message);
+    if (own && event->kind == EVENT_DELIVERED && acks_at_once(selection->shape, event->actor))
+        g_hash_table_add(selection->holders, GUINT_TO_POINTER(event->actor));
+    else if ((own && event->kind == EVENT_PROCESSED) || event->kind == EVENT_KILLED)
+        g_hash_table_remove(selection->holders, GUINT_TO_POINTER(event->actor));
+}
+
 /* ---- the state before the first event ---- */
 
 static void earlier_add(struct selection *selection, const struct event *event)
@@ -293,7 +310,8 @@ static bool event_is_wanted(const struct selection *selection, const struct even
     case TRACE_CLUSTER:
         return event_is_of_cluster(selection->shape, event) && (selection->began || event_disturbs(event));
     case TRACE_MESSAGE:
-        return own;
+        return own || (event->kind == EVENT_KILLED &&
+                       g_hash_table_contains(selection->holders, GUINT_TO_POINTER(event->actor)));
     case TRACE_PERIOD:
         return event->time_ns >= filter->from_ns && event->time_ns < filter->to_ns && !of_other;
     case TRACE_SETTLED:
@@ -338,6 +356,7 @@ static void selection_event(void *context, const struct event *event)
         g_array_append_val(selection->waiting, *event);
     }
     leaders_note(selection, event);
+    holders_note(selection, event);
 }
 
 static bool transfer_is_wanted(const struct selection *selection, const struct transfer *transfer)
@@ -483,6 +502,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     struct player player = {.selection = {.shape = source->shape, .filter = filter, .listener = listener}};
     player.selection.earlier = g_array_new(FALSE, FALSE, sizeof(struct event));
     player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
+    g_autoptr(GHashTable) holders = player.selection.holders = g_hash_table_new(NULL, NULL);
     source->shape->oracle.continues = source->actions == NULL; /* a counterexample is judged as in its check */
     if (filter->message.sequence > 0) {
         player.selection.copies = copies_new(source->shape, &filter->message);

@@ -217,12 +217,15 @@ static bool doubt_is_refuted(const struct comparing *comparing, guint recorded, 
     return false;
 }
 
-/* `recorded`: the position of doubt.recorded among the cases. */
+/* `recorded`: the position of doubt.recorded among the cases. If the fault that both have is `of_consumer`, another
+ * fault of the recording has caused its differences in publishing. */
 static void doubts_add(struct coverage *coverage, const struct comparing *comparing, guint recorded,
-                       struct recorded_doubt doubt)
+                       struct recorded_doubt doubt, bool of_consumer)
 {
+    bool spares_publishing = of_consumer && strchr(doubt.recorded->faults, ',') != NULL;
     for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
-        if (!doubt_is_refuted(comparing, recorded, doubt.difference->figure))
+        if (!(spares_publishing && strstr(doubt.difference->figure, "publish") != NULL) &&
+            !doubt_is_refuted(comparing, recorded, doubt.difference->figure))
             g_array_append_val(coverage->doubts, doubt);
 }
 
@@ -248,12 +251,13 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
         if (g_str_equal(recorded->faults, facts->faults) && !g_ptr_array_find(coverage->alike, recorded, NULL))
             g_ptr_array_add(coverage->alike, kin->pdata[i]);
         if (g_str_equal(recorded->faults, FACTS_NO_FAULT))
-            doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
+            doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX}, false);
         for (guint n = 0; n < facts->each_fault->len; n++) {
             const struct fact_fault *fault = &g_array_index(facts->each_fault, struct fact_fault, n);
             if (faults_have(recorded->faults, fault->words, ",") ||
                 (fault->akin != NULL && faults_have(recorded->faults, fault->akin, ",")))
-                doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
+                doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, fault->entry},
+                           strstr(fault->words, " of a consumer") != NULL);
         }
     }
     if (kin->len == 0)
