@@ -502,7 +502,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     struct player player = {.selection = {.shape = source->shape, .filter = filter, .listener = listener}};
     player.selection.earlier = g_array_new(FALSE, FALSE, sizeof(struct event));
     player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
-    g_autoptr(GHashTable) holders = player.selection.holders = g_hash_table_new(NULL, NULL);
+    player.selection.holders = g_hash_table_new(NULL, NULL);
     source->shape->oracle.continues = source->actions == NULL; /* a counterexample is judged as in its check */
     if (filter->message.sequence > 0) {
         player.selection.copies = copies_new(source->shape, &filter->message);
@@ -522,6 +522,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     story_free(player.story);
     aftermath_emit(&player.selection);
     losses_emit(&player.selection);
+    g_hash_table_unref(player.selection.holders);
     g_array_unref(player.selection.earlier);
     g_array_unref(player.selection.waiting);
     g_free(player.selection.copies);
