@@ -25,6 +25,7 @@
 
 #define HEARTBEAT_BYTES 8                         /* an AMQP frame without a body (4.2.7) */
 #define HEARTBEAT_IDENTITY UINT64_C(0x6265617473) /* separates these random numbers from others of the lane */
+#define EMPTY_FETCH UINT64_MAX                    /* in place of the number of a heartbeat */
 
 /* An event of one detector at one end, without its kind. The stations must not take its argument for an action. */
 static struct due heartbeat_due(const struct simulator *sim, uint32_t connection, unsigned end, uint32_t detector)
@@ -367,9 +368,33 @@ static bool heartbeat_vanishes(const struct simulator *sim, const struct due *du
            sessions_patience_ns(sim, due->connection, 0) > 0;
 }
 
+void heartbeat_fetched(struct simulator *sim, uint32_t connection, unsigned end, int64_t time_ns)
+{
+    struct due due = heartbeat_due(sim, connection, end, 0);
+    due.kind = DUE_HEARTBEAT_ARRIVES;
+    due.value = EMPTY_FETCH;
+    event_queue_push(&sim->queue, time_ns, &due);
+}
+
+/* If the answer gets through, the next fetch follows at once. */
+static void empty_fetch_arrive(struct simulator *sim, const struct due *due)
+{
+    unsigned end = lane_of(sim, due->connection, due->end)->cuts > 0 ? due->end : 1U - due->end;
+    struct due lost = heartbeat_due(sim, due->connection, end, 0);
+    lost.kind = DUE_HEARTBEAT_ARRIVES;
+    if (lane_of(sim, due->connection, end)->cuts > 0)
+        network_holds_up(sim, &lost);
+}
+
 void heartbeat_arrive(struct simulator *sim, const struct due *due)
 {
-    if (due->generation != sim->generations[due->connection] || heartbeat_vanishes(sim, due))
+    if (due->generation != sim->generations[due->connection])
+        return;
+    if (due->value == EMPTY_FETCH) {
+        empty_fetch_arrive(sim, due);
+        return;
+    }
+    if (heartbeat_vanishes(sim, due))
         return;
     if (!network_holds_up(sim, due)) {
         heartbeat_heard(sim, due, due->value);

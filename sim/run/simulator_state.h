@@ -323,6 +323,8 @@ void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end);
 void heartbeat_send(struct simulator *sim, const struct due *due);
 void heartbeat_check(struct simulator *sim, const struct due *due);
 void heartbeat_arrive(struct simulator *sim, const struct due *due);
+/* A leader of Kafka answers a fetch of this end without messages. That matters only if a cut holds it up. */
+void heartbeat_fetched(struct simulator *sim, uint32_t connection, unsigned end, int64_t time_ns);
 void heartbeat_move(struct simulator *sim, const struct due *due, event_handle event); /* its clock has a new rate */
 void heartbeat_released(struct simulator *sim, uint32_t connection, unsigned end); /* a cut no longer holds them up */
 
