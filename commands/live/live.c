@@ -12,9 +12,9 @@
 #define TICK_NS (5 * NS_PER_MS)
 #define PATIENCE_S 180 /* for each step outside of the scenario's time */
 #define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
-#define CALM_NS NS_PER_S         /* without an event, before the drain ends early */
-#define PHASES_NS (6 * NS_PER_S) /* Kafka's heartbeats come every 2 and 3 s, and its commits every 5 s */
-#define DELAY_MIN_NS NS_PER_MS   /* a scenario with less latency means a local network */
+#define CALM_NS NS_PER_S          /* without an event, before the drain ends early */
+#define PHASES_NS (15 * NS_PER_S) /* a consumer of Kafka sends heartbeats every 3 s, and commits every 5 s */
+#define DELAY_MIN_NS NS_PER_MS    /* a scenario with less latency means a local network */
 
 struct run {
     struct cluster cluster;

@@ -73,19 +73,20 @@ static struct confirm_path path_of_queue(const struct live_log *log, const struc
                                  log->machine.fsync_ns};
 }
 
-/* Kafka's clients talk to the leader, which makes no fsync. In the warm-up, Java still compiles its code. */
+/* Kafka's clients talk to the leader, which makes no fsync. In the warm-up, Java still compiles its code. A delivery
+ * takes as many trips as a confirm with `acks: all`. */
 static struct confirm_path path_of_log(const struct world_shape *shape, const struct history_event *sent)
 {
     const struct scenario *scenario = shape->scenario;
     const struct scenario_producer *producer = &scenario->producers[shape->actors[sent->observation->actor].group];
-    bool replicates =
-        scenario_acks(scenario, producer) == ACKS_ALL && bits_count(scenario->queues[producer->queue].replicas) > 1;
-    if (!producer->confirms || sent->time_ns < scenario->warm_up_ns)
+    bool replicates = (!producer->confirms || scenario_acks(scenario, producer) == ACKS_ALL) &&
+                      bits_count(scenario->queues[producer->queue].replicas) > 1;
+    if (sent->time_ns < scenario->warm_up_ns)
         return (struct confirm_path){0};
     return (struct confirm_path){replicates ? 4 : 2, producer->linger_ns};
 }
 
-int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape)
+static int64_t trip_of_confirms_ns(const struct live_log *log, const struct world_shape *shape)
 {
     struct {
         int64_t sent_ns;
@@ -119,4 +120,41 @@ int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *sh
         }
     }
     return count == 0 ? 0 : (int64_t)gsl_stats_median(samples_ns, 1, count);
+}
+
+/* Only a message that finds all earlier ones processed waits for nothing but its trips. */
+static int64_t trip_of_deliveries_ns(const struct live_log *log, const struct world_shape *shape)
+{
+    struct confirm_path path = {0};
+    int64_t sent_ns = 0, open = 0;
+    double samples_ns[TRIPS_MAX];
+    size_t count = 0;
+    struct history_event event;
+    for (uint64_t i = 0; i < live_log_count(log) && count < TRIPS_MAX; i++) {
+        if (!live_log_at(log, i, &event))
+            continue;
+        if (event.kind == HISTORY_FAULT_BEGINS)
+            break;
+        if (event.kind != HISTORY_OBSERVED)
+            continue;
+        open -= event.observation->kind == OBSERVE_COMPLETED;
+        if (event.observation->kind == OBSERVE_ATTEMPTED) {
+            path = open++ == 0 ? path_of_log(shape, &event) : (struct confirm_path){0};
+            sent_ns = event.time_ns;
+        } else if (event.observation->kind == OBSERVE_DELIVERED && path.trips != 0) {
+            samples_ns[count++] = (double)MAX(event.time_ns - sent_ns - path.other_ns, 0) / path.trips;
+        }
+    }
+    return count == 0 ? 0 : (int64_t)gsl_stats_median(samples_ns, 1, count);
+}
+
+int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool confirms = false;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        confirms |= scenario->producers[i].confirms;
+    if (confirms)
+        return trip_of_confirms_ns(log, shape);
+    return scenario->has_logs && scenario->consumer_count == 1 ? trip_of_deliveries_ns(log, shape) : 0;
 }

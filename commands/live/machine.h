@@ -15,7 +15,8 @@ int64_t machine_latency_ns(const struct lan *lan);
 int64_t machine_fsync_ns(void);
 
 /* The median time of one trip between two processes, with their waking and their work. It follows from the confirms
- * before the first fault for which a producer has waited alone. 0: there is none. */
+ * before the first fault for which a producer has waited alone, or from the deliveries of a log without confirms.
+ * 0: there is none. */
 int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape);
 
 #endif

@@ -91,6 +91,17 @@ static void after_the_warm_up_acks_1_takes_the_linger_and_two_trips(void **state
     assert_int_equal(kafka_trip_ns(*state), 2000 * US);
 }
 
+static void without_confirms_a_delivery_to_an_idle_consumer_takes_the_linger_and_four_trips(void **state)
+{
+    const struct bench *bench = *state;
+    sees(bench, 1000000, OBSERVE_ATTEMPTED, LEADER_SLOT);
+    sees(bench, 1009000, OBSERVE_DELIVERED, LEADER_SLOT);
+    sees(bench, 1010000, OBSERVE_ATTEMPTED, LEADER_SLOT);
+    sees(bench, 1500000, OBSERVE_COMPLETED, LEADER_SLOT);
+    sees(bench, 1500000, OBSERVE_DELIVERED, LEADER_SLOT);
+    assert_int_equal(machine_trip_ns(bench->log, bench->shape), 1000 * US);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -101,6 +112,9 @@ int main(void)
                                                  KAFKA("all")),
         cmocka_unit_test_prestate_setup_teardown(after_the_warm_up_acks_1_takes_the_linger_and_two_trips, begin, end,
                                                  KAFKA("1")),
+        cmocka_unit_test_prestate_setup_teardown(
+            without_confirms_a_delivery_to_an_idle_consumer_takes_the_linger_and_four_trips, begin, end,
+            KAFKA("0") "consumers: {c: {queue: q}}\n"),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
