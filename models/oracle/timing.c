@@ -34,11 +34,13 @@ static void set_role(struct judgement *judgement, struct set_view *set)
     const struct observation *seen = judgement->seen;
     const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
     if (seen->value == ROLE_PRIMARY && seen->tag > set->term) {
-        bool doubtful = set->term == 0 && set->operation != 0; /* its operations may be acknowledged already */
+        uint64_t operation = audit_replica(judgement->oracle, seen->queue, seen->actor)->operation;
+        /* Since a loss, nobody has watched which operations were made and acknowledged. */
+        bool doubtful = set->term == 0 && (set->operation != 0 || (uint32_t)operation != 0);
         laggards_begins(judgement, doubtful);
         *set =
             (struct set_view){.term = (uint32_t)seen->tag, .leader = seen->actor, .members = (uint16_t)seen->position};
-        set->operation = doubtful ? audit_replica(judgement->oracle, seen->queue, seen->actor)->operation : 0;
+        set->operation = doubtful ? operation : 0;
     } else if (seen->value == ROLE_CANDIDATE && state->config.fences) {
         fences_contested(judgement);
     } else if (seen->value == ROLE_ELECT && state->config.fences && !(state->in_sync >> seen->actor & 1)) {
