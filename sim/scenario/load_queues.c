@@ -97,10 +97,6 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
         queue->on_disconnect = variate_constant(0);
     if (!wait_read(loading, election, "on-suspect", passive, &queue->on_suspect) && passive)
         queue->on_suspect = queue->on_disconnect;
-    /* Otherwise a candidate that is behind would postpone all others for ever. */
-    if (!problems_any(&loading->problems) &&
-        variate_at(&queue->on_refusal, UINT64_MAX / 2) > variate_at(&queue->on_disconnect, UINT64_MAX / 2))
-        queue->on_refusal = queue->on_disconnect;
 }
 
 /* To the broker, a quorum queue is one whose leader needs a majority for each message. It writes all messages to disk.
@@ -264,6 +260,21 @@ static void memory_check(struct loading *loading, const struct tree_node *queues
                         "'durable: false', or use two scenarios");
 }
 
+/* Otherwise a candidate that is behind would postpone all others for ever. The queues of a node share their timer. */
+static void refusals_limit(struct scenario *scenario)
+{
+    const struct variate *shortest = NULL;
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct variate *wait = &scenario->queues[i].on_disconnect;
+        if (scenario->queues[i].quorum &&
+            (shortest == NULL || variate_at(wait, UINT64_MAX / 2) < variate_at(shortest, UINT64_MAX / 2)))
+            shortest = wait;
+    }
+    for (uint32_t i = 0; shortest != NULL && i < scenario->queue_count; i++)
+        if (variate_at(&scenario->queues[i].on_refusal, UINT64_MAX / 2) > variate_at(shortest, UINT64_MAX / 2))
+            scenario->queues[i].on_refusal = *shortest;
+}
+
 void load_queues(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *queues = tree_get(root, "queues");
@@ -291,6 +302,8 @@ void load_queues(struct loading *loading, const struct tree_node *root)
         scenario->forwards |= queue->forwards;
     }
     memory_check(loading, queues);
+    if (!problems_any(&loading->problems))
+        refusals_limit(scenario);
 }
 
 uint32_t scenario_queue_find(const struct loading *loading, const char *name)
