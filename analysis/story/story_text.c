@@ -6,6 +6,7 @@
 #include "analysis/story/story.h"
 #include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
+#include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 #include "sim/world/guest.h"
@@ -313,6 +314,10 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
             g_string_append(text, event->value ? ", but keeps the connection" : ", and closes the connection");
     } else if (item == 'r') {
         g_string_append(text, event->value ? "rejected" : "acknowledged");
+    } else if (item == 'x' && event->kind != EVENT_REMOVED &&
+               shape->scenario->queues[event->queue].topic.role == TOPIC_PARTITION) {
+        g_string_append_printf(text, " with its segment, because of 'retention.%s'",
+                               event->kind == EVENT_EXPIRED ? "time" : "size");
     } else if (strchr(RULE_ITEMS, item) != NULL) {
         rule_put_item(text, event, item);
     } else if (item == 't') {
@@ -329,12 +334,24 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     }
 }
 
+/* A real program that is killed by a `stop` has ignored its signal. */
+static const char *event_pattern(const struct world_shape *shape, const struct event *event)
+{
+    if (event->kind == EVENT_KILLED && (event->value & CRASH_EXITED) != 0)
+        return "stopped%f at its first disk error%d";
+    bool real = shape->guest != 0 && event->actor == shape->guest;
+    if (event->kind == EVENT_KILLED && event->fault != UINT32_MAX && !real) {
+        const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
+        if (strcmp((fault->kind->ways ? fault->kind->ways[fault->how] : fault->kind)->keys->name, "stop") == 0)
+            return "ended%f%d";
+    }
+    return event_rows[event->kind].text;
+}
+
 char *event_text(const struct world_shape *shape, const struct event *event)
 {
     GString *text = g_string_new(NULL);
-    bool exited = event->kind == EVENT_KILLED && (event->value & CRASH_EXITED) != 0;
-    const char *pattern = exited ? "stopped%f at its first disk error%d" : event_rows[event->kind].text;
-    for (const char *at = pattern; *at != '\0'; at++) {
+    for (const char *at = event_pattern(shape, event); *at != '\0'; at++) {
         if (*at == '%')
             put_item(text, shape, event, *++at);
         else
