@@ -100,6 +100,8 @@ void topic_review(struct step *step, uint16_t queue)
     work_add(node, WORK_DELIVER, queue);
     if (!partition)
         return;
+    if (topic->config.timed && replication_view(node, queue).role == ROLE_ALONE)
+        partition_outrank(topic, step_ms(step));
     uint64_t last_term = partition_term_before(&node->pool, topic, topic->partition.end.offset);
     observe_or_defer(step, &(struct observation){.kind = OBSERVE_SPANS,
                                                  .queue = queue,

@@ -139,6 +139,9 @@ void topic_move(struct mover *mover, struct topic *topic); /* completes a canoni
 struct note partition_precedes(const struct topic *topic, uint32_t size_bytes, int64_t wall_ms);
 /* `batch`: the fewest records that are worth a note to fold them. */
 struct chore partition_chore(struct pool *pool, const struct queue *queue, uint64_t hidden, uint32_t batch);
+/* After topic_begin(), without replication. Kafka's controller raises the leader epoch even if the broker has lost its
+ * last terms with its disk, so that a member detects the truncation. Here the time of the boot stands for that. */
+void partition_outrank(struct topic *topic, int64_t now_ms);
 /* Whether retention would remove a segment at this time. */
 bool partition_is_due(const struct pool *pool, const struct topic *topic, int64_t wall_ms);
 
