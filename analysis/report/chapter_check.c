@@ -314,10 +314,15 @@ static void left_out_add(const struct subject *subject)
     g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
     if (faults != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment.", faults);
+                    "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment, "
+                    "and kills no client.",
+                    faults);
     if (expectations != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.", expectations);
+    for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
+        chapter_case(subject->chapter, CASE_SKIPPED, "untested, because a check tests only 'lost = 0'", "expect %s",
+                     field_text(field_item(subject->result, "expectations_left_out", i), ""));
 }
 
 void chapter_of_check(struct subject *subject)
@@ -342,7 +347,10 @@ void chapter_of_check(struct subject *subject)
         chapter, BLOCK_TEXT, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
         field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
         ->detail = true;
-    chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s", verdict);
+    g_autofree char *left_out =
+        field_is(result, "verdict", "held") ? listed_words(result, "expectations_left_out", "'") : NULL;
+    chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
+                     left_out != NULL ? left_out : "");
     bounds_add(subject);
     properties_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
