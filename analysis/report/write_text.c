@@ -182,12 +182,26 @@ static void label_write(GString *out, const char *label, gsize width)
     g_string_append_printf(out, "%-*s ", (int)width, label);
 }
 
+static bool chapter_lacks_a_rule(const struct chapter *chapter)
+{
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const char *text = ((const struct page_block *)chapter->blocks->pdata[i])->text;
+        if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
+            return true;
+    }
+    return false;
+}
+
 /* `words` begin with the verdict. */
 static void verdict_write(GString *out, const struct chapter *chapter, const char *words)
 {
     g_autofree char *badge = chapter_badge(chapter);
-    g_autofree char *line = chapter_permits_harm(chapter) ? g_strdup_printf("%s; permitted %s", words, badge) : NULL;
-    line_write(out, line != NULL ? line : words);
+    g_autoptr(GString) line = g_string_new(words);
+    if (chapter_permits_harm(chapter))
+        g_string_append_printf(line, "; permitted %s", badge);
+    if (g_strcmp0(chapter->verdict, "held") == 0 && chapter_lacks_a_rule(chapter))
+        g_string_append(line, "; doubtful for the real broker, which has a rule that crashq lacks");
+    line_write(out, line->str);
 }
 
 static void labelled_write(GString *out, const struct chapter *chapter, const GPtrArray *shown)

@@ -1,6 +1,7 @@
 #include "commands/experiment/doubts.h"
 
 #include "analysis/result/json.h"
+#include "models/base/units.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/situations.h"
@@ -41,6 +42,9 @@ static unsigned situations_unmet(const struct experiment *experiment)
         unmet |= WHEN_MEMORY_FILLS;
     if (experiment->scenario->profile->patience_s == 0 && highest(experiment, "messages.timed_out") == 0)
         unmet |= WHEN_CONSUMER_HOLDS;
+    double wait_s = MAX(highest(experiment, "latency.confirm.max"), highest(experiment, "outage.publish.longest"));
+    if (!producers_fill(experiment->scenario, wait_s * NS_PER_S))
+        unmet |= WHEN_PRODUCER_FILLS;
     return unmet;
 }
 

@@ -59,9 +59,12 @@ enum profile_situation {
     WHEN_DISK_FAILS = 1 << 17,
     WHEN_NODES_FAIL_AGAIN = 1 << 18, /* a node can fail after one has returned */
     WHEN_DISK_WIPED = 1 << 24,
-    WHEN_UNCLEAN = 1 << 25,     /* a node fails, and a queue permits unclean elections */
-    WHEN_TTL_STALLS = 1 << 26,  /* a quorum queue with a TTL can lose its majority */
-    UNLESS_ONLY_LOGS = 1 << 30, /* no situation: the gap is closed if all consumers read logs */
+    WHEN_UNCLEAN = 1 << 25,         /* a node fails, and a queue permits unclean elections */
+    WHEN_TTL_STALLS = 1 << 26,      /* a quorum queue with a TTL can lose its majority */
+    WHEN_MESSAGES_LARGE = 1 << 27,  /* about 1 MB, or more */
+    WHEN_PRODUCER_FILLS = 1 << 28,  /* see producers_fill() */
+    WHEN_CONSUMER_ABSENT = 1 << 29, /* it returns after a week */
+    UNLESS_ONLY_LOGS = 1 << 30,     /* no situation: the gap is closed if all consumers read logs */
     WHEN_NODE_FAILS = WHEN_NODE_DIES | WHEN_NODE_SILENT | WHEN_NODES_SPLIT,
 };
 

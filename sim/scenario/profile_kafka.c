@@ -60,6 +60,16 @@ static const struct profile_gap gaps[] = {
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE |
          UNLESS_ONLY_LOGS,
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
+    /* In 3.8.0: LogConfig.java, ProducerConfig.java and GroupCoordinatorConfig.java; in librdkafka: rdkafka_conf.c. */
+    {FOR_QUEUES, WHEN_MESSAGES_LARGE,
+     .rule = "the refusal of messages above about 1 MB (message.max.bytes, max.request.size)"},
+    {FOR_QUEUES, WHEN_PRODUCER_FILLS,
+     .rule = "a full buffer in a producer, which blocks or fails further sends (buffer.memory, "
+             "queue.buffering.max.messages)",
+     .figure = "rejected and missing messages"},
+    {FOR_QUEUES, WHEN_CONSUMER_ABSENT,
+     .rule = "a group without members loses its offsets after 7 days (offsets.retention.minutes)",
+     .figure = "lost messages and duplicates"},
     {0},
 };
 

@@ -6,6 +6,11 @@
 #include "models/base/units.h"
 #include "sim/scenario/profile.h"
 
+#define LARGE_MESSAGE_BYTES 999000
+#define ABSENCE_NS (7 * 24 * 3600 * NS_PER_S)
+#define PRODUCER_MESSAGES 100000
+#define PRODUCER_BYTES (32 << 20)
+
 static bool outlasts_patience(const struct scenario *scenario, const struct scenario_consumer *consumer, double ns)
 {
     int64_t patience_ns = scenario->profile->patience_s > 0
@@ -24,6 +29,7 @@ static unsigned target_situations(const struct scenario *scenario, const struct 
         return breaks ? WHEN_PRODUCER_FAILS : 0;
     if (target->kind == SELECT_CONSUMER)
         return (breaks ? WHEN_CONSUMER_FAILS : 0) |
+               (breaks && fault->ends && length_ns >= ABSENCE_NS ? WHEN_CONSUMER_ABSENT : 0) |
                (outlasts_patience(scenario, &scenario->consumers[target->client], (double)length_ns)
                     ? WHEN_CONSUMER_HOLDS
                     : 0);
@@ -59,6 +65,20 @@ double producer_messages_planned(const struct scenario *scenario, const struct s
     return (double)producer->count * (double)scenario->duration_ns / (double)MAX(gap_ns, 1);
 }
 
+bool producers_fill(const struct scenario *scenario, double wait_ns)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        double own_ns = producer->deadline_ns > 0 ? MIN(wait_ns, (double)producer->deadline_ns) : wait_ns;
+        double waiting = producer_messages_planned(scenario, producer) / producer->count *
+                         MIN(1, own_ns / (double)scenario->duration_ns);
+        if (producer->arrivals != ARRIVALS_CLOSED_LOOP &&
+            (waiting > PRODUCER_MESSAGES || waiting * producer->size_bytes > PRODUCER_BYTES))
+            return true;
+    }
+    return false;
+}
+
 static unsigned consumers_situations(const struct scenario *scenario, double messages)
 {
     unsigned found = 0;
@@ -87,15 +107,17 @@ static bool selects_one_node(const struct scenario_selector *target)
 unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
-    uint32_t ranked = 0, confirming = 0;
+    uint32_t ranked = 0, confirming = 0, large = 0;
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         double count = producer_messages_planned(scenario, &scenario->producers[i]);
         ranked += scenario->producers[i].priority > 0;
         confirming += scenario->producers[i].confirms;
+        large += scenario->producers[i].size_bytes > LARGE_MESSAGE_BYTES;
         messages += count;
         bytes += count * scenario->producers[i].size_bytes;
     }
-    unsigned found = consumers_situations(scenario, messages);
+    unsigned found = consumers_situations(scenario, messages) | (large > 0 ? WHEN_MESSAGES_LARGE : 0U) |
+                     (producers_fill(scenario, (double)scenario->duration_ns) ? WHEN_PRODUCER_FILLS : 0U);
     if (scenario->alarms.memory_bytes > 0 || scenario->alarms.disk_bytes > 0)
         found |= WHEN_MEMORY_FILLS;
     else if (bytes > BACKLOG_BYTES)
