@@ -19,7 +19,7 @@ struct effect {
 
 static const struct effect effects[] = {
     {"messages.rejected", .one = "publish was rejected", .several = "publishes were rejected"},
-    {"retriable_errors", .one = "publish" RETRIED, .several = "publishes" RETRIED},
+    {"retriable_errors", .one = "attempt to publish" RETRIED, .several = "attempts to publish" RETRIED},
     {"messages.duplicated", WAS("duplicate", "processed")},
     {"availability.publish.connections_lost", .one = "connection of a producer was lost",
      .several = "connections of producers were lost"},

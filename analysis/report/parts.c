@@ -184,7 +184,7 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
         idle_remedy_add(subject, last);
 }
 
-static void later_loss_add(const struct subject *subject, const struct harm_kind *kind)
+static void later_loss_add(const struct subject *subject, const struct harm_kind *kind, const char *advice)
 {
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
@@ -194,16 +194,21 @@ static void later_loss_add(const struct subject *subject, const struct harm_kind
     for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
         passed = passed || (field_is(entry, "verdict", "held") && entry_harm(entry, kind).centre > 0);
     if (passed)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Note: the measure 'lost' counts only messages that no consumer received. To forbid losses after a "
-                    "delivery too, add '%s: 0' to 'expect'.",
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Note: the measure 'lost' %s, add '%s: 0' to 'expect'.", advice,
                     kind->path);
 }
 
 void later_losses_answer_add(const struct subject *subject)
 {
-    later_loss_add(subject, harm_kind_named("lost_after_delivery"));
-    later_loss_add(subject, harm_kind_named("erased"));
+    const char *later = "counts only messages that no consumer received. To forbid losses after a delivery too";
+    later_loss_add(subject, harm_kind_named("lost_after_delivery"), later);
+    later_loss_add(subject, harm_kind_named("erased"), later);
+    struct json_object *result = subject->result;
+    struct json_object *first = field_item(result, field(result, "points") != NULL ? "points" : "variants", 0);
+    if (field(first != NULL ? first : result, "summary.settings.logs") != NULL)
+        later_loss_add(subject, harm_kind_named("expired"),
+                       "leaves out the messages that retention removed before a group had read them. They are gone for "
+                       "that group. To forbid that");
 }
 
 void idle_answer_add(const struct subject *subject)

@@ -107,7 +107,9 @@ static void lost_append(GString *text, struct json_object *result)
     double confirmed = total(result, "messages.acknowledged");
     bool later = total(result, "messages.unprocessed") > total(result, "messages.in_progress") ||
                  total(result, "messages.erased") > 0;
-    const char *when = later ? " before its delivery" : "";
+    g_autofree char *when =
+        g_strconcat(later ? " before its delivery" : "",
+                    total(result, "messages.expired") > 0 ? ", apart from those that expired" : "", NULL);
     if (lost.hits > 0 && lost.runs == 1) {
         g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
                                lost.sum == 1 ? "was" : "were");

@@ -150,7 +150,7 @@ static uint32_t replicas_read(struct loading *loading, const struct tree_node *n
     else if (!problem && nodes == 1)
         problem = g_strdup("a replicated queue needs more than one node: write for example cluster: {nodes: 3}");
     else if (!problem && count < 2)
-        problem = g_strdup("a replicated queue needs at least 2 replicas");
+        problem = g_strdup("a replicated queue needs at least 2 replicas: for one, write 'replication: none'");
     else if (!problem && g_str_equal(replication->text, "active") && count > ACTIVE_REPLICAS_MAX)
         problem = g_strdup_printf("an active queue can have at most %u replicas: write 'replicas: %u'",
                                   ACTIVE_REPLICAS_MAX, ACTIVE_REPLICAS_MAX);
