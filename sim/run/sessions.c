@@ -26,6 +26,7 @@
 #define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
 #define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
 #define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
+#define RECONNECT_NS (50 * NS_PER_MS)     /* reconnect.backoff.ms */
 #define FETCH_WAIT_NS (500 * NS_PER_MS)   /* replica.fetch.wait.max.ms */
 
 static uint16_t node_bit(uint32_t node)
@@ -285,6 +286,18 @@ void sessions_crashed(struct simulator *sim, uint32_t node)
     sessions->unregistered |= node < scenario_brokers(sim->scenario) ? node_bit(node) : 0;
     controller_crashed(sim, node, in_order);
     sessions_check(sim);
+}
+
+/* A broker applies no metadata, and so follows no leader, before the active controller has told it how far the metadata
+ * are committed (MetadataLoader.java: stillNeedToCatchUp, in 3.8.0). */
+bool sessions_boot_waits(struct simulator *sim, const struct due *serve)
+{
+    uint32_t active = controller_active(sim);
+    if (!shape_needs_controller(sim->shape, serve->actor) ||
+        (active != NODES_MAX && sim->sessions.of[serve->actor].cut_ns[active] == 0))
+        return false;
+    sim->host_slots[serve->actor].boot = event_queue_push(&sim->queue, ns_later(sim->now_ns, RECONNECT_NS), serve);
+    return true;
 }
 
 void sessions_recovered(struct simulator *sim, uint32_t node)
