@@ -75,10 +75,12 @@ static void implied_sets(const struct remedy_target *target, GPtrArray *sets)
         set_add(sets, "queues", queue->name, "durable=true");
     if (is_rabbitmq(target) && queue->quorum && has_few_replicas(target))
         set_add(sets, "queues", queue->name, "replicas=3");
-    /* A topic with one replica can have an unclean election, which its scenario does not show. */
-    if (target->scenario->profile != NULL && g_str_equal(target->scenario->profile->title, "Kafka") &&
-        queue->replication != REPLICATION_PASSIVE)
-        set_add(sets, "queues", queue->name, "election.kind=clean");
+    /* The scenario of a topic with one replica does not show its elections and its min.insync.replicas. */
+    if (target->scenario->profile == NULL || !g_str_equal(target->scenario->profile->title, "Kafka") ||
+        queue->replication == REPLICATION_PASSIVE)
+        return;
+    set_add(sets, "queues", queue->name, "election.kind=clean");
+    set_add(sets, "queues", queue->name, "min-in-sync=2");
 }
 
 static void replication_sets(const struct remedy_target *target, GPtrArray *sets)
@@ -357,8 +359,9 @@ const struct remedy remedies[] = {
      "retry.attempts=unlimited", .producer_lacks = lacks_attempts, .in_code = true},
     {"deadline", "give a message up only after a day", "producers keep their messages through an outage", REJECTED,
      OF_NODES | NATURE_ALARM, "deadline=24h", .producer_lacks = lacks_patience, .in_code = true},
-    {"timeout", "reconnect after 5 s without a confirm", "a slow confirm causes a resend, and so a duplicate",
-     1 << HARM_PUBLISH_OUTAGE, NATURE_SILENCE, "retry.timeout=5s", .producer_lacks = lacks_timeout, .in_code = true},
+    {"timeout", "reconnect after 5 s without a confirm",
+     "a slow confirm causes a resend, and so a duplicate unless the producer is idempotent", 1 << HARM_PUBLISH_OUTAGE,
+     NATURE_SILENCE, "retry.timeout=5s", .producer_lacks = lacks_timeout, .in_code = true},
     {"heartbeat", "set the heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
      "client-detector.timeout=5s", .cluster_lacks = lacks_heartbeats},
     {"client-heartbeat", "set the clients' heartbeat to 5 s", SILENCE_PRICE("client"), OUTAGES, NATURE_SILENCE,
