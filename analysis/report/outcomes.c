@@ -200,9 +200,13 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
         g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
     bool partly =
         held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
+    struct json_object *harms = field(result, "summary.harm");
+    bool lost_later = (g_str_equal(measure, "lost") || g_str_equal(measure, "messages.lost")) &&
+                      (field_number(harms, "erased.hits") > 0 || field_number(harms, "lost_after_delivery.hits") > 0);
     cell_add(table, partly ? "partly tested" : outcome);
     cell_add(table, field_text(expectation, "text"));
     cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "",
+                                 held && lost_later ? " (only losses before a delivery)" : "",
                                  partly ? ", without the fault in the warm-up" : "", NULL));
     row_mark(table, !held || partly);
 }

@@ -35,7 +35,7 @@ static void set_role(struct judgement *judgement, struct set_view *set)
     const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
     if (seen->value == ROLE_PRIMARY && seen->tag > set->term) {
         uint64_t operation = audit_replica(judgement->oracle, seen->queue, seen->actor)->operation;
-        /* Since a loss, nobody has watched which operations were made and acknowledged. */
+        /* After a loss, the judge does not watch which operations are made and acknowledged. */
         bool doubtful = set->term == 0 && (set->operation != 0 || (uint32_t)operation != 0);
         laggards_begins(judgement, doubtful);
         *set =

@@ -7,6 +7,7 @@
 #include "models/base/units.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/setting_names.h"
+#include "sim/scenario/value.h"
 
 #define GROUP_REPLICAS 3             /* offsets.topic.replication.factor */
 #define GROUP_LAG_NS (30 * NS_PER_S) /* replica.lag.time.max.ms, if its log has no replicas that would set it */
@@ -98,9 +99,11 @@ static void member_read(struct loading *loading, const struct tree_node *map, st
     if (consumer->access.detector.timeout_ns > 0 && loading->scenario->client_detector.kind == DETECTOR_FRESHNESS)
         request_timeout_set(&consumer->access.detector, &loading->scenario->client_detector);
     session_note(loading, tree_get(map, "session-timeout"));
-    if (member->heartbeat_ns >= member->session_ns)
+    if (member->heartbeat_ns >= member->session_ns) {
+        g_autofree char *session = duration_text(member->session_ns), *interval = duration_text(member->heartbeat_ns);
         problem_add(&loading->problems, place_of(map, "session-timeout"),
-                    "'session-timeout' must be longer than 'heartbeat-interval'");
+                    "'session-timeout' (%s) must be longer than 'heartbeat-interval' (%s)", session, interval);
+    }
     if (member->group != NULL && bind_name_check(loading, place_of(map, "group"), "group", member->group) &&
         g_ascii_isdigit(member->group[0]))
         problem_add(&loading->problems, place_of(map, "group"), "the name of a group cannot begin with a digit");

@@ -275,7 +275,7 @@ static void a_node_that_stops_after_its_hand_over_names_the_fault(void **state)
     g_autofree char *texts = texts_of(&recorded);
     const char *begins = strstr(texts, "fault 'upgrade' begins\n");
     assert_non_null(begins);
-    assert_non_null(strstr(begins, "killed by fault 'upgrade', written data kept\n"));
+    assert_non_null(strstr(begins, "ended by fault 'upgrade', written data kept\n"));
     forget(&recorded);
     scenario_free(scenario);
 }
