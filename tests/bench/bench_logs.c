@@ -73,6 +73,9 @@ int main(void)
     printf("  1,000 busy partitions cost %.1f times as much as 100 (goal: 11)\n",
            cost_ratio(scenario_new("kind: log, partitions: 100", 500, 10, 20),
                       scenario_new("kind: log, partitions: 1000", 5000, 100, 20)));
+    printf("  with the same messages and members, they cost %.1f times as much\n",
+           cost_ratio(scenario_new("kind: log, partitions: 100", 500, 10, 20),
+                      scenario_new("kind: log, partitions: 1000", 500, 10, 20)));
     print_memory();
     return 0;
 }
