@@ -139,18 +139,34 @@ void film_sample(struct film *film, int64_t time_ns)
 {
     for (guint i = 0; i < film->queues->len; i++) {
         struct shown_queue *shown = &g_array_index(film->queues, struct shown_queue, i);
+        if (shown->queue >= film->shape->scenario->queue_count) /* its log has the sum */
+            continue;
         const struct queue_length *length = &film->recorder->queues[shown->queue];
         if (shown->ready == length->ready && shown->held == length->held)
             continue;
         shown->ready = length->ready;
         shown->held = length->held;
-        change_add(film, (struct change){in_seconds(time_ns), "length", i, (double)(length->held - length->ready),
-                                         (double)length->ready, NULL});
+        double unacked = (double)(length->held - MIN(length->held, length->ready));
+        change_add(film, (struct change){in_seconds(time_ns), "length", i, unacked, (double)length->ready, NULL});
     }
+}
+
+/* A member of a group does not report its new connections, but the node does. */
+static void member_link_note(struct film *film, int64_t time_ns, const struct observation *seen)
+{
+    const struct world_shape *shape = film->shape;
+    uint32_t actor = shape->node_count + seen->connection / 2U;
+    if (actor >= shape->actor_count || !film->drawn[actor] || shape->actors[actor].kind != CLIENT_CONSUMER ||
+        !shape->scenario->queues[shape->scenario->consumers[shape->actors[actor].group].queue].is_log)
+        return;
+    change_add(film, (struct change){in_seconds(time_ns), "link", actor, 2 * seen->actor + seen->connection % 2,
+                                     seen->value == WIRE_OPENED, NULL});
 }
 
 void film_observed(struct film *film, int64_t time_ns, const struct observation *seen)
 {
+    if (seen->kind == OBSERVE_WIRE && (seen->value == WIRE_OPENED || seen->value == WIRE_LOST))
+        member_link_note(film, time_ns, seen);
     if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value == 0 && film->drawn[seen->actor])
         change_add(film, (struct change){in_seconds(time_ns), "link", seen->actor, seen->connection,
                                          seen->kind == OBSERVE_OPENED, NULL});
@@ -306,11 +322,13 @@ static void changes_write(struct json *json, const struct film *film, bool event
 }
 
 /* `leader` stands for the leader while there is none. */
-static void queue_write(struct json *json, const char *name, const char *leader)
+static void queue_write(struct json *json, const char *name, const char *leader, bool has_length)
 {
     json_open(json, NULL, '{');
     json_string(json, "name", name);
     json_string(json, "leader", leader);
+    if (!has_length)
+        json_bool(json, "part", TRUE);
     json_close(json, '}');
 }
 
@@ -334,7 +352,7 @@ static void names_write(struct json *json, const struct film *film)
     json_close(json, ']');
     json_open(json, "queues", '[');
     if (shape == NULL)
-        queue_write(json, "all queues", "unknown");
+        queue_write(json, "all queues", "unknown", true);
     for (guint i = 0; shape != NULL && i < film->queues->len; i++) {
         const struct scenario_queue *queue =
             &shape->scenario->queues[g_array_index(film->queues, struct shown_queue, i).queue];
@@ -342,7 +360,8 @@ static void names_write(struct json *json, const struct film *film)
         queue_write(json, queue->name,
                     queue->replication == REPLICATION_NONE     ? home
                     : queue->replication == REPLICATION_ACTIVE ? "needs none"
-                                                               : "none");
+                                                               : "none",
+                    queue < shape->scenario->queues + shape->scenario->queue_count);
     }
     json_close(json, ']');
 }

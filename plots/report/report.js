@@ -12,7 +12,8 @@
  * @typedef {[sent: number, ended: number, from: number, to: number, arrived: boolean, followed: boolean,
  *            text: string]} Flight
  * @typedef {{end: number, start: number, run: string, nodes: string[], clients: Client[], faults: Fault[],
- *            queues: {name: string, leader: string}[], changes: Change[], events: [time: number, text: string][],
+ *            queues: {name: string, leader: string, part?: boolean}[], changes: Change[],
+ *            events: [time: number, text: string][],
  *            outages: [start: number, end: number, side: string][], exact: boolean, lost: number | null, logs?: Logs,
  *            flights?: Flight[], losses?: [from: number, to: number, count: number][]}} Film
  * @typedef {{time: number, down: Set<number>, faults: Fault[], roles: number[][], slots: Set<number>[],
@@ -334,9 +335,9 @@ function queuesView(film, state, longest) {
   const rows = film.queues.map((queue, index) => {
     const leaders = film.nodes.filter((_, node) => state.roles[index][node] === LEADER).join(" and ");
     const ready = state.ready[index] ?? 0;
-    return html("tr", {},
-      html("td", {}, queue.name),
-      html("td", {}, leaders || queue.leader),
+    const names = [html("td", {}, queue.name), html("td", {}, leaders || queue.leader)];
+    if (queue.part) return html("tr", {}, ...names, html("td", { colspan: 2 }, "counted in its log"));
+    return html("tr", {}, ...names,
       html("td", {}, html("meter", { max: longest, value: ready, "aria-hidden": "true" }), String(ready)),
       html("td", {}, state.held[index] < 0 ? "unknown" : String(state.held[index] ?? 0)));
   });
