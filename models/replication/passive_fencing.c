@@ -295,7 +295,7 @@ uint32_t fencing_awaiting(const struct node *node, uint16_t queue)
     if (node_gets_sessions(node)) /* the others say it in their JOIN */
         return (uint32_t)fencing_keeps_leader(node, queue) << node->node;
     for (uint16_t controller = 0; controller < node->nodes; controller++)
-        awaiting |= (extension_at(node, queue)->said[controller].unmet >> leader & 1U) << controller;
+        awaiting |= ((uint32_t)extension_at(node, queue)->said[controller].unmet >> leader & 1U) << controller;
     return awaiting;
 }
 
