@@ -4,8 +4,8 @@
 #include "analysis/story/protocol.h"
 #include "analysis/story/rule_text.h"
 #include "analysis/story/story.h"
-#include "models/contract/quorum_entry.h"
 #include "models/base/check.h"
+#include "models/contract/quorum_entry.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
@@ -101,8 +101,8 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
         return g_strdup("replicates an empty entry");
     if (frame_quorum_entry(frame) > QUORUM_NOTHING)
         return g_strdup("replicates a change of the consumers");
-    bool settles = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0) ||
-                   frame_quorum_entry(frame) == QUORUM_LEAVE;
+    bool settles =
+        (frame->kind == FRAME_SHIP && (frame->flags & FRAME_SETTLE) != 0) || frame_quorum_entry(frame) == QUORUM_LEAVE;
     bool fails = frame->kind == FRAME_SHIP && (frame->flags & FRAME_REQUEUE) != 0;
     bool begins = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_FIRST) != 0) ||
                   (frame->kind == FRAME_RAFT_ENTRY && !(frame->flags & FRAME_COMMAND));
@@ -315,7 +315,7 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 'r') {
         g_string_append(text, event->value ? "rejected" : "acknowledged");
     } else if (item == 'x' && event->kind != EVENT_REMOVED &&
-               shape->scenario->queues[event->queue].topic.role == TOPIC_PARTITION) {
+               scenario_role(shape->scenario, event->queue) == TOPIC_PARTITION) {
         g_string_append_printf(text, " with its segment, because of 'retention.%s'",
                                event->kind == EVENT_EXPIRED ? "time" : "size");
     } else if (strchr(RULE_ITEMS, item) != NULL) {
