@@ -108,10 +108,20 @@ bool chapter_permits_harm(const struct chapter *chapter)
     return g_strcmp0(chapter->verdict, "held") == 0 && chapter_severity(chapter) != SEVERITY_NONE;
 }
 
+bool chapter_holds_in_doubt(const struct chapter *chapter)
+{
+    for (guint i = 0; i < chapter->blocks->len && g_strcmp0(chapter->verdict, "held") == 0; i++) {
+        const char *text = ((const struct page_block *)chapter->blocks->pdata[i])->text;
+        if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
+            return true;
+    }
+    return false;
+}
+
 char *chapter_badge(const struct chapter *chapter)
 {
     if (!chapter_permits_harm(chapter))
-        return g_strdup(chapter->verdict);
+        return g_strdup(chapter_holds_in_doubt(chapter) ? "held; " HELD_IN_DOUBT : chapter->verdict);
     bool occurred[SEVERITY_LOST + 1] = {false};
     for (guint i = 0; i < chapter->blocks->len; i++)
         occurred[((const struct page_block *)chapter->blocks->pdata[i])->severity] = true;

@@ -93,6 +93,9 @@ void chapter_rank(struct chapter *chapter);
 enum severity chapter_severity(const struct chapter *chapter);
 /* Whether it held although harm occurred. Such a result has a colour of its own. */
 bool chapter_permits_harm(const struct chapter *chapter);
+/* Whether it held, but has met a rule of the real broker that crashq lacks. Such a result is not green. */
+bool chapter_holds_in_doubt(const struct chapter *chapter);
+#define HELD_IN_DOUBT "doubtful for the real broker"
 /* The verdict, or "harm: lost messages, an outage" if the chapter permits harm. The caller frees it. */
 char *chapter_badge(const struct chapter *chapter);
 struct page_block *chapter_last(const struct chapter *chapter);

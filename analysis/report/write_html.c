@@ -199,7 +199,7 @@ static void block_write(struct html *html, const struct page_block *block)
 
 static void verdict_write(GString *out, const struct chapter *chapter)
 {
-    enum case_outcome outcome = verdict_outcome(chapter->verdict);
+    enum case_outcome outcome = chapter_holds_in_doubt(chapter) ? CASE_UNDECIDED : verdict_outcome(chapter->verdict);
     g_autofree char *badge = chapter_badge(chapter);
     g_string_append_printf(out, "<span class=\"verdict %s\">",
                            chapter_permits_harm(chapter) ? "permitted"

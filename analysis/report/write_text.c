@@ -182,16 +182,6 @@ static void label_write(GString *out, const char *label, gsize width)
     g_string_append_printf(out, "%-*s ", (int)width, label);
 }
 
-static bool chapter_lacks_a_rule(const struct chapter *chapter)
-{
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const char *text = ((const struct page_block *)chapter->blocks->pdata[i])->text;
-        if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
-            return true;
-    }
-    return false;
-}
-
 /* `words` begin with the verdict. */
 static void verdict_write(GString *out, const struct chapter *chapter, const char *words)
 {
@@ -199,8 +189,8 @@ static void verdict_write(GString *out, const struct chapter *chapter, const cha
     g_autoptr(GString) line = g_string_new(words);
     if (chapter_permits_harm(chapter))
         g_string_append_printf(line, "; permitted %s", badge);
-    if (g_strcmp0(chapter->verdict, "held") == 0 && chapter_lacks_a_rule(chapter))
-        g_string_append(line, "; doubtful for the real broker, which has a rule that crashq lacks");
+    if (chapter_holds_in_doubt(chapter))
+        g_string_append(line, "; " HELD_IN_DOUBT ", which has a rule that crashq lacks");
     line_write(out, line->str);
 }
 
