@@ -164,6 +164,8 @@ static const struct {
         "%A acted in %Q as if it were fenced after %d2"),
     ROW(NOT_FENCED, "%a0 is fenced, because no controller reaches it",
         "it still %w1 %Q after the time that a recovery may take", {"is in the in-sync set of", "leads"}),
+    ROW(FOLLOWS_UNTOLD, "after its restart, %A follows no leader before it reaches a majority of the controllers",
+        "it follows in %Q, although only %s0 have run since"),
 #undef ROW
 };
 

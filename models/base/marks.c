@@ -136,6 +136,8 @@ const struct mark_row mark_rows[MARK_COUNT] = {
                             "a follower leaves the in-sync set after the lag timeout"},
     [MARK_FOLLOWER_FENCED] = {"follower-fenced", MARK_AREA_BROKER,
                               "a fenced follower leaves the in-sync set before it lags"},
+    [MARK_BOOT_LACKS_CONTROLLERS] = {"boot-lacks-controllers", MARK_AREA_BROKER,
+                                     "with fencing, a node restarts while most controllers are down"},
     [MARK_ELIGIBLE_ELECTED] = {"eligible-elected", MARK_AREA_BROKER, "an eligible replica is elected"},
     [MARK_UNCLEAN_ELECTED] = {"unclean-elected", MARK_AREA_BROKER,
                               "with fencing, a replica that is not in sync is elected"},

@@ -143,6 +143,7 @@ enum mismatch_kind {
     MISMATCH_FENCED_IN_VAIN,  /* broker */
     MISMATCH_FENCED_EARLY,    /* broker, least time after the fault, time */
     MISMATCH_NOT_FENCED,      /* broker, 1: it leads */
+    MISMATCH_FOLLOWS_UNTOLD,  /* set that has run */
     MISMATCH_KINDS,
 };
 

@@ -67,6 +67,7 @@ enum timing_subject {
     TIMING_SETS = 2,     /* in a run: at least one queue has fencing or a lag time-out */
     TIMING_SESSIONS = 4, /* ... and no session ends without a fault */
     TIMING_TOPICS = 8,   /* in a run: there is a topic, which needs only marks */
+    TIMING_BOOTS = 16,   /* at least one queue has fencing, and a node can restart */
 };
 
 struct oracle_config {

@@ -121,6 +121,8 @@ void oracle_step_timing(struct oracle *oracle, const struct circumstances *circu
                         const struct observation *seen, struct verdict *verdict)
 {
     struct judgement judgement = {.oracle = oracle, .seen = seen, .verdict = verdict, .circumstances = circumstances};
+    if (seen->actor < oracle->config.nodes && (oracle->config.timing & TIMING_BOOTS))
+        boots_observed(&judgement);
     if (seen->kind > OBSERVE_SPANS)
         topics_mark(&judgement);
     else if (seen->kind == OBSERVE_REPEATED)

@@ -5,8 +5,9 @@
  *   retries.c   one-answer: a producer repeats a publish until its deadline
  *   laggards.c  detection: a follower leaves the in-sync set after the lag time-out, and not before
  *   fences.c    detection: a broker is fenced after its session, and not before
+ *   boots.c     recovery: a restarted broker needs the controllers before it follows a leader
  *
- * A check has no clock, so it has only those judgements of retries that need none. */
+ * A check has no clock, so it has only the judgement of boots, and those of retries that need none. */
 #ifndef CRASHQ_ORACLE_TIMING_H
 #define CRASHQ_ORACLE_TIMING_H
 
@@ -20,8 +21,11 @@ struct timing {
     int64_t spared_ns;  /* ... at this time; 0: there was none */
     uint16_t restarted; /* bit per node */
     uint8_t calm;       /* reviews in a row */
-    uint8_t reserved[5];
+    uint8_t reserved[3];
+    uint16_t down; /* bit per node that has crashed, and not restarted */
     struct control control; /* of the next review */
+    /* by node: bit per node that has run since its restart; 0: it is down, or enough controllers have run */
+    uint16_t met[NODES_MAX];
 };
 
 /* The judge follows one message of a producer at a time, so its memory does not grow. */
@@ -51,7 +55,7 @@ struct follower_view {
     uint8_t unknown; /* it may lag for longer: the leader has ignored acknowledgements during a copy, or led before */
     uint8_t reserved[9];
 };
-static_assert(sizeof(struct timing) == 48 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
+static_assert(sizeof(struct timing) == 80 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
                   sizeof(struct follower_view) == 32,
               "no padding in stored structs");
 
@@ -109,6 +113,7 @@ void timing_judge(struct judgement *judgement, uint16_t queue, bool holds, const
 /* Whether this review may demand that the queue changes its in-sync set or its leader. */
 bool set_must_change(const struct judgement *judgement, uint16_t queue);
 
+void boots_observed(struct judgement *judgement);   /* by a node, with TIMING_BOOTS */
 void retries_observed(struct judgement *judgement); /* by a producer with circumstances->retries */
 
 /* The observer leads in a new term. `doubtful`: after a loss of logs, so it may also go on with its old one. */

@@ -274,7 +274,8 @@ struct extension {
     } said[NODES_MAX];          /* by controller, including this node */
     uint16_t untold;            /* bit per node that must get SESSIONS */
     uint8_t stops : 1;          /* the node will stop, and has an fsync before each acknowledgement */
-    uint8_t keeps : 7;          /* fencing_keeps_leader() at the last review */
+    uint8_t boot_waits : 1;     /* see fencing_boot_waits() */
+    uint8_t keeps : 6;          /* fencing_keeps_leader() at the last review */
     uint8_t flushed;            /* the last VIEW record has RECORD_FLUSHED */
     /* passive_producers.c */
     uint16_t remembered;   /* the most producers */
@@ -298,6 +299,13 @@ static inline struct extension *extension_at(const struct node *node, uint32_t q
 {
     CHECK(replica_at(node, queue)->settings.extended);
     return (struct extension *)&replica_at(node, queue)->remote[node->nodes];
+}
+
+/* Whether this broker has not reached a majority of the controllers since its restart. It then sends no message about
+ * the queue, and follows no leader. A host that keeps the sessions delays the boot itself. */
+static inline bool fencing_boot_waits(const struct node *node, uint32_t queue)
+{
+    return replica_at(node, queue)->settings.fences && extension_at(node, queue)->boot_waits;
 }
 
 static inline bool role_follows(const struct replica *replica)

@@ -83,6 +83,8 @@ void fencing_count(struct node *node, uint16_t queue)
         extension->said[node->node].unmet = unmet;
         sessions_tell(node, queue);
     }
+    if (is_majority(node, nodes_present(node)))
+        extension->boot_waits = 0;
     uint32_t before = replica->fenced;
     replica->fenced = nodes_fenced(node, extension);
     for (uint32_t left = (before ^ replica->fenced) & node->open & ~(uint32_t)node->suspected; left != 0;
@@ -180,6 +182,7 @@ void fencing_boot(struct step *step, uint16_t queue)
         extension->said[node->node].unmet = (uint16_t)(((1U << node->nodes) - 1) & ~(uint32_t)nodes_present(node));
     if (replica->is_new || !(replica->settings.replicas >> node->node & 1))
         return;
+    extension->boot_waits = !node_gets_sessions(node) && !is_majority(node, nodes_present(node));
     if (extension->flushed) {
         extension->flushed = 0;
         view_store(step, queue);

@@ -196,6 +196,8 @@ static bool sessions_send(struct step *step, uint16_t queue, uint16_t peer)
 bool passive_send(struct step *step, uint16_t queue, uint16_t peer)
 {
     struct node *node = step->node;
+    if (fencing_boot_waits(node, queue))
+        return false;
     if (replica_at(node, queue)->settings.fences && sessions_send(step, queue, peer))
         return true;
     uint8_t notices = remote_at(node, queue, peer)->notices == 0 ? 0 : notices_due(node, queue, peer);

@@ -143,6 +143,8 @@ bool passive_receive(struct step *step, uint16_t queue, uint16_t peer, const str
     struct passive_message message;
     if (!passive_decode(frame, &message))
         return false;
+    if (message.kind == PASSIVE_VIEW_REQUEST && fencing_boot_waits(step->node, queue))
+        return true; /* the leader repeats it in answer to the JOIN */
     if (!(remote->flags & REMOTE_HEARD) && message.kind != PASSIVE_SESSIONS) {
         remote->flags |= REMOTE_HEARD;
         replica_changed(step->node, queue);

@@ -36,14 +36,19 @@ static uint16_t controller_choose(struct simulator *sim, uint32_t nodes)
     return (uint16_t)__builtin_ctz(nodes);
 }
 
-bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other)
+bool processes_talk(const struct simulator *sim, uint32_t one, uint32_t other)
 {
-    if ((sim->sessions.absent & (1U << one | 1U << other)) != 0 || sim->host_slots[one].pauses > 0 ||
-        sim->host_slots[other].pauses > 0)
+    uint32_t down = sim->sessions.absent & ~(uint32_t)sim->sessions.booting;
+    if ((down & (1U << one | 1U << other)) != 0 || sim->host_slots[one].pauses > 0 || sim->host_slots[other].pauses > 0)
         return false;
     uint32_t connection = one == other ? SHAPE_NO_CONNECTION : shape_connection_between(sim->shape, one, other, 0);
     return connection == SHAPE_NO_CONNECTION ||
            (lane_of(sim, connection, 0)->cuts == 0 && lane_of(sim, connection, 1)->cuts == 0);
+}
+
+bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other)
+{
+    return (sim->sessions.absent & (1U << one | 1U << other)) == 0 && processes_talk(sim, one, other);
 }
 
 /* The controllers that run, and reach a majority. */
@@ -53,7 +58,7 @@ static uint32_t controllers_able(const struct simulator *sim)
     for (uint32_t left = all; left != 0; left &= left - 1) {
         uint32_t one = (uint32_t)__builtin_ctz(left), reached = 0;
         for (uint32_t others = all; others != 0; others &= others - 1)
-            reached += nodes_talk(sim, one, (uint32_t)__builtin_ctz(others));
+            reached += processes_talk(sim, one, (uint32_t)__builtin_ctz(others));
         able |= (uint32_t)(2 * reached > bits_count(all)) << one;
     }
     return able;
@@ -105,6 +110,14 @@ void controller_crashed(struct simulator *sim, uint32_t node, bool resigns)
         active->former = NODES_MAX;
     if (active->former == NODES_MAX && active->node == NODES_MAX && active->since_ns > sim->now_ns)
         active->since_ns = sim->now_ns; /* no controller waits for a timeout */
+}
+
+/* A controller that was active at its crash resigns at its boot (QuorumState.java: initialize, in 4.1.0). */
+void controller_booted(struct simulator *sim, uint32_t node)
+{
+    struct active_controller *active = &sim->controller;
+    if (node == sim->sessions.keeper && active->since_ns > sim->now_ns && (controllers_able(sim) >> node & 1))
+        active->since_ns = sim->now_ns;
 }
 
 uint32_t controller_active(const struct simulator *sim)

@@ -26,7 +26,6 @@
 #define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
 #define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
 #define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
-#define RECONNECT_NS (50 * NS_PER_MS)     /* reconnect.backoff.ms */
 #define FETCH_WAIT_NS (500 * NS_PER_MS)   /* replica.fetch.wait.max.ms */
 
 static uint16_t node_bit(uint32_t node)
@@ -105,6 +104,49 @@ bool sessions_due(const struct simulator *sim, struct action *action)
     return world_is_enabled(sim->world, action);
 }
 
+/* ---- boots ----
+ *
+ * A broker applies no metadata, and so follows no leader, before the active controller has told it how far the metadata
+ * are committed (MetadataLoader.java: stillNeedToCatchUp, in 3.8.0). A controller in the same process does not wait. */
+
+static bool boot_may_end(const struct simulator *sim, uint32_t node)
+{
+    uint32_t active = controller_active(sim);
+    return active != NODES_MAX && processes_talk(sim, node, active);
+}
+
+static void boot_ends_at(struct simulator *sim, uint32_t node, int64_t time_ns)
+{
+    struct host_slot *host = &sim->host_slots[node];
+    struct due serve = {
+        .kind = DUE_APPLY, .argument = ACTION_SERVE, .actor = (uint16_t)node, .generation = host->generation};
+    host->boot = event_queue_push(&sim->queue, time_ns, &serve);
+}
+
+static void boots_review(struct simulator *sim)
+{
+    for (uint32_t left = sim->sessions.booting; left != 0; left &= left - 1) {
+        uint32_t node = (uint32_t)__builtin_ctz(left);
+        if (boot_may_end(sim, node) && event_queue_cancel(&sim->queue, sim->host_slots[node].boot))
+            boot_ends_at(sim, node, sim->now_ns);
+    }
+}
+
+bool sessions_boot_waits(struct simulator *sim, uint32_t node)
+{
+    if (!shape_needs_controller(sim->shape, node))
+        return false;
+    sim->sessions.booting |= node_bit(node);
+    controller_booted(sim, node);
+    sessions_check(sim);
+    if (boot_may_end(sim, node))
+        return false;
+    struct event event = event_new(EVENT_BOOT_WAITS, node);
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
+    boot_ends_at(sim, node, NS_NEVER);
+    return true;
+}
+
 /* ---- reviews ---- */
 
 static void sessions_begin_anew(struct simulator *sim, uint32_t active)
@@ -173,6 +215,7 @@ void sessions_check(struct simulator *sim)
         due_ns = own_ns < due_ns ? own_ns : due_ns;
     }
     review_at(sim, due_ns);
+    boots_review(sim);
     sessions_tell(sim);
 }
 
@@ -282,22 +325,11 @@ void sessions_crashed(struct simulator *sim, uint32_t node)
                            (int64_t)controller_draw(sim, (uint64_t)sim->scenario->detector.interval_ns);
     session->asks_ns = NS_NEVER;
     sessions->absent |= node_bit(node);
+    sessions->booting &= (uint16_t)~node_bit(node);
     sessions->leaving &= (uint16_t)~node_bit(node);
     sessions->unregistered |= node < scenario_brokers(sim->scenario) ? node_bit(node) : 0;
     controller_crashed(sim, node, in_order);
     sessions_check(sim);
-}
-
-/* A broker applies no metadata, and so follows no leader, before the active controller has told it how far the metadata
- * are committed (MetadataLoader.java: stillNeedToCatchUp, in 3.8.0). */
-bool sessions_boot_waits(struct simulator *sim, const struct due *serve)
-{
-    uint32_t active = controller_active(sim);
-    if (!shape_needs_controller(sim->shape, serve->actor) ||
-        (active != NODES_MAX && sim->sessions.of[serve->actor].cut_ns[active] == 0))
-        return false;
-    sim->host_slots[serve->actor].boot = event_queue_push(&sim->queue, ns_later(sim->now_ns, RECONNECT_NS), serve);
-    return true;
 }
 
 void sessions_recovered(struct simulator *sim, uint32_t node)
@@ -305,6 +337,8 @@ void sessions_recovered(struct simulator *sim, uint32_t node)
     if (!(sim->sessions.absent >> node & 1))
         return;
     sim->sessions.absent &= (uint16_t)~node_bit(node);
+    sim->sessions.booting &= (uint16_t)~node_bit(node);
+    controller_booted(sim, node);
     sim->sessions.of[node].asks_ns = sim->sessions.of[node].booted_ns = sim->now_ns;
     verdicts_send(sim, node_bit(node));
     sessions_check(sim);

@@ -13,8 +13,8 @@ void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_
 void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns);
 void sessions_crashed(struct simulator *sim, uint32_t node);
 void sessions_woken(struct simulator *sim, uint32_t node); /* its pause has ended */
-/* A broker has booted. True: it reaches no active controller, and its ACTION_SERVE is due again later. */
-bool sessions_boot_waits(struct simulator *sim, const struct due *serve);
+/* A broker has booted. True: it reaches no active controller, and its ACTION_SERVE is due again when it does. */
+bool sessions_boot_waits(struct simulator *sim, uint32_t node);
 void sessions_recovered(struct simulator *sim, uint32_t node);
 /* A broker asks to stop. Returns the time for which it lives on, or NS_NEVER if it reaches no active controller. */
 int64_t sessions_leave(struct simulator *sim, uint32_t node);

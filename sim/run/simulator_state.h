@@ -201,6 +201,7 @@ struct sessions { /* sessions.h */
     uint16_t keeper; /* the controller that is active, or was the last to be */
     /* a bit per node */
     uint16_t absent; /* its process is down, or has not recovered yet */
+    uint16_t booting; /* ... but it runs, so it takes part in the election of the active controller */
     uint16_t fenced, unregistered;
     uint16_t leaving; /* it is fenced, because it will stop */
 };

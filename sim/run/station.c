@@ -327,7 +327,7 @@ void station_apply(struct simulator *sim, const struct due *due)
     }
     if (due->argument == ACTION_SESSIONS && station_wakes(sim, due))
         return;
-    if (due->argument == ACTION_SERVE && sessions_boot_waits(sim, due))
+    if (due->argument == ACTION_SERVE && sessions_boot_waits(sim, due->actor))
         return;
     if (due->argument == ACTION_GUEST) {
         wires_serve(sim, due);

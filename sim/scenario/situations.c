@@ -104,26 +104,6 @@ static bool selects_one_node(const struct scenario_selector *target)
     return target->kind == SELECT_PRIMARY || target->kind == SELECT_PROGRAM_NODE || target->count == 1;
 }
 
-/* Whether a broker that is also a controller can restart beside a working one, while they are no majority. */
-static bool boots_in_minority(const struct scenario *scenario, const bool *struck)
-{
-    uint32_t nodes = scenario->node_count, hit = 0;
-    bool restarts = false;
-    for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        const struct scenario_fault *fault = &scenario->faults[i];
-        const struct scenario_selector *target = &fault->target;
-        unsigned own = !struck || struck[i] ? fault_situations(scenario, fault) : 0;
-        restarts |= (own & WHEN_NODE_DIES) != 0 && fault->ends;
-        if ((own & WHEN_NODES_SPLIT) != 0)
-            hit += nodes;
-        else if ((own & WHEN_NODE_FAILS) != 0 && (fault->kind->in_turn || selects_one_node(target)))
-            hit++;
-        else if ((own & WHEN_NODE_FAILS) != 0)
-            hit += target->kind == SELECT_NODES ? bits_count((uint32_t)target->nodes) : nodes;
-    }
-    return scenario->controllers == 0 && nodes > 3 && restarts && hit > nodes - nodes / 2;
-}
-
 unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
@@ -144,8 +124,6 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
         found |= WHEN_BACKLOG_GROWS;
     found |= (scenario->check.corruptions > 0 ? WHEN_DISK_DAMAGED : 0U) |
              (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
-    if (boots_in_minority(scenario, struck))
-        found |= WHEN_BOOT_IN_MINORITY;
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
     bool several = false; /* nodes can be away at the same time */

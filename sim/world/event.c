@@ -118,6 +118,8 @@ const struct event_row event_rows[EVENT_KINDS] = {
                       "fencing: a broker loses its leaderships, and leaves the in-sync sets"},
     [EVENT_ADMITTED] = {"admitted", ABOUT_ACTOR, 0, "admits %p again",
                         "fencing: the active controller hears a fenced broker, which can lead again"},
+    [EVENT_BOOT_WAITS] = {"boot-waits", ABOUT_ACTOR, 0, "reaches no active controller, so its boot waits",
+                          "fencing: a restarted broker follows no leader without the active controller"},
 
     [EVENT_TRIMMED] = {"trimmed", ABOUT_QUEUE, FAULT_NODES, "removes the messages of %q before offset %v",
                        "retention removed the oldest segment of a partition"},

@@ -70,9 +70,10 @@ enum event_kind {
     EVENT_LAGGING,
     EVENT_DOUBTED,
     EVENT_COMPLETE,
-    EVENT_CONTROLS, /* these three only as HISTORY_CONTROLLED */
+    EVENT_CONTROLS, /* these four only as HISTORY_CONTROLLED */
     EVENT_FENCED,
     EVENT_ADMITTED,
+    EVENT_BOOT_WAITS,
     /* partitions and consumer groups */
     EVENT_TRIMMED,
     EVENT_EXPELLED,

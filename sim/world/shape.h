@@ -108,10 +108,10 @@ uint16_t route_of(const struct world_shape *shape, uint32_t group); /* of the me
 
 /* Numbers of actors, connections and parts. */
 static inline bool shape_is_node(const struct world_shape *s, uint32_t actor) { return actor < s->node_count; }
-/* Whether this node cannot boot without another one, which is the active controller. */
+/* Whether the boot of this node waits for the active controller. */
 static inline bool shape_needs_controller(const struct world_shape *s, uint32_t actor)
 {
-    return s->keeps_sessions && s->scenario->controllers != 0 && actor < scenario_brokers(s->scenario);
+    return s->keeps_sessions && actor < scenario_brokers(s->scenario);
 }
 /* Whether a restarted process serves only after a boot. */
 static inline bool shape_boots(const struct world_shape *s, uint32_t actor)

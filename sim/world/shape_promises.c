@@ -203,6 +203,8 @@ static void in_sync_promise(struct world_shape *shape, uint32_t number, struct p
         shape->oracle.timing |= TIMING_SETS | (shape_spared_ns(shape) > 0 ? TIMING_SESSIONS : 0);
         queue->promised |= 1u << PROPERTY_DETECTION;
     }
+    if (queue->fences && shape_may_restart(shape))
+        shape->oracle.timing |= TIMING_BOOTS;
     if (shape_may_lag(shape, &shape->scenario->queues[number]))
         queue->promised &= ~PROPERTIES_OF_LIVENESS;
 }
