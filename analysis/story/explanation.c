@@ -279,6 +279,8 @@ static bool topic_matters(const struct explanation *explanation, uint32_t queue)
 static enum weight topic_weight(const struct explanation *explanation, const struct event *event)
 {
     uint32_t of_members = PROPERTIES_OF_OFFSETS | BIT(DELIVERED) | BIT(CONSUMER_TIMEOUT);
+    if (explanation->mismatch.kind == MISMATCH_TRUNCATION_MISSED)
+        of_members |= BIT(LOG_MATCHING);
     if (!topic_matters(explanation, event->queue))
         return OMITTED;
     if (event->kind == EVENT_TRIMMED)

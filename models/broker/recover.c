@@ -15,6 +15,7 @@
  *
  * All lengths are multiples of 32 bytes, so SEARCH tries every 32nd byte. */
 #include "models/broker/session.h"
+#include "models/broker/topics.h"
 
 #define RECORD_STEP_BYTES RECORD_SETTLE_BYTES
 
@@ -192,6 +193,8 @@ void recv_boot(struct step *step)
     node->first_boot = (step->in->flags & INPUT_FIRST_BOOT) != 0;
     if (!node->first_boot && node->clustered && node->queues > 1)
         log->origin = ORIGIN_REPLACED; /* until it finds a record */
+    if (node_has_topics(node))
+        topics_of(node)->crashes = (uint32_t)step->in->value;
     log->start = log->end = log->asked = log->synced = step->in->disk->start;
     recover_continue(step);
 }

@@ -100,15 +100,16 @@ void topic_review(struct step *step, uint16_t queue)
     work_add(node, WORK_DELIVER, queue);
     if (!partition)
         return;
-    if (topic->config.timed && replication_view(node, queue).role == ROLE_ALONE)
-        partition_outrank(topic, step_ms(step));
+    if (replication_view(node, queue).role == ROLE_ALONE)
+        partition_outrank(topic, topics_of(node)->crashes);
     uint64_t last_term = partition_term_before(&node->pool, topic, topic->partition.end.offset);
     observe_or_defer(step, &(struct observation){.kind = OBSERVE_SPANS,
                                                  .queue = queue,
                                                  .tag = term,
                                                  .position = topic->partition.start.offset,
                                                  .value = topic->partition.end.offset,
-                                                 .message.epoch = (uint32_t)last_term});
+                                                 .message.epoch = (uint32_t)last_term,
+                                                 .message.body = (uint32_t)topic->partition.term});
 }
 
 /* ---- chores ---- */

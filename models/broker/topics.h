@@ -15,7 +15,8 @@
 struct topics {
     struct bell bell;
     struct omap uses; /* slot << 16 | queue: the client has a reader there, or is a member */
-    uint64_t timed;   /* see struct topic_config */
+    uint32_t timed;   /* see struct topic_config */
+    uint32_t crashes; /* see INPUT_BOOT */
 };
 static_assert(sizeof(struct topics) == 32, "no padding in stored structs");
 

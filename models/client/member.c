@@ -78,7 +78,7 @@ static void poll_take(struct step *step)
         return;
     }
     struct observation *seen = record_observe(step, OBSERVE_DELIVERED, record);
-    seen->position = member->taken++;
+    seen->position = (uint64_t)record->delivered_ms << 32 | member->taken++;
     seen->value = dedupe_knows(client, &record->message);
     share->polled = (struct bookmark){record->tag + 1, record->delivered_ms};
     share->buffered--;

@@ -503,7 +503,7 @@ static_assert(sizeof(struct observation) == 64, "no padding in stored structs");
 
 enum input_kind {
     INPUT_NONE,
-    INPUT_BOOT,   /* the first input after init. A node also gets `disk` */
+    INPUT_BOOT,   /* the first input after init. A node also gets `disk`; value: its crashes, if a log needs them */
     INPUT_FRAME,  /* a frame arrived on `connection` */
     INPUT_OPENED, /* `connection` is open: accepted by a node, or established for a client. flags & INPUT_PEER_NODE: the
                      peer is node number `value` */

@@ -152,7 +152,8 @@ static inline uint16_t member_actor(uint64_t id)
 /* ---- observations ----
  *
  * A member also reports DELIVERED, at its poll, and COMPLETED. Their `queue` is the partition, and `tag` the offset.
- * `position` of DELIVERED counts the records of the poll from 1. A folded record has no producer and no sequence. */
+ * The lower half of `position` of DELIVERED counts the records of the poll from 1, and the upper half is the term of
+ * the record. A folded record has no producer and no sequence. */
 
 enum expulsion {
     EXPELLED_LEFT,    /* by itself: it stops, or its poll timeout is over */
@@ -164,7 +165,7 @@ enum topic_observation {
     /* by the leader of a partition. tag: its term */
     OBSERVE_NUMBERED = 112, /* after APPENDED. value: the offset of the record */
     OBSERVE_SPANS,          /* it begins to lead. position: the first offset; value: the next one; message.epoch: the
-                               term of the record before that one */
+                               term of the record before that one; message.body: that of its own records */
     OBSERVE_TRIMMED,        /* retention has removed the offsets below `value`; `reason` */
     /* by a coordinator. tag: the generation */
     OBSERVE_HEARD,      /* from the member whose actor is `connection`, and whose id is `position` */

@@ -7,7 +7,9 @@ static void boot_begins(const struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
     uint16_t *met = timing_of(oracle)->met;
-    uint32_t booted = judgement->seen->actor, running = timing_of(oracle)->down ^ ((1U << oracle->config.nodes) - 1);
+    uint32_t booted = judgement->seen->actor, running = 0;
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        running |= (uint32_t)!node_view(oracle, node)->down << node;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         if (node == booted || met[node] != 0)
             met[node] = controllers_agree(oracle, met[node] | running) ? 0 : (uint16_t)(met[node] | running);
@@ -19,10 +21,8 @@ void boots_observed(struct judgement *judgement)
     const struct observation *seen = judgement->seen;
     struct timing *timing = timing_of(judgement->oracle);
     if (seen->kind == OBSERVE_CRASHED) {
-        timing->down |= (uint16_t)(1U << seen->actor);
         timing->met[seen->actor] = 0;
     } else if (seen->kind == OBSERVE_STARTED) {
-        timing->down &= (uint16_t) ~(1U << seen->actor);
         boot_begins(judgement);
     } else if (seen->kind == OBSERVE_ROLE && seen->value == ROLE_BACKUP && timing->met[seen->actor] != 0 &&
                queue_state(judgement->oracle, seen->queue)->config.fences) {

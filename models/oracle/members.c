@@ -90,9 +90,10 @@ static void record_polled(const struct reading *reading)
     const struct observation *seen = judgement->seen;
     struct share_view *share = reading->share;
     bool owns = share->owner == reading->actor;
-    if (seen->position == 1)
+    if ((uint32_t)seen->position == 1)
         reading->member->polled_ns = judgement->circumstances->now_ns;
     reading->member->batch++;
+    truncation_polled(judgement);
     if (seen->message.sequence != 0) {
         no_phantom_delivered(judgement);
         replicas_agree_delivered(judgement);
@@ -160,6 +161,7 @@ static void offset_reset(const struct reading *reading)
     reading_judge(
         reading, forwards ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE, excused,
         MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
+    truncation_reset(reading->judgement);
     view->skips |= excused && reading->config->resets_to_latest;
     reach(reading->share, seen->value);
     if (reading->share->owner == reading->actor)

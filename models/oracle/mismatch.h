@@ -133,6 +133,8 @@ enum mismatch_kind {
     MISMATCH_STAYS_MEMBER,     /* the same */
     MISMATCH_SKIPPED,          /* group */
     MISMATCH_ERASED,
+    MISMATCH_TERM_REPEATED,     /* highest term so far, term */
+    MISMATCH_TRUNCATION_MISSED, /* term, its first offset, offset */
     /* retries, lag and sessions */
     MISMATCH_ERROR_IS_FINAL,
     MISMATCH_GIVEN_UP_EARLY,  /* age */

@@ -21,8 +21,7 @@ struct timing {
     int64_t spared_ns;  /* ... at this time; 0: there was none */
     uint16_t restarted; /* bit per node */
     uint8_t calm;       /* reviews in a row */
-    uint8_t reserved[3];
-    uint16_t down; /* bit per node that has crashed, and not restarted */
+    uint8_t reserved[5];
     struct control control; /* of the next review */
     /* by node: bit per node that has run since its restart; 0: it is down, or enough controllers have run */
     uint16_t met[NODES_MAX];

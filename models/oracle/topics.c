@@ -80,6 +80,7 @@ static void partition_observed(struct judgement *judgement)
     } else {
         view->end = seen->value;
         view->probe = (struct probe){0};
+        truncation_led(judgement);
     }
 }
 

@@ -1,8 +1,9 @@
 /* The judgements of partitions and groups (models/contract/topics.h). They surround the ordinary step, so other worlds
  * do not pay for them. Private to this folder.
  *
- *   topics.c     the step, the offsets of partitions, and retention: ttl and max-length
- *   members.c    single-active-consumer, redelivery-cause, delivered, prefetch and consumer-timeout
+ *   topics.c       the step, the offsets of partitions, and retention: ttl and max-length
+ *   members.c      single-active-consumer, redelivery-cause, delivered, prefetch and consumer-timeout
+ *   truncations.c  log-matching
  *
  * To the other properties, a record is a message that is settled when all groups have processed it. */
 #ifndef CRASHQ_ORACLE_TOPICS_H
@@ -29,7 +30,9 @@ struct topic_view {
     uint8_t waits; /* a member was removed, or is still in the same poll, so a rebalance may be under way */
     uint8_t busy;  /* a member is */
     uint8_t alive; /* only during a review: a member is not down */
-    uint64_t reserved;
+    uint64_t record_term;  /* truncations.c: the highest term that a leader has given its records */
+    uint64_t first_offset; /* ... and the offset of the first one */
+    uint64_t unpolled;     /* ... bit per group that has polled none of them */
 };
 
 /* A partition as one group reads it. */
@@ -56,7 +59,7 @@ struct member_view {
     uint8_t busy; /* only in runs: a poll since the last review was full, so its records may wait for each other */
     uint8_t down;
 };
-static_assert(sizeof(struct topic_view) == 80 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
+static_assert(sizeof(struct topic_view) == 96 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
               "no padding in stored structs");
 
 static inline uint64_t topics_bytes(const struct oracle_config *config)
@@ -103,6 +106,10 @@ bool topic_is_led(const struct judgement *judgement, uint32_t queue);
 
 /* Reports the confirmed records that a group lacks, although it has come to the end of this partition. */
 void partition_find_skipped(struct judgement *judgement, uint16_t queue);
+
+void truncation_led(struct judgement *judgement);         /* OBSERVE_SPANS of the newest leader */
+void truncation_polled(struct judgement *judgement);      /* OBSERVE_DELIVERED */
+void truncation_reset(const struct judgement *judgement); /* OBSERVE_SOUGHT, not as asked */
 
 void members_observed(struct judgement *judgement); /* by a member, or by a coordinator about one */
 void members_review(struct judgement *judgement);   /* REVIEW and QUIET */

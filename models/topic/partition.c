@@ -11,7 +11,6 @@
 
 #define FOLD_RECORDS_MAX 1024U
 #define ALLOWANCE_MAX 64U
-#define TERM_STEP_MS 10
 #define AGE_STEPS 100 /* in the retention time: a new leader knows the age of the newest record to one of them */
 
 /* The first record from a place on; NULL: none. */
@@ -125,11 +124,10 @@ void partition_begin(struct pool *pool, const struct queue *queue, uint64_t term
     partition->reason = topic->config.retention.time_ns != 0 ? REMOVAL_EXPIRED : REMOVAL_OVERFLOW;
 }
 
-void partition_outrank(struct topic *topic, int64_t now_ms)
+void partition_outrank(struct topic *topic, uint64_t crashes)
 {
-    uint64_t term = 1 + (uint64_t)(now_ms / TERM_STEP_MS < INT32_MAX ? now_ms / TERM_STEP_MS : INT32_MAX);
-    if (topic->partition.term < term)
-        topic->partition.term = term;
+    if (topic->partition.term <= crashes)
+        topic->partition.term = crashes + 1;
 }
 
 void partition_entered(struct topic *topic, const struct message *message, uint64_t place, int64_t wall_ms)

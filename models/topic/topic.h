@@ -140,8 +140,8 @@ struct note partition_precedes(const struct topic *topic, uint32_t size_bytes, i
 /* `batch`: the fewest records that are worth a note to fold them. */
 struct chore partition_chore(struct pool *pool, const struct queue *queue, uint64_t hidden, uint32_t batch);
 /* After topic_begin(), without replication. Kafka's controller raises the leader epoch even if the broker has lost its
- * last terms with its disk, so that a member detects the truncation. Here the time of the boot stands for that. */
-void partition_outrank(struct topic *topic, int64_t now_ms);
+ * last terms with its disk, so that a member detects the truncation. Here the host counts the crashes for that. */
+void partition_outrank(struct topic *topic, uint64_t crashes);
 /* Whether retention would remove a segment at this time. */
 bool partition_is_due(const struct pool *pool, const struct topic *topic, int64_t wall_ms);
 

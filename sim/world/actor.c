@@ -70,8 +70,10 @@ static void actor_crash(const struct part_context *context, struct actor *actor,
 {
     const struct world_shape *shape = context->shape;
     CHECK(actor->up);
+    uint64_t crashes = actor->crashes + (shape->counts_crashes && shape_is_node(shape, in->part));
     memset(actor, 0, part_used_bytes(shape, in->part, actor));
     actor->booted = 1;
+    actor->crashes = crashes;
     effect_pending(effects, PENDING_DOWN)->actor = (uint16_t)in->part;
 
     if (shape_is_node(shape, in->part)) {
@@ -431,6 +433,8 @@ void actor_step(const struct part_context *context, struct actor *actor, const s
     actor_input(context, in, &input);
     if (is_node && actor_reads_disk(actor, in))
         input.disk = context->disk;
+    if (is_node && in->kind == PART_ACTOR_START)
+        input.value = actor->crashes;
     uint32_t count = actor_run(shape, actor, is_node, &input, outputs);
     if (context->watcher != NULL)
         context->watcher->stepped(context->watcher, in->part, actor_core(actor), &input, outputs, count);

@@ -9,8 +9,8 @@
 #include "sim/world/part.h"
 #include "sim/world/watch.h"
 
-/* An actor: the host's state, then the core's own block. When the process is down, only `booted` is set. A node that is
- * starting is down for all others: it refuses connections. */
+/* An actor: the host's state, then the core's own block. When the process is down, only `booted` and `crashes` are
+ * set. A node that is starting is down for all others: it refuses connections. */
 struct actor {
     uint8_t up;
     uint8_t booted;     /* it was started at least once */
@@ -19,7 +19,7 @@ struct actor {
     uint16_t armed;     /* bit per timer */
     uint8_t starting;   /* its process runs, but the node does not serve yet (cluster.boot-time) */
     uint8_t reserved;
-    uint64_t reserved2;
+    uint64_t crashes; /* of a node, with shape.counts_crashes */
 };
 static_assert(sizeof(struct actor) == UNIT_BYTES, "the core's block lies on a unit");
 static_assert(TIMERS_MAX <= 16, "a bit per timer");

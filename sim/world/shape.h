@@ -86,6 +86,7 @@ struct world_shape {
     int64_t silence_ns;  /* scenario_silence_ns() */
     int64_t drift_tolerance_ppm; /* see shape_clocks.h */
     bool fails_disks;            /* a write or an fsync can fail */
+    bool counts_crashes;         /* for INPUT_BOOT: a partition without replication can lose records */
     bool keeps_sessions;         /* the simulator does, for the controllers (sim/run/sessions.c) */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
 };

@@ -179,6 +179,11 @@ void topic_promise(struct world_shape *shape, uint32_t number, const struct prom
         queue->promised &= ~PROPERTIES_OF_OFFSETS;
     else
         queue->promised |= BIT(PREFETCH);
+    if (question->replication == REPLICATION_NONE && (question->crash || question->power_loss) &&
+        !history_is_stable(shape, number, *question)) {
+        shape->counts_crashes = true;
+        queue->promised |= BIT(LOG_MATCHING);
+    }
     queue->risks_repeated = faults && question->reorders;
     if ((queue->risks_repeated && !question->idempotent) || topic->retention.check_ns != 0)
         queue->promised &= ~BIT(FIFO);
