@@ -170,6 +170,10 @@ static const struct {
         "it still %w1 %Q after the time that a recovery may take", {"is in the in-sync set of", "leads"}),
     ROW(FOLLOWS_UNTOLD, "after its restart, %A follows no leader before it reaches a majority of the controllers",
         "it follows in %Q, although only %s0 have run since"),
+    ROW(PASSED_OVER, "%a0 is the next leader of %Q, because it is in sync and not fenced", "%A was elected"),
+    ROW(NOT_FETCHED, "%a0 gets the operations of %Q up to %n1, and further ones with its next fetch",
+        "%A sent it operation %n2 before that"),
+    ROW(LINK_IDLE, "%A fetches %Q from %a0 at least every %d1", "a cut of %d2 held up no packet between them"),
 #undef ROW
 };
 

@@ -138,6 +138,7 @@ const struct mark_row mark_rows[MARK_COUNT] = {
                               "a fenced follower leaves the in-sync set before it lags"},
     [MARK_BOOT_LACKS_CONTROLLERS] = {"boot-lacks-controllers", MARK_AREA_BROKER,
                                      "with fencing, a node restarts while most controllers are down"},
+    [MARK_FETCH_CUT] = {"fetch-cut", MARK_AREA_BROKER, "the connection of a follower outlasts a cut during a fetch"},
     [MARK_ELIGIBLE_ELECTED] = {"eligible-elected", MARK_AREA_BROKER, "an eligible replica is elected"},
     [MARK_UNCLEAN_ELECTED] = {"unclean-elected", MARK_AREA_BROKER,
                               "with fencing, a replica that is not in sync is elected"},

@@ -109,6 +109,7 @@ enum mark {
     MARK_OFFSET_BEYOND_END,
     MARK_TRUNCATION_DETECTED,
     MARK_BOOT_LACKS_CONTROLLERS,
+    MARK_FETCH_CUT,
     MARK_COUNT
 };
 static_assert(MARKS_OF_STEPS <= 64 && MARK_COUNT - MARKS_OF_STEPS <= 64, "each source of marks has one word");

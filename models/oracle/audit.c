@@ -253,6 +253,9 @@ static void wire_seen(struct judgement *judgement)
     case WIRE_ALARM:   /* alarms.c */
     case WIRE_ACKNOWLEDGED:
     case WIRE_JOINED:
+    case WIRE_SHIPPED:
+    case WIRE_HEALED:
+    case WIRE_FENCED:
     case WIRE_FAULT:
     case WIRE_CONTROL: /* timing.c */
         break;

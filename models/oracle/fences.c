@@ -1,4 +1,4 @@
-/* detection, for the sessions of brokers. The judge knows only the faults, and nothing of heartbeats or controllers.
+/* detection, for the sessions of brokers. The judge takes their times from the faults, and not from heartbeats.
  *
  * Not early: a silent fault needs a session to take effect. Until then no election begins, and a follower leaves the
  * in-sync set only if it lags or has restarted. Without a lag time-out, a leader also removes a follower that only it
@@ -58,6 +58,22 @@ void fences_contested(struct judgement *judgement)
         fencing_judge(judgement, set->leader);
 }
 
+/* The controller knows nothing of a crash before the session ends, so it passes over no preferred replica until then. */
+void fences_elected(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    const struct broker_config *broker = judgement->circumstances->broker;
+    const struct set_view *set = set_view(judgement->oracle, seen->queue);
+    const struct timing *timing = timing_of(judgement->oracle);
+    uint32_t rivals = set->members & queue_state(judgement->oracle, seen->queue)->in_sync &
+                      ~(timing->fenced | timing->restarted | 1U << set->leader);
+    if (!broker->gets_sessions || seen->tag != set->term + UINT64_C(1))
+        return;
+    for (uint32_t node = broker->queue[seen->queue].first; node != seen->actor; node = (node + 1) % NODES_MAX)
+        if (rivals >> node & 1)
+            timing_judge(judgement, seen->queue, false, MISMATCH(PASSED_OVER, node));
+}
+
 void fences_review(struct judgement *judgement, uint16_t queue)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -83,5 +99,5 @@ void fences_reviewed(const struct judgement *judgement)
     if (!rules_overdue(judgement, &timing->calm, calm))
         return;
     timing->fault_ns = timing->spared_ns = 0;
-    timing->restarted = 0;
+    timing->restarted = timing->fenced = 0;
 }

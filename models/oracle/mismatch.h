@@ -146,6 +146,9 @@ enum mismatch_kind {
     MISMATCH_FENCED_EARLY,    /* broker, least time after the fault, time */
     MISMATCH_NOT_FENCED,      /* broker, 1: it leads */
     MISMATCH_FOLLOWS_UNTOLD,  /* set that has run */
+    MISMATCH_PASSED_OVER,     /* broker */
+    MISMATCH_NOT_FETCHED,     /* follower, last index of the answer, index */
+    MISMATCH_LINK_IDLE,       /* leader, longest time without a packet, time of the cut */
     MISMATCH_KINDS,
 };
 

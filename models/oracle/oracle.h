@@ -189,6 +189,9 @@ enum wire_event {
     /* only with TIMING_SETS */
     WIRE_ACKNOWLEDGED, /* node `position` told it in a term that it has `queue` up to an index; `tag` has both */
     WIRE_JOINED,       /* ... asked to follow it, or reported its position */
+    WIRE_SHIPPED,      /* with fencing: it sent the operation `tag` of `queue` to node `position` */
+    WIRE_HEALED,       /* its link to its leader `position` in `queue` was cut for `tag` ns. flags 1: TCP retransmits */
+    WIRE_FENCED,       /* it learnt that the active controller has fenced the brokers `position` */
     WIRE_FAULT,        /* about no node: a fault begins at the time `position`, and can end a session from `tag` on */
     WIRE_CONTROL,      /* about no node, before a review. position: control_word() */
 };
@@ -330,6 +333,7 @@ struct promise_question {
     uint8_t early;        /* the confirms of its producers wait for no follower */
     uint8_t idempotent;         /* at least one producer is */
     uint8_t reorders;           /* in a log: at least one is not */
+    uint8_t elects_empty; /* one disk is lost, and the controllers also elect a broker without its messages */
     uint8_t outvotes;           /* eligible replicas are elected, and fewer than `min_in_sync` nodes can ever crash */
     /* faults */
     uint8_t power_loss; /* of a node's machine */

@@ -170,7 +170,7 @@ static uint32_t promises_of_replicas(const struct promise_question *question)
     bool elected = question->partition_handling == PARTITION_PAUSE_MINORITY;
     uint32_t promised = 0;
     if (question->replication != REPLICATION_PASSIVE || question->wipe)
-        return 0;
+        return (uint32_t)question->elects_empty << PROPERTY_LEADER_RETURNS;
     if (elected)
         promised |= 1u << PROPERTY_SINGLE_LEADER | 1u << PROPERTY_LEADER_RETURNS | 1u << PROPERTY_LOG_MATCHING;
     if (elected && remembers && !question->unclean && !drops_messages(question))

@@ -43,7 +43,9 @@ static void set_role(struct judgement *judgement, struct set_view *set)
         set->operation = doubtful ? operation : 0;
     } else if (seen->value == ROLE_CANDIDATE && state->config.fences) {
         fences_contested(judgement);
-    } else if (seen->value == ROLE_ELECT && state->config.fences && !(state->in_sync >> seen->actor & 1)) {
+    } else if (seen->value == ROLE_ELECT && state->config.fences && (state->in_sync >> seen->actor & 1)) {
+        fences_elected(judgement);
+    } else if (seen->value == ROLE_ELECT && state->config.fences) {
         timing_mark(judgement, state->eligible >> seen->actor & 1 ? MARK_ELIGIBLE_ELECTED : MARK_UNCLEAN_ELECTED, true);
     }
 }
@@ -58,6 +60,8 @@ static void set_observed(struct judgement *judgement)
         *set = (struct set_view){.operation = set->operation};
     if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_COPY)
         laggards_copied(judgement);
+    if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_HEALED)
+        fetches_healed(judgement);
     if (set->term == 0 || seen->actor != set->leader)
         return;
     if (seen->kind == OBSERVE_PROPOSED && seen->tag == set->term) {
@@ -69,6 +73,9 @@ static void set_observed(struct judgement *judgement)
         laggards_performed(judgement);
     } else if (seen->value == WIRE_ACKNOWLEDGED || seen->value == WIRE_JOINED) {
         laggards_heard(judgement);
+        fetches_heard(judgement);
+    } else if (seen->value == WIRE_SHIPPED) {
+        fetches_shipped(judgement);
     }
 }
 
@@ -93,6 +100,8 @@ static void sets_observed(struct judgement *judgement)
         fences_fault(judgement);
     else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_CONTROL)
         timing->control = control_of(seen->position);
+    else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_FENCED)
+        timing->fenced |= (uint16_t)seen->position;
     else if (seen->kind == OBSERVE_STARTED)
         timing->restarted |= (uint16_t)(1U << seen->actor);
     else if (set_is_timed(judgement, seen->queue))

@@ -5,6 +5,7 @@
  *   retries.c   one-answer: a producer repeats a publish until its deadline
  *   laggards.c  detection: a follower leaves the in-sync set after the lag time-out, and not before
  *   fences.c    detection: a broker is fenced after its session, and not before
+ *   fetches.c   detection: a follower gets only the operations that it fetches, and it always fetches
  *   boots.c     recovery: a restarted broker needs the controllers before it follows a leader
  *
  * A check has no clock, so it has only the judgement of boots, and those of retries that need none. */
@@ -20,8 +21,9 @@ struct timing {
     int64_t fault_ns;   /* the fault after which a session can end first */
     int64_t spared_ns;  /* ... at this time; 0: there was none */
     uint16_t restarted; /* bit per node */
+    uint16_t fenced;    /* ... see WIRE_FENCED */
     uint8_t calm;       /* reviews in a row */
-    uint8_t reserved[5];
+    uint8_t reserved[3];
     struct control control; /* of the next review */
     /* by node: bit per node that has run since its restart; 0: it is down, or enough controllers have run */
     uint16_t met[NODES_MAX];
@@ -52,7 +54,10 @@ struct follower_view {
     uint32_t owed;                     /* an index; 0: it has acknowledged all */
     uint8_t lag_reviews, lost_reviews; /* see rules_overdue() */
     uint8_t unknown; /* it may lag for longer: the leader has ignored acknowledgements during a copy, or led before */
-    uint8_t reserved[9];
+    /* fetches.c */
+    uint8_t fetches;   /* it has acknowledged an answer since it joined, so it gets no copy */
+    uint32_t shipped;  /* the index of the last operation that was sent to it; 0: none */
+    uint32_t answered; /* ... that the leader had when its answer began; 0: the follower waits for one */
 };
 static_assert(sizeof(struct timing) == 80 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
                   sizeof(struct follower_view) == 32,
@@ -125,9 +130,14 @@ void laggards_review(struct judgement *judgement, uint16_t queue);
 /* Whether a follower of the observing leader may lag for longer than the time-out. */
 bool lag_is_over(const struct judgement *judgement, uint32_t follower);
 
+void fetches_shipped(struct judgement *judgement);     /* WIRE_SHIPPED */
+void fetches_heard(const struct judgement *judgement); /* WIRE_ACKNOWLEDGED and WIRE_JOINED */
+void fetches_healed(struct judgement *judgement);      /* WIRE_HEALED */
+
 void fences_fault(const struct judgement *judgement);                 /* WIRE_FAULT */
 void fences_removed(struct judgement *judgement, uint32_t followers); /* the leader proposes a set without them */
 void fences_contested(struct judgement *judgement);                   /* the observer is a candidate */
+void fences_elected(struct judgement *judgement);                     /* ... and has won */
 void fences_review(struct judgement *judgement, uint16_t queue);
 void fences_reviewed(const struct judgement *judgement);
 

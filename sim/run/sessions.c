@@ -19,6 +19,7 @@
 #include "sim/run/sessions.h"
 
 #include "sim/run/controller.h"
+#include "sim/run/empty_fetches.h"
 #include "sim/run/tcp.h"
 #include "sim/world/suspicion.h"
 
@@ -26,7 +27,6 @@
 #define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
 #define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
 #define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
-#define FETCH_WAIT_NS (500 * NS_PER_MS)   /* replica.fetch.wait.max.ms */
 
 static uint16_t node_bit(uint32_t node)
 {
@@ -269,25 +269,6 @@ static void link_healed(struct simulator *sim, uint32_t node, int64_t cut_ns)
     review_at(sim, sim->now_ns);
 }
 
-static bool node_follows(const struct simulator *sim, uint32_t node, uint32_t leader)
-{
-    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++) {
-        struct queue_view view = world_queue(sim->world, node, (uint16_t)queue);
-        if (view.role == ROLE_BACKUP && view.named == 1 + leader)
-            return true;
-    }
-    return false;
-}
-
-/* A leader answers a fetch in time, even without messages. So TCP soon backs off on an idle link, too. */
-static void link_cut(struct simulator *sim, uint32_t node, uint32_t peer)
-{
-    uint32_t connection = network_connection(sim, node, peer);
-    if (connection != SHAPE_NO_CONNECTION && sim->host_slots[peer].pauses == 0 && node_follows(sim, node, peer))
-        heartbeat_fetched(sim, connection, shape_end_of(sim->shape, connection, node),
-                          sim->now_ns + (int64_t)controller_draw(sim, FETCH_WAIT_NS));
-}
-
 void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut)
 {
     const uint32_t ends[] = {one, other};
@@ -299,7 +280,9 @@ void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_
         if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions.keeper)
             link_healed(sim, node, *cut_ns - 1);
         if (is_cut && *cut_ns == 0 && sim->scenario->linux_tcp)
-            link_cut(sim, node, peer);
+            empty_fetches_cut(sim, node, peer);
+        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp)
+            empty_fetches_healed(sim, node, peer, *cut_ns - 1);
         *cut_ns = !is_cut ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
     }
 }

@@ -191,6 +191,7 @@ struct session_slot { /* of a broker */
     int64_t beats_ns;  /* its first heartbeat after a cut; 0: it is sent */
     /* by node: 1 + the time since which their link is cut; 0: it is not */
     int64_t cut_ns[NODES_MAX];
+    bool fetched[NODES_MAX]; /* ... and it fetched from that node at this time */
 };
 
 struct sessions { /* sessions.h */

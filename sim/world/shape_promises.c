@@ -174,6 +174,7 @@ static void in_sync_ask(const struct world_shape *shape, uint32_t number, struct
     question->early = queue->confirms_early;
     question->idempotent = config->remembered != 0;
     question->suspicion |= stops || shape_may_lag(shape, queue);
+    question->elects_empty = config->session_ns != 0 && shape_disks_lost(shape) == 1;
     question->outvotes = config->session_ns != 0 && config->elects_eligible &&
                          shape_crashes(shape) < queue->min_in_sync && !shape_disks_may(shape, FAULT_DAMAGES_DISK);
 }

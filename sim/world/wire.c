@@ -55,6 +55,8 @@ void wire_input(const struct world_shape *shape, const struct part_input *in, st
         wire_report(shape, in->part, in->connection, WIRE_LOST, effects);
     else if (in->kind == PART_ACTOR_ALARM)
         wire_report(shape, in->part, 0, WIRE_ALARM, effects)->tag = in->value;
+    else if (in->kind == PART_ACTOR_SESSIONS)
+        wire_report(shape, in->part, 0, WIRE_FENCED, effects)->position = (uint16_t)in->value;
     else if (in->kind == PART_ACTOR_BLOCKED && slot_is_of_client(shape, in->connection))
         wire_report(shape, in->part, in->connection, WIRE_BLOCKED, effects);
 }
@@ -81,6 +83,11 @@ static void frame_sent(const struct world_shape *shape, uint32_t node, const str
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_POSITION, effects);
         seen->queue = frame->queue;
         seen->tag = frame->view.data_epoch << 32 | (uint32_t)frame->view.data_index;
+    } else if (frame->kind == FRAME_SHIP && shape->queue[frame->queue].session_ns != 0) {
+        struct observation *seen = wire_report(shape, node, output->connection, WIRE_SHIPPED, effects);
+        seen->queue = frame->queue;
+        seen->tag = frame->term << 32 | (uint32_t)frame->tag;
+        seen->position = output->connection / 2U - shape->client_count;
     } else if (frame->kind == FRAME_ASK_VOTE || frame->kind == FRAME_RAFT_VOTE || is_vote(frame)) {
         struct observation *seen = wire_report(shape, node, output->connection, WIRE_VOTE, effects);
         seen->queue = frame->queue;

@@ -162,6 +162,55 @@ static void a_broker_that_no_controller_reaches_is_fenced(void **state)
     end_with(reviewed(set_new(0), (struct control){.lost = 1U << N1}), MISMATCH_NONE);
 }
 
+static struct oracle_host *elected(struct oracle_host *host, uint16_t node, unsigned fenced)
+{
+    host->broker.gets_sessions = 1;
+    see_host(host, WIRE_FENCED, fenced, 0);
+    see_role(host, node, ROLE_ELECT, 2, ALL);
+    return host;
+}
+
+static void an_election_passes_over_only_fenced_replicas(void **state)
+{
+    (void)state;
+    end_with(elected(set_new(LAG_MS), N2, 1U << N1), MISMATCH_NONE);
+    end_with(elected(set_new(LAG_MS), N3, 1U << N1), MISMATCH_PASSED_OVER);
+    end_with(elected(set_new(LAG_MS), N3, SET(N1, N2)), MISMATCH_NONE);
+}
+
+static struct oracle_host *shipped(struct oracle_host *host, uint64_t index, bool acknowledged)
+{
+    host_observe(host, (struct observation){.kind = OBSERVE_PLACED, .actor = N1, .tag = IN_TERM_1 | index});
+    see_host(host, WIRE_SHIPPED, N2, IN_TERM_1 | index);
+    if (acknowledged)
+        see_host(host, WIRE_ACKNOWLEDGED, N2, IN_TERM_1 | index);
+    return host;
+}
+
+static void a_new_operation_waits_for_the_next_fetch(void **state)
+{
+    (void)state;
+    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, true), 4, false), MISMATCH_NONE);
+    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, false), 4, false), MISMATCH_NOT_FETCHED);
+}
+
+static struct oracle_host *healed(struct oracle_host *host, uint64_t cut_ms, bool retransmits)
+{
+    host_observe(
+        host,
+        (struct observation){
+            .kind = OBSERVE_WIRE, .flags = retransmits, .actor = N2, .value = WIRE_HEALED, .tag = cut_ms * NS_PER_MS});
+    return host;
+}
+
+static void a_cut_that_outlasts_a_fetch_holds_up_a_packet(void **state)
+{
+    (void)state;
+    end_with(healed(set_new(LAG_MS), 500, false), MISMATCH_NONE);
+    end_with(healed(set_new(LAG_MS), 501, false), MISMATCH_LINK_IDLE);
+    end_with(healed(set_new(LAG_MS), 501, true), MISMATCH_NONE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -172,6 +221,9 @@ int main(void)
         cmocka_unit_test(a_leader_that_reaches_the_controllers_removes_a_lagging_follower),
         cmocka_unit_test(a_broker_is_fenced_only_a_session_after_a_fault),
         cmocka_unit_test(a_broker_that_no_controller_reaches_is_fenced),
+        cmocka_unit_test(an_election_passes_over_only_fenced_replicas),
+        cmocka_unit_test(a_new_operation_waits_for_the_next_fetch),
+        cmocka_unit_test(a_cut_that_outlasts_a_fetch_holds_up_a_packet),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
