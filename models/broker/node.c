@@ -388,7 +388,7 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue)
     const struct queue *messages = queue_at(node, queue);
     struct queue_view view = replication_view(node, queue);
     if (messages->keeps) /* a follower does not tell notes from records */
-        view.pending = messages->ready;
+        view.pending += messages->ready;
     view.consumers = messages->ruled ? queue_consumers(&node->pool, messages) : messages->consumers.count;
     return view;
 }

@@ -151,6 +151,8 @@ void log_pin(struct node *node, uint16_t queue, uint64_t position)
     struct pin *pin = pin_at(node, queue);
     log_unpin(node, queue);
     pin->at = 1 + position;
+    if (position < log->trim_to) /* a first pin can be older than a trim that waits for its fsync */
+        log->trim_to = log->trim_after = 0;
     if (position == log->start)
         pin->newer = log->first_pin;
     else
