@@ -178,6 +178,13 @@ static inline bool client_renews_epoch(const struct client_config *config)
     return (config->publish_flags & FRAME_IDEMPOTENT) != 0 && config->check_ms != 0 && config->deadline_ns != 0;
 }
 
+/* The Java client closes a batch when it sends it, and repeats it unchanged (RecordAccumulator.java: reenqueue, in
+ * 4.1.0). librdkafka, which has `check_ms`, forms new batches. */
+static inline bool client_keeps_batches(const struct client_config *config)
+{
+    return (config->publish_flags & FRAME_BATCHED) != 0 && config->batch_bytes != 0 && config->check_ms == 0;
+}
+
 static inline bool client_is_member(const struct client_config *config)
 {
     return config->member.partitions != 0;

@@ -47,7 +47,8 @@ struct outgoing_copy {
     /* enough links have answered, and the answer was observed. The copy is kept only for replicas that lack the
      * message. */
     uint8_t reported;
-    uint8_t returned; /* returned as unroutable since it was last sent: its confirm counts as a rejection */
+    uint8_t returned : 1; /* returned as unroutable since it was last sent: its confirm counts as a rejection */
+    uint8_t ends_batch : 7; /* with client_keeps_batches(): no later message can join its request */
     uint32_t rejected; /* bit per link whose answer was negative */
     struct publish publish[]; /* by link. With FRAME_RETRIES, a further one has the time at which it came due */
 };
