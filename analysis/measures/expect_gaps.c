@@ -77,23 +77,24 @@ static bool scope_has_producer_without_confirms(const struct question *question)
     return scenario->guest != NULL; /* it chooses for each message */
 }
 
-static bool missing_is_expected(const struct question *question)
+static bool is_expected(const struct question *question, const char *scope, const char *name)
 {
-    g_autofree char *own = g_strconcat(question->scope, "messages.missing", NULL);
+    g_autofree char *own = g_strconcat(scope, name, NULL);
     for (uint32_t i = 0; i < question->scenario->expectation_count; i++) {
         const char *path = question->scenario->expectations[i].path;
-        if (g_str_equal(path, own) || g_str_equal(path, "messages.missing"))
+        if (g_str_equal(path, own) || g_str_equal(path, name))
             return true;
     }
     return false;
 }
 
 /* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds the count. */
-static char *loss_gap(const struct question *question)
+static char *undelivered_gap(const struct question *question)
 {
     const struct harm_kind *undelivered = harm_kind_named("undelivered");
     char *reason = no_confirm_gap(question);
-    if (reason != NULL || !scope_has_producer_without_confirms(question) || missing_is_expected(question))
+    if (reason != NULL || !scope_has_producer_without_confirms(question) ||
+        is_expected(question, question->scope, "messages.missing"))
         return reason;
     for (size_t run = 0; run < question->count; run++) {
         const struct reading own = {question->scope, question->runs[run]}, all = {"", question->runs[run]};
@@ -105,6 +106,45 @@ static char *loss_gap(const struct question *question)
         return g_strdup_printf("messages without confirms were not delivered%s, and only 'missing' counts them", seed);
     }
     return NULL;
+}
+
+/* ---- messages that leave a log ---- */
+
+/* The sum of a measure over the logs in which no expectation limits it. */
+static double logs_unlimited(const struct question *question, size_t run, const char *name)
+{
+    double sum = 0;
+    for (uint32_t queue = 0; queue < question->scenario->queue_count; queue++) {
+        if (!question->scenario->queues[queue].is_log || !scope_has(question, queue))
+            continue;
+        g_autofree char *subject = measures_subject("queues", question->scenario->queues[queue].name);
+        g_autofree char *scope = g_strconcat(subject, ".", NULL);
+        if (!is_expected(question, scope, name))
+            sum += fmax(0, reading_value(&(struct reading){scope, question->runs[run]}, name));
+    }
+    return sum;
+}
+
+/* To the users of a log, these messages are lost, too. */
+static char *log_gap(const struct question *question, const char *name, const char *fate)
+{
+    for (size_t run = 0; run < question->count; run++) {
+        double gone = logs_unlimited(question, run, name);
+        if (!would_fail(question, run, scope_value(question, run, question->name) + gone))
+            continue;
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("%s%s, and only '%s' counts them (add it to 'expect')", fate, seed, name);
+    }
+    return NULL;
+}
+
+static char *loss_gap(const struct question *question)
+{
+    char *reason = undelivered_gap(question);
+    if (reason != NULL || !expectation_accepts(question->expectation, 0))
+        return reason;
+    reason = log_gap(question, "messages.erased", "a log lost confirmed messages after they were processed");
+    return reason != NULL ? reason : log_gap(question, "messages.expired", "retention removed unread messages");
 }
 
 /* ---- outages ---- */
