@@ -61,6 +61,31 @@ static void before_say(const struct subject *subject, struct json_object *winner
             rises == field_is(subject->result, "tune.goal", "maximize") ? "worse" : "better: keep them");
 }
 
+/* The untested candidates whose value is not clearly worse than that of the winner. */
+static guint untested_rivals(const struct subject *subject, struct json_object *winner)
+{
+    struct interval best = field_interval(winner, "confirmed");
+    bool maximize = field_is(subject->result, "tune.goal", "maximize");
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
+        struct interval own = field_interval(candidate, "interval");
+        bool worse = maximize ? is_clearly_above(best, own) : is_clearly_above(own, best);
+        count += field_is(candidate, "outcome", "untested") && !worse;
+    }
+    return count;
+}
+
+static void delivery_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    const struct harm_kind *publishing = harm_kind_named("publish_outage");
+    const struct harm_kind *delivery = harm_kind_named("delivery_outage");
+    if (harm_kind_at(path) == publishing &&
+        is_clearly_above(entry_harm(winner, delivery), field_interval(winner, "confirmed")))
+        SAY(subject, "Note: this measure covers only publishing. Delivery stood still for longer: try --minimize %s",
+            delivery->path);
+}
+
 static void rivals_say(const struct subject *subject, struct json_object *winner, guint untested)
 {
     double finalists = field_number(winner, "equal_finalists"), dropped = field_number(winner, "equal_dropped");
@@ -84,7 +109,8 @@ static void conclusion_add(const struct subject *subject, struct json_object *wi
         winner_say(subject, winner, path);
         harms_say(subject, winner);
         before_say(subject, winner, path);
-        rivals_say(subject, winner, untested);
+        rivals_say(subject, winner, untested_rivals(subject, winner));
+        delivery_say(subject, winner, path);
     } else if (untested > 0) {
         SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
             untested);

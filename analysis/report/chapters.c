@@ -252,6 +252,8 @@ static void tail_write(const struct subject *subject)
     next_command_add(subject, "report", "", "report.html");
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
+    if (chapter_holds_in_doubt(chapter))
+        chapter_case(chapter, CASE_SKIPPED, HELD_IN_DOUBT ", which has a rule that crashq lacks", "real broker");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
     for (guint i = 0; i < chapter->cases->len && g_str_equal(chapter->verdict, "held"); i++)
         if (((const struct page_case *)chapter->cases->pdata[i])->outcome == CASE_FAILED) {

@@ -5,6 +5,8 @@
 #include "analysis/report/run_answers.h"
 #include "models/oracle/oracle.h"
 
+#define NOTICEABLE_S 1.0 /* a delivery always resumes a little later than publishing */
+
 static enum case_outcome expectation_outcome(struct json_object *expectation)
 {
     return field_is(expectation, "held", "true")     ? CASE_PASSED
@@ -203,9 +205,13 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
     struct json_object *harms = field(result, "summary.harm");
     bool lost_later = (g_str_equal(measure, "lost") || g_str_equal(measure, "messages.lost")) &&
                       (field_number(harms, "erased.hits") > 0 || field_number(harms, "lost_after_delivery.hits") > 0);
+    bool stalls = summary_over(result, "outage.delivery.longest").most >
+                  summary_over(result, "outage.publish.longest").most + NOTICEABLE_S;
+    const char *scope =
+        stalls ? " (publishing only; to limit delivery, expect 'outage.delivery.longest')" : " (publishing only)";
     cell_add(table, partly ? "partly tested" : outcome);
     cell_add(table, field_text(expectation, "text"));
-    cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "",
+    cell_take(table, g_strconcat(got, held && publishing ? scope : "",
                                  held && lost_later ? " (only losses before a delivery)" : "",
                                  partly ? ", without the fault in the warm-up" : "", NULL));
     row_mark(table, !held || partly);

@@ -211,6 +211,16 @@ static bool property_needs_test(const struct world_shape *shape, enum property p
            (property != PROPERTY_DETECTION || detectors_are_judged(shape, false));
 }
 
+/* The name of a queue that could not serve at the end of the first run; NULL: none. */
+static const char *queue_left_down(const struct experiment *experiment)
+{
+    const GArray *downtimes = experiment->results->len > 0 ? result_at(experiment, 0)->measures->downtimes : NULL;
+    for (guint i = 0; downtimes != NULL && i < downtimes->len; i++)
+        if (g_array_index(downtimes, struct downtime, i).lasts == DOWNTIME_LASTS)
+            return experiment->scenario->queues[g_array_index(downtimes, struct downtime, i).queue].name;
+    return NULL;
+}
+
 /* After a violation, the oracle tests no other property. */
 static char *vacuous_promise(const struct experiment *experiment, bool pending_too)
 {
@@ -223,6 +233,9 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
         const char *reason = nothing_happened(experiment, (enum property)property);
         if (*reason != '\0')
             return g_strdup_printf("%s'%s' was not tested", reason, property_name(property));
+        if ((PROPERTIES_OF_LIVENESS >> property & 1) != 0 && queue_left_down(experiment) != NULL)
+            return g_strdup_printf("the queue %s was still down when the run ended, so '%s' was not tested",
+                                   queue_left_down(experiment), property_name(property));
         return g_strdup_printf("no event could have broken '%s' (%s)", property_name(property),
                                property_description(property));
     }

@@ -463,7 +463,7 @@ static uint32_t producer_gap(const struct client *client, const struct outgoing_
     return (uint32_t)(copy->sequence - outgoing_at(client, copy->before)->sequence);
 }
 
-/* Whether a message is in the batch of the one before it. Its first attempt decides that. `follows`: without a pause. */
+/* Whether a message is in the batch of the one before it. Its first attempt decides that. */
 static bool batch_continues(struct client *client, const struct outgoing_copy *copy, bool follows)
 {
     if (!client_keeps_batches(&client->config) || copy->before.at == 0)
@@ -488,7 +488,8 @@ static void producer_send(struct step *step, uint32_t index, bool batched)
     }
     struct message message = producer_message(client, copy);
     bool renewed = client->renewed_ns != 0 && copy->publish[1].sent_ns < client->renewed_ns;
-    uint32_t omitted = (batch_continues(client, copy, batched) ? 0U : FRAME_BATCHED) | (renewed ? FRAME_IDEMPOTENT : 0U);
+    uint32_t omitted = (batch_continues(client, copy, batched) ? 0U : FRAME_BATCHED) |
+                       (renewed ? FRAME_IDEMPOTENT : 0U);
     copy->attempts++;
     copy->returned = 0;
     copy->publish[index] =

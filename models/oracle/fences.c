@@ -58,7 +58,7 @@ void fences_contested(struct judgement *judgement)
         fencing_judge(judgement, set->leader);
 }
 
-/* The controller knows nothing of a crash before the session ends, so it passes over no preferred replica until then. */
+/* The controller notices a crash only when the session ends. Until then it passes over no preferred replica. */
 void fences_elected(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;

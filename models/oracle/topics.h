@@ -27,9 +27,9 @@ struct topic_view {
     uint32_t largest_bytes;
     uint8_t skips; /* partition: a member has gone to the latest offset, past records that were still there */
     /* group, only in runs and since the last review */
-    uint8_t waits; /* a member was removed, or is still in the same poll, so a rebalance may be under way */
-    uint8_t busy;  /* a member is */
-    uint8_t alive; /* only during a review: a member is not down */
+    uint8_t waits;         /* a member was removed, or is still in the same poll, so a rebalance may be under way */
+    uint8_t busy;          /* a member is */
+    uint8_t alive;         /* only during a review: a member is not down */
     uint64_t record_term;  /* truncations.c: the highest term that a leader has given its records */
     uint64_t first_offset; /* ... and the offset of the first one */
     uint64_t unpolled;     /* ... bit per group that has polled none of them */

@@ -14,7 +14,7 @@ int64_t controller_draw_ns(struct simulator *sim, const int64_t range_ns[2]);
 void controller_init(struct simulator *sim);
 void controller_review(struct simulator *sim); /* a fault has begun or ended, or a node has booted */
 void controller_crashed(struct simulator *sim, uint32_t node, bool resigns); /* any node, which is `absent` by now */
-void controller_booted(struct simulator *sim, uint32_t node); /* any node */
+void controller_booted(struct simulator *sim, uint32_t node);                /* any node */
 uint32_t controller_active(const struct simulator *sim);                     /* NODES_MAX: none is now */
 
 #endif

@@ -214,6 +214,21 @@ static void alarms_refuse(struct loading *loading, const struct tree_node *root)
                     "and 'full-disk'");
 }
 
+/* Released scenarios of `profile: kafka` may have such faults, so they get only a note. */
+static void kafka_alarms_refuse(struct loading *loading, const struct tree_node *root)
+{
+    const struct scenario *scenario = loading->scenario;
+    const char *why =
+        "Kafka has no alarms that block publishers, as the faults 'alarm' and 'full-disk' do. For a broker "
+        "that cannot write, use 'disk-error'";
+    if (!scenario->has_alarms || !scenario->has_logs || tree_get(root, "faults") == NULL)
+        return;
+    if (scenario->profile == &profile_kafka_4)
+        problem_add(&loading->problems, tree_get(root, "faults")->at, "%s", why);
+    else if (scenario->profile == &profile_kafka)
+        problem_note(&loading->problems, tree_get(root, "faults")->at, true, "%s", why);
+}
+
 /* The oracle needs its audit to judge these rules. Without it, they would seem to hold in a model that ignores them. */
 static void rules_refuse(struct loading *loading, const struct tree_node *root)
 {
@@ -232,6 +247,7 @@ void load_rules(struct loading *loading, const struct tree_node *root)
     alarms_read(loading, tree_get(root, "cluster"));
     if (scenario->model != MODEL_BROKER)
         alarms_refuse(loading, root);
+    kafka_alarms_refuse(loading, root);
     if (scenario_tables.models[scenario->model].facts.fixed_queues)
         return;
     bool ranked = false;
