@@ -310,6 +310,14 @@ void durability_acked(struct judgement *judgement)
         durability_ends(judgement->oracle, &seen->message);
 }
 
+static void live_doom(struct oracle *oracle, struct live *live, const struct message *message)
+{
+    struct client_view *producer = message_producer(oracle, message);
+    live->flags |= LIVE_DOOMED;
+    if (producer->config.idempotent)
+        oracle->full |= !seqset_add(&oracle->arena, &producer->sent, SENT_AND_DOOMED + message->sequence, NULL);
+}
+
 /* An old leader may still remove messages, but the others follow it only if it is elected again. */
 void durability_exhausted(struct judgement *judgement)
 {
@@ -319,7 +327,20 @@ void durability_exhausted(struct judgement *judgement)
     if (queue->config.replication != REPLICATION_PASSIVE || queue->primary == seen->actor)
         durability_ends(judgement->oracle, &seen->message);
     else if (live != NULL && (queue->leading >> seen->actor & 1) != 0)
-        live->flags |= LIVE_DOOMED;
+        live_doom(judgement->oracle, live, &seen->message);
+}
+
+/* A leader that is elected again confirms the repetition of a message that it has removed while it was deposed. */
+void durability_repeated(struct judgement *judgement)
+{
+    struct oracle *oracle = judgement->oracle;
+    const struct message *message = &judgement->seen->message;
+    const struct client_view *producer = message_producer(oracle, message);
+    const struct live *live = message_live(oracle, message);
+    if (producer != NULL && seqset_has(&oracle->arena, &producer->sent, SENT_AND_DOOMED + message->sequence) &&
+        (live == NULL || !live_held_by(live, judgement->seen->actor)) &&
+        queue_state(oracle, judgement->seen->queue)->primary == judgement->seen->actor)
+        durability_ends(oracle, message);
 }
 
 /* ---- automatic acknowledgements: messages on their way to a consumer ---- */

@@ -178,6 +178,7 @@ struct node_view {
 
 #define ONE_DEATH (UINT64_C(1) << 32) /* in the sequence number of a dead letter, see rules.h */
 /* Ranges of client_view.sent */
+#define SENT_AND_DOOMED (UINT64_C(1) << 59) /* an idempotent one that was LIVE_DOOMED */
 #define SENT_IN_VAIN (UINT64_C(1) << 60)  /* a full queue has refused it */
 #define SENT_AND_OWED (UINT64_C(1) << 61) /* a dead letter that has not arrived yet */
 #define SENT_AGAIN (UINT64_C(1) << 62)
@@ -487,6 +488,7 @@ void durability_answered(struct judgement *judgement);
 void durability_delivered(struct judgement *judgement);
 void durability_acked(struct judgement *judgement);
 void durability_exhausted(struct judgement *judgement); /* a rule removes the message */
+void durability_repeated(struct judgement *judgement);  /* OBSERVE_REPEATED */
 void durability_removed(struct judgement *judgement);   /* a copy was settled, dropped or discarded */
 void durability_dispatched(struct judgement *judgement);
 void durability_arrived(struct judgement *judgement, const struct unacked_delivery *unacked, bool delivered);

@@ -362,6 +362,8 @@ static void seen_at_any(struct judgement *judgement)
             durability_removed(judgement);
         else if (judgement->seen->kind == OBSERVE_DOUBTED)
             single_leader_doubted(judgement);
+        else if (judgement->seen->kind == OBSERVE_REPEATED)
+            durability_repeated(judgement);
         break;
     }
 }
