@@ -22,7 +22,7 @@ static bool script_run(const struct lan *lan, const char *tool, const char *opti
     return sandbox_write(lan->log, "script", script) &&
            (program_run((const char *[]){tool, option, SANDBOX_HOME "/script", NULL}, "", TOOL_PATIENCE_MS, &output) ||
             live_fail(lan->log,
-                      "%s failed: %.300s\ncrashq live needs the packages iproute2 and nftables, and the kernel's "
+                      "%s failed: %.300s. crashq live needs the packages iproute2 and nftables, and the kernel's "
                       "modules veth, bridge and nf_tables",
                       tool, output));
 }
