@@ -95,7 +95,7 @@ static void canonical_outgoing(const struct client *client, const struct anchor 
         to->answered = from->answered;
         to->reported = from->reported;
         to->rejected = from->rejected;
-        to->ends_batch = from->ends_batch;
+        to->begins_batch = from->begins_batch;
         if (from->answered != 0 || outgoing_is_under_way(client, from))
             to->returned = from->returned; /* a message that is sent again may be returned again */
         for (uint32_t index = 0; index < client->links; index++)

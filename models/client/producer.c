@@ -464,14 +464,11 @@ static uint32_t producer_gap(const struct client *client, const struct outgoing_
 }
 
 /* Whether a message is in the batch of the one before it. Its first attempt decides that. */
-static bool batch_continues(struct client *client, const struct outgoing_copy *copy, bool follows)
+static bool batch_continues(const struct client *client, struct outgoing_copy *copy, bool follows)
 {
-    if (!client_keeps_batches(&client->config) || copy->before.at == 0)
-        return follows;
-    struct outgoing_copy *before = outgoing_at(client, copy->before);
-    if (copy->attempts == 0)
-        before->ends_batch = !follows || before->attempts > 1;
-    return follows && !before->ends_batch;
+    if (client_keeps_batches(&client->config) && copy->attempts == 0)
+        copy->begins_batch = !follows || (copy->before.at != 0 && outgoing_at(client, copy->before)->attempts > 1);
+    return follows && !copy->begins_batch;
 }
 
 /* `batched`: it follows another message without a pause. */

@@ -270,8 +270,7 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
     DEMAND(frame->count == (config->publish_flags & FRAME_IDEMPOTENT ? item_gap(shadow, item) : 0),
            "an idempotent producer names the unfinished message before each one");
     bool begins = !(frame->flags & FRAME_BATCHED), began = item->attempts == 0 ? begins : item->began_batch;
-    DEMAND(!client_keeps_batches(config) || begins || !began || shadow->producer.flying == 0,
-           "Kafka's Java client repeats its batches unchanged");
+    DEMAND(!client_keeps_batches(config) || begins || !began, "Kafka's Java client repeats its batches unchanged");
     *item = (struct item){.tag = frame->tag,
                           .began_batch = began,
                           .due_ns = item->due_ns,
