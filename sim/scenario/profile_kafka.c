@@ -60,6 +60,8 @@ static const struct profile_gap gaps[] = {
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE |
          UNLESS_ONLY_LOGS,
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
+    {FOR_QUEUES, WHEN_METADATA_WIPED,
+     .rule = "the loss of the cluster's metadata, such as its topics, with the disks of most controllers"},
     /* In 3.8.0: LogConfig.java, ProducerConfig.java and GroupCoordinatorConfig.java; in librdkafka: rdkafka_conf.c. */
     {FOR_QUEUES, WHEN_MESSAGES_LARGE,
      .rule = "the refusal of messages above about 1 MB (message.max.bytes, max.request.size)"},

@@ -104,6 +104,23 @@ static bool selects_one_node(const struct scenario_selector *target)
     return target->kind == SELECT_PRIMARY || target->kind == SELECT_PROGRAM_NODE || target->count == 1;
 }
 
+static bool wipes_most_controllers(const struct scenario *scenario, const bool *struck)
+{
+    uint32_t controllers = scenario->controllers != 0 ? scenario->controllers : scenario->node_count;
+    uint32_t named = 0, others = 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_selector *target = &scenario->faults[i].target;
+        bool of_brokers = target->kind >= SELECT_PRIMARY && scenario->controllers != 0;
+        if (!scenario->faults[i].wipe || (struck && !struck[i]) || of_brokers)
+            continue;
+        if (target->kind == SELECT_NODES)
+            named |= (uint32_t)target->nodes >> (scenario->node_count - controllers);
+        else
+            others += selects_one_node(target) ? 1 : controllers;
+    }
+    return 2 * (bits_count(named) + others) > controllers;
+}
+
 unsigned situations_of(const struct scenario *scenario, const bool *struck)
 {
     double messages = 0, bytes = 0;
@@ -124,6 +141,7 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
         found |= WHEN_BACKLOG_GROWS;
     found |= (scenario->check.corruptions > 0 ? WHEN_DISK_DAMAGED : 0U) |
              (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
+    found |= wipes_most_controllers(scenario, struck) ? WHEN_METADATA_WIPED : 0U;
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
     bool several = false; /* nodes can be away at the same time */
