@@ -91,18 +91,21 @@ static char *run_actual(const struct scenario_expectation *expectation, const st
 }
 
 /* A broken run decides the result. Otherwise a run without a measured value does. */
-static void judge_every_run(struct expectation_result *result, const struct measures *const *runs,
-                            const uint64_t *seeds, size_t count)
+static void judge_every_run(const struct scenario *scenario, struct expectation_result *result,
+                            const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
     for (size_t run = 0; run < count && result->verdict != EXPECTATION_FAILED; run++) {
-        double value = run_value(result->expectation, runs[run]);
+        g_autoptr(GString) parts = g_string_new(NULL);
+        double value = run_value(result->expectation, runs[run]) +
+                       expectation_log_losses(scenario, result->expectation, runs[run], parts);
         enum expectation_verdict verdict = isnan(value)                                      ? EXPECTATION_UNTESTED
                                            : expectation_accepts(result->expectation, value) ? EXPECTATION_HELD
                                                                                              : EXPECTATION_FAILED;
         if (run > 0 && (verdict == EXPECTATION_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];
-        judged(result, verdict, value, run_actual(result->expectation, runs[run], value));
+        g_autofree char *actual = run_actual(result->expectation, runs[run], value);
+        judged(result, verdict, value, g_strconcat(actual, parts->str, NULL));
     }
 }
 
@@ -156,7 +159,7 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
         if (result.expectation->over == EXPECT_MEAN)
             judge_mean(&result, runs, seeds, count);
         else
-            judge_every_run(&result, runs, seeds, count);
+            judge_every_run(scenario, &result, runs, seeds, count);
         if (result.verdict == EXPECTATION_HELD)
             result.gap = expectation_gap(scenario, result.expectation, runs, seeds, count);
         if (result.gap != NULL)

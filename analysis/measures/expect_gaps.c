@@ -89,7 +89,7 @@ static bool is_expected(const struct question *question, const char *scope, cons
 }
 
 /* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds the count. */
-static char *undelivered_gap(const struct question *question)
+static char *loss_gap(const struct question *question)
 {
     const struct harm_kind *undelivered = harm_kind_named("undelivered");
     char *reason = no_confirm_gap(question);
@@ -110,8 +110,8 @@ static char *undelivered_gap(const struct question *question)
 
 /* ---- messages that leave a log ---- */
 
-/* The sum of a measure over the logs in which no expectation limits it. */
-static double logs_unlimited(const struct question *question, size_t run, const char *name)
+/* The sum of a harm over the logs in which no expectation names it. */
+static double logs_harm(const struct question *question, const struct measures *run, const struct harm_kind *kind)
 {
     double sum = 0;
     for (uint32_t queue = 0; queue < question->scenario->queue_count; queue++) {
@@ -119,32 +119,31 @@ static double logs_unlimited(const struct question *question, size_t run, const 
             continue;
         g_autofree char *subject = measures_subject("queues", question->scenario->queues[queue].name);
         g_autofree char *scope = g_strconcat(subject, ".", NULL);
-        if (!is_expected(question, scope, name))
-            sum += fmax(0, reading_value(&(struct reading){scope, question->runs[run]}, name));
+        if (!is_expected(question, scope, kind->path))
+            sum += fmax(0, harm_amount(kind, reading_value, &(struct reading){scope, run}));
     }
     return sum;
 }
 
-/* To the users of a log, these messages are lost, too. */
-static char *log_gap(const struct question *question, const char *name, const char *fate)
+double expectation_log_losses(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                              const struct measures *run, GString *words)
 {
-    for (size_t run = 0; run < question->count; run++) {
-        double gone = logs_unlimited(question, run, name);
-        if (!would_fail(question, run, scope_value(question, run, question->name) + gone))
-            continue;
-        g_autofree char *seed = seed_words(question, run);
-        return g_strdup_printf("%s%s, and only '%s' counts them (add it to 'expect')", fate, seed, name);
+    static const char lost[] = "messages.lost";
+    static const char *const harms[] = {"erased", "expired", "lost_after_delivery"};
+    if (!scenario->has_logs || !g_str_has_suffix(expectation->path, lost) || !expectation_accepts(expectation, 0))
+        return 0;
+    g_autofree char *scope = g_strndup(expectation->path, strlen(expectation->path) - strlen(lost));
+    const struct question question = {.scenario = scenario, .scope = scope};
+    size_t count = G_N_ELEMENTS(harms) - scenario->permits_unprocessed;
+    double sum = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct harm_kind *kind = harm_kind_named(harms[i]);
+        double amount = logs_harm(&question, run, kind);
+        if (amount > 0)
+            g_string_append_printf(words, "%s %.0f of '%s'", sum > 0 ? " and" : ", with", amount, kind->path);
+        sum += amount;
     }
-    return NULL;
-}
-
-static char *loss_gap(const struct question *question)
-{
-    char *reason = undelivered_gap(question);
-    if (reason != NULL || !expectation_accepts(question->expectation, 0))
-        return reason;
-    reason = log_gap(question, "messages.erased", "a log lost confirmed messages after they were processed");
-    return reason != NULL ? reason : log_gap(question, "messages.expired", "retention removed unread messages");
+    return sum;
 }
 
 /* ---- outages ---- */
@@ -225,9 +224,23 @@ static char *open_end_gap(const struct question *question)
     return NULL;
 }
 
+/* Each message of a looping group was delivered once, so it ends an outage although the group gets nowhere. */
+static char *loop_gap(const struct question *question)
+{
+    const struct harm_kind looping = {.path = "looping"};
+    for (size_t run = 0; run < question->count; run++) {
+        if (!expectation_accepts(question->expectation, 0) || logs_harm(question, question->runs[run], &looping) == 0)
+            continue;
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("a group was still repeating the same messages when the run ended%s", seed);
+    }
+    return NULL;
+}
+
 static char *delivery_gap(const struct question *question)
 {
     char *reason = open_end_gap(question);
+    reason = reason != NULL ? reason : loop_gap(question);
     return reason != NULL ? reason : no_message_gap(question);
 }
 

@@ -217,7 +217,10 @@ static void variants_rank(struct chapter *chapter, struct json_object *variants,
     g_autofree char *low = entry_words(ranking.lowest, path), *high = entry_words(ranking.highest, path);
     g_autofree char *others = list_words(rivals);
     g_autoptr(GString) text = g_string_new(subject);
-    if (g_str_equal(low, high)) {
+    if (ranking.count == 1) {
+        g_string_append_printf(text, " is %s with %s, the only variant that can be ranked.", low,
+                               entry_name(ranking.lowest));
+    } else if (g_str_equal(low, high)) {
         g_string_append_printf(text, " is %s with %u of %u variants.", low, ranking.count, field_count(variants, ""));
     } else if (rivals->len + 1 == ranking.count) {
         g_string_append_printf(text, " lies between %s and %s; %s.", low, high,

@@ -116,6 +116,8 @@ static void json_expectations_left_out(struct json *json, const struct scenario 
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (!expectation_is_checked(&scenario->expectations[i]))
             json_string(json, NULL, scenario->expectations[i].text);
+        else if (scenario->has_logs) /* see expectation_log_losses() */
+            json_string(json, NULL, "lost = 0 for messages that a log has delivered or expired");
     json_close(json, ']');
 }
 

@@ -156,6 +156,7 @@ void load_log_conflicts(struct loading *loading, const struct tree_node *root)
     struct scenario *scenario = loading->scenario;
     if (problems_any(&loading->problems))
         return; /* the sections may be incomplete */
+    scenario->permits_unprocessed = scenario->profile == &profile_kafka;
     bool has_letters = false;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         has_letters |= tree_get(tree_entry(root, "queues", i), "dead-letter") != NULL;

@@ -562,6 +562,7 @@ struct scenario {
     uint32_t queue_count;
     uint32_t further_queue_count; /* partitions and groups behind the named queues; see logs.h */
     bool has_logs;
+    bool permits_unprocessed; /* `lost: 0` does in a log, too, as the released `profile: kafka` did */
     struct scenario_exchange *exchanges;
     uint32_t exchange_count;
     struct scenario_binding *bindings;
