@@ -546,6 +546,7 @@ static const struct theme themes[] = {
     {4, logs, {{"2*kill|stop|pause|stall|disconnect|isolate", "consumer <consumer> 1"}, {"kill|stop|cut|2*-", NULL}}},
     {3, logs, {{"2*kill|power-off|stop|isolate", "leader of <queue>|random"}, {"kill|rotation|partition|2*-", NULL}}},
     {4, sessions, {{"2*stop|kill|power-off|pause|isolate|2*-", "leader of <queue>|random"}}},
+    {1, sessions, {{"kill", "2 random"}, {"kill", "random"}}},
     {3, shortages, {{"isolate|stop|kill", "followers of <queue>|random"}, {"power-off", "leader of <queue>|random"}}},
     {1, absences, {{"cut", "leader of <queue> <-> random"}}},
     {1, absences, {{"kill|power-off", "random"}}},
