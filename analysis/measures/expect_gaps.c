@@ -134,7 +134,7 @@ double expectation_log_losses(const struct scenario *scenario, const struct scen
         return 0;
     g_autofree char *scope = g_strndup(expectation->path, strlen(expectation->path) - strlen(lost));
     const struct question question = {.scenario = scenario, .scope = scope};
-    size_t count = G_N_ELEMENTS(harms) - (scenario->permits_unprocessed ? 1 : 0);
+    size_t count = scenario->counts_all_losses ? G_N_ELEMENTS(harms) : 1;
     double sum = 0;
     for (size_t i = 0; i < count; i++) {
         const struct harm_kind *kind = harm_kind_named(harms[i]);

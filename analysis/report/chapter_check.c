@@ -313,12 +313,10 @@ static void left_out_add(const struct subject *subject)
     g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
     g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
     if (faults != NULL)
-        chapter_add(
-            subject->chapter, BLOCK_ANSWER,
-            "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment, "
-            "and kills no client. A fault of several nodes counts once for each, so compare the lines 'covered' "
-            "with your faults, and test those with 'crashq run'.",
-            faults);
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment, "
+                    "and kills no client. Each node that fails counts as one fault.",
+                    faults);
     if (expectations != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.", expectations);

@@ -156,7 +156,7 @@ void load_log_conflicts(struct loading *loading, const struct tree_node *root)
     struct scenario *scenario = loading->scenario;
     if (problems_any(&loading->problems))
         return; /* the sections may be incomplete */
-    scenario->permits_unprocessed = scenario->profile == &profile_kafka;
+    scenario->counts_all_losses = scenario->profile == &profile_kafka_4;
     bool has_letters = false;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         has_letters |= tree_get(tree_entry(root, "queues", i), "dead-letter") != NULL;

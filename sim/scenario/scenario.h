@@ -562,7 +562,7 @@ struct scenario {
     uint32_t queue_count;
     uint32_t further_queue_count; /* partitions and groups behind the named queues; see logs.h */
     bool has_logs;
-    bool permits_unprocessed; /* `lost: 0` does in a log, too, as the released `profile: kafka` did */
+    bool counts_all_losses; /* `lost: 0` also forbids expired and unprocessed records. No released profile does */
     struct scenario_exchange *exchanges;
     uint32_t exchange_count;
     struct scenario_binding *bindings;
