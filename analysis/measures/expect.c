@@ -109,12 +109,13 @@ static void judge_every_run(const struct scenario *scenario, struct expectation_
     }
 }
 
-static void judge_mean(struct expectation_result *result, const struct measures *const *runs, const uint64_t *seeds,
-                       size_t count)
+static void judge_mean(const struct scenario *scenario, struct expectation_result *result,
+                       const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
     g_autofree double *values = g_new(double, count);
     for (size_t run = 0; run < count; run++) {
-        values[run] = run_value(result->expectation, runs[run]);
+        values[run] = run_value(result->expectation, runs[run]) +
+                      expectation_log_losses(scenario, result->expectation, runs[run], NULL);
         if (isnan(values[run])) {
             result->seed = seeds[run];
             judged(result, EXPECTATION_UNTESTED, NAN, g_strdup("nothing measured"));
@@ -157,7 +158,7 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
         CHECK(result.expectation->list != EXPECT_VALUE || g_str_has_prefix(result.expectation->path, "program.") ||
               measures_get(runs[0], result.expectation->path).path != NULL);
         if (result.expectation->over == EXPECT_MEAN)
-            judge_mean(&result, runs, seeds, count);
+            judge_mean(scenario, &result, runs, seeds, count);
         else
             judge_every_run(scenario, &result, runs, seeds, count);
         if (result.verdict == EXPECTATION_HELD)

@@ -30,7 +30,7 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
 char *expectation_gap(const struct scenario *scenario, const struct scenario_expectation *expectation,
                       const struct measures *const *runs, const uint64_t *seeds, size_t count);
 /* The confirmed messages that logs have lost in ways that `lost` does not measure. An upper limit of `lost` counts
- * them, too, unless another expectation names them. Appends their kinds to `words`. */
+ * them, too, unless another expectation names them. Appends their kinds to `words`, which can be NULL. */
 double expectation_log_losses(const struct scenario *scenario, const struct scenario_expectation *expectation,
                               const struct measures *run, GString *words);
 

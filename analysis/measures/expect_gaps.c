@@ -139,7 +139,7 @@ double expectation_log_losses(const struct scenario *scenario, const struct scen
     for (size_t i = 0; i < count; i++) {
         const struct harm_kind *kind = harm_kind_named(harms[i]);
         double amount = logs_harm(&question, run, kind);
-        if (amount > 0)
+        if (amount > 0 && words != NULL)
             g_string_append_printf(words, "%s %.0f of '%s'", sum > 0 ? " and" : ", with", amount, kind->path);
         sum += amount;
     }

@@ -205,6 +205,7 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
     struct json_object *harms = field(result, "summary.harm");
     bool lost_later = (g_str_equal(measure, "lost") || g_str_equal(measure, "messages.lost")) &&
                       (field_number(harms, "erased.hits") > 0 || field_number(harms, "lost_after_delivery.hits") > 0);
+    lost_later = lost_later && strstr(got, "'messages.") == NULL; /* otherwise the value includes such losses */
     bool stalls = summary_over(result, "outage.delivery.longest").most >
                   summary_over(result, "outage.publish.longest").most + NOTICEABLE_S;
     const char *scope =
