@@ -69,6 +69,27 @@ static const struct theme_range fenced[] = {
     {0},
 };
 
+/* Only kills, so that the search reaches a broker that boots while the controller is down. */
+static const struct theme_range boots[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "consumers", "0"},
+    {IN_CLUSTER, "nodes", "2"},
+    {IN_CLUSTER, "fencing", "true"},
+    {IN_CLUSTER, "controllers", "1"},
+    {IN_CLUSTER, "*", "-"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "min-in-sync", "-|2"},
+    {IN_QUEUE, "*", "-"},
+    {IN_CHECK, "messages", "1"},
+    {IN_CHECK, "kills", "2"},
+    {IN_CHECK, "faults", "2"},
+    {IN_CHECK, "power-offs", "0"},
+    {IN_CHECK, "suspicions", "0"},
+    {IN_CHECK, "states", "<100000..300000>"},
+    {IN_CHECK, "*", "-"},
+    {0},
+};
+
 static const struct theme_range quorum[] = {
     {IN_SCENARIO, "model", "4*-|journal"},
     {IN_CLUSTER, "nodes", "3"},
@@ -103,8 +124,7 @@ static const struct theme_range grouped[] = {
 };
 
 const struct theme check_themes[] = {
-    {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets},
-    {.weight = 3, .ranges = quorum},  {.weight = 1, .ranges = active},
-    {.weight = 2, .ranges = single},  {.weight = 2, .ranges = fenced},
-    {.weight = 2, .ranges = grouped}, {0},
+    {.weight = 5, .ranges = passive}, {.weight = 2, .ranges = resets}, {.weight = 3, .ranges = quorum},
+    {.weight = 1, .ranges = active},  {.weight = 2, .ranges = single}, {.weight = 2, .ranges = fenced},
+    {.weight = 2, .ranges = grouped}, {.weight = 1, .ranges = boots},  {0},
 };

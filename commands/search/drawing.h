@@ -67,6 +67,9 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 /* ---- draw_themes.c ---- */
 
 const struct theme *theme_draw(const struct drawing *drawing);
+/* draw_kafka.c */
+extern const struct theme_range kafka_fences[], kafka_logs[], kafka_sessions[], kafka_shortages[], kafka_absences[],
+    kafka_failovers[];
 /* draw_checks.c: they end with the weight 0 */
 extern const struct theme check_themes[];
 /* The ranges of all these themes, for the keys that they do not name. */
