@@ -327,6 +327,7 @@ static enum weight event_weight(const struct explanation *explanation, const str
     case EVENT_FENCED:
     case EVENT_ADMITTED:
     case EVENT_BOOT_WAITS:
+    case EVENT_SOCKET_FULL:
         return CIRCUMSTANCE;
     case EVENT_IN_SYNC:
     case EVENT_CATCH_UP_STARTED:

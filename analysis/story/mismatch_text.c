@@ -173,6 +173,11 @@ static const struct {
     ROW(PASSED_OVER, "%a0 is the next leader of %Q, because it is in sync and not fenced", "%A was elected"),
     ROW(NOT_FETCHED, "%a0 gets the operations of %Q up to %n1, and further ones with its next fetch",
         "%A sent it operation %n2 before that"),
+    ROW(STOP_FORCED, "%A stops in good order, because no other fault touches %s0", "it had to be killed"),
+    ROW(NOT_RESIGNED, "%A resigns at its boot, so %s0 have an active controller at once", "they wait for a time-out"),
+    ROW(SOCKET_WAIT, "%A leaves its leader when its socket has been full for %d0", "it %w1 after %d2",
+        {"still waits", "left"}),
+    ROW(BATCH_CHANGED, "%A repeats its batches unchanged", "it added %M to an earlier batch"),
     ROW(LINK_IDLE, "%A fetches %Q from %a0 at least every %d1", "a cut of %d2 held up no packet between them"),
 #undef ROW
 };

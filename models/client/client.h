@@ -179,7 +179,8 @@ static inline bool client_renews_epoch(const struct client_config *config)
 }
 
 /* The Java client closes a batch when it sends it, and repeats it unchanged (RecordAccumulator.java: reenqueue, in
- * 4.1.0). librdkafka, which has `check_ms`, forms new batches. */
+ * 4.1.0). librdkafka, which has `check_ms`, forms new batches (rdkafka_request.c: rd_kafka_handle_Produce_error, in
+ * 2.0.2), and here it does so also with idempotence. */
 static inline bool client_keeps_batches(const struct client_config *config)
 {
     return (config->publish_flags & FRAME_BATCHED) != 0 && config->batch_bytes != 0 && config->check_ms == 0;

@@ -504,6 +504,7 @@ static void producer_send(struct step *step, uint32_t index, bool batched)
     seen->message = message;
     seen->tag = copy->publish[index].tag;
     seen->value = copy->attempts;
+    seen->flags = (uint8_t)(client->config.publish_flags & ~omitted & FRAME_BATCHED);
     link_sent(client, index, ref);
 }
 

@@ -257,6 +257,9 @@ static void wire_seen(struct judgement *judgement)
     case WIRE_HEALED:
     case WIRE_FENCED:
     case WIRE_FAULT:
+    case WIRE_STOP_FORCED:
+    case WIRE_RETURNED:
+    case WIRE_SOCKET_FULL:
     case WIRE_CONTROL: /* timing.c */
         break;
     case WIRE_VOTE:

@@ -149,6 +149,10 @@ enum mismatch_kind {
     MISMATCH_PASSED_OVER,     /* broker */
     MISMATCH_NOT_FETCHED,     /* follower, last index of the answer, index */
     MISMATCH_LINK_IDLE,       /* leader, longest time without a packet, time of the cut */
+    MISMATCH_STOP_FORCED,     /* set without faults */
+    MISMATCH_NOT_RESIGNED,    /* set that it reaches */
+    MISMATCH_SOCKET_WAIT,     /* time-out, 1: it has left, time */
+    MISMATCH_BATCH_CHANGED,
     MISMATCH_KINDS,
 };
 

@@ -63,7 +63,7 @@ enum property {
 
 /* See timing.h. */
 enum timing_subject {
-    TIMING_RETRIES = 1,  /* at least one producer repeats publishes after retriable errors */
+    TIMING_RETRIES = 1,  /* at least one producer repeats publishes after retriable errors, or can fill its socket */
     TIMING_SETS = 2,     /* in a run: at least one queue has fencing or a lag time-out */
     TIMING_SESSIONS = 4, /* ... and no session ends without a fault */
     TIMING_TOPICS = 8,   /* in a run: there is a topic, which needs only marks */
@@ -194,6 +194,10 @@ enum wire_event {
     WIRE_FENCED,       /* it learnt that the active controller has fenced the brokers `position` */
     WIRE_FAULT,        /* about no node: a fault begins at the time `position`, and can end a session from `tag` on */
     WIRE_CONTROL,      /* about no node, before a review. position: control_word() */
+    WIRE_STOP_FORCED,  /* its stop took too long. No other fault touches the nodes `position`; 0: unknown */
+    WIRE_RETURNED,     /* the last active controller has booted, and reaches `position`. flags 1: one is active */
+    /* only with TIMING_RETRIES */
+    WIRE_SOCKET_FULL, /* about a producer, at the time `position`. flags 1: it has closed the connection */
 };
 
 /* How the faults stand between the brokers and the controllers. The first three have a bit for each node. */
@@ -285,6 +289,8 @@ struct circumstances {
     bool retries;                       /* the observer is a producer that repeats publishes after retriable errors */
     uint32_t attempts_max;              /* ... up to so many attempts; 0: any number */
     int64_t deadline_ns;                /* ... and for so long; 0: for ever */
+    bool keeps_batches;                 /* ... in their first batches */
+    int64_t socket_ns[2];               /* the least and the most time that it waits at a full socket; 0: not judged */
 };
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,
                        struct verdict *ret_verdict);

@@ -1,6 +1,6 @@
 /* one-answer, for a producer that repeats publishes after retriable errors. Such an error is no answer before the last
  * attempt. The producer gives a message up after its deadline or its last attempt, and not before. Afterwards, it sends
- * the message no more. */
+ * the message no more. Kafka's Java client adds nothing to a batch that it repeats. */
 #include "models/oracle/timing.h"
 
 static void retry_judge(struct judgement *judgement, bool holds, const struct mismatch *mismatch)
@@ -56,11 +56,38 @@ static void message_abandoned(struct judgement *judgement, const struct retry_vi
     retry_judge(judgement, expired || exhausted, MISMATCH(GIVEN_UP_EARLY, (uint64_t)age_ns));
 }
 
+static void batch_sent(struct judgement *judgement, struct retry_view *view)
+{
+    const struct observation *seen = judgement->seen;
+    uint32_t sequence = (uint32_t)seen->message.sequence;
+    bool begins = !(seen->flags & FRAME_BATCHED), repeats = seen->value > 1;
+    bool must_begin = repeats ? sequence == view->batch_head : view->repeated != 0 && sequence == view->repeated + 1;
+    retry_judge(judgement, begins || !must_begin, MISMATCH(BATCH_CHANGED, 0));
+    timing_mark(judgement, MARK_BATCH_REPEATED, repeats);
+    if (!repeats && (begins || sequence == view->batch_head))
+        view->batch_head = begins ? sequence : 0;
+    view->repeated = repeats ? sequence : 0;
+}
+
+static void batch_observed(struct judgement *judgement, struct retry_view *view)
+{
+    const struct observation *seen = judgement->seen;
+    bool finishes = seen->kind == OBSERVE_ANSWERED || seen->kind == OBSERVE_ABANDONED;
+    if (seen->kind == OBSERVE_SENT)
+        batch_sent(judgement, view);
+    if (finishes || seen->kind == OBSERVE_LOST)
+        view->repeated = 0;
+    if (finishes && (uint32_t)seen->message.sequence == view->batch_head)
+        view->batch_head = 0;
+}
+
 void retries_observed(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
     struct retry_view *view = retry_view(judgement->oracle, seen->actor);
     bool followed = view->sequence != 0 && seen->message.sequence == view->sequence;
+    if (judgement->circumstances->keeps_batches)
+        batch_observed(judgement, view);
     switch (seen->kind) {
     case OBSERVE_ATTEMPTED:
         message_attempted(judgement, view);

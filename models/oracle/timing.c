@@ -102,6 +102,10 @@ static void sets_observed(struct judgement *judgement)
         timing->control = control_of(seen->position);
     else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_FENCED)
         timing->fenced |= (uint16_t)seen->position;
+    else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_STOP_FORCED)
+        controllers_stop_forced(judgement);
+    else if (seen->kind == OBSERVE_WIRE && seen->value == WIRE_RETURNED)
+        controllers_returned(judgement);
     else if (seen->kind == OBSERVE_STARTED)
         timing->restarted |= (uint16_t)(1U << seen->actor);
     else if (set_is_timed(judgement, seen->queue))
@@ -138,6 +142,8 @@ void oracle_step_timing(struct oracle *oracle, const struct circumstances *circu
         timing_mark(&judgement, MARK_PUBLISH_DEDUPLICATED, true);
     else if (circumstances->retries)
         retries_observed(&judgement);
+    else if (circumstances->socket_ns[0] != 0)
+        sockets_observed(&judgement);
     else if (seen->actor < oracle->config.nodes && (oracle->config.timing & TIMING_SETS))
         sets_observed(&judgement);
 }

@@ -1,12 +1,14 @@
 /* The judgements of Kafka's time-outs. They follow the other judgements of an observation, so other worlds do not pay
  * for them. Private to this folder.
  *
- *   timing.c    the step, and the marks of producers, in-sync sets and topics
- *   retries.c   one-answer: a producer repeats a publish until its deadline
- *   laggards.c  detection: a follower leaves the in-sync set after the lag time-out, and not before
- *   fences.c    detection: a broker is fenced after its session, and not before
- *   fetches.c   detection: a follower gets only the operations that it fetches, and it always fetches
- *   boots.c     recovery: a restarted broker needs the controllers before it follows a leader
+ *   timing.c       the step, and the marks of producers, in-sync sets and topics
+ *   retries.c      one-answer: a producer repeats a publish until its deadline
+ *   laggards.c     detection: a follower leaves the in-sync set after the lag time-out, and not before
+ *   fences.c       detection: a broker is fenced after its session, and not before
+ *   fetches.c      detection: a follower gets only the operations that it fetches, and it always fetches
+ *   controllers.c  detection: a stop, and the restart of the active controller, wait for no time-out
+ *   sockets.c      detection: a producer without confirms leaves a full socket after its time-out
+ *   boots.c        recovery: a restarted broker needs the controllers before it follows a leader
  *
  * A check has no clock, so it has only the judgement of boots, and those of retries that need none. */
 #ifndef CRASHQ_ORACLE_TIMING_H
@@ -31,13 +33,15 @@ struct timing {
 
 /* The judge follows one message of a producer at a time, so its memory does not grow. */
 struct retry_view {
-    uint64_t sequence; /* 0: there is none */
-    int64_t due_ns;
+    uint64_t sequence;  /* 0: there is none */
+    int64_t due_ns;     /* in sockets.c: the time of the last publish */
     int64_t late_ns;    /* it was first sent after its deadline; 0: it was not */
     int64_t arrived_ns; /* the producer's newest message came due */
     uint32_t chances;   /* at least as many as its attempts: each publish, and each lost connection */
     uint32_t errored;   /* the producer's last answer was a retriable error, and it has sent nothing since */
-    uint64_t reserved;
+    /* with `keeps_batches`, the lower halves of sequences; 0: none */
+    uint32_t batch_head; /* the first message of the newest batch, until it is finished */
+    uint32_t repeated;   /* the last publish, if it was a repetition and nothing has been answered since */
 };
 
 /* The in-sync set of the newest leader. */
@@ -119,6 +123,10 @@ bool set_must_change(const struct judgement *judgement, uint16_t queue);
 
 void boots_observed(struct judgement *judgement);   /* by a node, with TIMING_BOOTS */
 void retries_observed(struct judgement *judgement); /* by a producer with circumstances->retries */
+void sockets_observed(struct judgement *judgement); /* ... with circumstances->socket_ns */
+
+void controllers_stop_forced(struct judgement *judgement); /* WIRE_STOP_FORCED */
+void controllers_returned(struct judgement *judgement);    /* WIRE_RETURNED */
 
 /* The observer leads in a new term. `doubtful`: after a loss of logs, so it may also go on with its old one. */
 void laggards_begins(const struct judgement *judgement, bool doubtful);

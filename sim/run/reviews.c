@@ -243,6 +243,41 @@ void reviews_fault(struct simulator *sim, const struct fault_target *target)
                                                .tag = (uint64_t)ends_ns});
 }
 
+/* The nodes whose processes run, and that no fault but this one touches. */
+static uint32_t nodes_untouched(const struct simulator *sim, uint32_t fault)
+{
+    uint32_t nodes = ((1U << sim->shape->node_count) - 1) & (~(uint32_t)sim->sessions.absent | sim->sessions.booting);
+    for (uint64_t i = 0; i < sim->targets.count; i++) {
+        const struct fault_target *target = vector_at(&sim->targets, i);
+        if (target->fault != fault && shape_is_node(sim->shape, target->actor) &&
+            shape_is_node(sim->shape, target->other))
+            nodes &= ~(1U << target->actor | 1U << target->other);
+    }
+    return nodes;
+}
+
+/* A stopping broker asks once in each millisecond. */
+void reviews_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node)
+{
+    int64_t changed_ns =
+        sim->totals.disturbed_ns > sim->controller.since_ns ? sim->totals.disturbed_ns : sim->controller.since_ns;
+    bool calm = sim->now_ns - changed_ns > NS_PER_MS;
+    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                               .actor = (uint16_t)node,
+                                               .position = calm ? nodes_untouched(sim, fault) : 0,
+                                               .value = WIRE_STOP_FORCED});
+}
+
+/* `due->value` has the nodes that it reached at its boot, and `due->argument` whether a controller was then active. */
+void reviews_returned(struct simulator *sim, const struct due *due)
+{
+    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                               .flags = (uint8_t)due->argument,
+                                               .actor = due->actor,
+                                               .position = due->value,
+                                               .value = WIRE_RETURNED});
+}
+
 /* ---- the observations ---- */
 
 /* A node that is slow, paused or apart from `nodes` counts as busy. */

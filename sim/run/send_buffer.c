@@ -66,9 +66,21 @@ void send_buffer_stepped(struct simulator *sim, uint32_t actor, const struct wor
                                                   .value = (uint64_t)times_out_ns(sim, actor)});
 }
 
+static void socket_tell(struct simulator *sim, const struct due *due)
+{
+    struct event event = event_new(EVENT_SOCKET_FULL, due->actor);
+    event.peer = shape_actor_at(sim->shape, due->connection, 1);
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
+}
+
+static bool socket_is_open(const struct simulator *sim, const struct due *due)
+{
+    return due->generation == sim->generations[due->connection] && world_end_is_open(sim->world, due->connection, 0);
+}
+
 void send_buffer_due(struct simulator *sim, const struct due *due)
 {
-    if (due->generation != sim->generations[due->connection] || !world_end_is_open(sim->world, due->connection, 0))
+    if (!socket_is_open(sim, due))
         return;
     bool runs = sim->host_slots[due->actor].pauses == 0, stands = room_bytes(sim, due->connection) != 0;
     struct action action = {.kind = ACTION_BLOCK, .connection = due->connection};
@@ -78,6 +90,15 @@ void send_buffer_due(struct simulator *sim, const struct due *due)
         action.kind = ACTION_GIVE_UP;
     if (!runs || action.kind == ACTION_BLOCK)
         lookup_of(sim, due->actor)->full = event_queue_push(&sim->queue, sim->now_ns + LOOK_AGAIN_NS, due);
-    if (runs && world_is_enabled(sim->world, &action))
+    if (runs && world_is_enabled(sim->world, &action)) {
+        if (action.kind == ACTION_BLOCK)
+            socket_tell(sim, due);
         simulator_apply(sim, &action);
+    }
+    if (runs && stands && sim->status == SIMULATOR_RUNNING)
+        simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                                   .flags = !socket_is_open(sim, due),
+                                                   .actor = due->actor,
+                                                   .position = (uint64_t)sim->now_ns,
+                                                   .value = WIRE_SOCKET_FULL});
 }

@@ -132,13 +132,26 @@ static void boots_review(struct simulator *sim)
     }
 }
 
+/* This can happen within a step, so the oracle hears of it afterwards. */
+static void process_booted(struct simulator *sim, uint32_t node)
+{
+    struct due report = {.kind = DUE_RETURNED, .actor = (uint16_t)node};
+    bool was_active = node == sim->sessions.keeper;
+    controller_booted(sim, node);
+    sessions_check(sim);
+    report.argument = controller_active(sim) != NODES_MAX;
+    for (uint32_t other = 0; other < sim->shape->node_count; other++)
+        report.value |= (uint32_t)processes_talk(sim, node, other) << other;
+    if (was_active)
+        event_queue_push(&sim->queue, sim->now_ns, &report);
+}
+
 bool sessions_boot_waits(struct simulator *sim, uint32_t node)
 {
     if (!shape_needs_controller(sim->shape, node))
         return false;
     sim->sessions.booting |= node_bit(node);
-    controller_booted(sim, node);
-    sessions_check(sim);
+    process_booted(sim, node);
     if (boot_may_end(sim, node))
         return false;
     struct event event = event_new(EVENT_BOOT_WAITS, node);
@@ -321,10 +334,9 @@ void sessions_recovered(struct simulator *sim, uint32_t node)
         return;
     sim->sessions.absent &= (uint16_t)~node_bit(node);
     sim->sessions.booting &= (uint16_t)~node_bit(node);
-    controller_booted(sim, node);
     sim->sessions.of[node].asks_ns = sim->sessions.of[node].booted_ns = sim->now_ns;
     verdicts_send(sim, node_bit(node));
-    sessions_check(sim);
+    process_booted(sim, node);
 }
 
 static bool node_leads(const struct simulator *sim, uint32_t node)

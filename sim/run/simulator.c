@@ -419,6 +419,9 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
     case DUE_SESSIONS:
         sessions_check(sim);
         break;
+    case DUE_RETURNED:
+        reviews_returned(sim, due);
+        break;
     case DUE_METADATA:
         metadata_due(sim, due);
         break;

@@ -41,6 +41,7 @@ enum due_kind {
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
     DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
     DUE_SESSIONS,     /* sessions.h */
+    DUE_RETURNED,     /* reviews_returned() */
     DUE_METADATA,     /* actor: the producer may ask for the leader again, although it connects (metadata.h) */
     DUE_RECONNECT,    /* actor: the producer; argument: the broker to which it has planned to connect */
     DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
@@ -347,6 +348,8 @@ void work_end(struct simulator *sim, uint32_t actor); /* done or cancelled */
 void reviews_init(struct simulator *sim);
 void reviews_disturbed(struct simulator *sim); /* a fault begins or ends */
 void reviews_fault(struct simulator *sim, const struct fault_target *target); /* it has begun */
+void reviews_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node);
+void reviews_returned(struct simulator *sim, const struct due *due); /* the last active controller has just booted */
 void reviews_due(struct simulator *sim);
 void reviews_end(struct simulator *sim); /* the run is over, but actions are still pending */
 

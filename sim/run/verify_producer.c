@@ -12,7 +12,6 @@ struct item {
     uint32_t size_bytes, attempts;
     uint8_t answer; /* enum item_answer */
     bool returned, finished;
-    bool began_batch; /* at its first attempt */
 };
 
 static struct item *item_at(const struct shadow *shadow, uint64_t index)
@@ -269,10 +268,7 @@ static void publish_verify(struct shadow *shadow, struct shadow_link *link, cons
     DEMAND(!is_hopeless(shadow, item), "a producer sends nothing beyond its deadline or its attempts");
     DEMAND(frame->count == (config->publish_flags & FRAME_IDEMPOTENT ? item_gap(shadow, item) : 0),
            "an idempotent producer names the unfinished message before each one");
-    bool begins = !(frame->flags & FRAME_BATCHED), began = item->attempts == 0 ? begins : item->began_batch;
-    DEMAND(!client_keeps_batches(config) || begins || !began, "Kafka's Java client repeats its batches unchanged");
     *item = (struct item){.tag = frame->tag,
-                          .began_batch = began,
                           .due_ns = item->due_ns,
                           .sent_ns = shadow->in->now_ns,
                           .size_bytes = item->size_bytes,

@@ -120,6 +120,8 @@ const struct event_row event_rows[EVENT_KINDS] = {
                         "fencing: the active controller hears a fenced broker, which can lead again"},
     [EVENT_BOOT_WAITS] = {"boot-waits", ABOUT_ACTOR, 0, "reaches no active controller, so its boot waits",
                           "fencing: a restarted broker follows no leader without the active controller"},
+    [EVENT_SOCKET_FULL] = {"socket-full", ABOUT_ACTOR, 0, "has filled its socket to %p, and waits",
+                           "a producer with 'acks: 0' can send no more to a silent leader"},
 
     [EVENT_TRIMMED] = {"trimmed", ABOUT_QUEUE, FAULT_NODES, "removes the messages of %q before offset %v",
                        "retention removed the oldest segment of a partition"},

@@ -74,6 +74,7 @@ enum event_kind {
     EVENT_FENCED,
     EVENT_ADMITTED,
     EVENT_BOOT_WAITS,
+    EVENT_SOCKET_FULL,
     /* partitions and consumer groups */
     EVENT_TRIMMED,
     EVENT_EXPELLED,

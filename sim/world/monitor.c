@@ -32,13 +32,21 @@ static const struct client_config *retrying_producer(const struct world_shape *s
     return client_repeats_errors(config) ? config : NULL;
 }
 
+static void socket_describe(const struct world_shape *shape, uint32_t actor, int64_t ret_range_ns[2])
+{
+    const struct scenario_producer *producer = &shape->scenario->producers[shape->actors[actor].group];
+    bool expires = producer->deadline_ns != 0 && producer->deadline_ns < producer->retry_timeout_ns;
+    ret_range_ns[0] = expires ? producer->deadline_ns : producer->retry_timeout_ns;
+    ret_range_ns[1] = ns_later(ret_range_ns[0], producer->retry_check_ns);
+}
+
 bool monitor_judge_ruled(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
                          struct verdict *ret_verdict)
 {
     const struct world_shape *shape = context->shape;
     const struct reroute *route = shape->oracle.rules ? guest_route(shape->scenario, &seen->message) : NULL;
     const struct client_config *retrying = retrying_producer(shape, seen);
-    const struct circumstances circumstances = {
+    struct circumstances circumstances = {
         .broker = &shape->broker[0],
         .now_ns = seen->kind == OBSERVE_REVIEW ? (int64_t)seen->value : context->now_ns,
         .clocks = context->clocks,
@@ -50,7 +58,10 @@ bool monitor_judge_ruled(const struct part_context *context, struct oracle *orac
         .retries = retrying != NULL,
         .attempts_max = retrying != NULL ? retrying->attempts_max : 0,
         .deadline_ns = retrying != NULL ? retrying->deadline_ns : 0,
+        .keeps_batches = retrying != NULL && client_keeps_batches(retrying),
     };
+    if ((shape->oracle.timing & TIMING_RETRIES) && shape_fills_socket(shape, seen->actor))
+        socket_describe(shape, seen->actor, circumstances.socket_ns);
     bool fits = shape->oracle.topics != 0 ? oracle_step_topics(oracle, &circumstances, seen, ret_verdict)
                 : shape->oracle.rules     ? oracle_step_ruled(oracle, &circumstances, seen, ret_verdict)
                                           : oracle_step(oracle, seen, ret_verdict);

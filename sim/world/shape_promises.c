@@ -487,7 +487,8 @@ void shape_promise(struct world_shape *shape)
     for (uint32_t client = 0; client < shape->client_count; client++) {
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;
-        if (client_repeats_errors(&shape->client[client]) && !shape->oracle.guests)
+        bool fills = simulated && shape_fills_socket(shape, shape->node_count + client);
+        if ((fills || client_repeats_errors(&shape->client[client])) && !shape->oracle.guests)
             shape->oracle.timing |= TIMING_RETRIES;
     }
     clients_limit_promises(shape);

@@ -211,6 +211,89 @@ static void a_cut_that_outlasts_a_fetch_holds_up_a_packet(void **state)
     end_with(healed(set_new(LAG_MS), 501, true), MISMATCH_NONE);
 }
 
+static struct oracle_host *told(enum wire_event event, unsigned nodes, bool active)
+{
+    struct oracle_host *host = set_new(LAG_MS);
+    host_observe(host, (struct observation){.kind = OBSERVE_WIRE, .flags = active, .value = event, .position = nodes});
+    return host;
+}
+
+static void only_a_broker_without_controllers_is_killed_in_its_stop(void **state)
+{
+    (void)state;
+    end_with(told(WIRE_STOP_FORCED, SET(N1, N2), false), MISMATCH_STOP_FORCED);
+    end_with(told(WIRE_STOP_FORCED, SET(N2, N3), false), MISMATCH_NONE);
+    end_with(told(WIRE_STOP_FORCED, 1U << N1, false), MISMATCH_NONE);
+}
+
+static void a_controller_that_returns_to_a_majority_ends_the_failover(void **state)
+{
+    (void)state;
+    end_with(told(WIRE_RETURNED, SET(N1, N2), false), MISMATCH_NOT_RESIGNED);
+    end_with(told(WIRE_RETURNED, SET(N1, N2), true), MISMATCH_NONE);
+    end_with(told(WIRE_RETURNED, 1U << N1, false), MISMATCH_NONE);
+}
+
+/* ---- sockets and batches ---- */
+
+static struct oracle_host *socket_full(int64_t ms, bool left)
+{
+    struct oracle_host *host = host_prepare(BIT(PROPERTY_DETECTION));
+    host->config.timing = TIMING_RETRIES;
+    host->circumstances = (struct circumstances){.now_ns = NS_PER_S};
+    host_open_session(host, 100);
+    see_attempted(host, WEB, 1);
+    host->circumstances.socket_ns[0] = 2 * NS_PER_S;
+    host->circumstances.socket_ns[1] = 3 * NS_PER_S;
+    host_observe(later(host, 0, OBSERVE_SENT, 1),
+                 (struct observation){.kind = OBSERVE_WIRE,
+                                      .flags = left,
+                                      .actor = WEB,
+                                      .value = WIRE_SOCKET_FULL,
+                                      .position = (uint64_t)(NS_PER_S + ms * NS_PER_MS)});
+    return host;
+}
+
+static void a_producer_leaves_a_full_socket_after_its_time_out(void **state)
+{
+    (void)state;
+    end_with(socket_full(1999, true), MISMATCH_SOCKET_WAIT);
+    end_with(socket_full(2000, true), MISMATCH_NONE);
+    end_with(socket_full(3000, false), MISMATCH_NONE);
+    end_with(socket_full(3001, false), MISMATCH_SOCKET_WAIT);
+}
+
+/* `publishes` has the sequence of each one, after a '+' if it continues a batch. */
+static enum mismatch_kind batches_sent(const char *publishes)
+{
+    struct oracle_host *host = producer_new(0);
+    uint64_t attempts[3] = {0}, tag = 0;
+    host->circumstances.keeps_batches = true;
+    see_attempted(host, WEB, 2);
+    for (const char *at = publishes; *at != 0; at++) {
+        uint8_t flags = *at == '+' ? FRAME_BATCHED : 0;
+        at += flags != 0;
+        host_observe(host, (struct observation){.kind = OBSERVE_SENT,
+                                                .flags = flags,
+                                                .actor = WEB,
+                                                .tag = ++tag,
+                                                .value = ++attempts[*at - '0'],
+                                                .message = host_message(WEB, (uint64_t)(*at - '0'))});
+    }
+    enum mismatch_kind kind = verdict_mismatch(&host->verdict, PROPERTY_ONE_ANSWER, true).kind;
+    host_free(host);
+    return kind;
+}
+
+static void a_repeated_batch_gains_no_message(void **state)
+{
+    (void)state;
+    assert_int_equal(batches_sent("1+21+2"), MISMATCH_NONE);
+    assert_int_equal(batches_sent("1212"), MISMATCH_NONE);
+    assert_int_equal(batches_sent("121+2"), MISMATCH_BATCH_CHANGED);
+    assert_int_equal(batches_sent("11+2"), MISMATCH_BATCH_CHANGED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -224,6 +307,10 @@ int main(void)
         cmocka_unit_test(an_election_passes_over_only_fenced_replicas),
         cmocka_unit_test(a_new_operation_waits_for_the_next_fetch),
         cmocka_unit_test(a_cut_that_outlasts_a_fetch_holds_up_a_packet),
+        cmocka_unit_test(only_a_broker_without_controllers_is_killed_in_its_stop),
+        cmocka_unit_test(a_controller_that_returns_to_a_majority_ends_the_failover),
+        cmocka_unit_test(a_producer_leaves_a_full_socket_after_its_time_out),
+        cmocka_unit_test(a_repeated_batch_gains_no_message),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -54,12 +54,20 @@ void stop_complete_work(struct simulator *sim, uint32_t actor)
                (sim->host_slots[actor].disk_error == 0 && stop_apply(sim, actor, ACTION_SYNCED));
 }
 
+static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
+{
+    return sim->shape->keeps_sessions && shape_is_node(sim->shape, actor);
+}
+
 static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     stop_complete_work(sim, actor);
     struct host_slot *host = &sim->host_slots[actor];
     bool restarts = host->restarts;
-    sim->totals.forced_stops += host->stops_by_ns != 0 && sim->now_ns >= host->stops_by_ns && !host->granted;
+    bool forced = host->stops_by_ns != 0 && sim->now_ns >= host->stops_by_ns && !host->granted;
+    sim->totals.forced_stops += forced;
+    if (forced && stop_needs_controller(sim, actor) && sim->status == SIMULATOR_RUNNING)
+        reviews_stop_forced(sim, fault, actor);
     host->stopped = host->stops_by_ns != 0 && host->pauses == 0;
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
@@ -89,11 +97,6 @@ static int64_t stop_ask_controller(struct simulator *sim, uint32_t node)
     stop_apply(sim, node, ACTION_HAND_OVER);
     host->granted = true;
     return ns_later(sim->now_ns, lives_ns);
-}
-
-static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
-{
-    return sim->shape->keeps_sessions && shape_is_node(sim->shape, actor);
 }
 
 /* Called again until the node can stop. A paused node does nothing before it stops, but a broker of Kafka is woken, as

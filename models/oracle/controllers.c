@@ -1,0 +1,33 @@
+/* detection, for the changes that need no time-out while the controllers work. A stopped broker hands its partitions
+ * over, even if it was paused. A controller that was active at its crash resigns at its boot. */
+#include "models/oracle/timing.h"
+
+static void cluster_judge(struct judgement *judgement, bool holds, const struct mismatch *mismatch)
+{
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
+        if (!queue_state(judgement->oracle, queue)->config.fences)
+            continue;
+        timing_judge(judgement, queue, holds, mismatch);
+        return;
+    }
+}
+
+static bool observer_has_majority(const struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    return (seen->position >> seen->actor & 1) != 0 && controllers_agree(judgement->oracle, (uint32_t)seen->position);
+}
+
+void controllers_stop_forced(struct judgement *judgement)
+{
+    timing_mark(judgement, MARK_STOP_FORCED, true);
+    cluster_judge(judgement, !observer_has_majority(judgement), MISMATCH(STOP_FORCED, judgement->seen->position));
+}
+
+void controllers_returned(struct judgement *judgement)
+{
+    if (!observer_has_majority(judgement))
+        return;
+    timing_mark(judgement, MARK_CONTROLLER_RESIGNS, true);
+    cluster_judge(judgement, judgement->seen->flags != 0, MISMATCH(NOT_RESIGNED, judgement->seen->position));
+}

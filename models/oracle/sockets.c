@@ -1,0 +1,20 @@
+/* detection, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a request time-out after its
+ * last publish. */
+#include "models/oracle/timing.h"
+
+void sockets_observed(struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    const int64_t *range_ns = judgement->circumstances->socket_ns;
+    struct retry_view *view = retry_view(judgement->oracle, seen->actor);
+    if (seen->kind == OBSERVE_SENT)
+        view->due_ns = judgement->circumstances->now_ns;
+    if (seen->kind != OBSERVE_WIRE || seen->value != WIRE_SOCKET_FULL)
+        return;
+    int64_t waited_ns = (int64_t)seen->position - view->due_ns;
+    bool left = seen->flags != 0;
+    timing_mark(judgement, MARK_SOCKET_TIMES_OUT, left);
+    timing_judge(judgement, observer_view(judgement)->config.queue,
+                 left ? waited_ns >= range_ns[0] : waited_ns <= range_ns[1],
+                 MISMATCH(SOCKET_WAIT, (uint64_t)range_ns[0], left, (uint64_t)waited_ns));
+}
