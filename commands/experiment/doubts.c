@@ -32,6 +32,20 @@ static double backlog_bytes(const struct experiment *experiment)
     return messages * size_bytes;
 }
 
+static bool sequence_was_at_risk(const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        if (!producer_risks_sequence(scenario, &scenario->producers[i]))
+            continue;
+        g_autofree char *subject = measures_subject("queues", scenario->queues[scenario->producers[i].queue].name);
+        g_autofree char *path = g_strconcat(subject, ".retriable_errors", NULL);
+        if (highest(experiment, path) > 0)
+            return true;
+    }
+    return false;
+}
+
 /* Bits of enum profile_situation that the scenario allows, and that no run has reached. */
 static unsigned situations_unmet(const struct experiment *experiment)
 {
@@ -45,6 +59,8 @@ static unsigned situations_unmet(const struct experiment *experiment)
     double wait_s = MAX(highest(experiment, "latency.confirm.max"), highest(experiment, "outage.publish.longest"));
     if (!producers_fill(experiment->scenario, wait_s * NS_PER_S))
         unmet |= WHEN_PRODUCER_FILLS;
+    if (!sequence_was_at_risk(experiment))
+        unmet |= WHEN_SEQUENCE_BREAKS;
     return unmet;
 }
 

@@ -62,6 +62,11 @@ static const struct profile_gap gaps[] = {
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
     {FOR_QUEUES, WHEN_METADATA_WIPED,
      .rule = "the loss of the cluster's metadata, such as its topics, with the disks of most controllers"},
+    /* Measured with 4.4.0. The error is raised in rdkafka_request.c: rd_kafka_handle_idempotent_Produce_error. */
+    {FOR_PASSIVE, WHEN_SEQUENCE_BREAKS,
+     .rule = "the fatal sequence error of an idempotent librdkafka 2.0.2, if the in-sync set regains its minimum "
+             "between two requests in flight",
+     .figure = "rejected messages and the outage of publishing"},
     /* In 3.8.0: LogConfig.java, ProducerConfig.java and GroupCoordinatorConfig.java; in librdkafka: rdkafka_conf.c. */
     {FOR_QUEUES, WHEN_MESSAGES_LARGE,
      .rule = "the refusal of messages above about 1 MB (message.max.bytes, max.request.size)"},

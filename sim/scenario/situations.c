@@ -4,6 +4,7 @@
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/profile.h"
 
 #define LARGE_MESSAGE_BYTES 999000
@@ -77,6 +78,12 @@ bool producers_fill(const struct scenario *scenario, double wait_ns)
             return true;
     }
     return false;
+}
+
+bool producer_risks_sequence(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return scenario_deduplicates(scenario, producer) && producer->retry_check_ns != 0 && producer->in_flight_max != 1 &&
+           producer->queue < scenario->queue_count && scenario->queues[producer->queue].min_in_sync > 1;
 }
 
 static unsigned consumers_situations(const struct scenario *scenario, double messages)
@@ -158,6 +165,8 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
     }
     if ((found & WHEN_NODE_DIES) != 0 && confirming < scenario->producer_count)
         found |= WHEN_UNCONFIRMED_DIE | ((found & WHEN_POWER_FAILS) != 0 && confirming > 0 ? WHEN_CONFIRMS_MIX : 0U);
+    for (uint32_t i = 0; i < scenario->producer_count && (found & WHEN_NODE_FAILS) != 0; i++)
+        found |= producer_risks_sequence(scenario, &scenario->producers[i]) ? WHEN_SEQUENCE_BREAKS : 0U;
     for (uint32_t i = 0; i < scenario->queue_count; i++) {
         if ((found & WHEN_POWER_FAILS) != 0 && scenario->queues[i].fsync != scenario->queues[0].fsync)
             found |= WHEN_SHARED_LOG_FAILS;

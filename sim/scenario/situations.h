@@ -23,5 +23,7 @@ static inline int64_t variate_typical_ns(const struct variate *variate)
 {
     return variate_at(variate, UINT64_MAX / 2);
 }
+/* Whether it is an idempotent librdkafka, whose requests can overlap and find too few replicas in sync. */
+bool producer_risks_sequence(const struct scenario *scenario, const struct scenario_producer *producer);
 
 #endif
