@@ -177,6 +177,7 @@ static const struct {
     ROW(NOT_RESIGNED, "%A resigns at its boot, so %s0 have an active controller at once", "they wait for a time-out"),
     ROW(SOCKET_WAIT, "%A leaves its leader when its socket has been full for %d0", "it %w1 after %d2",
         {"still waits", "left"}),
+    ROW(NOT_RESET, "%A goes to the end of %Q, because its new group has no commit", "it read offset %n0 without that"),
     ROW(BATCH_CHANGED, "%A repeats its batches unchanged", "it added %M to an earlier batch"),
     ROW(LINK_IDLE, "%A fetches %Q from %a0 at least every %d1", "a cut of %d2 held up no packet between them"),
 #undef ROW

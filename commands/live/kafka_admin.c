@@ -137,7 +137,7 @@ static char *topics_create(const struct cluster *cluster)
     return NULL;
 }
 
-char *kafka_declare(const struct cluster *cluster)
+static char *topics_place(const struct cluster *cluster)
 {
     char *problem = topics_create(cluster);
     for (uint32_t node = 0; problem == NULL && node < scenario_brokers(cluster->scenario); node++) {
@@ -167,6 +167,25 @@ static rd_kafka_t *reader_new(const struct cluster *cluster, uint32_t queue)
     g_autofree char *settings =
         g_strdup_printf("group.id=%s\nenable.auto.commit=false\nfetch.wait.max.ms=10\n", kafka_name_of(queue).text);
     return admin_new(cluster, RD_KAFKA_CONSUMER, KAFKA_ALL_BROKERS, settings);
+}
+
+/* Only with `offset-reset: latest` does a missing commit differ from one of offset 0. */
+static char *group_establish(const struct cluster *cluster, const struct scenario_consumer *consumer)
+{
+    if (!consumer->member.resets_to_latest || consumer->member.new_group)
+        return NULL;
+    g_autoptr(rd_kafka_t) reader = reader_new(cluster, consumer->queue);
+    g_autoptr(rd_kafka_topic_partition_list_t) offsets = partitions_new(cluster, consumer->queue, 0);
+    rd_kafka_resp_err_t error = rd_kafka_commit(reader, offsets, false);
+    return error != 0 ? g_strdup_printf("a group cannot commit: %s", rd_kafka_err2str(error)) : NULL;
+}
+
+char *kafka_declare(const struct cluster *cluster)
+{
+    char *problem = topics_place(cluster);
+    for (uint32_t i = 0; problem == NULL && i < cluster->scenario->consumer_count; i++)
+        problem = group_establish(cluster, &cluster->scenario->consumers[i]);
+    return problem;
 }
 
 /* A rebalance would repeat the records after the committed offset. */

@@ -150,6 +150,8 @@ static void share_change(struct step *step, uint32_t partition)
         member_observe(step, (enum observation_kind)OBSERVE_SOUGHT, partition)->value = share->polled.offset;
         share->fetched = share->polled;
         share->committed = share->polled.offset;
+        if (member_config(client)->begins_at_end)
+            share->resets = share->polled.offset == 0 && member_of(client)->generation > 1;
         share_ask(client, partition);
         return;
     }

@@ -47,12 +47,11 @@ struct share {
     uint8_t hinted; /* another node has named `node` */
     uint8_t commit; /* enum commit_state */
     uint8_t owned;
-    uint8_t granted; /* it has the partition in the newest assignment */
-    uint8_t ends;    /* `node` still sends its records */
-    uint8_t named;   /* SHARE_WAITS: 1 + the leader in the last hint, whose connection had failed; 0: none */
-    /* with `surveys` */
-    uint8_t leaderless; /* its metadata names no leader */
-    uint8_t resets;     /* a node lacked its offset, so it asks for another one */
+    uint8_t granted;    /* it has the partition in the newest assignment */
+    uint8_t ends;       /* `node` still sends its records */
+    uint8_t named;      /* SHARE_WAITS: 1 + the leader in the last hint, whose connection had failed; 0: none */
+    uint8_t leaderless; /* with `surveys`: its metadata names no leader */
+    uint8_t resets;     /* it asks for an offset, because it has none or, with `surveys`, a node lacked it */
     uint8_t reserved[2];
 };
 

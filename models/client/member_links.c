@@ -301,6 +301,7 @@ static bool partition_receive(struct client *client, uint32_t partition, const s
         if (!buffer_add(client, &note, frame->tag, frame->message.epoch))
             return false;
         share->fetched = (struct bookmark){frame->tag, frame->message.epoch};
+        share->resets = 0;
         share->committed = share->committed < frame->tag ? share->committed : frame->tag;
     }
     bool more = (frame->flags & FRAME_MORE) != 0;

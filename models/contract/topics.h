@@ -81,9 +81,9 @@ struct member_config {
     uint8_t cooperative : 1, commits_manually : 1, resets_to_latest : 1, detects_truncation : 1, timed : 1;
     uint8_t watches_polls : 1; /* it has a timer for `poll_ns` */
     uint8_t commits_by_timer : 1;
-    uint8_t surveys : 1; /* `recovery: librdkafka`, in a run (models/client/member_survey.h) */
-    uint8_t abandons;    /* ... in a check with time-outs: it may end its session while it lacks a coordinator */
-    uint8_t spare;
+    uint8_t surveys : 1;   /* `recovery: librdkafka`, in a run (models/client/member_survey.h) */
+    uint8_t abandons;      /* ... in a check with time-outs: it may end its session while it lacks a coordinator */
+    uint8_t begins_at_end; /* of a partition without a commit. In the first generation, that is offset 0 */
 };
 static_assert(sizeof(struct member_config) == 48, "no padding in stored structs");
 
@@ -120,7 +120,7 @@ static inline uint8_t found_leader(const struct frame *frame, uint32_t index)
 enum seek_cause {
     SEEK_AS_ASKED,  /* in an observation: it takes the partition over, at the group's commit */
     SEEK_REMOVED,   /* its offset is below the first one of the partition */
-    SEEK_BEYOND,    /* ... above its end */
+    SEEK_BEYOND,    /* ... above its end, or see `begins_at_end` */
     SEEK_TRUNCATED, /* the partition has other records before its offset */
 };
 

@@ -104,6 +104,7 @@ static void record_polled(const struct reading *reading)
     reading_judge(reading, PROPERTY_SINGLE_ACTIVE_CONSUMER, owns || is_expelled(reading->member),
                   MISMATCH(NOT_OWNER, reading->actor));
     if (owns) {
+        reading_judge(reading, PROPERTY_REDELIVERY_CAUSE, !share->unplaced, MISMATCH(NOT_RESET, seen->tag));
         reading_judge(reading, seen->tag > share->position ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE,
                       seen->tag == share->position, MISMATCH(OFFSET, reading->actor, share->position, seen->tag));
         share->position = seen->tag + 1;
@@ -144,9 +145,10 @@ static void partition_taken(const struct reading *reading)
     share->owner = reading->actor;
     share->generation = (uint32_t)seen->tag;
     share->position = seen->value;
+    share->unplaced = reading->config->begins_at_end && seen->value == 0 && seen->tag > 1;
 }
 
-/* With a stable history, only retention moves a member, or a deposed leader that it does not recognise. */
+/* With a stable history, a member moves only after retention, without a commit, or at an unrecognised deposed leader. */
 static void offset_reset(const struct reading *reading)
 {
     const struct observation *seen = reading->judgement->seen;
@@ -158,14 +160,17 @@ static void offset_reset(const struct reading *reading)
         excused = reading->config->resets_to_latest || seen->value <= view->start;
         reading->share->committed = seen->value < reading->share->committed ? seen->value : reading->share->committed;
     }
+    excused |= reading->config->begins_at_end && seen->position == 0;
     reading_judge(
         reading, forwards ? PROPERTY_DELIVERED : PROPERTY_REDELIVERY_CAUSE, excused,
         MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
     truncation_reset(reading->judgement);
     view->skips |= excused && reading->config->resets_to_latest;
     reach(reading->share, seen->value);
-    if (reading->share->owner == reading->actor)
+    if (reading->share->owner == reading->actor) {
         reading->share->position = seen->value;
+        reading->share->unplaced = 0;
+    }
     reading->share->jumped = reading->judgement->oracle->config.reviews && reading->config->resets_to_latest;
     jump_review(reading);
 }

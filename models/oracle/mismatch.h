@@ -152,6 +152,7 @@ enum mismatch_kind {
     MISMATCH_STOP_FORCED,     /* set without faults */
     MISMATCH_NOT_RESIGNED,    /* set that it reaches */
     MISMATCH_SOCKET_WAIT,     /* time-out, 1: it has left, time */
+    MISMATCH_NOT_RESET,       /* offset */
     MISMATCH_BATCH_CHANGED,
     MISMATCH_KINDS,
 };

@@ -44,8 +44,10 @@ struct share_view {
     uint32_t owner;      /* an actor; 0: none */
     /* only in runs */
     int64_t idle_ns; /* reviews have found since then that the group leaves records unread; 0: none has */
-    uint32_t moved;  /* a member has polled or processed a record since the last review */
-    uint32_t jumped; /* it may have skipped records, which shows when it has come to the end */
+    uint16_t moved;  /* a member has polled or processed a record since the last review */
+    uint16_t jumped; /* it may have skipped records, which shows when it has come to the end */
+    /* also in checks */
+    uint32_t unplaced; /* its owner found no commit, and must go to the end */
 };
 
 struct member_view {

@@ -56,6 +56,8 @@
     {IN_CONSUMER, "offset-reset", KEY_WORD, MEMBER(resets_to_latest), .words = "earliest|latest",                      \
      .fallback = "earliest", .range = "2*-|latest",                                                                    \
      .line = LOG_LINE "where a member continues if the partition does not have its offset"},                           \
+    {IN_CONSUMER, "new-group", KEY_BOOL, MEMBER(new_group), .fallback = "false", .range = "-|true",                    \
+     .line = LOG_LINE "its group has no offsets yet, so 'offset-reset' also applies until its first commit"},          \
     {IN_CONSUMER, "truncation", KEY_WORD, MEMBER(ignores_truncation), .words = "detect|ignore", .fallback = "detect",  \
      .range = "2*-|ignore",                                                                                            \
      .line = LOG_LINE "whether a member notices that a new leader has other messages before its offset"},              \

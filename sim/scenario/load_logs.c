@@ -125,6 +125,9 @@ static void groups_add(struct loading *loading, const struct tree_node *map, str
         problem_add(&loading->problems, place_of(map, "assignment"),
                     "all members of a group need the same 'assignment': write that of '%s'",
                     groups->first[group]->name);
+    if (groups->first[group]->member.new_group != consumer->member.new_group)
+        problem_add(&loading->problems, place_of(map, "new-group"),
+                    "all members of a group need the same 'new-group': write that of '%s'", groups->first[group]->name);
     groups->members[group] += consumer->count;
     consumer->member.number = (uint8_t)group;
     uint32_t partitions = loading->scenario->queues[consumer->queue].partitions;

@@ -224,7 +224,7 @@ enum reject_method { REJECT_BY_REJECT, REJECT_BY_NACK, REJECT_BY_CRASH };
 
 struct scenario_member { /* a consumer of a log */
     char *group;         /* NULL: the group of all consumers that name none */
-    bool commits_manually, commits_by_timer, resets_to_latest, ignores_truncation;
+    bool commits_manually, commits_by_timer, resets_to_latest, ignores_truncation, new_group;
     bool surveys;       /* recovery: librdkafka */
     uint8_t number;     /* of its group in the log */
     uint8_t assignment; /* enum assignment */

@@ -132,7 +132,7 @@ const struct event_row event_rows[EVENT_KINDS] = {
     [EVENT_ASSIGNED] = {"assigned", ABOUT_QUEUE, FAULT_CONSUMERS, "takes %q over at offset %v",
                         "a member begins to read a partition, at the offset that its group has committed"},
     [EVENT_OFFSET_RESET] = {"offset-reset", ABOUT_QUEUE, FAULT_CONSUMERS, "misses its offset in %q, and goes to %v",
-                            "retention or a truncation has removed the position of a member"},
+                            "retention or a truncation has removed the position of a member, or it has none"},
     [EVENT_REVOKED] = {"revoked", ABOUT_QUEUE, FAULT_CONSUMERS, "gives %q up", "a member stops reading a partition"},
     [EVENT_COMMITTED] = {"committed", ABOUT_QUEUE, FAULT_CONSUMERS, "has committed offset %v of %q",
                          "a member learned that its offset is stored"},
