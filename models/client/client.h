@@ -164,7 +164,8 @@ struct client_config {
     uint8_t order;       /* enum client_order */
     uint8_t skips_acks : 1; /* consumer: a later ack can precede one, because of SERVICE_LOSES_ACK or TIMER_RELEASE */
     uint8_t withholds : 1;  /* consumer: a delivery reaches it only with TIMER_RELEASE (sim/run/ack_wait.h) */
-    uint8_t reserved : 6;
+    uint8_t keeps_batches : 1; /* producer: it repeats its batches unchanged */
+    uint8_t reserved : 5;
     /* producer with a single link: */
     uint8_t publish_flags; /* FRAME_EARLY, FRAME_IDEMPOTENT, FRAME_RETRIES; FRAME_BATCHED: it marks its batches */
     uint8_t looks_up;      /* it sends FRAME_LOOKUP before its first publish on a connection */
@@ -176,14 +177,6 @@ struct client_config {
 static inline bool client_renews_epoch(const struct client_config *config)
 {
     return (config->publish_flags & FRAME_IDEMPOTENT) != 0 && config->check_ms != 0 && config->deadline_ns != 0;
-}
-
-/* The Java client closes a batch when it sends it, and repeats it unchanged (RecordAccumulator.java: reenqueue, in
- * 4.1.0). librdkafka, which has `check_ms`, forms new batches (rdkafka_request.c: rd_kafka_handle_Produce_error, in
- * 2.0.2), and here it does so also with idempotence. */
-static inline bool client_keeps_batches(const struct client_config *config)
-{
-    return (config->publish_flags & FRAME_BATCHED) != 0 && config->batch_bytes != 0 && config->check_ms == 0;
 }
 
 static inline bool client_is_member(const struct client_config *config)

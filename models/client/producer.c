@@ -466,7 +466,7 @@ static uint32_t producer_gap(const struct client *client, const struct outgoing_
 /* Whether a message is in the batch of the one before it. Its first attempt decides that. */
 static bool batch_continues(const struct client *client, struct outgoing_copy *copy, bool follows)
 {
-    if (client_keeps_batches(&client->config) && copy->attempts == 0)
+    if (client->config.keeps_batches && copy->attempts == 0)
         copy->begins_batch = !follows || (copy->before.at != 0 && outgoing_at(client, copy->before)->attempts > 1);
     return follows && !copy->begins_batch;
 }

@@ -33,6 +33,9 @@ static void retries_setup(const struct scenario *scenario, const struct scenario
     config->publish_flags = (uint8_t)((scenario_confirms_early(scenario, producer) ? FRAME_EARLY : 0) |
                                       (idempotent ? FRAME_IDEMPOTENT : 0) | (retries ? FRAME_RETRIES : 0) |
                                       (scenario->serial_requests ? FRAME_BATCHED : 0));
+    /* The Java client closes a batch when it sends it (RecordAccumulator.java: reenqueue). librdkafka forms new batches
+     * (rdkafka_request.c: rd_kafka_handle_Produce_error), here also with idempotence. */
+    config->keeps_batches = scenario->serial_requests && producer->batch_bytes != 0 && producer->retry_check_ns == 0;
     config->looks_up = !producer->confirms && scenario->fencing && scenario_meets_leader(scenario, producer) &&
                        scenario->guest == NULL;
     if (scenario_limits_acks(scenario, producer) && (timed || scenario->check.timeouts > 0))

@@ -58,7 +58,7 @@ bool monitor_judge_ruled(const struct part_context *context, struct oracle *orac
         .retries = retrying != NULL,
         .attempts_max = retrying != NULL ? retrying->attempts_max : 0,
         .deadline_ns = retrying != NULL ? retrying->deadline_ns : 0,
-        .keeps_batches = retrying != NULL && client_keeps_batches(retrying),
+        .keeps_batches = retrying != NULL && retrying->keeps_batches,
     };
     if ((shape->oracle.timing & TIMING_RETRIES) && shape_fills_socket(shape, seen->actor))
         socket_describe(shape, seen->actor, circumstances.socket_ns);
