@@ -48,7 +48,7 @@ struct outgoing_copy {
      * message. */
     uint8_t reported;
     uint8_t returned : 1; /* returned as unroutable since it was last sent: its confirm counts as a rejection */
-    uint8_t begins_batch : 7; /* with client_keeps_batches(): it did at its first attempt */
+    uint8_t begins_batch : 7; /* with `keeps_batches`: it did at its first attempt */
     uint32_t rejected; /* bit per link whose answer was negative */
     struct publish publish[]; /* by link. With FRAME_RETRIES, a further one has the time at which it came due */
 };

@@ -360,7 +360,7 @@ static void timers_arm(struct step *step)
         (!config->timed && share_first(client, SET_POLLED) == BITSET_NONE))
         return;
     member->commit_armed = 1;
-    member_arm(step, TIMER_COMMIT, config->commit_ns, config->timed && step->in->now_ns == 0);
+    member_arm(step, TIMER_COMMIT, config->commit_ns, config->timed && !config->is_new && step->in->now_ns == 0);
 }
 
 static void timer_fired(struct step *step)

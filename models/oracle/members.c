@@ -148,7 +148,7 @@ static void partition_taken(const struct reading *reading)
     share->unplaced = reading->config->begins_at_end && seen->value == 0 && seen->tag > 1;
 }
 
-/* With a stable history, a member moves only after retention, without a commit, or at an unrecognised deposed leader. */
+/* With a stable history, a member moves only after retention, without a commit, or at a deposed leader. */
 static void offset_reset(const struct reading *reading)
 {
     const struct observation *seen = reading->judgement->seen;

@@ -91,6 +91,7 @@ struct member_config shape_member_config(const struct world_shape *shape, const 
         .commits_manually = member->commits_manually,
         .commits_by_timer = member->commits_by_timer,
         .resets_to_latest = member->resets_to_latest,
+        .is_new = member->new_group,
         .begins_at_end = member->resets_to_latest && member->new_group,
         .detects_truncation = !member->ignores_truncation,
         .surveys = timed && member->surveys,
