@@ -185,7 +185,7 @@ const char *chapter_headline(const struct chapter *chapter)
 {
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER && block->label == NULL)
+        if (block->kind == BLOCK_ANSWER && block->label == NULL && !g_str_has_prefix(block->text, "Doubtful: "))
             return block->text;
     }
     return chapter->verdict;

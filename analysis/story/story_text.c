@@ -199,6 +199,10 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, ": no queue has the dead letter at the end");
     if ((event->value & LOST_SKIPPED) != 0)
         g_string_append(text, ": skipped by a group, although still in the log");
+    if ((event->value & LOST_ERASED) != 0)
+        g_string_append(text, ": it was processed, but the log of the last leader lacks it");
+    if ((event->value & LOST_UNPROCESSED) != 0)
+        g_string_append(text, ": its consumer died before it finished, and the group has passed its offset");
     if ((event->value & LOST_NEVER_STORED) != 0)
         g_string_append(text, ": no node has stored it");
     if ((uint32_t)event->value == 0)

@@ -5,6 +5,7 @@
 
 #include "analysis/story/door.h"
 #include "commands/experiment/door.h"
+#include "commands/trace/fate.h"
 #include "commands/trace/listed.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
@@ -343,7 +344,7 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->waiting);
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
-            if (event->value != LOST_DEAD_LETTER && event->value != LOST_SKIPPED)
+            if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED)) == 0)
                 told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }
@@ -387,6 +388,7 @@ struct player {
     struct story *story;
     struct transfers *transfers; /* NULL: not needed */
     struct recorder *recorder;   /* finds lost dead letters; NULL: no queue makes any */
+    struct fate *fate;           /* NULL: the trace follows no record of a log */
 };
 
 static void player_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
@@ -404,6 +406,8 @@ static void player_recorded(void *context, const struct history_event *event)
     story_recorded(player->story, event);
     if (player->recorder != NULL)
         recorder_sink(player->recorder, event);
+    if (player->fate != NULL && event->kind == HISTORY_OBSERVED)
+        fate_observed(player->fate, event->observation);
 }
 
 static void player_begin(struct player *player, const struct world *world)
@@ -413,18 +417,27 @@ static void player_begin(struct player *player, const struct world *world)
             transfers_new(world, &player->selection.filter->message, selection_transfer, &player->selection);
 }
 
-static void letters_tell(struct player *player, int64_t end_ns)
+static void loss_tell(struct player *player, int64_t end_ns, const struct message *message, uint64_t reason)
 {
-    g_autoptr(GArray) lost = recorder_letters_lost(player->recorder);
-    for (guint i = 0; i < lost->len; i++) {
-        struct event event = event_new(EVENT_LOST, UINT32_MAX);
-        event.time_ns = end_ns;
-        event.message = g_array_index(lost, struct message, i);
-        event.queue = event.message.route;
-        event.value = LOST_DEAD_LETTER;
-        event.lost = 1;
-        selection_event(&player->selection, &event);
-    }
+    struct event event = event_new(EVENT_LOST, UINT32_MAX);
+    event.time_ns = end_ns;
+    event.message = *message;
+    event.queue = message->route;
+    event.value = reason;
+    event.lost = 1;
+    selection_event(&player->selection, &event);
+}
+
+/* These losses are certain only at the end. */
+static void last_losses_tell(struct player *player, int64_t end_ns)
+{
+    g_autoptr(GArray) letters = player->recorder != NULL ? recorder_letters_lost(player->recorder) : NULL;
+    for (guint i = 0; letters != NULL && i < letters->len; i++)
+        loss_tell(player, end_ns, &g_array_index(letters, struct message, i), LOST_DEAD_LETTER);
+    struct message record;
+    uint64_t reason = player->fate != NULL ? fate_loss(player->fate, &record) : 0;
+    if (reason != 0)
+        loss_tell(player, end_ns, &record, reason);
 }
 
 static char *play_run(struct player *player, const struct trace_source *source)
@@ -433,6 +446,7 @@ static char *play_run(struct player *player, const struct trace_source *source)
     for (uint32_t queue = 0; queue < scenario_queue_total(scenario) && player->recorder == NULL; queue++)
         if (scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
             player->recorder = recorder_new(scenario, source->shape->node_count, source->shape->client_count);
+    player->fate = fate_new(source->shape, &player->selection.filter->message);
     struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){
                                                              .seed = source->seed,
                                                              .sink = player_recorded,
@@ -443,8 +457,9 @@ static char *play_run(struct player *player, const struct trace_source *source)
     player_begin(player, simulator_world(sim));
     simulator_run(sim, NS_NEVER, 0);
     char *failure = run_stopped(sim);
-    if (player->recorder != NULL && failure == NULL)
-        letters_tell(player, simulator_now(sim));
+    if (failure == NULL)
+        last_losses_tell(player, simulator_now(sim));
+    fate_free(player->fate);
     recorder_free(player->recorder);
     if (player->transfers != NULL)
         transfers_end(player->transfers, simulator_now(sim));

@@ -119,7 +119,7 @@ struct event {
     /* Term, bits of nodes, or property; PUBLISHED, DELIVERED: 1: again; APPENDED: 1: in memory only; ACKNOWLEDGED: 1: a
      * rejection; REMOVED, EXPIRED, DROPPED, DEAD_LETTERED: 1 + enum removal, or 0, with REMOVED_STAYS; DEAD_END: enum
      * dead_end; ALARM: enum alarm; KILLED, LOST_POWER: enum crash_flag; CORRUPTED: enum damage_kind;
-     * LOST: LOST_DEAD_LETTER, LOST_SKIPPED, or the nodes
+     * LOST: LOST_DEAD_LETTER, LOST_SKIPPED, LOST_ERASED, LOST_UNPROCESSED, or the nodes
      * that had the message, with LOST_MEMORY or LOST_REMOVED, or LOST_NEVER_STORED, or 0 if they are not known;
      * SUSPECTED: 1: the connection stays open */
     uint64_t value;
@@ -135,6 +135,8 @@ struct event {
 #define LOST_NEVER_STORED (UINT64_C(1) << 34)
 #define LOST_DEAD_LETTER (UINT64_C(1) << 35) /* told at the end of the run */
 #define LOST_SKIPPED (UINT64_C(1) << 36)     /* by a group, although its log had it */
+#define LOST_ERASED (UINT64_C(1) << 37)      /* this and the next: see commands/trace/fate.h */
+#define LOST_UNPROCESSED (UINT64_C(1) << 38)
 #define REMOVED_STAYS (UINT64_C(1) << 8)     /* until its dead letter is confirmed */
 
 /* Whether the node no longer has the message in that queue. */
