@@ -146,6 +146,76 @@ double expectation_log_losses(const struct scenario *scenario, const struct scen
     return sum;
 }
 
+/* A producer of Kafka retries a refused publish, and then gives it up without an answer. */
+static char *rejection_gap(const struct question *question)
+{
+    const struct harm_kind errors = {.path = "retriable_errors"};
+    for (size_t run = 0; run < question->count && !is_expected(question, question->scope, "messages.unanswered");
+         run++) {
+        double failed = scope_value(question, run, question->name) + scope_value(question, run, "messages.unanswered");
+        if (logs_harm(question, question->runs[run], &errors) == 0 || !would_fail(question, run, failed))
+            continue;
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("publishes failed after retriable errors%s, and only 'messages.unanswered' counts them",
+                               seed);
+    }
+    return NULL;
+}
+
+/* ---- latencies ---- */
+
+/* In the queues that have consumers. */
+static double kept_count(const struct question *question, size_t run)
+{
+    const struct scenario *scenario = question->scenario;
+    g_autofree bool *counted = g_new0(bool, scenario->queue_count);
+    double sum = 0;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        uint32_t queue = scenario->consumers[i].queue;
+        if (queue >= scenario->queue_count || counted[queue] || !scope_has(question, queue))
+            continue;
+        counted[queue] = true;
+        g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+        const struct reading own = {subject, question->runs[run]};
+        sum +=
+            fmax(0, reading_value(&own, ".messages.kept")) + fmax(0, reading_value(&own, ".messages.kept_unconfirmed"));
+    }
+    return sum;
+}
+
+/* The value of a latency if it also counted so many messages with this wait; 0: they are too few for its percentile. */
+static double latency_with(const struct question *question, size_t run, double open, double wait_s)
+{
+    const char *statistic = strrchr(question->name, '.') + 1;
+    g_autofree char *count = g_strdup_printf("%.*scount", (int)(statistic - question->name), question->name);
+    g_autofree char *quantile = g_strconcat("0.", statistic + 1, NULL);
+    double share = open / (open + scope_value(question, run, count));
+    if (g_str_equal(statistic, "mean"))
+        return share * wait_s + (1 - share) * scope_value(question, run, question->name);
+    return share > (*statistic == 'p' ? 1 - g_ascii_strtod(quantile, NULL) : 0) ? wait_s : 0;
+}
+
+/* A message has a latency only when its wait has ended. */
+static char *latency_gap(const struct question *question)
+{
+    bool confirms = g_str_has_prefix(question->name, "latency.confirm");
+    if (g_str_has_suffix(question->name, ".count") || !expectation_accepts(question->expectation, 0) ||
+        is_expected(question, question->scope, confirms ? "messages.unanswered" : "messages.kept"))
+        return NULL;
+    for (size_t run = 0; run < question->count; run++) {
+        double open = confirms ? scope_value(question, run, "messages.unanswered") : kept_count(question, run);
+        double wait_s = confirms ? scope_value(question, run, "outage.publish.longest")
+                                 : fmax(scope_value(question, run, "outage.delivery.longest"),
+                                        seconds(question->scenario->drain_ns));
+        if (!would_fail(question, run, latency_with(question, run, open, wait_s)))
+            continue;
+        g_autofree char *seed = seed_words(question, run);
+        return g_strdup_printf("the latency leaves out %.0f %s message%s%s", open,
+                               confirms ? "unanswered" : "undelivered", open == 1 ? "" : "s", seed);
+    }
+    return NULL;
+}
+
 /* ---- outages ---- */
 
 /* The least value of the measure if a message had waited for all of these periods. */
@@ -258,6 +328,13 @@ static char *windows_gap(const struct question *question)
     return strstr(question->expectation->text, "availability.") == NULL ? publish_gap(question) : NULL;
 }
 
+/* The end of the path from this name on; NULL: it has another one. A name with a final dot is followed by one word. */
+static const char *name_find(const char *path, const char *name)
+{
+    const char *found = g_strrstr(path, name), *rest = found != NULL ? found + strlen(name) : ".";
+    return (g_str_has_suffix(name, ".") ? strchr(rest, '.') == NULL : *rest == '\0') ? found : NULL;
+}
+
 char *expectation_gap(const struct scenario *scenario, const struct scenario_expectation *expectation,
                       const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
@@ -267,6 +344,11 @@ char *expectation_gap(const struct scenario *scenario, const struct scenario_exp
     } rows[] = {{"messages.lost", loss_gap},
                 {"messages.expired", no_confirm_gap},
                 {"messages.kept", no_confirm_gap},
+                {"messages.rejected", rejection_gap},
+                {"latency.confirm.", latency_gap},
+                {"latency.confirm_during_faults.", latency_gap},
+                {"latency.delivery.", latency_gap},
+                {"latency.completion.", latency_gap},
                 {"outage.publish.longest", publish_gap},
                 {"outage.publish.total", publish_gap},
                 {"outage.publish.count", publish_gap},
@@ -277,10 +359,11 @@ char *expectation_gap(const struct scenario *scenario, const struct scenario_exp
                 {"outage.delivery.total", delivery_gap},
                 {"outage.delivery.count", no_message_gap}};
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
-        if (!g_str_has_suffix(expectation->path, rows[i].name))
+        const char *name = name_find(expectation->path, rows[i].name);
+        if (name == NULL)
             continue;
-        g_autofree char *scope = g_strndup(expectation->path, strlen(expectation->path) - strlen(rows[i].name));
-        return rows[i].gap(&(struct question){scenario, expectation, scope, rows[i].name, runs, seeds, count});
+        g_autofree char *scope = g_strndup(expectation->path, (size_t)(name - expectation->path));
+        return rows[i].gap(&(struct question){scenario, expectation, scope, name, runs, seeds, count});
     }
     return NULL;
 }

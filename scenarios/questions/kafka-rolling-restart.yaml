@@ -14,18 +14,18 @@ producers: {web: {queue: orders, rate: 50/s}}
 consumers: {worker: {queue: orders}}
 faults:
   - {name: upgrade, at: uniform(4s..6s), rolling-restart: [n1, n2, n3], restart: 3s, gap: 1s, wait: in-sync}
-expect: {lost: 0, messages.rejected: 0, max-outage: below 1s}
+expect: {lost: 0, missing: 0, max-outage: below 1s}
 variants:
   wait-until-in-sync: {}
   do-not-wait:
     faults: [{name: upgrade, at: uniform(4s..6s), rolling-restart: [n1, n2, n3], restart: 3s, gap: 1s}]
-    expect: {lost: 0, messages.rejected: 0, max-outage: 11s..15s}
+    expect: {lost: 0, missing: 0, max-outage: 11s..15s}
   all-three-needed:
     queues: {orders: {min-in-sync: 3}}
-    expect: {lost: 0, messages.rejected: 0, max-outage: 36s..43s}
+    expect: {lost: 0, missing: 0, max-outage: 36s..43s}
   killed:
     faults:
       - {name: first, at: uniform(4s..6s), kill: n1, restart: 3s}
       - {name: second, at: 20s, kill: n2, restart: 3s}
       - {name: third, at: 35s, kill: n3, restart: 3s}
-    expect: {lost: 0, messages.rejected: 0, max-outage: 7s..11500ms}
+    expect: {lost: 0, missing: 0, max-outage: 7s..11500ms}
