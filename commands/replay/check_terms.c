@@ -1,16 +1,31 @@
 #include "commands/replay/check_terms.h"
 
-bool expectation_is_checked(const struct scenario_expectation *expectation)
+#include "analysis/measures/expect.h"
+
+bool expectation_forbids_loss(const struct scenario_expectation *expectation)
 {
-    bool none = expectation->condition == CONDITION_EQUAL && expectation->low == 0;
-    return none && g_str_equal(expectation->path, "messages.lost");
+    return (g_str_has_suffix(expectation->path, "messages.lost") ||
+            g_str_has_suffix(expectation->path, "messages.missing")) &&
+           expectation->over != EXPECT_MEAN && expectation_accepts(expectation, 0) &&
+           !expectation_accepts(expectation, 1);
+}
+
+static bool forbids_any_loss(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    return expectation_forbids_loss(expectation) &&
+           (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages."));
+}
+
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    return forbids_any_loss(scenario, expectation) && g_str_has_suffix(expectation->path, "messages.lost");
 }
 
 uint32_t properties_expected(const struct scenario *scenario)
 {
     uint32_t expected = 0;
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        if (expectation_is_checked(&scenario->expectations[i]))
+        if (forbids_any_loss(scenario, &scenario->expectations[i]))
             expected |= UINT32_C(1) << PROPERTY_DURABILITY;
     return expected;
 }

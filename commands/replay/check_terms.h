@@ -11,7 +11,8 @@
 uint32_t properties_expected(const struct scenario *scenario);
 /* The properties that all queues promise as long as no fault happens. */
 uint32_t properties_without_faults(const struct scenario *scenario);
-bool expectation_is_checked(const struct scenario_expectation *expectation);
+bool expectation_forbids_loss(const struct scenario_expectation *expectation); /* in at least one queue */
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
 /* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */
 const char *trace_name(const struct check_trace *trace);
 /* The texts of its actions (char*); free with g_ptr_array_unref. */

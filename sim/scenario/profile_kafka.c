@@ -60,6 +60,8 @@ static const struct profile_gap gaps[] = {
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE |
          UNLESS_ONLY_LOGS,
      .rule = "consumer groups and offsets", .figure = "duplicates and the outage of delivery"},
+    {FOR_QUEUES, WHEN_SHARED_LOG_FAILS,
+     .rule = "files of their own for each topic, which the fsyncs of another do not save", .figure = "lost messages"},
     {FOR_QUEUES, WHEN_METADATA_WIPED,
      .rule = "the loss of the cluster's metadata, such as its topics, with the disks of most controllers"},
     /* Measured with 4.4.0. The error is raised in rdkafka_request.c: rd_kafka_handle_idempotent_Produce_error. */
