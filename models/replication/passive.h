@@ -566,6 +566,8 @@ void follow_repair(struct step *step, uint16_t queue); /* as far as the step per
 void copies_pass(struct node *node, uint16_t queue, uint64_t index);
 /* See lead_next_message(). */
 bool copy_next(const struct node *node, uint16_t queue, struct remote *remote, struct passive_message *ret_message);
+bool copy_defers_removal(const struct node *node, uint16_t queue, uint64_t place);
+bool copy_omit(struct node *node, uint16_t queue, uint64_t place); /* undoes copy_keep(). False: the memory is full */
 bool copy_received(struct step *step, uint16_t queue, const struct passive_message *message); /* false: does not fit */
 bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last); /* the copy contains these places */
 bool copy_clean_up(struct step *step, uint16_t queue); /* REMOVES, FORGETS. False: this step can do no more */

@@ -183,6 +183,19 @@ bool copy_keep(struct node *node, uint16_t queue, uint64_t first, uint64_t last)
     return first > end && first <= last && last <= COUNTER_MASK && seqset_append(&node->pool.arena, kept, first, last);
 }
 
+/* The entries of a topic depend on each other. A note or a folded record leaves because a later note replaces it, and
+ * the copy may not have reached that note yet. A follower that was elected with neither would give other offsets to its
+ * records, or forget a commit. So these entries leave only when the copy is complete, in the order of their places. */
+bool copy_defers_removal(const struct node *node, uint16_t queue, uint64_t place)
+{
+    return queue_at(node, queue)->keeps && place >= as_follower(replica_at(node, queue))->repair.cursor;
+}
+
+bool copy_omit(struct node *node, uint16_t queue, uint64_t place)
+{
+    return seqset_remove(&node->pool.arena, &as_follower(replica_at(node, queue))->repair.kept, place);
+}
+
 #define REPLACEMENT_OUTPUTS 7
 
 /* The messages from a replaced one on are not the leader's. They leave from the last one on, so that the numbers of

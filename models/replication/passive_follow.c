@@ -251,6 +251,8 @@ static bool follow_after_copy(struct step *step, uint16_t queue, const struct pa
     }
     bool leaves = shipped->kind == OPERATION_LEAVE;
     struct entry_ref ref = follow_find(node, queue, shipped->place);
+    if (leaves && copy_defers_removal(node, queue, shipped->place))
+        return copy_omit(node, queue, shipped->place);
     if (ref.at != 0)
         follow_leave(step, queue, ref, 0, leaves ? OBSERVE_SETTLED : OBSERVE_DISCARDED);
     return leaves || (copy_keep(node, queue, shipped->place, shipped->place) &&
@@ -261,6 +263,8 @@ static bool follow_after_copy(struct step *step, uint16_t queue, const struct pa
 static bool follow_during_copy(struct step *step, uint16_t queue, const struct passive_operation *shipped)
 {
     struct entry_ref ref = follow_find(step->node, queue, shipped->place);
+    if (shipped->kind == OPERATION_LEAVE && copy_defers_removal(step->node, queue, shipped->place))
+        return copy_omit(step->node, queue, shipped->place);
     if (shipped->kind == OPERATION_FAIL)
         follow_failures(step, queue, shipped->place, shipped->message.failures, 0);
     else if (shipped->kind == OPERATION_LEAVE && ref.at != 0)
