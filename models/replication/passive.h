@@ -191,7 +191,7 @@ struct leader_state {
     int64_t due_ns;    /* when the first delayed operation may be sent; 0: none is delayed */
     struct fall_back fall_back;
     struct lag lag;
-    uint64_t shown;          /* with an extension: consumers may have got the operations up to this one */
+    uint64_t shown;          /* with an extension or in a topic: consumers may have got the operations up to here */
     uint16_t committed;      /* bit per node: the in-sync set that a majority has recorded */
     uint16_t recorded;       /* ... that has recorded replica.view */
     uint16_t absent;         /* ... whose connection was lost */

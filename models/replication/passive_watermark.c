@@ -17,7 +17,7 @@ void watermark_advance(struct node *node, uint16_t queue, uint64_t replicated, b
     struct leadership *leadership = leadership_at(node, queue);
     uint64_t *shown = &as_leader(replica)->shown, last = replica->history.last.index;
     uint64_t visible = leadership->hidden == 0 ? last : leadership->hidden - 1;
-    if (replica->settings.extended && *shown < visible)
+    if ((replica->settings.extended || queue_at(node, queue)->keeps) && *shown < visible)
         *shown = visible;
     leadership->hidden = replicated + 1; /* 0 without a follower */
     if (!watermark_can_stand(replica))
