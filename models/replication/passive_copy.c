@@ -211,6 +211,17 @@ static void copy_truncate(struct step *step, uint16_t queue, uint64_t place)
     }
 }
 
+/* The note is no part of the copy, so it leaves when the copy is complete. False: the memory is full. */
+static bool copy_note_start(struct step *step, uint16_t queue, const struct passive_copy_message *copied)
+{
+    struct node *node = step->node;
+    struct note note = partition_start_note(&node->pool, queue_at(node, queue), &copied->message, copied->place);
+    if (note.kind == NOTE_STALE)
+        return true;
+    struct message message = note_message(&note);
+    return follow_restore(step, queue, content_new(&node->pool, &message), replica_last_place(node, queue) + 1, 0);
+}
+
 static bool copy_enter(struct step *step, uint16_t queue, const struct passive_copy_message *copied)
 {
     struct node *node = step->node;
@@ -227,6 +238,8 @@ static bool copy_enter(struct step *step, uint16_t queue, const struct passive_c
         copy_truncate(step, queue, copied->place);
     else if (ref.at != 0)
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+    else if (queue_at(node, queue)->keeps && !copy_note_start(step, queue, copied))
+        return false;
     return follow_restore(step, queue, content_new(&node->pool, &copied->message), copied->place,
                           copied->message.failures);
 }

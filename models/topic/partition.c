@@ -74,6 +74,47 @@ uint64_t partition_bytes(const struct pool *pool, const struct queue *queue)
     return extent_advance(pool, queue, last, UINT64_MAX, 0).bytes;
 }
 
+/* The first note of a kind from a place on, in any role; .ref.at = 0: none. */
+static struct filed note_from(const struct pool *pool, const struct queue *queue, enum note_kind kind, uint64_t place)
+{
+    for (struct entry_ref ref; omap_ceiling(&pool->arena, &queue->index, place, &place, &ref.at); place++) {
+        const struct message *message = content_at(pool, entry_at(pool, ref)->content);
+        if (message_is_note(message) && note_read(message).kind == kind)
+            return (struct filed){.note = note_read(message), .ref = ref};
+    }
+    return (struct filed){0};
+}
+
+struct note partition_start_note(const struct pool *pool, const struct queue *queue, const struct message *copied,
+                                 uint64_t place)
+{
+    const struct note none = {.kind = NOTE_STALE};
+    if (!message_is_note(copied) || note_read(copied).kind != NOTE_SEGMENT)
+        return none;
+    struct filed oldest = note_from(pool, queue, NOTE_SEGMENT, 0);
+    struct extent start = segment_extent(pool, &oldest);
+    if (start.place <= place)
+        return none;
+    for (struct filed folded; (folded = note_from(pool, queue, NOTE_FOLDED, place + 1)).ref.at != 0;) {
+        if (folded.note.place >= start.place)
+            return none;
+        place = entry_at(pool, folded.ref)->place;
+    }
+    return (struct note){.kind = NOTE_FOLDED, .offset = start.offset, .bytes = start.bytes, .place = start.place};
+}
+
+/* Only a note of partition_start_note() names the place of a segment. The segments before that one were removed, and a
+ * copy has brought back only a part of them. */
+static void removed_segments_outdate(struct pool *pool, struct topic *topic)
+{
+    const struct extent *folded = &topic->partition.folded;
+    struct filed start = notes_from(pool, topic, NOTE_SEGMENT, folded->offset);
+    if (segment_extent(pool, &start).place != folded->place)
+        return;
+    for (struct filed oldest; (oldest = notes_from(pool, topic, NOTE_SEGMENT, 0)).ref.at != start.ref.at;)
+        notes_outdate(pool, topic, oldest.ref);
+}
+
 void partition_trimmed(struct pool *pool, struct topic *topic)
 {
     struct partition *partition = &topic->partition;
@@ -109,6 +150,7 @@ void partition_begin(struct pool *pool, const struct queue *queue, uint64_t term
     struct filed folded = notes_from(pool, topic, NOTE_FOLDED, 0);
     uint64_t last_term = notes_up_to(pool, topic, NOTE_TERM, NOTE_KEY_MAX).note.term;
     partition->folded = extent_of(&folded.note, 0);
+    removed_segments_outdate(pool, topic);
     partition_trimmed(pool, topic);
     misplaced_notes_outdate(pool, queue, topic);
     struct filed newest = notes_up_to(pool, topic, NOTE_SEGMENT, NOTE_KEY_MAX);

@@ -165,6 +165,11 @@ bool partition_read(const struct pool *pool, const struct queue *queue, struct c
 uint64_t partition_term_before(const struct pool *pool, const struct topic *topic, uint64_t offset); /* 0: unknown */
 /* In any role, and in a time that grows with the entries: the bytes that the replica has ever appended. */
 uint64_t partition_bytes(const struct pool *pool, const struct queue *queue);
+/* At a follower, before it adds an entry of a copy. A leader can still have a segment that the follower has removed.
+ * The note of that segment returns before its records, so the later records would count on from the wrong offset. The
+ * result prevents this if it enters behind all entries; kind NOTE_STALE: none is needed. */
+struct note partition_start_note(const struct pool *pool, const struct queue *queue, const struct message *copied,
+                                 uint64_t place);
 
 /* ---- the leader of a group. Its times are monotonic ---- */
 
