@@ -98,6 +98,19 @@ static void live_forget(struct oracle *oracle, struct client_view *producer, con
     live_end(oracle, producer, sequence);
 }
 
+/* A quorum queue replicates deaths, but only its leader reports them. If the leader loses its copy, the entries of the
+ * message and of its death can still be on their way to a follower. */
+static void death_remember(const struct judgement *judgement, struct client_view *producer, const struct live *live,
+                           uint64_t sequence)
+{
+    struct oracle *oracle = judgement->oracle;
+    bool lost = judgement->seen->kind == OBSERVE_CRASHED || judgement->seen->kind == OBSERVE_DISCARDED;
+    if (!live_is_dying(live) || !lost || !queue_is_quorum(queue_state(oracle, producer->config.queue)))
+        return;
+    uint64_t range = live->died ? SENT_AND_DIED : SENT_AND_REJECTED;
+    oracle->full |= !seqset_add(&oracle->arena, &producer->sent, range + sequence, NULL);
+}
+
 /* Judges a message when it is confirmed or loses a copy. May end the life of `live`. */
 static void live_judge(struct judgement *judgement, struct live *live, const struct message *message)
 {
@@ -108,8 +121,10 @@ static void live_judge(struct judgement *judgement, struct live *live, const str
         judge_exercise(judgement, PROPERTY_DURABILITY);
     if (confirmed && live->in_flight == 0 && !live_held_by_nodes(oracle, live, producer->config.queue))
         live_lost(judgement, live, message);
-    if ((!confirmed || (live->flags & LIVE_LOST) != 0) && live_is_over(oracle, live))
+    if ((!confirmed || (live->flags & LIVE_LOST) != 0) && live_is_over(oracle, live)) {
+        death_remember(judgement, producer, live, message->sequence);
         live_forget(oracle, producer, live, message->sequence);
+    }
 }
 
 /* ---- copies in logs ---- */
@@ -190,6 +205,18 @@ static bool copy_is_published(const struct judgement *judgement)
     return state->config.replication != REPLICATION_PASSIVE || (state->leading >> judgement->seen->actor & 1) != 0;
 }
 
+/* Only a replicated copy inherits the death. A message that is published again must be delivered, or die again. */
+static bool death_recall(const struct judgement *judgement, uint64_t range)
+{
+    struct oracle *oracle = judgement->oracle;
+    struct seqset *sent = &message_producer(oracle, &judgement->seen->message)->sent;
+    uint64_t key = range + judgement->seen->message.sequence;
+    if (!seqset_has(&oracle->arena, sent, key))
+        return false;
+    oracle->full |= !seqset_remove(&oracle->arena, sent, key);
+    return !copy_is_published(judgement);
+}
+
 void durability_appended(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
@@ -202,6 +229,10 @@ void durability_appended(struct judgement *judgement)
         live->wiped &= (uint16_t) ~(1u << seen->actor); /* otherwise at the fsync of this copy */
     if (again && (live->flags & LIVE_DONE) == 0)
         live->flags |= LIVE_RESENT;
+    if (oracle->config.rules && death_recall(judgement, SENT_AND_DIED))
+        live->died = 1;
+    if (oracle->config.rules && death_recall(judgement, SENT_AND_REJECTED))
+        live->rejected = 1;
     if (seen->position == 0) {
         live->at[seen->actor].memory++;
         return;

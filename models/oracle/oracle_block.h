@@ -178,6 +178,8 @@ struct node_view {
 
 #define ONE_DEATH (UINT64_C(1) << 32) /* in the sequence number of a dead letter, see rules.h */
 /* Ranges of client_view.sent */
+#define SENT_AND_REJECTED (UINT64_C(1) << 57) /* it had live.rejected when its last copy was lost */
+#define SENT_AND_DIED (UINT64_C(1) << 58)     /* ... live.died */
 #define SENT_AND_DOOMED (UINT64_C(1) << 59) /* an idempotent one that was LIVE_DOOMED */
 #define SENT_IN_VAIN (UINT64_C(1) << 60)  /* a full queue has refused it */
 #define SENT_AND_OWED (UINT64_C(1) << 61) /* a dead letter that has not arrived yet */
