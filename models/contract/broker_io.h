@@ -359,7 +359,7 @@ enum observation_kind {
     OBSERVE_PROPOSED,  /* replicated queues: a primary proposes an in-sync set. tag: epoch; position: the set;
                           connection: the eligible replicas */
     OBSERVE_DISCARDED, /* the message left this replica, because the copy of the primary does not contain it; otherwise
-                          as SETTLED */
+                          as SETTLED. FRAME_MORE: a quorum replica that lost its disk gets a copy before its repair */
     /* by a producer; `queue` is the one that it publishes to */
     OBSERVE_ATTEMPTED, /* the message came due: once for each message */
     OBSERVE_SENT,      /* the message was sent on `connection` as publish number `tag`; value: the attempt, from 1 */

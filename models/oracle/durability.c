@@ -175,7 +175,7 @@ void durability_synced(struct judgement *judgement)
         if (!node->blank || event.went)
             continue;
         struct live *live = producer_live(oracle, client_view(oracle, event.producer), event.sequence);
-        if (live != NULL)
+        if (live != NULL && live_held_by(live, judgement->seen->actor))
             live->wiped &= (uint16_t) ~(1u << judgement->seen->actor);
     }
 }
@@ -242,6 +242,16 @@ void durability_appended(struct judgement *judgement)
     log_event_add(judgement, false);
 }
 
+/* A replica that lost its disk votes as if it had the newest log of its group, until it has caught up
+ * (models/raft/roll_call.c). A copy can take a confirmed message from it before then: it undoes its entries first, and
+ * a new leader may copy an older state than the last one did. It still elects no leader that lacks the message. */
+static bool repair_begins_again(const struct judgement *judgement)
+{
+    const struct observation *seen = judgement->seen;
+    return seen->kind == OBSERVE_DISCARDED && (seen->flags & FRAME_MORE) != 0 &&
+           node_view(judgement->oracle, seen->actor)->blank;
+}
+
 void durability_removed(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
@@ -251,6 +261,8 @@ void durability_removed(struct judgement *judgement)
         return;
     struct live_copies *copies = &live->at[seen->actor];
     live->wiped &= (uint16_t) ~(1u << seen->actor);
+    if (repair_begins_again(judgement))
+        live->wiped |= (uint16_t)(1u << seen->actor);
     if (seen->position != 0 && copies->written > 0) {
         copies->written--;
         bounded_disk_removing(judgement);

@@ -202,7 +202,8 @@ void quorum_discard(struct step *step, struct entry_ref ref, uint8_t flags, uint
     const struct entry *entry = entry_at(&node->pool, ref);
     queue_remove(&node->pool, queue_at(node, entry->queue), ref);
     log_append_entry(step, RECORD_SETTLE, ref, flags, index);
-    step_observe(step, OBSERVE_DISCARDED, entry);
+    struct raft_view view = raft_view(quorum_raft(node, quorum_at(node, entry->queue)), &node->pool.arena);
+    step_observe(step, OBSERVE_DISCARDED, entry)->flags = view.lost && view.voided ? FRAME_MORE : 0;
     log_forget(node, ref);
 }
 

@@ -245,6 +245,41 @@ static void a_disk_with_a_new_copy_counts_like_the_others(void **state)
     host_free(host);
 }
 
+static void see_discarded_in_repair(struct oracle_host *host, uint16_t node)
+{
+    host_observe(host, (struct observation){.kind = OBSERVE_DISCARDED,
+                                            .flags = FRAME_MORE,
+                                            .actor = node,
+                                            .position = 96,
+                                            .message = host_message(WEB, 1)});
+}
+
+static void a_repair_may_begin_again_while_another_disk_has_the_message(void **state)
+{
+    (void)state;
+    struct oracle_host *host = cluster_new(CONFIRM_AFTER_MAJORITY);
+    see_primary(host, N1, 1, SET(N1, N2, N3));
+    see_confirmed_on(host, 1, SET(N1, N2));
+    see_node_crashed(host, N2, 0);
+    see_copy(host, N2, 1);
+    see_discarded_in_repair(host, N2);
+    expect_held(host, PROPERTY_DURABILITY);
+    see_copy_discarded(host, N1, 1);
+    expect_breach(host, PROPERTY_DURABILITY, 1, 1);
+    host_free(host);
+}
+
+static void a_repair_is_no_excuse_for_a_node_that_has_its_disk(void **state)
+{
+    (void)state;
+    struct oracle_host *host = cluster_new(CONFIRM_AFTER_MAJORITY);
+    see_primary(host, N1, 1, SET(N1, N2, N3));
+    see_confirmed_on(host, 1, SET(N1, N2));
+    see_discarded_in_repair(host, N2);
+    expect_breach(host, PROPERTY_DURABILITY, 1, 1);
+    host_free(host);
+}
+
 static void a_confirm_needs_the_least_number_of_replicas(void **state)
 {
     (void)state;
@@ -282,6 +317,8 @@ int main(void)
         cmocka_unit_test(an_unconfirmed_message_delivered_by_another_queue_may_be_lost),
         cmocka_unit_test(a_quorum_queue_keeps_a_message_on_one_disk_if_another_was_lost),
         cmocka_unit_test(a_disk_with_a_new_copy_counts_like_the_others),
+        cmocka_unit_test(a_repair_may_begin_again_while_another_disk_has_the_message),
+        cmocka_unit_test(a_repair_is_no_excuse_for_a_node_that_has_its_disk),
         cmocka_unit_test(a_confirm_needs_the_least_number_of_replicas),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
