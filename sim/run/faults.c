@@ -515,6 +515,7 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
         sim->host_slots[actor].in_minority)
         return;
     sim->host_slots[actor].silent = sim->host_slots[actor].unnoticed = 0;
+    reviews_restart(sim, actor);
     simulator_apply(sim, &action);
     for (uint32_t slot = 0; silent && slot < shape_slots(sim->shape, actor); slot++) {
         uint32_t connection = shape_connection_of(sim->shape, actor, slot);

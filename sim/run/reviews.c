@@ -224,6 +224,14 @@ static struct control control_find(const struct simulator *sim)
                             .faultless = sim->targets.count == 0};
 }
 
+static void session_may_end(struct simulator *sim, int64_t ends_ns)
+{
+    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
+                                               .value = WIRE_FAULT,
+                                               .position = (uint64_t)sim->now_ns,
+                                               .tag = (uint64_t)ends_ns});
+}
+
 /* A fault of a client, or of the link between two mere brokers, ends no session. A fault that the other nodes notice at
  * once may end one at once, and so may a clock that runs fast. */
 void reviews_fault(struct simulator *sim, const struct fault_target *target)
@@ -237,10 +245,15 @@ void reviews_fault(struct simulator *sim, const struct fault_target *target)
     bool noticed = (fault_effects(fault) & FAULT_DISCONNECTS) != 0 || fault->kind->clock == FAULT_CLOCK_DRIFTS ||
                    ((fault_effects(fault) & FAULT_CRASHES) != 0 && !host->silent && !host->unnoticed);
     int64_t ends_ns = ns_later(sim->now_ns, noticed ? 1 : shape_spared_ns(sim->shape));
-    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
-                                               .value = WIRE_FAULT,
-                                               .position = (uint64_t)sim->now_ns,
-                                               .tag = (uint64_t)ends_ns});
+    session_may_end(sim, ends_ns);
+}
+
+/* Where a connection stands for a session, a restarted machine resets it even before its process has booted. */
+void reviews_restart(struct simulator *sim, uint32_t actor)
+{
+    if ((sim->shape->oracle.timing & TIMING_SESSIONS) && !sim->shape->keeps_sessions &&
+        shape_is_node(sim->shape, actor))
+        session_may_end(sim, sim->now_ns + 1);
 }
 
 /* The nodes whose processes run, and that no fault but this one touches. */

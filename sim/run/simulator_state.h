@@ -348,6 +348,7 @@ void work_end(struct simulator *sim, uint32_t actor); /* done or cancelled */
 void reviews_init(struct simulator *sim);
 void reviews_disturbed(struct simulator *sim); /* a fault begins or ends */
 void reviews_fault(struct simulator *sim, const struct fault_target *target); /* it has begun */
+void reviews_restart(struct simulator *sim, uint32_t actor);
 void reviews_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node);
 void reviews_returned(struct simulator *sim, const struct due *due); /* the last active controller has just booted */
 void reviews_due(struct simulator *sim);
