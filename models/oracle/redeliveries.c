@@ -52,15 +52,21 @@ bool claim_holder_stays(const struct oracle *oracle, uint16_t queue, const struc
            !claims_are_apart(oracle, queue, last, next);
 }
 
+/* A delivery can time out while it waits for a full window. */
+static bool timeout_may_be_unseen(const struct oracle *oracle, uint16_t queue, const struct claim *last,
+                                  const struct claim *next)
+{
+    return queue_state(oracle, queue)->config.retakes && (audit_end(oracle, last->node, last->slot)->blocked != 0 ||
+                                                          audit_end(oracle, next->node, next->slot)->blocked != 0);
+}
+
 static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const struct claim *last,
                              const struct claim *next)
 {
     const struct audit_end *end = audit_end(oracle, last->node, last->slot);
     uint32_t since = claims_since(last, next);
     bool changed = audit_queue(oracle, queue)->changed > since;
-    bool unseen_timeout = queue_state(oracle, queue)->config.retakes &&
-                          (end->blocked != 0 || audit_end(oracle, next->node, next->slot)->blocked != 0);
-    if (claims_are_apart(oracle, queue, last, next) || unseen_timeout)
+    if (claims_are_apart(oracle, queue, last, next) || timeout_may_be_unseen(oracle, queue, last, next))
         return CAUSE_APART;
     if (audit_of(oracle)->crashed[last->node] > since || end->opened > last->moment ||
         (end->state != END_IS_OPEN && end->skipped))
@@ -86,7 +92,7 @@ static bool failures_fit(const struct oracle *oracle, uint16_t queue, const stru
     const struct audit_queue *audited = audit_queue(oracle, queue);
     bool unseen = audited->cancelled || (audited->deserted > claims_since(last, next) &&
                                          queue_state(oracle, queue)->config.replication == REPLICATION_PASSIVE);
-    return next->failures <= last->failures || !spared || unseen;
+    return next->failures <= last->failures || !spared || unseen || timeout_may_be_unseen(oracle, queue, last, next);
 }
 
 /* A follower keeps the leader's deliveries while the window to the consumer is full, so they can be that old. */
