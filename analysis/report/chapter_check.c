@@ -241,6 +241,8 @@ static void rounds_add(const struct subject *subject)
     chapter_labelled(subject->chapter, BLOCK_ANSWER, "unfinished", "the search ended early (reason: %s)%s%s",
                      field_text(result, "truncated_by"), words != NULL ? ", in the round for " : "",
                      words != NULL ? words : "");
+    if (field_is(result, "truncated_by", "interruption"))
+        chapter_case(subject->chapter, CASE_UNDECIDED, "the search was interrupted", "the search finished");
 }
 
 static void bounds_add(const struct subject *subject)
@@ -318,11 +320,13 @@ static void left_out_add(const struct subject *subject)
                     "and kills no client. Each node that fails counts as one fault.",
                     faults);
     if (expectations != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Not tested: %s. Of the expectations, a check tests only 'lost = 0'.", expectations);
+        chapter_add(
+            subject->chapter, BLOCK_ANSWER,
+            "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
+            expectations);
     for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
-        chapter_case(subject->chapter, CASE_SKIPPED, "untested, because a check tests only 'lost = 0'", "expect %s",
-                     field_text(field_item(subject->result, "expectations_left_out", i), ""));
+        chapter_case(subject->chapter, CASE_SKIPPED, "untested, because a check tests only losses before a delivery",
+                     "expect %s", field_text(field_item(subject->result, "expectations_left_out", i), ""));
 }
 
 void chapter_of_check(struct subject *subject)
