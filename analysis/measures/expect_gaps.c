@@ -322,10 +322,33 @@ static char *publish_gap(const struct question *question)
     return reason != NULL ? reason : no_message_gap(question);
 }
 
+/* A window succeeds if all of its messages went to partitions that work, and so it splits the outage of another one. */
+static char *partition_gap(const struct question *question)
+{
+    const struct scenario *scenario = question->scenario;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        if (!scenario->queues[queue].is_log || scenario->queues[queue].partitions < 2 || !scope_has(question, queue))
+            continue;
+        g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+        for (size_t run = 0; run < question->count; run++) {
+            double outage_s = reading_value(&(struct reading){subject, question->runs[run]}, ".outage.publish.longest");
+            if (!would_fail(question, run, outage_s - seconds(scenario->deadline_ns)))
+                continue;
+            g_autofree char *length = value_words(MEASURE_SECONDS, outage_s), *seed = seed_words(question, run);
+            return g_strdup_printf("the windows of 'measures.deadline' hide an outage of %s in the partitions of %s%s",
+                                   length, scenario->queues[queue].name, seed);
+        }
+    }
+    return NULL;
+}
+
 /* The measure counts failed requests. Only as max-outage does it stand for the time without service. */
 static char *windows_gap(const struct question *question)
 {
-    return strstr(question->expectation->text, "availability.") == NULL ? publish_gap(question) : NULL;
+    if (strstr(question->expectation->text, "availability.") != NULL)
+        return NULL;
+    char *reason = partition_gap(question);
+    return reason != NULL ? reason : publish_gap(question);
 }
 
 /* The end of the path from this name on; NULL: it has another one. A name with a final dot is followed by one word. */

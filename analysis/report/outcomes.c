@@ -191,6 +191,15 @@ void findings_add(const struct subject *subject)
     }
 }
 
+/* Whether max-outage, with or without a queue before it, got less than the outage of every run. */
+static bool outage_is_windowed(struct json_object *result, struct json_object *expectation)
+{
+    const struct measure_row *row = NULL;
+    g_autofree char *written = expectation_measure(expectation), *problem = NULL;
+    g_autofree char *path = measure_find(written, &row, &problem);
+    return path != NULL && summary_over(result, path).least > field_number(expectation, "actual") + NOTICEABLE_S;
+}
+
 /* Adds the row of an expectation that did not fail, with the limits of its measure. */
 static void expectation_row_add(struct page_table *table, struct json_object *result, struct json_object *expectation,
                                 const char *outcome)
@@ -210,6 +219,8 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
                   summary_over(result, "outage.publish.longest").most + NOTICEABLE_S;
     const char *scope =
         stalls ? " (publishing only; to limit delivery, expect 'outage.delivery.longest')" : " (publishing only)";
+    if (publishing && outage_is_windowed(result, expectation))
+        scope = " (only windows in which publishes missed 'measures.deadline'; the outage was longer)";
     cell_add(table, partly ? "partly tested" : outcome);
     cell_add(table, field_text(expectation, "text"));
     cell_take(table, g_strconcat(got, held && publishing ? scope : "",

@@ -299,6 +299,9 @@ static void queues_add(const struct subject *subject)
                                            "n:outage|n:delivery|n:outage|n:confirm p99");
     for (guint i = 0; i < shown; i++)
         queues_fill(table, subject->result, &queues[i], 1);
+    if (shown > 0 && (field_number(subject->result, "summary.harm.erased.hits") > 0 ||
+                      field_number(subject->result, "summary.harm.lost_after_delivery.hits") > 0))
+        chapter_add(subject->chapter, BLOCK_TEXT, "The column 'lost' leaves out the losses after a delivery.");
     if (shown == listed->len)
         return;
     queues_fill(table, subject->result, &queues[shown], listed->len - shown);
