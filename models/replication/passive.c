@@ -132,6 +132,8 @@ static enum refuse_reason passive_recover(struct node *node, const struct record
     struct replica_report stored = replica_report_decode(&record->view);
     replica->view = stored.view;
     bool placed = (record->flags & RECORD_DETACHED) == 0;
+    if (placed && replica->unplaced && replica->settings.remembers && stored.view.leader == node->node)
+        producers_resume(node, record->queue); /* as at that election, before the messages leave */
     if (placed) {
         replica->history.last = stored.last;
         replica->unplaced = (record->flags & RECORD_COPYING) != 0;

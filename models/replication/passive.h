@@ -135,7 +135,8 @@ enum repair_phase {
 
 /* A follower makes its messages match those of the leader. This takes several steps. */
 struct repair {
-    struct position target; /* REMOVES, REWINDS: the position when it is done; term 0: the repair has failed */
+    struct position target; /* REMOVES, REWINDS: the position when it is done; term 0: the repair has failed.
+                               RECEIVES, FORGETS: its index is the place of an unfinished truncation, or 0 */
     uint64_t cursor;        /* REMOVES: the next place to look at */
     struct seqset kept;     /* the places that the copy contains */
     uint64_t phase;         /* enum repair_phase */

@@ -198,6 +198,14 @@ bool copy_omit(struct node *node, uint16_t queue, uint64_t place)
 
 #define REPLACEMENT_OUTPUTS 7
 
+static void copy_undo(struct step *step, uint16_t queue, uint64_t place)
+{
+    struct node *node = step->node;
+    struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, place)};
+    producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
+    follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+}
+
 /* The messages from a replaced one on are not the leader's. They leave from the last one on, so that the numbers of
  * their producers stay right if the copy is interrupted. Those for which the step has no room leave later. */
 static void copy_truncate(struct step *step, uint16_t queue, uint64_t place)
@@ -205,10 +213,25 @@ static void copy_truncate(struct step *step, uint16_t queue, uint64_t place)
     struct node *node = step->node;
     for (uint64_t last = UINT64_MAX; last != place;) {
         last = step_has_room(step, 3 + REPLACEMENT_OUTPUTS) ? replica_last_place(node, queue) : place;
-        struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, last)};
-        producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
-        follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+        copy_undo(step, queue, last);
     }
+    struct position *stale = &as_follower(replica_at(node, queue))->repair.target;
+    if (replica_last_place(node, queue) < place)
+        stale->index = 0;
+    else if (stale->index == 0)
+        stale->index = place;
+}
+
+/* After an interruption, old messages must not stay behind new ones: as a leader, the replica would accept them again.
+ * It has acknowledged none of the new ones, so they leave too. False: this step can do no more. */
+static bool copy_finish_truncation(struct step *step, uint16_t queue, uint64_t place)
+{
+    while (place != 0 && replica_last_place(step->node, queue) >= place) {
+        if (!step_afford(step, 3))
+            return false;
+        copy_undo(step, queue, replica_last_place(step->node, queue));
+    }
+    return true;
 }
 
 /* The note is no part of the copy, so it leaves when the copy is complete. False: the memory is full. */
@@ -303,5 +326,5 @@ bool copy_clean_up(struct step *step, uint16_t queue)
         omap_remove(&node->pool.arena, &repair->kept.runs, first);
         repair->cursor = first + length;
     }
-    return !removes || copy_remove(step, queue, UINT64_MAX);
+    return removes ? copy_remove(step, queue, UINT64_MAX) : copy_finish_truncation(step, queue, repair->target.index);
 }
