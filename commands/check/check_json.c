@@ -5,6 +5,14 @@
 #include "commands/check/counterexample.h"
 #include "commands/replay/door.h"
 
+static bool group_may_skip(const struct scenario *scenario, uint32_t queue)
+{
+    for (uint32_t i = 0; scenario->queues[queue].is_log && i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
+            return true;
+    return false;
+}
+
 /* Whether a loss in its queue would be a violation. */
 static bool is_promised(const struct checked *checked, const struct scenario_expectation *expectation)
 {
@@ -13,7 +21,8 @@ static bool is_promised(const struct checked *checked, const struct scenario_exp
         g_autofree char *prefix = g_strconcat(subject, ".messages.", NULL);
         const struct oracle_queue *judged = &checked->shape->oracle_queue[queue];
         if (g_str_has_prefix(expectation->path, prefix))
-            return (judged->promised >> PROPERTY_DURABILITY & 1) != 0 && !judged->risks_early;
+            return (judged->promised >> PROPERTY_DURABILITY & 1) != 0 && !judged->risks_early &&
+                   !group_may_skip(checked->scenario, queue);
     }
     return false;
 }

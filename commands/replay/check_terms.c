@@ -39,6 +39,9 @@ uint32_t properties_without_faults(const struct scenario *scenario)
     uint32_t promised = shape->promised;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         promised &= shape->oracle_queue[queue].promised | shape->oracle.promised;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) /* a rebalance is enough to make it skip records */
+        if (scenario->consumers[i].member.new_group && scenario->consumers[i].member.resets_to_latest)
+            promised &= ~(UINT32_C(1) << PROPERTY_DURABILITY);
     shape_free(shape);
     return promised;
 }

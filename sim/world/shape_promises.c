@@ -374,7 +374,8 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
         queue->promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
     if (asked->second_hand)
         queue->promised &= ~of_publishes;
-    if (shape->queue[number].repeats_missed && (asked->question.suspicion || asked->question.power_loss))
+    bool lags = asked->question.crash && shape_checks(shape); /* a replica can reconnect only after the election */
+    if (shape->queue[number].repeats_missed && (asked->question.suspicion || asked->question.power_loss || lags))
         queue->promised &= ~(1u << PROPERTY_PREFETCH);
     if (shape->purpose == SHAPE_RUN)
         queue->promised |= oracle_rule_promises(rules);

@@ -222,6 +222,8 @@ static uint32_t member_denies(struct world_shape *shape, uint32_t client, uint32
     uint32_t denied = stable ? 0 : PROPERTIES_OF_OFFSETS;
     if (member_is_hasty(shape, &config->member) || !(of_group & BIT(SERVES)))
         denied |= BIT(DELIVERED);
+    if (config->member.begins_at_end && shape->queue[config->queue].topic.groups > 1)
+        denied |= BIT(FIFO); /* it can skip ahead of the others */
     return denied;
 }
 
