@@ -1,18 +1,21 @@
 ## Targets
 ##   make               build ./crashq
 ##   make demo          install the libraries, build, and run the example of README.md
-##   make install       install below PREFIX (and DESTDIR); `make uninstall` removes it
+##   make install       install the tuned program below PREFIX (and DESTDIR); `make uninstall` removes it
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
 ##   make transcripts   rewrite the transcripts of the protocol tests in tests/transcripts
-##   make test-long     the tests that take minutes: other compilers, aarch64 in qemu, theory
-##   make test-real     install RabbitMQ, NATS and Kafka into a cache, test `crashq live` with them, and `--on slurm` on a private Slurm
+##   make test-long     the tests of tests/long.txt, such as the outputs of all scenarios, the recordings and the theory
+##   make test-san      build with clang's sanitizers; run the unit tests, the scenarios and the corpus of each fuzz target
+##   make test-mutants  plant a few known bugs, which the commit chooses, and catch them
+##   make test-real     install RabbitMQ, NATS and Kafka into a cache, and test the commands for real brokers and programs
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
+##   make test-release  the tests before a release: aarch64, Slurm, Zabbix, long draws, fuzzing and the full static analyser
 ##   make lint          clang-format, clang-tidy, shellcheck, gofmt, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs. SAMPLE=80 SEED=1: drawn changes instead; LIMIT=60: seconds for each hunt
-##   make bench         measure the speed, also beside the release 5a858b3 and SPIN; `make benches` only builds the benchmarks
+##   make bench         measure the tuned program, also beside the last release and SPIN; `make benches` only builds the benchmarks
 ##   make bench-live    measure the clients of `crashq live` on real brokers
 ##   make answers       test the figures in the answers of scenarios/questions
 ##   make studies       repeat scenarios/studies, with their figures and numbers
@@ -23,7 +26,7 @@
 ##   PREFIX=/usr/local, DESTDIR, CC, CFLAGS, CPPFLAGS, LDFLAGS   as usual
 ##   MODE=release       or debug, or san (sanitizers; also SAN=1)
 ##   EXTRA=             more compiler flags, such as EXTRA=-march=native
-##   LTO=1              0: no optimisation across files and by a profile: a change builds in seconds, and runs are slower
+##   LTO=1              0: `make install`, `make deb` and `make bench` use the plain program instead of the tuned one
 ##   WERROR=0           1: warnings are errors, as in CI and in the other modes
 ##   JOBS=              cores for builds and tests (default: all)
 ##   V=0                1: print the commands
@@ -42,9 +45,9 @@ MODE := san
 endif
 BUILD ?= build/$(MODE)
 
-CFLAGS_release := -O2 -g
+CFLAGS_release := -O2 -g1
 CFLAGS_debug   := -O0 -g3
-CFLAGS_san     := -O1 -g3 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+CFLAGS_san     := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 LDFLAGS_san    := -fsanitize=address,undefined
 CFLAGS_fuzz    := -O1 -g -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined
 LDFLAGS_fuzz   := -fsanitize=fuzzer,address,undefined
@@ -88,12 +91,15 @@ ARCHIVES := $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(call LIB,$(room))
 
 TESTS   := $(wildcard tests/*/test_*.c)
 TEST_BINS := $(patsubst tests/%.c,$(BUILD)/tests/%,$(TESTS))
+# These replace parts of crashq, so they cannot share the program of their folder.
+LONE_TESTS := tests/sim_scenario/test_alone.c tests/sim_check/test_by_hand.c
+JOINT_TESTS := $(filter-out $(LONE_TESTS),$(TESTS))
 BENCHES := $(patsubst tests/bench/%.c,$(BUILD)/tests/bench/%,$(wildcard tests/bench/bench_*.c))
 FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz/fuzz_*.c))
-SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/support/*.c)) $(HOST:%.c=$(BUILD)/%.o)
+SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c))) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -122,21 +128,33 @@ LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) 
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
 MAIN_OBJ := $(BUILD)/commands/program/main.o $(HOST:%.c=$(BUILD)/%.o)
 
-# from the same objects as the tests
-$(BUILD)/crashq-plain $(if $(TUNED),,$(BUILD)/crashq): $(MAIN_OBJ) $(ARCHIVES)
+$(BUILD)/crashq: $(MAIN_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM)
 
+# The program that is installed and measured.
+FASTEST := $(BUILD)$(if $(TUNED),/tuned)/crashq
+
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
+
+# The tests of a folder are one program, which has the name of each test as a hard link (tests/support/suite.c).
+$(JOINT_TESTS:%.c=$(BUILD)/%.o): ALL_CPPFLAGS += -Dmain=main_$(basename $(@F))
+define suite
+$(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)%,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) $(ARCHIVES)
+	$$(call LINK_PROGRAM,-rdynamic) $$(TEST_LIBS) -lm
+$(patsubst %.c,$(BUILD)/%,$(filter $(1)%,$(JOINT_TESTS))): $(BUILD)/$(1)suite
+	@ln -f $$< $$@
+endef
+$(foreach folder,$(sort $(dir $(JOINT_TESTS))),$(eval $(call suite,$(folder))))
 
 # all of sim/scenario links without the folders above it
 $(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o $(call OBJ,sim/scenario) $(HOST:%.c=$(BUILD)/%.o) \
 		$(foreach room,oracle detector contract base,$(call LIB,models/$(room)))
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) $^ -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its toy replaces sim/world, which the tables of the program would bring back
 $(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o,$(SUPPORT_OBJ)) $(ARCHIVES)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) $(TEST_LIBS) -lpthread -lm
+	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
@@ -154,7 +172,7 @@ setup:
 	@tests/setup test
 
 test: setup
-	@$(MAKE) $(PARALLEL) crashq $(BUILD)/crashq-plain tests
+	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
 
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
@@ -215,12 +233,12 @@ lint:
 
 bench:
 	@tests/setup test bench
-	@$(MAKE) $(PARALLEL) crashq benches
+	@$(MAKE) $(PARALLEL) $(FASTEST) benches
 	@for b in $(BENCHES); do $$b || exit 1; done
-	@tests/bench/compare $(BUILD)
+	@tests/bench/compare $(dir $(FASTEST))
 	@tests/setup live
-	@tests/amqp/bench $(BUILD)
-	@tests/clients/measure $(BUILD) speed
+	@tests/amqp/bench $(dir $(FASTEST))
+	@tests/clients/measure $(dir $(FASTEST)) speed
 
 mutants: setup
 	@tests/mutants/run $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(LIMIT),--seconds $(LIMIT))

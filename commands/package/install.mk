@@ -13,15 +13,15 @@ DESCRIBED  = man:man/man1/crashq.1 completion:bash-completion/completions/crashq
 
 install:
 	@tests/setup build
-	@$(MAKE) $(PARALLEL) $(BUILD)/crashq
-	@install -D $(BUILD)/crashq "$(ROOT)/bin/crashq" || \
+	@$(MAKE) $(PARALLEL) $(FASTEST)
+	@install -D $(FASTEST) "$(ROOT)/bin/crashq" || \
 	  { echo 'Use "sudo make install", or "make install PREFIX=~/.local".' >&2; exit 1; }
 	@set -e; umask 022; share="$(ROOT)/share"; \
 	for file in $(DATA_FILES); do install -D -m 644 $$file "$$share/crashq/$$file"; done; \
 	for file in $(DOC_FILES); do install -D -m 644 $$file "$$share/doc/crashq/$$file"; done; \
 	for link in $(DOC_LINKS); do ln -sfn ../../crashq/$$link "$$share/doc/crashq/$$link"; done; \
 	for pair in $(DESCRIBED); do \
-	  file="$$share/$${pair#*:}"; mkdir -p "$${file%/*}"; $(BUILD)/crashq describe $${pair%:*} >"$$file"; \
+	  file="$$share/$${pair#*:}"; mkdir -p "$${file%/*}"; $(FASTEST) describe $${pair%:*} >"$$file"; \
 	done
 	@echo "Installed $(ROOT)/bin/crashq. To start: crashq example"
 
