@@ -27,12 +27,14 @@
 ##   MODE=release       or debug, or san (sanitizers; also SAN=1)
 ##   EXTRA=             more compiler flags, such as EXTRA=-march=native
 ##   LTO=1              0: `make install`, `make deb` and `make bench` use the plain program instead of the tuned one
+##   PCH=1              0: gcc does not precompile glib.h, which suits ccache
 ##   WERROR=0           1: warnings are errors, as in CI and in the other modes
 ##   JOBS=              cores for builds and tests (default: all)
 ##   V=0                1: print the commands
 MODE   ?= release
 SAN    ?= 0
 LTO    ?= 1
+PCH    ?= 1
 V      ?= 0
 JOBS   ?= $(shell nproc)
 
@@ -71,8 +73,9 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/check
-HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c)))))
-HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/experiment# tuned by a profile
+OUTER := commands/supervisor commands/brokers commands/programs# behind the wall
+HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c)))))
+HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/study/experiment# tuned by a profile
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats rdkafka
 LIBS_TESTS  := cmocka
 
@@ -83,6 +86,9 @@ TEST_LIBS  = $(shell pkg-config --libs $(LIBS_TESTS) 2>/dev/null)
 # ---- nothing below here needs an edit to add a file ----
 
 HOST := $(wildcard models/base/host*.c)# what the pure zone asks of its host: linked beside the archives
+# The lab has only weak references to the folders behind the wall, and those draw nothing from an archive.
+OUTER_COMMANDS := $(wildcard $(OUTER:%=%/*/command_*.c))
+OUTER_ROWS     := $(wildcard $(OUTER:%=%/*/row_*.c))
 SRC  = $(filter-out $(HOST),$(wildcard $(1)/*.c))
 OBJ  = $(patsubst %.c,$(BUILD)/%.o,$(call SRC,$(1)))
 LIB  = $(BUILD)/lib$(subst /,_,$(1)).a
@@ -96,7 +102,7 @@ LONE_TESTS := tests/sim_scenario/test_alone.c tests/sim_check/test_by_hand.c
 JOINT_TESTS := $(filter-out $(LONE_TESTS),$(TESTS))
 BENCHES := $(patsubst tests/bench/%.c,$(BUILD)/tests/bench/%,$(wildcard tests/bench/bench_*.c))
 FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz/fuzz_*.c))
-SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c))) $(HOST:%.c=$(BUILD)/%.o)
+SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)) $(OUTER_ROWS)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
 .PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
@@ -117,8 +123,17 @@ $(call LIB,$(1)): $(call OBJ,$(1))
 endef
 $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(eval $(call archive,$(room)))))
 
-$(foreach room,$(HOSTED),$(call OBJ,$(room))): ALL_CPPFLAGS += $(PKG_CFLAGS)
+HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
+$(HOSTED_OBJ): ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
+
+# Reading glib.h is a third of the work for a file outside the pure zone.
+ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
+$(HOSTED_OBJ): private ALL_CPPFLAGS += -I$(BUILD)/pch -include glib.h
+$(HOSTED_OBJ): | $(BUILD)/pch/glib.h.gch
+$(BUILD)/pch/glib.h.gch:
+	@mkdir -p $(@D); echo '#include <glib.h>' | $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -x c-header - -o $@
+endif
 
 $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
@@ -126,13 +141,18 @@ $(BUILD)/%.o: %.c
 
 LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
-MAIN_OBJ := $(BUILD)/commands/program/main.o $(HOST:%.c=$(BUILD)/%.o)
+MAIN_OBJ := $(patsubst %.c,$(BUILD)/%.o,commands/cli/main.c $(HOST) $(OUTER_ROWS) $(OUTER_COMMANDS))
 
 $(BUILD)/crashq: $(MAIN_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM)
 
+# The four main uses alone, for tests/house/check_wall.
+$(BUILD)-lab/crashq: $(filter-out $(foreach folder,$(OUTER),$(BUILD)/$(folder)/% $(basename $(call LIB,$(folder)))%),$(MAIN_OBJ) $(ARCHIVES))
+	@mkdir -p $(@D)
+	$(call LINK_PROGRAM)
+
 # The program that is installed and measured.
-FASTEST := $(BUILD)$(if $(TUNED),/tuned)/crashq
+FASTEST := $(BUILD)$(if $(TUNED),-tuned)/crashq
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
@@ -153,15 +173,15 @@ $(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its toy replaces sim/world, which the tables of the program would bring back
-$(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o,$(SUPPORT_OBJ)) $(ARCHIVES)
+$(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o %/row_judge.o,$(SUPPORT_OBJ)) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
 
 # `crashq --version` names the commit. The stamp changes only with it.
-$(BUILD)/commands/program/main.o: ALL_CPPFLAGS += -DCRASHQ_COMMIT='"$(COMMIT)"'
-$(BUILD)/commands/program/main.o: $(BUILD)/commit
+$(BUILD)/commands/cli/main.o: private ALL_CPPFLAGS += -DCRASHQ_COMMIT='"$(COMMIT)"'
+$(BUILD)/commands/cli/main.o: $(BUILD)/commit
 $(BUILD)/commit: always
 	@mkdir -p $(@D); echo '$(COMMIT)' | cmp -s - $@ || echo '$(COMMIT)' >$@
 
@@ -172,7 +192,7 @@ setup:
 	@tests/setup test
 
 test: setup
-	@$(MAKE) $(PARALLEL) crashq tests
+	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
 
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
@@ -234,7 +254,7 @@ lint:
 bench:
 	@tests/setup test bench
 	@$(MAKE) $(PARALLEL) $(FASTEST) benches
-	@for b in $(BENCHES); do $$b || exit 1; done
+	@for b in $(BENCHES); do CRASHQ=$(abspath $(FASTEST)) $$b || exit 1; done
 	@tests/bench/compare $(dir $(FASTEST))
 	@tests/setup live
 	@tests/amqp/bench $(dir $(FASTEST))

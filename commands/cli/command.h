@@ -31,6 +31,9 @@ struct option_row {
     const char *(*word_at)(size_t index); /* optional: the values that bash completes; NULL after the last one */
 };
 
+struct request;
+struct scenario;
+
 struct command {
     const char *name;
     const char *line;  /* for the list of commands; NULL: the command is hidden */
@@ -42,6 +45,11 @@ struct command {
     int (*run)(const void *options); /* returns the exit status */
     int (*refuse)(void);             /* optional: the exit status of a wrong command line, instead of EXIT_USAGE */
     bool only_prints;                /* it ends when the reader of its output has left */
+    /* Optional: performs the command with the runs of its shards, for `crashq merge`. */
+    int (*merge)(const struct request *request);
+    /* Optional: the problem of a file that a scenario names and only this command reads, for `crashq validate`. The
+     * caller frees it. NULL: there is none. */
+    char *(*file_problem)(const struct scenario *scenario);
 };
 
 /* Parses the words after the name of the command, and runs it or prints its help. Returns the exit status. */

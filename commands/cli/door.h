@@ -5,6 +5,7 @@
 #include "commands/cli/build_id.h"
 #include "commands/cli/cli.h"
 #include "commands/cli/command.h"
+#include "commands/cli/commands.h"
 #include "commands/cli/parallel.h"
 #include "commands/cli/process.h"
 #include "commands/cli/request.h"

@@ -27,6 +27,7 @@ $(BUILD)/tuned/trained: $(COUNTING_OBJ) commands/package/train | $(BUILD)/tuned/
 $(TUNED_OBJ): $(BUILD)/tuned/%.o: %.c $(BUILD)/tuned/trained
 	$(if $(filter 1,$(V)),,@echo "  CC    $< (tuned)"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(BY_PROFILE) -c $< -o $@
 
-$(BUILD)/tuned/crashq: $(MAIN_OBJ) $(TUNED_OBJ) $(COLD_ARCHIVES)
+$(FASTEST): $(MAIN_OBJ) $(TUNED_OBJ) $(COLD_ARCHIVES)
+	@mkdir -p $(@D)
 	$(call LINK_PROGRAM,$(BY_PROFILE))
-	@ln -sfn ../tests $(@D)/tests # so that the benchmarks take this folder for a build
+	@ln -sfn ../$(notdir $(BUILD))/tests $(@D)/tests # so that the benchmarks take this folder for a build

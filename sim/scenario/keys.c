@@ -104,7 +104,7 @@ const struct key keys[] = {
     {IN_SCENARIO, "expect", KEY_NAMED, .inner = IN_EXPECT, .line = "conditions on measures, such as {lost: 0}",
      .not_drawn = "the promised properties judge a drawn scenario"},
     {IN_SCENARIO, "check", KEY_MAP, FIELD(scenario, check), .inner = IN_CHECK, .optional = true,
-     .line = "bounds of 'crashq check'", .range = "-" /* see commands/search/draw_checks.c */},
+     .line = "bounds of 'crashq check'", .range = "-" /* see commands/lab/search/draw_checks.c */},
     {IN_SCENARIO, "program", KEY_MAP, .inner = IN_PROGRAM, .optional = true,
      .line = "how 'crashq serve' judges the real program", .not_drawn = "a hunt has no real program"},
     {IN_SCENARIO, "variants", KEY_NAMED, .inner = IN_SCENARIO,

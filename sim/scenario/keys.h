@@ -88,8 +88,8 @@ struct key {
     const char *with;       /* "active|passive": needs this `replication`, or one of these keys beside it */
     const char *fallback;   /* default, as written in a file; NULL: none, or computed by the section */
     const char *line;
-    /* The values that `hunt --swarm` draws (commands/search/range.h). NAMED, LIST: the number of entries. NULL: they
-     * follow from the shape and the default. */
+    /* The values that `hunt --swarm` draws (commands/lab/search/range.h). NAMED, LIST: the number of entries. NULL:
+     * they follow from the shape and the default. */
     const char *range;
     const char *not_drawn; /* why the swarm leaves out this key and those below it; NULL: it takes part */
 };

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "commands/amqp/fields.h"
+#include "commands/programs/amqp/fields.h"
 #include "models/base/check.h"
 #include "tests/bench/bench.h"
 

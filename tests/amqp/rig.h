@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "commands/amqp/state.h"
+#include "commands/programs/amqp/state.h"
 #include "models/base/host.h"
 #include "models/broker/broker.h"
 

@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-#include "commands/import/door.h"
+#include "commands/brokers/import/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

@@ -8,8 +8,8 @@
 
 #include <string.h>
 
-#include "commands/audit/edit.h"
-#include "commands/audit/runner.h"
+#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/runner.h"
 #include "sim/scenario/load.h"
 
 enum { CASES_MAX = 4 };

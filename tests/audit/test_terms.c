@@ -1,6 +1,6 @@
 /* Each change that a plan simulates stands in its files, in the terms of its broker. These tests simulate nothing. */
-#include "commands/audit/gate.h"
-#include "commands/audit/plan.h"
+#include "commands/brokers/audit/gate.h"
+#include "commands/brokers/audit/plan.h"
 #include "sim/scenario/profile.h"
 #include "tests/audit/audited.h"
 

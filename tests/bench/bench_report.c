@@ -40,11 +40,8 @@ int main(void)
 {
     g_autofree char *self = g_file_read_link("/proc/self/exe", NULL), *directory = g_dir_make_tmp(NULL, NULL);
     CHECK(self != NULL && directory != NULL);
-    g_autofree char *crashq = g_canonicalize_filename("../../../tuned/crashq", self);
-    if (!g_file_test(crashq, G_FILE_TEST_EXISTS)) {
-        g_free(crashq);
-        crashq = g_canonicalize_filename("../../../crashq", self);
-    }
+    const char *named = g_getenv("CRASHQ"); /* the absolute path of another program than that of this build */
+    g_autofree char *crashq = g_canonicalize_filename(named != NULL ? named : "../../../crashq", self);
     g_autofree char *file = g_build_filename(directory, "long.yaml", NULL), *json = NULL, *page = NULL, *problem = NULL;
     CHECK(g_file_set_contents(file, scenario, -1, NULL));
     double run_s = command_run(directory, (char *[]){crashq, "run", file, "--json", "--quiet", NULL}, &json);

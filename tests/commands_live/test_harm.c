@@ -2,9 +2,9 @@
 #include "tests/sim_scenario/loaded.h"
 
 #include "analysis/report/door.h"
-#include "commands/experiment/door.h"
-#include "commands/live/broker.h"
-#include "commands/live/live_runs.h"
+#include "commands/brokers/live/broker.h"
+#include "commands/brokers/live/live_runs.h"
+#include "commands/study/experiment/door.h"
 
 enum { NODE, PRODUCER, CONSUMER };
 

@@ -5,9 +5,9 @@
 
 #include "analysis/measures/agreement.h"
 #include "analysis/measures/expect.h"
-#include "commands/live/broker.h"
-#include "commands/live/judge.h"
-#include "commands/live/tally.h"
+#include "commands/brokers/live/broker.h"
+#include "commands/brokers/live/judge.h"
+#include "commands/brokers/live/tally.h"
 
 enum { NODE, PRODUCER, CONSUMER };
 

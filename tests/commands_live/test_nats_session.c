@@ -7,7 +7,7 @@
 
 #include <nats/nats.h>
 
-#include "commands/live/cluster.h"
+#include "commands/brokers/live/cluster.h"
 
 #define PORT 4222
 #define PATIENCE_S 20

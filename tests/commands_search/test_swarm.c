@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
-#include "commands/search/guide.h"
-#include "commands/search/range.h"
-#include "commands/search/swarm.h"
+#include "commands/lab/search/guide.h"
+#include "commands/lab/search/range.h"
+#include "commands/lab/search/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/tables.h"
 #include "sim/scenario/yaml_tree.h"

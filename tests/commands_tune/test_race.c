@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "commands/tune/race.h"
+#include "commands/lab/tune/race.h"
 
 /* INFINITY puts the entrant out. */
 typedef double value_of(guint entrant, guint seed, GRand *dice);

@@ -1,7 +1,7 @@
 /* A file of alert rules: any text gives rules or problems. The text also serves as a query. */
 #include <string.h>
 
-#include "commands/monitor/door.h"
+#include "commands/brokers/monitor/door.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,8 +2,8 @@
  * fits into a message. */
 #include <string.h>
 
-#include "commands/amqp/bodies.h"
-#include "commands/amqp/limits.h"
+#include "commands/programs/amqp/bodies.h"
+#include "commands/programs/amqp/limits.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

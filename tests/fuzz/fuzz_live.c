@@ -4,9 +4,9 @@
 
 #include "analysis/story/live_history.h"
 #include "analysis/story/trace_formats.h"
-#include "commands/live/kafka.h"
-#include "commands/live/prediction.h"
-#include "commands/trace/door.h"
+#include "commands/brokers/live/kafka.h"
+#include "commands/brokers/live/prediction.h"
+#include "commands/study/trace/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

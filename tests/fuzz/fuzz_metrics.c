@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "commands/monitor/door.h"
+#include "commands/brokers/monitor/door.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "analysis/report/door.h"
-#include "commands/test/test_result.h"
-#include "commands/trial/run_story.h"
+#include "commands/programs/test/test_result.h"
+#include "commands/programs/trial/run_story.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,9 +2,9 @@
  * separated by form feeds. It also serves as the output of squeue. fuzz_seed_journal.c covers the records of runs. */
 #include <string.h>
 
-#include "commands/folder/door.h"
-#include "commands/shards/door.h"
-#include "commands/shards/slurm_tools.h"
+#include "commands/study/folder/door.h"
+#include "commands/study/shards/door.h"
+#include "commands/study/shards/slurm_tools.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "commands/monitor/door.h"
+#include "commands/brokers/monitor/door.h"
 #include "sim/run/simulator.h"
 #include "tests/support/small_scenario.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "commands/monitor/door.h"
+#include "commands/brokers/monitor/door.h"
 
 #define NODE "rabbitmq_identity_info 1\n"
 #define READY "rabbitmq_queue_messages_ready"

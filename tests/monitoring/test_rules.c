@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "commands/monitor/door.h"
+#include "commands/brokers/monitor/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "analysis/story/trace_formats.h"
-#include "commands/trace/door.h"
+#include "commands/study/trace/door.h"
 #include "sim/scenario/load.h"
 
 /* Messages reach the followers every 100 ms, so the crash of a leader loses the newest ones. */

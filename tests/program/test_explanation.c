@@ -8,8 +8,8 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "commands/experiment/door.h"
-#include "commands/trace/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/trace/door.h"
 #include "models/broker/broker.h"
 #include "sim/scenario/load.h"
 

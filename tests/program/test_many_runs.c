@@ -7,8 +7,8 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
-#include "commands/experiment/experiment.h"
-#include "commands/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/door.h"
 #include "sim/scenario/load.h"
 
 static const char lossy[] = "duration: 5s\n"

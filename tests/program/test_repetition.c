@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "commands/experiment/proof.h"
-#include "commands/experiment/struck.h"
+#include "commands/study/experiment/proof.h"
+#include "commands/study/experiment/struck.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "commands/experiment/run_record.h"
-#include "commands/folder/door.h"
-#include "commands/folder/seed_journal.h"
+#include "commands/study/experiment/run_record.h"
+#include "commands/study/folder/door.h"
+#include "commands/study/folder/seed_journal.h"
 #include "sim/scenario/load.h"
 
 static const struct output_options resuming = {.resume = TRUE, .quiet = TRUE};

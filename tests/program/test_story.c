@@ -1,6 +1,6 @@
 /* The events of a run in words: the story of a message, the reason of its loss, and the frames on their way. */
-#include "commands/experiment/experiment.h"
-#include "commands/trace/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/door.h"
 #include "models/base/units.h"
 #include "tests/program/recorded_trace.h"
 

@@ -1,5 +1,5 @@
 /* The formats of a trace: valid JSON, and a diagram in which no text hides another one. */
-#include "commands/trace/door.h"
+#include "commands/study/trace/door.h"
 #include "models/base/units.h"
 #include "tests/program/json_text.h"
 #include "tests/program/recorded_trace.h"

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "analysis/report/door.h"
-#include "commands/check/checked.h"
 #include "commands/cli/door.h"
-#include "commands/run/tell.h"
+#include "commands/lab/check/checked.h"
+#include "commands/lab/run/tell.h"
 #include "models/broker/broker.h"
 #include "sim/scenario/load.h"
 

@@ -12,8 +12,9 @@
 
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
-#include "commands/experiment/door.h"
-#include "commands/serve/stage.h"
+#include "commands/programs/conduct/door.h"
+#include "commands/programs/serve/stage.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
 #include "sim/scenario/load.h"

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "commands/cli/door.h"
-#include "commands/serve/control.h"
-#include "commands/serve/port.h"
+#include "commands/programs/serve/control.h"
+#include "commands/programs/serve/port.h"
 
 static uid_t disguise;
 

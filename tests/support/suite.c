@@ -1,5 +1,5 @@
 /* The main() of a program that holds all tests of a folder. The Makefile renames the main() of test_NAME.c to
- * main_test_NAME(), and links the program under the name of each test. So each file still runs in a process of its own. */
+ * main_test_NAME(), and links the program under the name of each test. So each file runs in its own process. */
 #include <dlfcn.h>
 #include <glib.h>
 

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "commands/serve/door.h"
-#include "commands/test/needs.h"
-#include "commands/test/plan.h"
+#include "commands/programs/serve/door.h"
+#include "commands/programs/test/needs.h"
+#include "commands/programs/test/plan.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

@@ -1,0 +1,189 @@
+/* The prices of the steps of a plan, and their settings in the words of the broker. A price that depends on the input
+ * comes from a comparison of the scenarios before and after the plan, so it also names side effects. */
+#include <math.h>
+
+#include "analysis/text/words.h"
+#include "commands/brokers/audit/plan.h"
+#include "commands/brokers/audit/rewrite.h"
+
+#define SLOWER_MIN 1.1
+
+/* ---- texts that hold for some queues of a step ---- */
+
+struct remarks {
+    GPtrArray *texts;   /* in the order of their first use */
+    GHashTable *queues; /* text -> names */
+};
+
+static struct remarks remarks_new(void)
+{
+    return (struct remarks){g_ptr_array_new(),
+                            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_ptr_array_unref)};
+}
+
+/* Empties `texts`. */
+static void remarks_take(struct remarks *remarks, GPtrArray *texts, const char *queue)
+{
+    for (guint i = 0; i < texts->len; i++) {
+        GPtrArray *names = g_hash_table_lookup(remarks->queues, texts->pdata[i]);
+        if (names == NULL) {
+            char *text = g_strdup(texts->pdata[i]);
+            g_ptr_array_add(remarks->texts, text);
+            g_hash_table_insert(remarks->queues, text, names = g_ptr_array_new());
+        }
+        if (names->len == 0 || names->pdata[names->len - 1] != queue)
+            g_ptr_array_add(names, (char *)queue);
+    }
+    g_ptr_array_set_size(texts, 0);
+}
+
+/* A text that does not hold for all `queues` begins with their names. */
+static void remarks_finish(struct remarks *remarks, guint queues, GPtrArray *lines)
+{
+    for (guint i = 0; i < remarks->texts->len; i++) {
+        const GPtrArray *names = g_hash_table_lookup(remarks->queues, remarks->texts->pdata[i]);
+        g_autofree char *some = names->len < queues ? names_words(names, 3) : NULL;
+        g_ptr_array_add(lines, some != NULL ? g_strconcat(some, ": ", remarks->texts->pdata[i], NULL)
+                                            : g_strdup(remarks->texts->pdata[i]));
+    }
+    g_ptr_array_unref(remarks->texts);
+    g_hash_table_unref(remarks->queues);
+}
+
+/* ---- settings ---- */
+
+static bool is_of_broker(const struct scenario *scenario, const char *title)
+{
+    return scenario->profile != NULL && g_str_equal(scenario->profile->title, title);
+}
+
+void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts)
+{
+    if (plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, remedy)) {
+        const GArray *lines = plan->rewrite->queues[queue].lines;
+        for (guint i = 0; i < lines->len; i++)
+            if (g_array_index(lines, struct rewrite_line, i).remedy == remedy)
+                g_ptr_array_add(texts, g_strdup(g_array_index(lines, struct rewrite_line, i).text));
+        return;
+    }
+    const GArray *changes = plan->intended->changes[queue];
+    for (guint i = 0; i < changes->len; i++) {
+        const struct setup_change *change = &g_array_index(changes, struct setup_change, i);
+        g_autofree char *text =
+            change->remedy == remedy ? remedy_setting_text(plan->intended->scenario, change->set) : NULL;
+        if (text != NULL && !g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
+            g_ptr_array_add(texts, g_steal_pointer(&text));
+    }
+}
+
+/* ---- prices ---- */
+
+static bool replicates(unsigned remedy)
+{
+    return remedy_is_in(remedies_named("quorum followers"), remedy);
+}
+
+static void text_add(GPtrArray *texts, bool holds, const char *text)
+{
+    if (holds)
+        g_ptr_array_add(texts, g_strdup(text));
+}
+
+/* The features that a queue loses with its type. `own`: all its remedies. */
+static void side_effects_add(GPtrArray *texts, const struct scenario_queue *before, const struct scenario_queue *after,
+                             remedy_set own)
+{
+    if (before->priorities > 1 && before->priorities != UINT32_MAX && after->priorities == UINT32_MAX)
+        g_ptr_array_add(texts, g_strdup_printf("its %u priorities become two: up to 4, and above", before->priorities));
+    else if (before->priorities > 1 && after->priorities <= 1)
+        g_ptr_array_add(texts, g_strdup_printf("it loses its %u priorities", before->priorities));
+    if (after->delivery_limit > 0 && (before->delivery_limit == 0 || after->delivery_limit < before->delivery_limit))
+        g_ptr_array_add(texts,
+                        g_strdup_printf("a message is %s after %u failed deliveries",
+                                        after->rules.dead_letters != DEAD_LETTERS_NONE ? "dead-lettered" : "dropped",
+                                        after->delivery_limit));
+    text_add(texts, !before->durable && after->durable && !after->in_memory && (own & remedies_named("durable")) == 0,
+             "it becomes durable, and stays after a restart");
+    text_add(texts,
+             before->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER && after->rules.overflow != before->rules.overflow,
+             "a full queue rejects a publish without a dead letter");
+    text_add(texts, before->rules.dead_letters != DEAD_LETTERS_NONE && after->rules.dead_letters == DEAD_LETTERS_NONE,
+             "it loses its dead letters");
+    if (before->rules.has_ttl != after->rules.has_ttl && (own & remedies_named("no-ttl")) == 0)
+        text_add(texts, true, after->rules.has_ttl ? "another policy gives it a TTL" : "it loses its TTL");
+    bool limited = after->rules.has_max_length || after->rules.has_max_bytes;
+    if ((before->rules.has_max_length || before->rules.has_max_bytes) != limited &&
+        (own & remedies_named("no-limit")) == 0)
+        text_add(texts, true, limited ? "another policy gives it a length limit" : "it loses its length limit");
+}
+
+static bool needs_declaration(const struct plan *plan, const struct audit *audit, unsigned remedy, uint32_t queue)
+{
+    const struct scenario *scenario = audit->input.scenario;
+    const struct scenario_queue *before = &scenario->queues[queue], *after = &plan->intended->scenario->queues[queue];
+    for (guint i = 0; plan->rewrite != NULL && i < plan->rewrite->queues[queue].lines->len; i++) {
+        const struct rewrite_line *line = &g_array_index(plan->rewrite->queues[queue].lines, struct rewrite_line, i);
+        if (line->remedy == remedy && line->declares)
+            return true;
+    }
+    if (plan->rewrite != NULL || scenario->profile == NULL || !remedy_is_in(remedies_named("quorum durable"), remedy))
+        return false;
+    return before->durable != after->durable || before->in_memory != after->in_memory ||
+           (is_of_broker(scenario, "RabbitMQ") && before->quorum != after->quorum);
+}
+
+/* The first trial of a table is that without a failure. */
+static void latency_price_add(struct plan_step *step, const struct plan *plan, const struct audit *audit)
+{
+    double before_s = 1, after_s = SLOWER_MIN;
+    bool slower = false;
+    for (guint i = 0; i < step->queues->len; i++) {
+        uint32_t queue = g_array_index(step->queues, uint32_t, i);
+        double from_s = table_cell(audit->table, 0, queue)->confirm_s,
+               to_s = table_cell(plan->table, 0, queue)->confirm_s;
+        if (!(from_s > 0 && to_s / from_s > after_s / before_s))
+            continue;
+        before_s = from_s;
+        after_s = to_s;
+        slower = true;
+    }
+    if (slower)
+        g_ptr_array_add(step->prices,
+                        g_strdup_printf("a confirm takes %.2g ms instead of %.2g ms, so a producer that waits for each "
+                                        "one sends %.0f %% fewer messages",
+                                        1e3 * after_s, 1e3 * before_s, 100 - 100 * before_s / after_s));
+}
+
+static void step_describe(struct plan_step *step, const struct plan *plan, const struct audit *audit)
+{
+    const struct scenario *before = audit->input.scenario, *after = plan_setup(plan)->scenario;
+    struct remarks prices = remarks_new(), settings = remarks_new();
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    if (replicates(step->remedy) && after->node_count > before->node_count)
+        g_ptr_array_add(step->prices,
+                        g_strdup_printf("%u more node%s, %u in all", after->node_count - before->node_count,
+                                        plural_ending(after->node_count - before->node_count), after->node_count));
+    for (guint i = 0; i < step->queues->len; i++) {
+        uint32_t queue = g_array_index(step->queues, uint32_t, i);
+        text_add(texts, needs_declaration(plan, audit, step->remedy, queue),
+                 "the queue must be emptied, deleted and declared anew, also by the clients that declare it");
+        if (replicates(step->remedy))
+            side_effects_add(texts, &before->queues[queue], &after->queues[queue],
+                             setup_remedies(plan->intended, queue));
+        remarks_take(&prices, texts, before->queues[queue].name);
+        plan_settings_add(plan, step->remedy, queue, texts);
+        remarks_take(&settings, texts, before->queues[queue].name);
+    }
+    remarks_finish(&prices, step->queues->len, step->prices);
+    remarks_finish(&settings, step->queues->len, step->settings);
+    if (remedies[step->remedy].slows)
+        latency_price_add(step, plan, audit);
+    g_ptr_array_add(step->prices, g_strdup(remedies[step->remedy].price));
+}
+
+void plan_describe(struct plan *plan, const struct audit *audit)
+{
+    for (guint i = 0; i < plan->steps->len; i++)
+        step_describe(&g_array_index(plan->steps, struct plan_step, i), plan, audit);
+    plan_files_add(plan, audit);
+}

@@ -1,0 +1,61 @@
+/* One failure against one setup. */
+#ifndef CRASHQ_AUDIT_TRIAL_H
+#define CRASHQ_AUDIT_TRIAL_H
+
+#include "commands/brokers/audit/failures.h"
+#include "commands/brokers/audit/harm.h"
+#include "commands/brokers/audit/runner.h"
+#include "commands/brokers/audit/setup.h"
+#include "commands/cli/door.h"
+
+struct audit_case {
+    struct trial *trial;
+    char *file; /* "pause-n2-backlog.yaml" */
+    uint32_t node;
+    bool backlog;
+    bool unsynced; /* no queue has an fsync; only the losses of those without one of their own count */
+    char *evidence;
+    int status;    /* enum exit_status of its worst run */
+    char *problem; /* why that is not EXIT_HELD */
+    guint64 problem_seed;
+};
+
+struct audit_figure {
+    double value;  /* NAN: not measured */
+    bool at_least; /* an outage lasted to the end of the load */
+    const struct audit_case *source;
+    guint64 seed;
+};
+
+struct cell {
+    struct audit_figure figures[HARMS];
+    double confirm_s; /* the median time until a confirm, in the slowest case without a backlog */
+};
+
+struct trial {
+    const struct standard_failure *failure;
+    const struct setup *setup;
+    struct audit_case *cases;
+    guint case_count;
+    struct cell *cells; /* by queue */
+    bool finished;
+    bool sound; /* no case has a problem */
+};
+
+static inline bool queue_is_unsynced(const struct scenario *scenario, uint32_t queue)
+{
+    return scenario->queues[queue].fsync == FSYNC_NEVER || scenario->queues[queue].fsync == FSYNC_BACKGROUND;
+}
+
+/* cases.c */
+struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
+/* A trial with one case: that of `like`, in another setup. `loser` is the queue whose losses it must show, if any. */
+struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t loser);
+void trial_free(struct trial *trial);
+/* The scenario of a case. The caller frees it. */
+struct tree_node *audit_case_tree(const struct audit_case *one);
+
+/* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
+bool trials_run(const GPtrArray *trials, struct runner *runner, const char *title);
+
+#endif

@@ -1,0 +1,47 @@
+#include "commands/brokers/live/broker.h"
+
+const struct live_broker *const live_brokers[] = {&live_rabbitmq, &live_nats, &live_kafka, NULL};
+
+struct body_head {
+    uint64_t sequence;
+    uint32_t producer, size_bytes;
+};
+static_assert(sizeof(struct body_head) == LIVE_BODY_MIN, "no padding in a payload");
+
+void installation_clear(struct installation *installation)
+{
+    g_free(installation->server);
+    g_free(installation->version);
+    g_free(installation->runtime);
+}
+
+int live_heartbeat_s(const struct scenario *scenario)
+{
+    return (int)MIN((scenario->client_detector.timeout_ns + NS_PER_S - 1) / NS_PER_S, UINT16_MAX);
+}
+
+void *live_body(const struct message *message, size_t *ret_bytes)
+{
+    *ret_bytes = MAX(message->size_bytes, LIVE_BODY_MIN);
+    struct body_head *head = memset(g_malloc(*ret_bytes), (uint8_t)message->body, *ret_bytes);
+    *head = (struct body_head){message->sequence, message->producer, message->size_bytes};
+    return head;
+}
+
+struct message live_body_read(const void *body, size_t bytes, uint32_t queue)
+{
+    struct message phantom = {.route = (uint16_t)queue};
+    struct body_head head;
+    if (bytes < sizeof head)
+        return phantom;
+    memcpy(&head, body, sizeof head);
+    if (bytes != MAX(head.size_bytes, LIVE_BODY_MIN))
+        return phantom;
+    struct message message = {.producer = head.producer,
+                              .sequence = head.sequence,
+                              .size_bytes = head.size_bytes,
+                              .body = message_body(head.producer, 0, head.sequence, head.size_bytes),
+                              .route = (uint16_t)queue};
+    g_autofree void *intact = live_body(&message, &bytes);
+    return memcmp(body, intact, bytes) == 0 ? message : phantom;
+}

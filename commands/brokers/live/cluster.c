@@ -1,0 +1,225 @@
+#include "commands/brokers/live/cluster.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "commands/brokers/live/client.h"
+#include "commands/brokers/live/program.h"
+#include "commands/brokers/live/sandbox.h"
+#include "models/base/bits.h"
+
+#define PROBE_EVERY_NS (50 * NS_PER_MS)
+#define STOP_PATIENCE_NS (60 * NS_PER_S)
+
+static char *node_home(uint32_t node)
+{
+    return g_strdup_printf(SANDBOX_HOME "/node%u", node + 1);
+}
+
+bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment)
+{
+    g_autofree char *log = g_strdup_printf(CLUSTER_LOG, node + 1);
+    lan_enter(&cluster->lan, node);
+    cluster->members[node].pid = program_start(argv, environment, log);
+    lan_enter(&cluster->lan, LAN_HUB);
+    return cluster->members[node].pid != 0 ||
+           live_fail(cluster->log, "cannot start %s: %s", argv[0], g_strerror(errno));
+}
+
+void cluster_kept(const struct cluster *cluster, const struct message *message)
+{
+    live_log_observe(cluster->log,
+                     &(struct observation){.kind = OBSERVE_RECOVERED, .queue = message->route, .message = *message});
+}
+
+void cluster_passed(const struct cluster *cluster, const struct message *message)
+{
+    live_log_observe(cluster->log,
+                     &(struct observation){.kind = OBSERVE_SETTLED, .queue = message->route, .message = *message});
+}
+
+/* Logs the message as it was before this death. */
+void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death)
+{
+    struct message message = {.producer = letter->producer, .sequence = letter->sequence, .route = death->queue};
+    if (death->count > 0 && death->queue < cluster->scenario->queue_count)
+        live_log_observe(
+            cluster->log,
+            &(struct observation){.kind = OBSERVE_DIED,
+                                  .reason = death->reason,
+                                  .queue = death->queue,
+                                  .message = live_letter(message, (uint16_t)(death->count - 1), death->origin)});
+}
+
+static bool client_start(struct cluster *cluster, uint32_t actor)
+{
+    pid_t pid = fork();
+    if (pid == 0) {
+        lan_enter(&cluster->lan, actor);
+        (cluster->log->by_library ? cluster->plan->broker->client_run : live_client_run)(cluster, actor);
+    }
+    cluster->members[actor].pid = MAX(pid, 0);
+    return pid > 0 || live_fail(cluster->log, "cannot start a client: %s", g_strerror(errno));
+}
+
+static void member_start(struct cluster *cluster, uint32_t actor)
+{
+    struct member *member = &cluster->members[actor];
+    if (member->started_ns != 0 && cluster->plan->shape->actors[actor].lane == 0)
+        live_log_observe(cluster->log, &(struct observation){.kind = OBSERVE_STARTED, .actor = (uint16_t)actor});
+    *member = (struct member){.started_ns = live_clock_ns(), .due_ns = member->due_ns};
+    if (cluster->plan->shape->actors[actor].lane > 0)
+        return; /* the process of the first lane has all partitions */
+    if (actor >= cluster->scenario->node_count) {
+        member->wanted = client_start(cluster, actor);
+        return;
+    }
+    g_autofree char *home = node_home(actor);
+    g_mkdir_with_parents(home, 0700);
+    member->wanted = cluster->plan->broker->start(cluster, actor, home);
+}
+
+static void member_ended(struct cluster *cluster, uint32_t actor, int status, const struct rusage *used)
+{
+    struct member *member = &cluster->members[actor];
+    g_autofree char *home = node_home(actor);
+    bool client = actor >= cluster->scenario->node_count;
+    member->pid = 0;
+    member->serves = false;
+    cluster->wiped |= member->wipes && !client ? 1u << actor : 0;
+    if (member->wipes)
+        sandbox_remove(home);
+    if (client)
+        cluster->log->machine.clients_cpu_s += (double)(used->ru_utime.tv_sec + used->ru_stime.tv_sec) +
+                                               (double)(used->ru_utime.tv_usec + used->ru_stime.tv_usec) / 1e6;
+    if (member->ended_ns != 0)
+        return;
+    member->wanted = false;
+    (client || cluster->log->stage < STAGE_LOAD ? live_fail : live_doubt)(
+        cluster->log, "%s ended by itself, with %s %d", cluster->plan->shape->actors[actor].name,
+        WIFEXITED(status) ? "status" : "signal", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+}
+
+static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
+{
+    struct member *member = &cluster->members[node];
+    struct live_machine *machine = &cluster->log->machine;
+    if (member->serves || now_ns < member->probed_ns + PROBE_EVERY_NS)
+        return;
+    member->probed_ns = now_ns;
+    member->serves = lan_accepts(&cluster->lan, node, cluster->plan->broker->port);
+    if (!member->serves || cluster->log->stage < STAGE_LOAD)
+        return;
+    int64_t boot_ns = now_ns - member->started_ns;
+    if (cluster->plan->broker->waited_ns != NULL)
+        boot_ns = MAX(boot_ns - cluster->plan->broker->waited_ns(node), 1);
+    else if (member->due_ns != 0) /* the old process may have been slow to stop */
+        boot_ns = now_ns - member->due_ns;
+    machine->boot_min_ns = machine->boot_max_ns == 0 ? boot_ns : MIN(machine->boot_min_ns, boot_ns);
+    machine->boot_max_ns = MAX(machine->boot_max_ns, boot_ns);
+}
+
+static void node_alarm(struct cluster *cluster, uint32_t node)
+{
+    struct member *member = &cluster->members[node];
+    if (!member->serves || member->paused || (member->limited && member->alarms == cluster->alarms[node]))
+        return;
+    member->limited = true;
+    member->alarms = cluster->alarms[node];
+    g_autofree char *problem = cluster->plan->broker->alarm(cluster, node, member->alarms);
+    if (problem != NULL)
+        live_fail(cluster->log, "cannot set the alarms of %s: %s", cluster->scenario->nodes[node].name, problem);
+}
+
+void cluster_tend(struct cluster *cluster)
+{
+    uint32_t actors = cluster->plan->shape->actor_count;
+    struct rusage used;
+    int status;
+    for (pid_t pid; (pid = wait4(-1, &status, WNOHANG, &used)) > 0;)
+        for (uint32_t actor = 0; actor < actors; actor++)
+            if (cluster->members[actor].pid == pid)
+                member_ended(cluster, actor, status, &used);
+    int64_t now_ns = live_clock_ns();
+    for (uint32_t actor = 0; actor < actors; actor++) {
+        const struct member *member = &cluster->members[actor];
+        if (member->pid == 0 && member->wanted)
+            member_start(cluster, actor);
+        else if (member->pid != 0 && member->ended_ns != 0 && now_ns > member->ended_ns + STOP_PATIENCE_NS)
+            kill(member->pid, SIGKILL);
+        else if (member->pid != 0 && member->ended_ns == 0 && actor < cluster->scenario->node_count)
+            node_probe(cluster, actor, now_ns);
+    }
+    for (uint32_t node = 0; cluster->scenario->has_alarms && node < cluster->scenario->node_count; node++)
+        node_alarm(cluster, node);
+}
+
+void cluster_end(struct cluster *cluster, uint32_t actor, int number)
+{
+    struct member *member = &cluster->members[actor];
+    member->wanted = member->serves = false;
+    member->ended_ns = live_clock_ns();
+    member->due_ns = 0;
+    if (member->pid != 0)
+        kill(member->pid, number);
+}
+
+void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused)
+{
+    struct member *member = &cluster->members[actor];
+    if (member->pid != 0 && member->paused != paused)
+        kill(member->pid, paused ? SIGSTOP : SIGCONT);
+    member->paused = paused;
+}
+
+bool cluster_serves(const struct cluster *cluster)
+{
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        if (cluster->members[node].wanted && !cluster->members[node].serves)
+            return false;
+    return true;
+}
+
+/* Bit per replica that serves and is not paused. */
+static uint32_t replicas_running(const struct cluster *cluster, const struct scenario_queue *queue)
+{
+    uint32_t running = 0;
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        running |= (uint32_t)(cluster->members[node].serves && !cluster->members[node].paused) << node;
+    return running & queue->replicas;
+}
+
+uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue)
+{
+    const struct scenario_queue *declared = &cluster->scenario->queues[queue];
+    uint32_t votes[NODES_MAX] = {0}, running = replicas_running(cluster, declared);
+    uint32_t voters = bits_count(declared->quorum ? declared->replicas : running);
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++) {
+        if (declared->replication != REPLICATION_PASSIVE && (declared->replicas >> node & 1) != 0 &&
+            cluster->members[node].serves)
+            return node;
+        if ((running >> node & 1) == 0)
+            continue;
+        uint32_t named = cluster->plan->broker->leader(cluster, node, queue);
+        if (named < cluster->scenario->node_count && cluster->members[named].serves && ++votes[named] > voters / 2)
+            return named;
+    }
+    return LIVE_NO_NODE;
+}
+
+bool cluster_is_in_sync(const struct cluster *cluster)
+{
+    bool in_sync = cluster_serves(cluster);
+    for (uint32_t queue = 0; in_sync && queue < cluster->scenario->queue_count; queue++) {
+        const struct scenario_queue *declared = &cluster->scenario->queues[queue];
+        if (declared->replication != REPLICATION_PASSIVE)
+            continue;
+        uint32_t leader =
+            replicas_running(cluster, declared) == declared->replicas ? cluster_leader(cluster, queue) : LIVE_NO_NODE;
+        in_sync = leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, queue);
+    }
+    return in_sync;
+}

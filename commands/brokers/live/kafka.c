@@ -1,0 +1,178 @@
+/* The parts of a scenario that a live run on Kafka refuses or does not apply. */
+#include "commands/brokers/live/kafka.h"
+
+#include <signal.h>
+
+#include "commands/brokers/live/support.h"
+#include "sim/scenario/profile.h"
+
+#define OF_LIBRARY "librdkafka keeps its own behaviour"
+
+static void settings_check(const char *side, const char *name, char *settings, GPtrArray *lines)
+{
+    g_autofree char *problem = NULL;
+    rd_kafka_conf_t *conf = kafka_conf_new(settings, &problem);
+    if (conf != NULL)
+        rd_kafka_conf_destroy(conf);
+    else
+        live_line_add(lines, "%s '%s': librdkafka refuses a setting. %s", side, name, problem);
+    g_free(settings);
+}
+
+static void producer_check(const struct scenario *scenario, const struct scenario_producer *producer, GPtrArray *lines)
+{
+    if (producer->queue >= scenario->queue_count && producer->exchange == SCENARIO_NO_EXCHANGE)
+        live_line_add(lines, "producer '%s': its topic does not exist. Name a 'queue'", producer->name);
+    if (scenario_is_idempotent(scenario, producer) &&
+        (scenario_acks(scenario, producer) != ACKS_ALL || producer->attempts_max == 1))
+        live_line_add(lines, "producer '%s': 'idempotent' needs 'acks: all' and more than one attempt", producer->name);
+    if (producer->deadline_ns > 0 && producer->deadline_ns <= producer->linger_ns)
+        live_line_add(lines, "producer '%s': librdkafka needs a 'deadline' above batch.linger", producer->name);
+    settings_check("producer", producer->name, kafka_producer_settings(scenario, producer), lines);
+}
+
+static void consumer_check(const struct scenario *scenario, const struct scenario_consumer *consumer, GPtrArray *lines)
+{
+    if (consumer->reject_ppm > 0 || consumer->poison_every > 0 || consumer->dedupe_window > 0 ||
+        consumer->ack_again_ppm > 0)
+        live_line_add(lines, "consumer '%s': it processes each record. Remove 'reject', 'dedupe' and 'double-ack'",
+                      consumer->name);
+    if (consumer->member.poll_ns < consumer->member.session_ns)
+        live_line_add(lines, "consumer '%s': librdkafka needs a 'poll-timeout' of at least its 'session-timeout'",
+                      consumer->name);
+    for (const struct scenario_consumer *other = scenario->consumers; other < consumer; other++)
+        if (other->queue == consumer->queue && (g_strcmp0(other->member.group, consumer->member.group) != 0 ||
+                                                other->member.assignment != consumer->member.assignment))
+            live_line_add(lines,
+                          "consumers '%s' and '%s': a live run has one group for each topic. Give them the same "
+                          "'group' and 'assignment'",
+                          other->name, consumer->name);
+    settings_check("consumer", consumer->name, kafka_consumer_settings(scenario, consumer), lines);
+}
+
+/* The setting of a passive queue that a topic lacks, or NULL. */
+static const char *topic_lacks(const struct scenario_queue *queue)
+{
+    if (queue->confirm_after != CONFIRM_AFTER_ALL && queue->confirm_after != CONFIRM_AFTER_PRIMARY)
+        return "confirm-after";
+    if (queue->ship_every_ns > 0 || queue->ship_delay_ns > 0)
+        return "ship";
+    return queue->fall_back_ns > 0 ? "fall-back-after" : NULL;
+}
+
+static void queue_check(const struct scenario *scenario, const struct scenario_queue *queue, GPtrArray *lines)
+{
+    bool passive = queue->replication == REPLICATION_PASSIVE && !queue->quorum;
+    if (queue->replication != REPLICATION_NONE && !passive)
+        live_line_add(lines, "queue '%s': Kafka replicates passively. Use 'replication: passive'", queue->name);
+    if (passive && topic_lacks(queue) != NULL)
+        live_line_add(lines, "queue '%s': a topic of Kafka has no such setting. Remove '%s'", queue->name,
+                      topic_lacks(queue));
+    if (rules_are_observed(&queue->rules) || queue->rules.consumer_timeout_ns > 0 || queue->delivery_limit > 0)
+        live_line_add(lines, "queue '%s': a topic of Kafka has no rules of queues. Remove them", queue->name);
+    if (!queue->is_log && scenario->profile != NULL && g_strcmp0(scenario->profile->title, live_kafka.title) == 0)
+        live_line_add(lines, "queue '%s': a topic of Kafka is a log. Write 'kind: log'", queue->name);
+    bool expires =
+        queue->retention_ns > 0 && queue->retention_ns <= ns_later(scenario->duration_ns, scenario->drain_ns);
+    if (expires || queue->retention_bytes > 0)
+        live_line_add(lines, "queue '%s': a live run cannot tell a removed record from a lost one. Remove 'retention'",
+                      queue->name);
+    for (const struct scenario_queue *other = scenario->queues; passive && other < queue; other++)
+        if (other->replication == REPLICATION_PASSIVE &&
+            (other->lag_timeout_ns != queue->lag_timeout_ns || other->elects_eligible != queue->elects_eligible)) {
+            live_line_add(lines,
+                          "queues '%s' and '%s': give them the same 'lag-timeout' and election.eligible, because "
+                          "Kafka has one value for all topics",
+                          other->name, queue->name);
+            return;
+        }
+}
+
+static void kafka_check(const struct live_plan *plan, GPtrArray *lines)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    const char *version = plan->installation.version;
+    if (version != NULL && g_ascii_strtoull(version, NULL, 10) < 4)
+        live_line_add(lines, "a live run needs Kafka 4 or later, not %s", version);
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        queue_check(scenario, &scenario->queues[i], lines);
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        producer_check(scenario, &scenario->producers[i], lines);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        consumer_check(scenario, &scenario->consumers[i], lines);
+}
+
+const struct live_broker live_kafka = {
+    .name = "kafka",
+    .title = "Kafka",
+    .remedy = "It also needs Java 17 or later, on PATH or below JAVA_HOME.\n"
+              "Unpack a binary distribution of Apache Kafka 4, and add --broker-dir with the directory that has libs/",
+    .notes = (const char *const[]){"producers.*.max-in-flight", "it counts requests, and at most 5 with idempotence",
+                                   "producers.*.client", "its settings are given to librdkafka", "consumers.*.client",
+                                   "its settings are given to librdkafka", NULL},
+    .ignored = (const char *const[]){"cluster.detector",
+                                     LIVE_OF_BROKER,
+                                     "cluster.partition-handling",
+                                     LIVE_OF_BROKER,
+                                     "cluster.notice-kills",
+                                     LIVE_OF_BROKER,
+                                     "queues.*.deliver-after",
+                                     LIVE_OF_BROKER,
+                                     "queues.*.catch-up",
+                                     LIVE_OF_BROKER,
+                                     "queues.*.failover",
+                                     LIVE_OF_BROKER,
+                                     "queues.*.ring",
+                                     LIVE_OF_BROKER,
+                                     "queues.*.rejoin",
+                                     LIVE_OF_BROKER,
+                                     "producers.*.connect",
+                                     OF_LIBRARY,
+                                     "producers.*.retry.backoff",
+                                     OF_LIBRARY,
+                                     "producers.*.retry.errors",
+                                     OF_LIBRARY,
+                                     "producers.*.retry.order",
+                                     OF_LIBRARY,
+                                     "producers.*.retry.wait",
+                                     OF_LIBRARY,
+                                     "producers.*.persistent",
+                                     OF_LIBRARY,
+                                     "producers.*.mandatory",
+                                     OF_LIBRARY,
+                                     "consumers.*.connect",
+                                     OF_LIBRARY,
+                                     "consumers.*.prefetch",
+                                     OF_LIBRARY,
+                                     "consumers.*.ack-every",
+                                     OF_LIBRARY,
+                                     "consumers.*.retry",
+                                     OF_LIBRARY,
+                                     "consumers.*.after-disconnect",
+                                     OF_LIBRARY,
+                                     "consumers.*.commit-by",
+                                     OF_LIBRARY,
+                                     "consumers.*.truncation",
+                                     OF_LIBRARY,
+                                     "consumers.*.recovery",
+                                     OF_LIBRARY,
+                                     "consumers.*.heartbeats",
+                                     OF_LIBRARY,
+                                     NULL},
+    .applied = (const char *const[]){"queues.*.election.kind", "queues.*.election.eligible",
+                                     "consumers.*.heartbeat-timeout", "producers.*.retry.ack-timeout", NULL},
+    .port = KAFKA_PORT,
+    .stop_signal = SIGTERM,
+    .size_max_bytes = 999000,
+    .unpromised = 1u << PROPERTY_PREFETCH | 1u << PROPERTY_REDELIVERED | 1u << PROPERTY_ONE_ANSWER,
+    .find = kafka_find,
+    .check = kafka_check,
+    .start = kafka_start,
+    .waited_ns = kafka_waited_ns,
+    .declare = kafka_declare,
+    .list = kafka_list,
+    .leader = kafka_leader,
+    .in_sync = kafka_in_sync,
+    .redelivers = kafka_redelivers,
+    .client_run = kafka_client_run,
+};

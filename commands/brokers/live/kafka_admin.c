@@ -1,0 +1,269 @@
+/* Creates the topics, asks for their state, and reads them at the end. Each function ends the threads of the library
+ * before it returns, because this process forks the clients. */
+#include "commands/brokers/live/kafka.h"
+#include "models/base/bits.h"
+#include "models/base/check.h"
+
+#define OFFSETS_TOPIC "__consumer_offsets"
+#define OFFSETS_REPLICAS 3
+#define PATIENCE_MS 10000
+#define GLANCE_MS 1000 /* faults wait meanwhile */
+
+typedef const struct rd_kafka_metadata metadata_t;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(metadata_t, rd_kafka_metadata_destroy)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_t, rd_kafka_destroy)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_queue_t, rd_kafka_queue_destroy)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_event_t, rd_kafka_event_destroy)
+
+static rd_kafka_t *admin_new(const struct cluster *cluster, rd_kafka_type_t type, uint32_t node, const char *settings)
+{
+    g_autofree char *problem = NULL;
+    rd_kafka_conf_t *conf = kafka_conf_new(settings, &problem);
+    CHECK(conf != NULL);
+    rd_kafka_conf_set_log_cb(conf, NULL);
+    rd_kafka_conf_set_events(conf, type == RD_KAFKA_PRODUCER ? RD_KAFKA_EVENT_DR : 0);
+    rd_kafka_t *admin = kafka_handle_new(cluster, type, conf, node, &problem);
+    CHECK(admin != NULL);
+    return admin;
+}
+
+/* ---- leaders and in-sync sets ---- */
+
+static metadata_t *metadata_ask(const struct cluster *cluster, uint32_t node, rd_kafka_t **ret_admin)
+{
+    metadata_t *metadata = NULL;
+    *ret_admin = admin_new(cluster, RD_KAFKA_PRODUCER, node, "");
+    return rd_kafka_metadata(*ret_admin, true, NULL, &metadata, GLANCE_MS) == 0 ? metadata : NULL;
+}
+
+static const rd_kafka_metadata_topic_t *topic_find(metadata_t *metadata, const char *name)
+{
+    for (int i = 0; metadata != NULL && i < metadata->topic_cnt; i++)
+        if (g_str_equal(metadata->topics[i].topic, name) && metadata->topics[i].partition_cnt > 0)
+            return &metadata->topics[i];
+    return NULL;
+}
+
+/* `placed`: each leader must also be the first replica. */
+static bool topic_is_in_sync(const rd_kafka_metadata_topic_t *topic, bool placed)
+{
+    for (int i = 0; topic != NULL && i < topic->partition_cnt; i++) {
+        const rd_kafka_metadata_partition_t *partition = &topic->partitions[i];
+        if (partition->leader < 1 || partition->isr_cnt < partition->replica_cnt ||
+            (placed && partition->leader != partition->replicas[0]))
+            return false;
+    }
+    return topic != NULL;
+}
+
+uint32_t kafka_leader(const struct cluster *cluster, uint32_t node, uint32_t queue)
+{
+    g_autoptr(rd_kafka_t) admin = NULL;
+    g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
+    const rd_kafka_metadata_topic_t *topic = topic_find(metadata, kafka_name_of(queue).text);
+    for (int i = 0; topic != NULL && i < topic->partition_cnt; i++)
+        if (topic->partitions[i].id == 0 && topic->partitions[i].leader >= 1)
+            return (uint32_t)topic->partitions[i].leader - 1;
+    return LIVE_NO_NODE;
+}
+
+bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue)
+{
+    g_autoptr(rd_kafka_t) admin = NULL;
+    g_autoptr(metadata_t) metadata = metadata_ask(cluster, leader, &admin);
+    return topic_is_in_sync(topic_find(metadata, kafka_name_of(queue).text), false) &&
+           topic_is_in_sync(topic_find(metadata, OFFSETS_TOPIC), false);
+}
+
+/* ---- new topics ---- */
+
+/* Each further partition has its replicas one broker further. */
+static rd_kafka_NewTopic_t *topic_new(const char *name, uint32_t partitions, uint32_t replicas, uint32_t first,
+                                      uint32_t brokers)
+{
+    rd_kafka_NewTopic_t *topic = rd_kafka_NewTopic_new(name, (int)partitions, -1, NULL, 0);
+    for (uint32_t partition = 0; partition < partitions; partition++) {
+        int32_t ids[NODES_MAX];
+        size_t count = 0;
+        for (uint32_t node = first; node < first + brokers; node++)
+            if ((replicas >> node % brokers & 1) != 0)
+                ids[count++] = (int32_t)((node + partition) % brokers + 1);
+        rd_kafka_NewTopic_set_replica_assignment(topic, (int32_t)partition, ids, count, NULL, 0);
+    }
+    return topic;
+}
+
+static rd_kafka_NewTopic_t *topic_of_queue(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_queue *queue = &scenario->queues[index];
+    g_autofree char *min_in_sync = g_strdup_printf("%u", MAX(queue->min_in_sync, 1));
+    rd_kafka_NewTopic_t *topic = topic_new(kafka_name_of(index).text, queue->partitions, queue->replicas, queue->first,
+                                           scenario_brokers(scenario));
+    rd_kafka_NewTopic_set_config(topic, "min.insync.replicas", min_in_sync);
+    rd_kafka_NewTopic_set_config(topic, "unclean.leader.election.enable", queue->unclean ? "true" : "false");
+    return topic;
+}
+
+/* Its leader coordinates all groups. Kafka would draw the node. */
+static rd_kafka_NewTopic_t *topic_of_offsets(uint32_t brokers)
+{
+    uint32_t last = brokers - 1, replicas = 1u << last | ((1u << MIN(last, OFFSETS_REPLICAS - 1)) - 1);
+    rd_kafka_NewTopic_t *topic = topic_new(OFFSETS_TOPIC, 1, replicas, last, brokers);
+    rd_kafka_NewTopic_set_config(topic, "cleanup.policy", "compact");
+    return topic;
+}
+
+static char *topics_create(const struct cluster *cluster)
+{
+    size_t count = cluster->scenario->queue_count + 1;
+    g_autoptr(rd_kafka_t) admin = admin_new(cluster, RD_KAFKA_PRODUCER, KAFKA_ALL_BROKERS, "");
+    g_autoptr(rd_kafka_queue_t) answers = rd_kafka_queue_new(admin);
+    g_autofree rd_kafka_NewTopic_t **topics = g_new(rd_kafka_NewTopic_t *, count);
+    for (uint32_t i = 0; i + 1 < count; i++)
+        topics[i] = topic_of_queue(cluster->scenario, i);
+    topics[count - 1] = topic_of_offsets(scenario_brokers(cluster->scenario));
+    rd_kafka_CreateTopics(admin, topics, count, NULL, answers);
+    rd_kafka_NewTopic_destroy_array(topics, count);
+    g_autoptr(rd_kafka_event_t) answer = rd_kafka_queue_poll(answers, -1); /* the request has a timeout */
+    if (rd_kafka_event_error(answer) != 0)
+        return g_strdup(rd_kafka_event_error_string(answer));
+    const rd_kafka_topic_result_t **results =
+        rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(answer), &count);
+    for (size_t i = 0; i < count; i++) {
+        rd_kafka_resp_err_t error = rd_kafka_topic_result_error(results[i]);
+        if (error != 0 && error != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
+            return g_strdup(rd_kafka_topic_result_error_string(results[i]));
+    }
+    return NULL;
+}
+
+static char *topics_place(const struct cluster *cluster)
+{
+    char *problem = topics_create(cluster);
+    for (uint32_t node = 0; problem == NULL && node < scenario_brokers(cluster->scenario); node++) {
+        g_autoptr(rd_kafka_t) admin = NULL;
+        g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
+        bool placed = topic_is_in_sync(topic_find(metadata, OFFSETS_TOPIC), true);
+        for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++)
+            placed = placed && topic_is_in_sync(topic_find(metadata, kafka_name_of(queue).text), true);
+        problem = placed ? NULL : g_strdup("the leaders are not on their first nodes");
+    }
+    return problem;
+}
+
+/* ---- offsets and records ---- */
+
+static rd_kafka_topic_partition_list_t *partitions_new(const struct cluster *cluster, uint32_t queue, int64_t offset)
+{
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+    for (uint32_t partition = 0; partition < cluster->scenario->queues[queue].partitions; partition++)
+        rd_kafka_topic_partition_list_add(list, kafka_name_of(queue).text, (int32_t)partition)->offset = offset;
+    return list;
+}
+
+/* It reads the offsets of the group, and is no member. */
+static rd_kafka_t *reader_new(const struct cluster *cluster, uint32_t queue)
+{
+    g_autofree char *settings =
+        g_strdup_printf("group.id=%s\nenable.auto.commit=false\nfetch.wait.max.ms=10\n", kafka_name_of(queue).text);
+    return admin_new(cluster, RD_KAFKA_CONSUMER, KAFKA_ALL_BROKERS, settings);
+}
+
+/* Only with `offset-reset: latest` does a missing commit differ from one of offset 0. */
+static char *group_establish(const struct cluster *cluster, const struct scenario_consumer *consumer)
+{
+    if (!consumer->member.resets_to_latest || consumer->member.new_group)
+        return NULL;
+    g_autoptr(rd_kafka_t) reader = reader_new(cluster, consumer->queue);
+    g_autoptr(rd_kafka_topic_partition_list_t) offsets = partitions_new(cluster, consumer->queue, 0);
+    rd_kafka_resp_err_t error = rd_kafka_commit(reader, offsets, false);
+    return error != 0 ? g_strdup_printf("a group cannot commit: %s", rd_kafka_err2str(error)) : NULL;
+}
+
+char *kafka_declare(const struct cluster *cluster)
+{
+    char *problem = topics_place(cluster);
+    for (uint32_t i = 0; problem == NULL && i < cluster->scenario->consumer_count; i++)
+        problem = group_establish(cluster, &cluster->scenario->consumers[i]);
+    return problem;
+}
+
+/* A rebalance would repeat the records after the committed offset. */
+bool kafka_redelivers(const struct cluster *cluster, uint32_t queue)
+{
+    g_autoptr(rd_kafka_t) reader = reader_new(cluster, queue);
+    g_autoptr(rd_kafka_topic_partition_list_t) committed = partitions_new(cluster, queue, RD_KAFKA_OFFSET_INVALID);
+    bool settled = rd_kafka_committed(reader, committed, GLANCE_MS) == 0;
+    for (int i = 0; settled && i < committed->cnt; i++) {
+        int64_t first = 0, end = 0;
+        settled =
+            rd_kafka_query_watermark_offsets(reader, committed->elems[i].topic, i, &first, &end, GLANCE_MS) == 0 &&
+            MAX(committed->elems[i].offset, 0) == end;
+    }
+    return !settled;
+}
+
+/* A reader sees only what all replicas in sync have. So each partition gets an empty record, whose confirm shows that
+ * all earlier ones are visible. Sets their offsets in `ends`. */
+static char *ends_mark(const struct cluster *cluster, rd_kafka_topic_partition_list_t *ends)
+{
+    g_autoptr(rd_kafka_t) writer = admin_new(cluster, RD_KAFKA_PRODUCER, KAFKA_ALL_BROKERS,
+                                             "acks=all\nmessage.timeout.ms=" G_STRINGIFY(PATIENCE_MS) "\n");
+    g_autoptr(rd_kafka_queue_t) reports = rd_kafka_queue_get_main(writer);
+    rd_kafka_resp_err_t error = 0;
+    for (int i = 0; error == 0 && i < ends->cnt; i++)
+        error =
+            rd_kafka_producev(writer, RD_KAFKA_V_TOPIC(ends->elems[i].topic), RD_KAFKA_V_PARTITION(i), RD_KAFKA_V_END);
+    for (int open = ends->cnt; error == 0 && open > 0;) {
+        g_autoptr(rd_kafka_event_t) event = rd_kafka_queue_poll(reports, 2 * PATIENCE_MS);
+        error = event == NULL ? RD_KAFKA_RESP_ERR__TIMED_OUT : 0;
+        for (const rd_kafka_message_t *mark; error == 0 && (mark = rd_kafka_event_message_next(event)) != NULL;
+             open--) {
+            error = mark->err;
+            ends->elems[mark->partition].offset = mark->offset;
+        }
+    }
+    return error != 0 ? g_strdup_printf("it accepts no record: %s", rd_kafka_err2str(error)) : NULL;
+}
+
+/* Where the group would continue in a partition that ends at `end`. */
+static int64_t group_position(const struct scenario *scenario, uint32_t queue, int64_t committed, int64_t end)
+{
+    if (committed >= 0 && committed <= end)
+        return committed;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
+            return end;
+    return 0;
+}
+
+char *kafka_list(const struct cluster *cluster, uint32_t queue)
+{
+    g_autoptr(rd_kafka_topic_partition_list_t) ends = partitions_new(cluster, queue, RD_KAFKA_OFFSET_INVALID);
+    g_autoptr(rd_kafka_topic_partition_list_t) committed = rd_kafka_topic_partition_list_copy(ends);
+    g_autoptr(rd_kafka_topic_partition_list_t) beginnings = partitions_new(cluster, queue, RD_KAFKA_OFFSET_BEGINNING);
+    char *problem = ends_mark(cluster, ends);
+    if (problem != NULL)
+        return problem;
+    g_autoptr(rd_kafka_t) reader = reader_new(cluster, queue);
+    rd_kafka_resp_err_t error = rd_kafka_committed(reader, committed, PATIENCE_MS);
+    for (int i = 0; error == 0 && i < committed->cnt; i++)
+        error = committed->elems[i].err;
+    if (error != 0 || (error = rd_kafka_assign(reader, beginnings)) != 0)
+        return g_strdup_printf("the offsets of its group are unknown: %s", rd_kafka_err2str(error));
+    for (int open = ends->cnt; open > 0;) {
+        g_autoptr(rd_kafka_message_t) record = rd_kafka_consumer_poll(reader, PATIENCE_MS);
+        if (record == NULL || record->err != 0)
+            return g_strdup(record == NULL ? "it delivers no record" : rd_kafka_message_errstr(record));
+        int64_t end = ends->elems[record->partition].offset;
+        struct message message = live_body_read(record->payload, record->len, queue);
+        open -= record->offset == end;
+        if (record->len == 0)
+            continue;
+        if (record->offset >= group_position(cluster->scenario, queue, committed->elems[record->partition].offset, end))
+            cluster_kept(cluster, &message);
+        else
+            cluster_passed(cluster, &message);
+    }
+    return NULL;
+}

@@ -1,0 +1,176 @@
+/* The processes of Kafka. They are started without the scripts of the distribution, from the jars in its libs/. */
+#include "commands/brokers/live/kafka.h"
+#include "commands/brokers/live/program.h"
+
+#define CONTROLLER_PORT 9093 /* of a node that is also a broker */
+#define CLUSTER_ID "Y3Jhc2hxY3Jhc2hxY3Jhcw"
+#define FORMATTED SANDBOX_HOME "/formatted" /* the data of an empty controller */
+#define LOGGING SANDBOX_HOME "/log4j2.properties"
+#define PATIENCE_MS 120000
+#define LAG_NEVER_MS (24 * 3600 * 1000)
+
+/* "4.4.0" of the jar kafka_2.13-4.4.0.jar in this directory, or NULL. */
+static char *libs_version(const char *libs)
+{
+    g_autoptr(GDir) directory = g_dir_open(libs, 0, NULL);
+    g_autoptr(GRegex) jar = g_regex_new("^kafka_[0-9.]+-([0-9]+\\.[0-9]+\\.[0-9]+)\\.jar$", G_REGEX_RAW, 0, NULL);
+    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
+        g_autoptr(GMatchInfo) match = NULL;
+        if (g_regex_match(jar, name, 0, &match))
+            return g_match_info_fetch(match, 1);
+    }
+    return NULL;
+}
+
+bool kafka_find(const char *directory, struct installation *installation)
+{
+    g_autofree char *script = directory == NULL ? program_find(NULL, "kafka-server-start.sh") : NULL;
+    if (directory == NULL && script == NULL)
+        return false;
+    g_autofree char *below = directory != NULL ? g_build_filename(directory, "libs", NULL) : NULL;
+    g_autofree char *java = program_find(g_getenv("JAVA_HOME"), "java");
+    installation->server = below != NULL ? g_canonicalize_filename(below, NULL) : program_beside(script, "../libs");
+    installation->version = libs_version(installation->server);
+    installation->runtime = java != NULL ? g_path_get_dirname(java) : NULL;
+    return installation->version != NULL && installation->runtime != NULL;
+}
+
+/* The nodes share the machine, so each has a small heap, and compiles and verifies as little as possible. */
+static GStrv java_words(const struct installation *installation, const char *const *words)
+{
+    g_autofree char *java = g_build_filename(installation->runtime, "java", NULL);
+    g_autofree char *jars = g_build_filename(installation->server, "*", NULL);
+    g_autoptr(GStrvBuilder) all = g_strv_builder_new();
+    g_strv_builder_add_many(all, java, "-Xms128m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                            "-XX:-UsePerfData", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions",
+                            "-XX:-BytecodeVerificationRemote", "-Djava.net.preferIPv4Stack=true",
+                            "-Djava.io.tmpdir=" SANDBOX_HOME, "-Dlog4j2.shutdownHookEnabled=false",
+                            "-Dlog4j2.configurationFile=" LOGGING, "-cp", jars, NULL);
+    g_strv_builder_addv(all, (const char **)words);
+    return g_strv_builder_end(all);
+}
+
+/* It has the settings that Kafka keeps for the whole cluster. NULL: no queue is replicated. */
+static const struct scenario_queue *first_replicated(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].replication == REPLICATION_PASSIVE)
+            return &scenario->queues[i];
+    return NULL;
+}
+
+static bool node_is_controller(const struct scenario *scenario, uint32_t node)
+{
+    return scenario->controllers == 0 || node >= scenario_brokers(scenario);
+}
+
+static bool properties_write(const struct cluster *cluster, uint32_t node, const char *data, const char *path)
+{
+    const struct scenario *scenario = cluster->scenario;
+    const struct scenario_queue *replicated = first_replicated(scenario);
+    const char *address = cluster->lan.address[node];
+    int port = scenario->controllers == 0 ? CONTROLLER_PORT : KAFKA_PORT;
+    bool broker = node < scenario_brokers(scenario), controller = node_is_controller(scenario, node);
+    g_autoptr(GString) text = g_string_new("controller.quorum.voters=");
+    for (uint32_t peer = 0; peer < scenario->node_count; peer++)
+        if (node_is_controller(scenario, peer))
+            g_string_append_printf(text, "%u@%s:%d%s", peer + 1, cluster->lan.address[peer], port,
+                                   peer + 1 < scenario->node_count ? "," : "\nlisteners=");
+    if (broker)
+        g_string_append_printf(text, "PLAINTEXT://%s:%d%s", address, KAFKA_PORT, controller ? "," : "");
+    if (controller)
+        g_string_append_printf(text, "CONTROLLER://%s:%d", address, port);
+    g_string_append_printf(text, "\nprocess.roles=%s%s%s\nnode.id=%u\nlog.dirs=%s\n", broker ? "broker" : "",
+                           broker && controller ? "," : "", controller ? "controller" : "", node + 1, data);
+    g_string_append(text, "controller.listener.names=CONTROLLER\nauto.create.topics.enable=false\n"
+                          "offsets.topic.num.partitions=1\nlog.retention.ms=-1\n"
+                          "log.cleaner.dedupe.buffer.size=2097152\ngroup.min.session.timeout.ms=1\n");
+    if (replicated != NULL)
+        g_string_append_printf(text, "replica.lag.time.max.ms=%" G_GINT64_FORMAT "\n",
+                               replicated->lag_timeout_ns > 0 ? replicated->lag_timeout_ns / NS_PER_MS : LAG_NEVER_MS);
+    return sandbox_write(cluster->log, path, text->str);
+}
+
+static bool tool_run(const struct cluster *cluster, const char *const *words)
+{
+    g_autofree char *output = NULL;
+    if (program_run(words, "", PATIENCE_MS, &output))
+        return true;
+    size_t length = strlen(output);
+    return live_fail(cluster->log, "cannot format the data of Kafka, which needs Java 17 or later: %s",
+                     output + length - MIN(length, 400));
+}
+
+/* Each start of Java takes seconds, so all controllers get a copy of the same data. */
+static bool controller_format(const struct cluster *cluster)
+{
+    static const char logging[] = "appender.out.type=Console\nappender.out.name=out\n"
+                                  "appender.out.layout.type=PatternLayout\n"
+                                  "appender.out.layout.pattern=%d{ISO8601}{UTC}Z %p %m (%c{1})%n\n"
+                                  "rootLogger.level=INFO\nrootLogger.appenderRef.out.ref=out\n"
+                                  "logger.config.name=org.apache.kafka.common.config\nlogger.config.level=WARN\n";
+    const struct scenario_queue *replicated = first_replicated(cluster->scenario);
+    const char *eligible = replicated != NULL && replicated->elects_eligible ? "eligible.leader.replicas.version=1"
+                                                                             : "eligible.leader.replicas.version=0";
+    const char *path = FORMATTED ".properties";
+    g_auto(GStrv) words = java_words(&cluster->plan->installation,
+                                     (const char *[]){"kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID,
+                                                      "--config", path, "--feature", eligible, NULL});
+    return sandbox_write(cluster->log, LOGGING, logging) &&
+           properties_write(cluster, cluster->scenario->node_count - 1, FORMATTED, path) &&
+           tool_run(cluster, (const char *const *)words);
+}
+
+/* The node chooses the identity of its directory when it starts. */
+static bool data_create(const struct cluster *cluster, uint32_t node, const char *data)
+{
+    const char *formatted = FORMATTED;
+    g_autofree char *path = g_build_filename(data, "meta.properties", NULL);
+    g_autofree char *identity = g_strdup_printf("version=1\ncluster.id=" CLUSTER_ID "\nnode.id=%u\n", node + 1);
+    if (!g_file_test(formatted, G_FILE_TEST_EXISTS) && !controller_format(cluster))
+        return false;
+    if (node_is_controller(cluster->scenario, node) &&
+        !tool_run(cluster, (const char *[]){"cp", "-R", formatted, data, NULL}))
+        return false;
+    g_mkdir_with_parents(data, 0700);
+    return sandbox_write(cluster->log, path, identity);
+}
+
+bool kafka_start(struct cluster *cluster, uint32_t node, const char *home)
+{
+    g_autofree char *path = g_build_filename(home, "server.properties", NULL);
+    g_autofree char *data = g_build_filename(home, "data", NULL);
+    g_auto(GStrv) words = java_words(&cluster->plan->installation, (const char *[]){"kafka.Kafka", path, NULL});
+    return (g_file_test(data, G_FILE_TEST_EXISTS) || data_create(cluster, node, data)) &&
+           properties_write(cluster, node, data, path) &&
+           cluster_spawn(cluster, node, (const char *const *)words, (char *[]){NULL});
+}
+
+/* ---- the wait of a broker that has restarted ---- */
+
+static GDateTime *line_time(const char *output, const char *inside)
+{
+    while (inside > output && inside[-1] != '\n')
+        inside--;
+    g_autofree char *word = g_strndup(inside, strcspn(inside, " "));
+    return g_date_time_new_from_iso8601(word, NULL);
+}
+
+int64_t kafka_registration_ns(const char *output)
+{
+    const char *asked = g_strrstr(output, " is now STARTING");
+    const char *accepted = asked != NULL ? strstr(asked, "Successfully registered broker") : NULL;
+    if (accepted == NULL)
+        return 0;
+    g_autoptr(GDateTime) from = line_time(output, asked);
+    g_autoptr(GDateTime) until = line_time(output, accepted);
+    GTimeSpan waited_us = from != NULL && until != NULL ? g_date_time_difference(until, from) : 0;
+    return CLAMP(waited_us, 0, G_TIME_SPAN_DAY) * NS_PER_US;
+}
+
+/* The controller refuses a new process until the session of the old one has ended. */
+int64_t kafka_waited_ns(uint32_t node)
+{
+    g_autofree char *path = g_strdup_printf(CLUSTER_LOG, node + 1), *output = NULL;
+    return g_file_get_contents(path, &output, NULL, NULL) ? kafka_registration_ns(output) : 0;
+}

@@ -1,0 +1,317 @@
+/* The stages of a real run. Everything here except the last functions runs in process 1 of the sandbox, whose memory
+ * and children end with it. */
+#include "commands/brokers/live/live.h"
+
+#include <signal.h>
+
+#include "commands/brokers/live/machine.h"
+#include "commands/brokers/live/schedule.h"
+#include "commands/brokers/live/tally.h"
+#include "models/base/draw.h"
+
+#define TICK_NS (5 * NS_PER_MS)
+#define PATIENCE_S 180 /* for each step outside of the scenario's time */
+#define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
+#define CALM_NS NS_PER_S          /* without an event, before the drain ends early */
+#define PHASES_NS (15 * NS_PER_S) /* a consumer of Kafka sends heartbeats every 3 s, and commits every 5 s */
+#define DELAY_MIN_NS NS_PER_MS    /* a scenario with less latency means a local network */
+
+struct run {
+    struct cluster cluster;
+    struct schedule *schedule;
+    struct tally *tally;
+    uint64_t read;      /* events of the log that the tally has */
+    int64_t stirred_ns; /* the last time at which the run was not calm */
+};
+
+static bool run_failed(const struct run *run)
+{
+    return run->cluster.log->failure[0] != '\0';
+}
+
+static bool run_has_patience(struct run *run, int64_t since_ns)
+{
+    g_usleep(RETRY_US);
+    cluster_tend(&run->cluster);
+    return !run_failed(run) && live_clock_ns() < since_ns + PATIENCE_S * NS_PER_S;
+}
+
+static bool nodes_await(struct run *run)
+{
+    for (int64_t since_ns = live_clock_ns(); !cluster_serves(&run->cluster);)
+        if (!run_has_patience(run, since_ns))
+            return false;
+    return true;
+}
+
+static bool clients_await(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    int64_t since_ns = live_clock_ns();
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
+        cluster->members[actor].wanted = true;
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
+        while (!cluster->log->ready[actor] && cluster->plan->shape->actors[actor].lane == 0)
+            if (!run_has_patience(run, since_ns))
+                return live_fail(cluster->log, "%s was not ready within %d s", cluster->plan->shape->actors[actor].name,
+                                 PATIENCE_S);
+    return true;
+}
+
+/* The timers of brokers and clients run from their start on. Without this wait, a fault at a given time would meet the
+ * same phase of them in each run. */
+static bool phase_await(struct run *run)
+{
+    uint64_t bits = draw_keyed(run->cluster.plan->seed, DRAW_FAULT, g_str_hash(run->cluster.scenario->name), 0);
+    for (int64_t until_ns = live_clock_ns() + (int64_t)draw_below(bits, PHASES_NS); live_clock_ns() < until_ns;)
+        if (!run_has_patience(run, until_ns))
+            return false;
+    return true;
+}
+
+static bool run_boot(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    struct live_log *log = cluster->log;
+    if (!lan_create(&cluster->lan, log, cluster->plan->shape->actor_count))
+        return false;
+    log->machine.latency_ns = machine_latency_ns(&cluster->lan) + live_delay_ns(cluster->plan);
+    log->machine.fsync_ns = machine_fsync_ns();
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        cluster->members[node].wanted = true;
+    if (!nodes_await(run))
+        return live_fail(log, "the nodes did not start within %d s", PATIENCE_S);
+    log->stage = STAGE_DECLARE;
+    for (int64_t since_ns = live_clock_ns();;) {
+        g_autofree char *problem = cluster->plan->broker->declare(cluster);
+        if (problem == NULL)
+            return !log->by_library || (clients_await(run) && phase_await(run));
+        if (!run_has_patience(run, since_ns))
+            return live_fail(log, "cannot declare the queues: %s", problem);
+    }
+}
+
+/* ---- load and drain ---- */
+
+/* `last`: the clients are gone, so an unfinished event stays so. */
+static void run_read(struct run *run, bool last)
+{
+    const struct live_log *log = run->cluster.log;
+    for (struct history_event event; run->read < live_log_count(log); run->read++) {
+        run->stirred_ns = live_now_ns(log);
+        if (live_log_at(log, run->read, &event))
+            tally_add(run->tally, event.observation);
+        else if (!last)
+            return;
+    }
+}
+
+static void run_tick(struct run *run)
+{
+    struct live_log *log = run->cluster.log;
+    schedule_advance(run->schedule);
+    cluster_tend(&run->cluster);
+    run_read(run, false);
+    live_log_prepare(log);
+    int64_t due_ns = live_now_ns(log) + TICK_NS;
+    g_usleep(TICK_NS / NS_PER_US);
+    int64_t late_ns = live_now_ns(log) - due_ns;
+    log->machine.late_max_ns = MAX(log->machine.late_max_ns, late_ns);
+    if (log->count >= log->capacity)
+        live_fail(log, "the history is full after %" G_GUINT64_FORMAT " events: lower the rates or the duration",
+                  log->capacity);
+}
+
+static void run_phase(const struct run *run, enum history_phase phase, enum live_stage stage)
+{
+    struct live_log *log = run->cluster.log;
+    live_log_add(log, &(struct history_event){.time_ns = live_now_ns(log), .kind = HISTORY_PHASE, .value = phase});
+    log->stage = (int)stage;
+}
+
+static void run_load(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    struct processor_time before = machine_processor_time();
+    for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++)
+        cluster->members[actor].wanted = true;
+    cluster->log->began_ns = live_clock_ns();
+    run_phase(run, PHASE_LOAD, STAGE_LOAD);
+    cluster_tend(cluster);
+    while (!run_failed(run) && live_now_ns(cluster->log) < cluster->scenario->duration_ns)
+        run_tick(run);
+    schedule_advance(run->schedule);
+    struct processor_time after = machine_processor_time();
+    cluster->log->machine.busy_share = (after.busy - before.busy) / MAX(after.all - before.all, 1);
+}
+
+/* Whether the clients would see nothing in the rest of the drain. */
+static bool run_is_calm(struct run *run)
+{
+    const struct cluster *cluster = &run->cluster;
+    const struct live_broker *broker = cluster->plan->broker;
+    int64_t now_ns = live_now_ns(cluster->log);
+    bool attempts = live_has_witness(cluster->scenario); /* no client sees that a message waits for its expiry */
+    for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++)
+        attempts |= cluster->log->attempts[actor];
+    if (attempts || !tally_is_done(run->tally) || !cluster_serves(cluster) || schedule_has_more(run->schedule))
+        run->stirred_ns = now_ns;
+    if (now_ns < run->stirred_ns + CALM_NS)
+        return false;
+    run->stirred_ns = now_ns;
+    for (uint32_t i = 0; broker->redelivers != NULL && i < cluster->scenario->consumer_count; i++)
+        if (broker->redelivers(cluster, cluster->scenario->consumers[i].queue))
+            return false;
+    return true;
+}
+
+static void run_drain(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    int64_t end_ns = ns_later(cluster->scenario->duration_ns, cluster->scenario->drain_ns);
+    run_phase(run, PHASE_DRAIN, STAGE_DRAIN);
+    if (cluster->scenario->heal)
+        schedule_heal(run->schedule);
+    do
+        run_tick(run);
+    while (!run_failed(run) && live_now_ns(cluster->log) < end_ns && !run_is_calm(run));
+    /* All stop before the first one dies, or the others would receive its messages. */
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
+        cluster_pause(cluster, actor, true);
+    for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++) {
+        cluster_end(cluster, actor, SIGKILL);
+        for (; cluster->members[actor].pid != 0; g_usleep(G_TIME_SPAN_MILLISECOND))
+            cluster_tend(cluster);
+    }
+    run_phase(run, PHASE_END, STAGE_COUNT_REST);
+    run_read(run, true);
+}
+
+/* ---- the rest: only the broker knows whether a message without a consumer is kept or lost ---- */
+
+static bool queue_list(struct run *run, uint32_t queue)
+{
+    const struct cluster *cluster = &run->cluster;
+    for (int64_t since_ns = live_clock_ns();;) {
+        g_autofree char *problem = cluster->plan->broker->list(cluster, queue);
+        if (problem == NULL)
+            return true;
+        if (cluster->log->doubt[0] != '\0' || !run_has_patience(run, since_ns))
+            return live_doubt(
+                cluster->log, "lost and kept messages are unknown, because %s could not be read at the end: %s",
+                queue < cluster->scenario->queue_count ? cluster->scenario->queues[queue].name : "the witness",
+                problem);
+    }
+}
+
+static bool cluster_recover(struct run *run)
+{
+    const struct cluster *cluster = &run->cluster;
+    schedule_heal(run->schedule);
+    for (uint32_t node = 0; node < cluster->scenario->node_count;
+         node++) /* it may not know that its clients are dead */
+        lan_reset(&cluster->lan, node, cluster->plan->broker->port);
+    return nodes_await(run) ||
+           live_doubt(cluster->log, "lost and kept messages are unknown, because a node did not start again");
+}
+
+/* Dead letters still move, so this ends only when all queues and the witness were empty in one pass. */
+static bool run_count_witnessed(struct run *run)
+{
+    const struct cluster *cluster = &run->cluster;
+    for (uint64_t before = 0; before != cluster->log->count;) {
+        before = cluster->log->count;
+        for (uint32_t queue = 0; queue <= cluster->scenario->queue_count; queue++)
+            if (!queue_list(run, queue))
+                return false;
+    }
+    run_read(run, true);
+    return !tally_is_doubtful(run->tally, cluster->shaken) ||
+           live_doubt(cluster->log,
+                      "confirmed messages are missing, and it is unknown whether a fault or a rule of their queue "
+                      "removed them. Repeat the run without 'ttl', length limits and 'dead-letter'");
+}
+
+static bool run_count_rest(struct run *run)
+{
+    bool recovered = false;
+    if (run->cluster.wiped != 0 && run->cluster.scenario->node_count == 1)
+        return true; /* the queues themselves are gone */
+    if (live_has_witness(run->cluster.scenario))
+        return cluster_recover(run) && run_count_witnessed(run);
+    for (uint32_t queue = 0; queue < run->cluster.scenario->queue_count; queue++) {
+        if (run->tally->queues[queue].open == 0)
+            continue;
+        recovered = recovered || cluster_recover(run);
+        if (!recovered || !queue_list(run, queue))
+            return false;
+    }
+    return true;
+}
+
+static void run_inside(void *context)
+{
+    struct run *run = context;
+    struct live_log *log = run->cluster.log;
+    if (!run_boot(run))
+        return;
+    run->tally = tally_new(run->cluster.plan->shape);
+    run->schedule = schedule_new(&run->cluster);
+    run_load(run);
+    run_drain(run);
+    if (run->cluster.plan->broker != &live_nats)
+        log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
+    log->uncounted = run_failed(run) || !run_count_rest(run) || log->count > log->capacity;
+    if (log->count > log->capacity)
+        live_doubt(log, "the queues have kept too many messages to list them");
+    if (!run_failed(run))
+        log->stage = STAGE_DONE;
+}
+
+static void probe_inside(void *log)
+{
+    g_autofree struct lan *lan = g_new0(struct lan, 1);
+    if (lan_create(lan, log, 2))
+        lan_probe(lan);
+}
+
+/* ---- outside ---- */
+
+char *live_probe(struct live_plan *plan)
+{
+    struct live_log *log = live_log_new();
+    struct sandbox sandbox;
+    if (sandbox_open(&sandbox, log, probe_inside, log)) {
+        while (!sandbox_wait(&sandbox, -1))
+            continue;
+        sandbox_close(&sandbox);
+    }
+    char *problem = log->failure[0] != '\0' ? g_strdup(log->failure) : NULL;
+    plan->delays = log->delays;
+    plan->resets = log->resets;
+    live_log_free(log);
+    return problem;
+}
+
+int64_t live_delay_ns(const struct live_plan *plan)
+{
+    int64_t median_ns = variate_at(&plan->shape->scenario->latency, UINT64_MAX / 2);
+    return plan->delays && median_ns >= DELAY_MIN_NS ? median_ns : 0;
+}
+
+bool live_begin(const struct live_plan *plan, struct live_log *log, struct sandbox *sandbox)
+{
+    g_autofree struct run *run = g_new0(struct run, 1);
+    run->cluster.plan = plan;
+    run->cluster.scenario = plan->shape->scenario;
+    run->cluster.log = log;
+    log->by_library = plan->broker->client_run != NULL;
+    return sandbox_open(sandbox, log, run_inside, run);
+}
+
+char *live_node_output(const struct sandbox *sandbox, uint32_t node)
+{
+    g_autofree char *path = g_strdup_printf("%s/" CLUSTER_LOG, sandbox->directory, node + 1), *bytes = NULL;
+    gsize length = 0;
+    return g_file_get_contents(path, &bytes, &length, NULL) ? g_utf8_make_valid(bytes, (gssize)length) : g_strdup("");
+}

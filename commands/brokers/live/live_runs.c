@@ -1,0 +1,193 @@
+#include "commands/brokers/live/live_runs.h"
+
+#include "analysis/result/door.h"
+#include "analysis/story/door.h"
+#include "commands/brokers/live/judge.h"
+#include "commands/study/folder/door.h"
+#include "sim/scenario/load.h"
+
+#define PROGRESS_EVERY_MS 100
+
+static void file_clear(void *file)
+{
+    g_free((char *)((struct result_file *)file)->name);
+    g_free((char *)((struct result_file *)file)->text);
+}
+
+static void result_free(void *result)
+{
+    run_result_free(result);
+}
+
+void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    *runs = (struct live_runs){.plan.shape = shape,
+                               .experiment = g_new(struct experiment, 1),
+                               .machines = g_array_new(FALSE, FALSE, sizeof(struct live_machine)),
+                               .recordings = recordings_new(),
+                               .files = g_array_new(FALSE, FALSE, sizeof(struct result_file))};
+    *runs->experiment = (struct experiment){
+        .scenario = scenario, .shape = shape, .results = g_ptr_array_new_with_free_func(result_free)};
+    g_array_set_clear_func(runs->files, file_clear);
+}
+
+void live_runs_use(struct live_runs *runs, struct scenario *scenario)
+{
+    shape_free(runs->experiment->shape);
+    runs->experiment->scenario = runs->replaced = scenario;
+    runs->plan.shape = runs->experiment->shape = shape_new(scenario, SHAPE_RUN);
+}
+
+void live_runs_clear(struct live_runs *runs)
+{
+    installation_clear(&runs->plan.installation);
+    experiment_free(runs->experiment);
+    g_clear_pointer(&runs->notes, g_ptr_array_unref);
+    g_array_unref(runs->machines);
+    g_array_unref(runs->files);
+    g_ptr_array_unref(runs->recordings);
+    scenario_free(runs->replaced);
+}
+
+void live_runs_add_file(struct live_runs *runs, char *name, char *text)
+{
+    struct result_file file = {.name = name, .text = text};
+    g_array_append_val(runs->files, file);
+}
+
+static void breaches_note(const struct live_plan *plan, const GArray *events, struct run_result *result)
+{
+    for (guint i = 0; i < events->len; i++) {
+        const struct event *event = &g_array_index(events, struct event, i);
+        if (event->kind != EVENT_LOST && event->kind != EVENT_BROKEN)
+            continue;
+        enum property property = event->kind == EVENT_LOST ? PROPERTY_DURABILITY : (enum property)event->value;
+        struct breach *first = run_breach_entry(result, property);
+        bool violated = live_is_promised(plan->shape, plan->broker->unpromised, event->queue, property);
+        if (first->time_ns == NS_NEVER || (violated && first->violations == 0)) {
+            *first = (struct breach){.time_ns = event->time_ns, .message = event->message};
+            first->message.route = event->queue;
+        }
+        first->violations += violated;
+    }
+}
+
+/* Why the result is incomplete, or NULL. The caller frees it. */
+static char *run_doubt(const struct live_log *log, uint64_t undecided)
+{
+    if (log->doubt[0] != '\0')
+        return g_utf8_make_valid(log->doubt, -1);
+    if (undecided == 0)
+        return NULL;
+    return g_strdup_printf("it is unknown whether the broker has lost %" G_GUINT64_FORMAT " missing message%s, because "
+                           "deliveries that no consumer read also count for 'delivery-limit'. Repeat the run with a "
+                           "higher limit",
+                           undecided, undecided == 1 ? "" : "s");
+}
+
+void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log)
+{
+    struct live_judgement judgement = live_judge(plan->shape, log, plan->broker->unpromised);
+    struct run_result *result = g_new(struct run_result, 1);
+    struct history_event event;
+    *result = (struct run_result){.seed = plan->seed,
+                                  .measures = judgement.measures,
+                                  .totals = judgement.totals,
+                                  .faults = g_new0(struct fault_outcome, plan->shape->scenario->fault_count + 1),
+                                  .failure = run_doubt(log, judgement.undecided)};
+    for (uint64_t i = 0; i < live_log_count(log); i++)
+        if (live_log_at(log, i, &event))
+            fault_outcomes_note(result->faults, &event);
+    breaches_note(plan, judgement.events, result);
+    g_ptr_array_add(runs->experiment->results, result);
+    g_array_append_val(runs->machines, log->machine);
+    live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/" LIVE_HISTORY_FILE, plan->seed),
+                       live_history_text(plan->shape, judgement.events));
+    g_array_unref(judgement.events);
+}
+
+static void progress_tell(struct progress *progress, const struct experiment *experiment, const struct live_log *log)
+{
+    static const char *const stages[] = {"starting the nodes",
+                                         "declaring the queues",
+                                         "load and faults",
+                                         "draining",
+                                         "reading the messages that the queues have kept",
+                                         "stopping"};
+    const struct scenario *scenario = experiment->scenario;
+    int stage = log->stage;
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_string_printf(text, "run %u of %" G_GUINT64_FORMAT ": %s", experiment->results->len + 1, experiment->asked,
+                    stages[stage]);
+    if (stage == STAGE_LOAD)
+        g_string_append_printf(text, ", %.0f of %.0f s", (double)live_now_ns(log) / 1e9,
+                               (double)scenario->duration_ns / 1e9);
+    if (stage == STAGE_DRAIN)
+        g_string_append_printf(text, ", at most %.0f s", (double)scenario->drain_ns / 1e9);
+    progress_show(progress, 0, 0, text->str);
+}
+
+static bool run_perform(struct live_runs *runs, struct progress *progress)
+{
+    struct live_plan plan = runs->plan;
+    struct live_log *log = live_log_new();
+    struct sandbox sandbox;
+    plan.seed += runs->experiment->results->len;
+    if (live_begin(&plan, log, &sandbox)) {
+        while (!sandbox_wait(&sandbox, PROGRESS_EVERY_MS) && !cli_interrupted())
+            progress_tell(progress, runs->experiment, log);
+        for (uint32_t node = 0; node < (log->by_library ? plan.shape->actor_count : plan.shape->node_count); node++) {
+            if (plan.shape->actors[node].lane > 0)
+                continue;
+            g_autofree char *name = g_uri_escape_string(plan.shape->actors[node].name, NULL, TRUE);
+            live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/%s.log", plan.seed, name),
+                               live_node_output(&sandbox, node));
+        }
+        sandbox_close(&sandbox);
+    }
+    progress_end(progress);
+    bool done = log->stage == STAGE_DONE;
+    if (done)
+        live_runs_keep(runs, &plan, log);
+    else
+        cli_say(stderr, "crashq: the run of seed %" G_GUINT64_FORMAT " has no result: %s\n", plan.seed,
+                cli_interrupted()         ? "interrupted"
+                : log->failure[0] != '\0' ? log->failure
+                                          : "its processes were killed");
+    live_log_free(log);
+    return done;
+}
+
+/* A promise that clients cannot observe does not make the result vacuous. They always observe durability. */
+void live_runs_judge(struct live_runs *runs)
+{
+    struct experiment *experiment = runs->experiment;
+    guint count = experiment->results->len;
+    g_autofree const struct measures **measures = g_new(const struct measures *, count);
+    g_autofree uint64_t *seeds = g_new(uint64_t, count);
+    uint32_t tested = UINT32_MAX;
+    for (guint i = 0; i < count; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        measures[i] = result->measures;
+        seeds[i] = result->seed;
+        for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+            tested &= ~((uint32_t)(result->totals.exercised[property] == 0) << property);
+    }
+    runs->promised = experiment->shape->promised & ~runs->plan.broker->unpromised;
+    experiment->shape->promised = runs->promised & (tested | 1u << PROPERTY_DURABILITY | 1u << PROPERTY_NO_PHANTOM);
+    experiment->expectations = expect_judge(experiment->scenario, measures, seeds, count);
+}
+
+bool live_runs_perform(struct live_runs *runs, const struct request *request)
+{
+    struct progress progress;
+    bool done = true;
+    runs->experiment->asked = request->seeds.runs;
+    progress_begin(&progress, request->output.quiet);
+    while (done && runs->experiment->results->len < request->seeds.runs)
+        done = run_perform(runs, &progress);
+    if (runs->experiment->results->len > 0)
+        live_runs_judge(runs);
+    return done;
+}

@@ -1,0 +1,115 @@
+#include "commands/brokers/live/log.h"
+
+#include <sys/mman.h>
+#include <time.h>
+
+#include "models/base/host.h"
+
+#define RECORDS_MAX (UINT64_C(1) << 24)
+#define RECORDS_MIN (UINT64_C(1) << 16)
+#define RECORDS_AHEAD 2048
+
+static size_t log_bytes(uint64_t capacity)
+{
+    return sizeof(struct live_log) + capacity * sizeof(struct live_record);
+}
+
+struct live_log *live_log_new(void)
+{
+    for (uint64_t capacity = RECORDS_MAX; capacity >= RECORDS_MIN; capacity /= 4) {
+        struct live_log *log =
+            mmap(NULL, log_bytes(capacity), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+        if (log != MAP_FAILED) {
+            log->capacity = capacity;
+            return log;
+        }
+    }
+    host_out_of_memory();
+}
+
+void live_log_free(struct live_log *log)
+{
+    munmap(log, log_bytes(log->capacity));
+}
+
+int64_t live_clock_ns(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * NS_PER_S + now.tv_nsec;
+}
+
+int64_t live_now_ns(const struct live_log *log)
+{
+    return live_clock_ns() - log->began_ns;
+}
+
+void live_log_add(struct live_log *log, const struct history_event *event)
+{
+    uint64_t index = log->count++;
+    if (index >= log->capacity)
+        return;
+    struct live_record *record = &log->records[index];
+    record->time_ns = event->time_ns;
+    record->late_ns = event->late_ns;
+    record->fault = event->fault;
+    record->actor = event->actor;
+    record->value = event->value;
+    record->kind = (uint8_t)event->kind;
+    if (event->observation != NULL)
+        record->seen = *event->observation;
+    record->written = true;
+}
+
+void live_log_observe(struct live_log *log, const struct observation *seen)
+{
+    live_log_add(log, &(struct history_event){.time_ns = live_now_ns(log), .observation = seen});
+}
+
+uint64_t live_log_count(const struct live_log *log)
+{
+    uint64_t count = log->count;
+    return MIN(count, log->capacity);
+}
+
+bool live_log_at(const struct live_log *log, uint64_t index, struct history_event *ret_event)
+{
+    const struct live_record *record = &log->records[index];
+    if (!record->written)
+        return false;
+    *ret_event = (struct history_event){.time_ns = record->time_ns,
+                                        .late_ns = record->late_ns,
+                                        .kind = record->kind,
+                                        .fault = record->fault,
+                                        .actor = record->actor,
+                                        .value = record->value,
+                                        .observation = &record->seen};
+    return true;
+}
+
+void live_log_prepare(const struct live_log *log)
+{
+    uint64_t first = live_log_count(log);
+    for (uint64_t index = first; index < MIN(first + RECORDS_AHEAD, log->capacity); index += 16)
+        (void)*(const volatile _Atomic bool *)&log->records[index].written;
+}
+
+bool live_fail(struct live_log *log, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    if (log->failure[0] == '\0')
+        g_vsnprintf(log->failure, sizeof log->failure, format, arguments);
+    va_end(arguments);
+    return false;
+}
+
+bool live_doubt(struct live_log *log, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    if (log->doubt[0] == '\0')
+        g_vsnprintf(log->doubt, sizeof log->doubt, format, arguments);
+    va_end(arguments);
+    return false;
+}

@@ -1,0 +1,155 @@
+#include "commands/brokers/live/sandbox.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define KEEPER_POLL_MS 20
+#define OPEN_FILES_MAX 65536
+
+static bool text_write(const char *path, const char *text)
+{
+    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (file < 0)
+        return false;
+    bool written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
+    return close(file) == 0 && written;
+}
+
+bool sandbox_write(struct live_log *log, const char *path, const char *text)
+{
+    return text_write(path, text) ||
+           live_fail(log, "cannot write the cluster's files: %s. Set TMPDIR to another directory", g_strerror(errno));
+}
+
+static int entry_remove(const char *path, const struct stat *status, int kind, struct FTW *place)
+{
+    (void)status, (void)kind, (void)place;
+    remove(path);
+    return 0;
+}
+
+void sandbox_remove(const char *directory)
+{
+    nftw(directory, entry_remove, 8, FTW_DEPTH | FTW_PHYS);
+}
+
+static bool forbidden(struct live_log *log, const char *step)
+{
+    return live_fail(log,
+                     "cannot %s: %s.\ncrashq live needs unprivileged namespaces. An administrator can allow them:\n"
+                     "  sysctl user.max_user_namespaces=10000\n"
+                     "  sysctl kernel.unprivileged_userns_clone=1              (Debian)\n"
+                     "  sysctl kernel.apparmor_restrict_unprivileged_userns=0  (Ubuntu)\n"
+                     "A container must permit unshare and mount, or run crashq outside of it",
+                     step, errno == ENOSPC ? "their number is limited" : g_strerror(errno));
+}
+
+static bool namespaces_enter(struct live_log *log)
+{
+    g_autofree char *user = g_strdup_printf("0 %u 1", geteuid()), *group = g_strdup_printf("0 %u 1", getegid());
+    if (unshare(CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC) != 0)
+        return forbidden(log, "create namespaces");
+    return (text_write("/proc/self/setgroups", "deny") && text_write("/proc/self/uid_map", user) &&
+            text_write("/proc/self/gid_map", group)) ||
+           forbidden(log, "become the owner of a namespace");
+}
+
+static bool home_enter(struct live_log *log, const char *directory)
+{
+    struct rlimit files; /* Erlang reserves memory for each possible file */
+    if (getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur > OPEN_FILES_MAX)
+        setrlimit(RLIMIT_NOFILE, &(struct rlimit){OPEN_FILES_MAX, OPEN_FILES_MAX});
+    return (unshare(CLONE_NEWNS) == 0 && mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
+            mount(directory, SANDBOX_HOME, NULL, MS_BIND, NULL) == 0 && chdir(SANDBOX_HOME) == 0 &&
+            mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) == 0 &&
+            sethostname("localhost", strlen("localhost")) == 0) ||
+           forbidden(log, "mount in a namespace");
+}
+
+static bool is_readable(int file, int timeout_ms)
+{
+    return poll(&(struct pollfd){.fd = file, .events = POLLIN}, 1, timeout_ms) > 0;
+}
+
+static pid_t first_process_start(const struct sandbox *sandbox, struct live_log *log, void (*run)(void *),
+                                 void *context)
+{
+    int alive[2]; /* getppid() is always 0 inside, so a pipe shows whether the keeper died before the prctl() */
+    pid_t pid = pipe2(alive, O_CLOEXEC) == 0 ? fork() : -1;
+    if (pid < 0)
+        live_fail(log, "cannot start a process: %s", g_strerror(errno));
+    if (pid != 0)
+        return pid;
+    close(alive[1]);
+    close(sandbox->line);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (!is_readable(alive[0], 0) && home_enter(log, sandbox->directory))
+        run(context);
+    _exit(0);
+}
+
+/* The line becomes readable when crashq closes it or dies. */
+static _Noreturn void keeper_run(const struct sandbox *sandbox, struct live_log *log, void (*run)(void *),
+                                 void *context)
+{
+    setsid(); /* Ctrl-C is for crashq */
+    signal(SIGPIPE, SIG_IGN);
+    signal(SIGCHLD, SIG_DFL);
+    pid_t first = namespaces_enter(log) ? first_process_start(sandbox, log, run, context) : -1;
+    while (first > 0 && waitpid(first, NULL, WNOHANG) == 0) {
+        if (is_readable(sandbox->line, KEEPER_POLL_MS)) {
+            kill(first, SIGKILL);
+            waitpid(first, NULL, 0);
+        }
+    }
+    shutdown(sandbox->line, SHUT_WR);
+    while (!is_readable(sandbox->line, -1))
+        continue;
+    sandbox_remove(sandbox->directory);
+    _exit(0);
+}
+
+bool sandbox_open(struct sandbox *sandbox, struct live_log *log, void (*run)(void *context), void *context)
+{
+    g_autoptr(GError) error = NULL;
+    int ends[2] = {-1, -1};
+    sandbox->directory = g_dir_make_tmp(NULL, &error);
+    if (sandbox->directory == NULL)
+        return live_fail(log, "%s. Set TMPDIR to a directory for the cluster's files", error->message);
+    fflush(NULL);
+    sandbox->keeper = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0 ? fork() : -1;
+    if (sandbox->keeper < 0)
+        live_fail(log, "cannot start a process: %s", g_strerror(errno));
+    sandbox->line = ends[sandbox->keeper == 0];
+    close(ends[sandbox->keeper != 0]);
+    if (sandbox->keeper == 0)
+        keeper_run(sandbox, log, run, context);
+    if (sandbox->keeper < 0)
+        sandbox_close(sandbox);
+    return sandbox->keeper > 0;
+}
+
+bool sandbox_wait(const struct sandbox *sandbox, int timeout_ms)
+{
+    return is_readable(sandbox->line, timeout_ms);
+}
+
+void sandbox_close(struct sandbox *sandbox)
+{
+    close(sandbox->line);
+    if (sandbox->keeper > 0)
+        waitpid(sandbox->keeper, NULL, 0);
+    sandbox_remove(sandbox->directory);
+    g_clear_pointer(&sandbox->directory, g_free);
+}

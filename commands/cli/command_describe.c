@@ -1,0 +1,65 @@
+/* crashq describe: prints one of the descriptions of describe.h. */
+#include "commands/cli/describe.h"
+#include "commands/cli/door.h"
+
+struct describe_options {
+    GPtrArray *files;
+};
+
+static const struct topic {
+    const char *name;
+    void (*print)(void);
+} topics[] = {{"man", describe_man}, {"completion", describe_completion}, {"schema", describe_schema}};
+
+static const char *topic_at(size_t index)
+{
+    return index < G_N_ELEMENTS(topics) ? topics[index].name : NULL;
+}
+
+static void keys_collect(const struct key *table, enum key_place place, GPtrArray *found)
+{
+    for (const struct key *key = table; key->name != NULL; key++)
+        if (key_find(place, key->name) == key)
+            g_ptr_array_add(found, (gpointer)key);
+}
+
+GPtrArray *describe_keys(enum key_place place)
+{
+    GPtrArray *found = g_ptr_array_new();
+    keys_collect(keys_of(place), place, found);
+    for (size_t i = 0; place == IN_FAULT && fault_kinds[i] != NULL; i++)
+        keys_collect(fault_kinds[i]->keys, place, found);
+    return found;
+}
+
+static int describe_main(const void *parsed)
+{
+    const struct describe_options *options = parsed;
+    const struct topic *topic = NULL;
+    for (size_t i = 0; options->files->len == 1 && i < G_N_ELEMENTS(topics); i++)
+        if (g_str_equal(options->files->pdata[0], topics[i].name))
+            topic = &topics[i];
+    if (topic == NULL) {
+        cli_say(stderr, "crashq: describe needs one topic: man, completion or schema\n");
+        return EXIT_USAGE;
+    }
+    topic->print();
+    return EXIT_HELD;
+}
+
+static const char about[] =
+    "Prints a description of crashq for another program. Topics: man (the man page), completion (for bash), schema\n"
+    "(a JSON Schema of scenarios, for editors). 'make install' installs all three.";
+
+#define OPTIONS struct describe_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("TOPIC", files), .word_at = topic_at},
+};
+
+const struct command command_describe = {
+    .name = "describe",
+    .line = "print the man page, the bash completion or a JSON Schema of scenarios",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = describe_main,
+};

@@ -1,0 +1,112 @@
+#include "commands/cli/commands.h"
+
+#include "commands/cli/door.h"
+#include "sim/scenario/keys.h"
+
+/* The commands in the order of the help. ROW(x) stands for `const struct command command_x`, in any folder.
+ * OUTER(x) is a command behind the wall, which is missing in a build without its folder. */
+// clang-format off
+#define COMMANDS \
+    GROUP("Start here") \
+        ROW(example) \
+        ROW(run) \
+        ROW(compare) \
+        ROW(replay) \
+        ROW(plot) \
+    GROUP("Write a scenario") \
+        ROW(validate) \
+        ROW(list) \
+        OUTER(import) \
+    GROUP("Find failures") \
+        ROW(hunt) \
+        ROW(check) \
+        ROW(shrink) \
+    GROUP("Improve a configuration") \
+        OUTER(audit) \
+        ROW(tune) \
+    GROUP("Work with results") \
+        ROW(trace) \
+        ROW(report) \
+        ROW(merge) \
+    GROUP("Test real brokers and programs") \
+        OUTER(live) \
+        OUTER(test) \
+        OUTER(serve) \
+        OUTER(fault) \
+    GROUP("Test monitoring") \
+        OUTER(export) \
+        OUTER(alerts) \
+        OUTER(probe) \
+    GROUP("Set up a shell or an editor") \
+        ROW(describe) \
+        ROW(stream) \
+        OUTER(trial)
+
+#define GROUP(heading)
+#define ROW(name) extern const struct command command_##name;
+#define OUTER(name) extern const struct command command_##name __attribute__((weak));
+COMMANDS
+#undef GROUP
+#undef ROW
+#undef OUTER
+
+#define GROUP(text) {.heading = (text)},
+#define ROW(name) {.command = &command_##name},
+#define OUTER ROW
+// clang-format on
+static const struct {
+    const char *heading;
+    const struct command *command;
+} rows[] = {COMMANDS};
+
+const struct command *command_at(size_t index)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (rows[i].command != NULL && rows[i].command->line != NULL && index-- == 0)
+            return rows[i].command;
+    return NULL;
+}
+
+const char *command_heading(const struct command *command)
+{
+    const char *heading = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(rows) && rows[i].command != command; i++)
+        if (rows[i].heading != NULL || rows[i].command != NULL)
+            heading = rows[i].heading;
+    return heading;
+}
+
+const struct command *command_find(const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (rows[i].command != NULL && g_str_equal(name, rows[i].command->name))
+            return rows[i].command;
+    return NULL;
+}
+
+void command_unknown(const char *name)
+{
+    struct nearest nearest = {.text = name};
+    for (size_t i = 0; command_at(i) != NULL; i++)
+        nearest_offer(&nearest, command_at(i)->name);
+    if (nearest.best != NULL)
+        cli_say(stderr, "crashq: there is no command '%s', did you mean '%s'?\n", name, nearest.best);
+    else
+        cli_say(stderr, "crashq: there is no command '%s'; see 'crashq --help'\n", name);
+}
+
+void commands_usage(FILE *to)
+{
+    fprintf(to, "crashq %s: a crash-test lab for message queues\n\nusage: crashq COMMAND [options] FILE...\n",
+            CRASHQ_VERSION);
+    for (size_t i = 0; command_at(i) != NULL; i++) {
+        const struct command *command = command_at(i);
+        if (command_heading(command) != NULL)
+            fprintf(to, "\n%s\n", command_heading(command));
+        fprintf(to, "  %-10s %s\n", command->name, command->line);
+    }
+    fprintf(to, "\n'crashq COMMAND --help' describes a command. To start: crashq example one-node | crashq run -\n\n"
+                "exit status  0 everything held, 1 an expectation or a promised property was violated, 2 bad input,\n"
+                "             3 vacuous: something was not tested, 4 input or output error, 70 internal error,\n"
+                "             130 interrupted\n");
+}

@@ -1,0 +1,53 @@
+/* The entry point of crashq. */
+#include <stdio.h>
+#include <string.h>
+
+#include <gsl/gsl_errno.h>
+
+#include "commands/cli/door.h"
+#include "commands/cli/tables.h"
+
+#ifndef CRASHQ_COMMIT
+#define CRASHQ_COMMIT ""
+#endif
+
+static gboolean is_help(const char *word)
+{
+    return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0;
+}
+
+static int command_named(int argc, char **argv)
+{
+    if (argc < 2) {
+        commands_usage(stderr);
+        return EXIT_USAGE;
+    }
+    if (is_help(argv[1]) && argc > 2 && command_find(argv[2]) != NULL) {
+        command_help(command_find(argv[2]));
+        return EXIT_HELD;
+    }
+    if (is_help(argv[1])) {
+        commands_usage(stdout);
+        return EXIT_HELD;
+    }
+    if (strcmp(argv[1], "--version") == 0) {
+        printf("crashq %s (%s%sfile format %d)\n", CRASHQ_VERSION, CRASHQ_COMMIT, *CRASHQ_COMMIT != '\0' ? ", " : "",
+               CRASHQ_FORMAT);
+        return EXIT_HELD;
+    }
+    const struct command *command = command_find(argv[1]);
+    if (command == NULL) {
+        command_unknown(argv[1]);
+        return EXIT_USAGE;
+    }
+    return command_perform(command, argc - 2, argv + 2);
+}
+
+int main(int argc, char **argv)
+{
+    const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
+    process_prepare(command != NULL && command->only_prints);
+    gsl_set_error_handler_off();
+    tables_install();
+    return cli_finish(command_named(argc, argv));
+}

@@ -1,0 +1,16 @@
+#include "commands/cli/tables.h"
+
+#include "sim/scenario/tables.h"
+#include "sim/world/event.h"
+#include "sim/world/models.h"
+
+void tables_install(void)
+{
+    scenario_tables = (struct scenario_tables){
+        .faults = fault_kinds,
+        .measures = measure_rows,
+        .events = event_rows,
+        .event_count = EVENT_KINDS,
+    };
+    scenario_tables_set_models(models, model_count);
+}

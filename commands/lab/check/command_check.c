@@ -1,0 +1,305 @@
+/* crashq check: explores schedules with faults at every moment. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/report/door.h"
+#include "analysis/result/door.h"
+#include "commands/lab/check/checked.h"
+#include "commands/cli/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/lab/replay/door.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/value.h"
+
+struct check_command_options {
+    struct request request;
+    guint64 memory_bytes; /* 0: three quarters of the free memory */
+};
+
+/* The context of the callbacks of a check. */
+struct searching {
+    struct checked *checked;
+    const struct request *request;
+    struct progress progress;
+    bool printed; /* the title and a line */
+};
+
+static void check_progress(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth)
+{
+    struct searching *searching = context;
+    g_autofree char *text =
+        g_strdup_printf("%.2f million states, %.2f million transitions, depth %u, %.2f million to go",
+                        (double)states / 1e6, (double)transitions / 1e6, depth, (double)frontier / 1e6);
+    progress_show(&searching->progress, states, 0, text);
+}
+
+/* Fixed bounds have no time limit. */
+static const char *check_stop(void *context)
+{
+    const struct searching *searching = context;
+    const struct scenario_check *bounds = &searching->checked->scenario->check;
+    gint64 elapsed_us = g_get_monotonic_time() - searching->checked->began_us;
+    bool rounds = bounds->faults == CHECK_IN_ROUNDS || bounds->reorderings == CHECK_IN_ROUNDS;
+    if (cli_interrupted())
+        return "interruption";
+    return rounds && elapsed_us >= bounds->for_ns / 1000 ? "time" : NULL;
+}
+
+static double checked_elapsed(const struct checked *checked)
+{
+    return (double)(g_get_monotonic_time() - checked->began_us) / 1e6;
+}
+
+/* The labels of the lines that a check with --verbose prints while it runs. */
+static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", "VIOLATED", "BUG",
+                                                                                      NULL};
+
+static bool block_is_one_of(const struct page_block *block, const char *const *labels)
+{
+    return block->label != NULL && g_strv_contains(labels, block->label);
+}
+
+/* Prints the last line with one of these labels in the chapter of the result so far. */
+static void news_print(struct searching *searching, const char *const *labels)
+{
+    if (searching->request->output.json || !searching->request->output.verbose)
+        return;
+    g_autofree char *json = checked_json(searching->checked, FALSE);
+    struct chapter *whole = chapter_of_json(json, (struct page_wishes){0}), *news = chapter_new();
+    for (guint i = whole->blocks->len; i-- > 0 && news->blocks->len == 0;) {
+        const struct page_block *block = whole->blocks->pdata[i];
+        if (block_is_one_of(block, labels))
+            chapter_labelled(news, BLOCK_TEXT, block->label, "%s (%.1f s)", block->text,
+                             checked_elapsed(searching->checked));
+    }
+    if (!searching->printed) {
+        news->title = g_steal_pointer(&whole->title);
+        news->origin = g_steal_pointer(&whole->origin);
+    }
+    searching->printed = true;
+    progress_end(&searching->progress);
+    chapter_print(news);
+    chapter_free(whole);
+}
+
+static void check_covered(void *context, G_GNUC_UNUSED const struct check_round *round)
+{
+    news_print(context, round_labels);
+}
+
+static void check_found(void *context, G_GNUC_UNUSED const struct check_trace *trace)
+{
+    news_print(context, trace_labels);
+}
+
+/* ---- results ---- */
+
+static char *trace_repro(const struct checked *checked, const struct check_trace *trace)
+{
+    char fingerprint[33];
+    digest_text(trace->fingerprints[trace->length - 1], fingerprint);
+    g_autoptr(GPtrArray) actions = trace_texts(checked->shape, trace);
+    struct repro repro = {.scheduler = REPRO_LISTED,
+                          .fingerprint = fingerprint,
+                          .step = trace->length,
+                          .actions = actions,
+                          .property = (char *)(guintptr)trace_name(trace),
+                          .scenario = scenario_explain(checked->scenario, checked->scenario->seed)};
+    char *text = repro_text(&repro);
+    g_free(repro.scenario);
+    return text;
+}
+
+static int check_status(const struct checked *checked)
+{
+    const struct check_result *result = &checked->result;
+    g_autofree char *vacuous = checked_vacuous(checked);
+    const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
+    if (last != NULL && last->property == PROPERTY_COUNT)
+        return EXIT_INTERNAL;
+    if (result->verdict == CHECK_VIOLATION)
+        return EXIT_VIOLATED;
+    if (cli_interrupted())
+        return EXIT_INTERRUPTED;
+    return vacuous != NULL ? EXIT_VACUOUS : EXIT_HELD;
+}
+
+/* repro.yaml has the violation or, without one, the first finding. Further findings have files of their own. */
+gboolean checked_write(const struct checked *checked, const struct output_options *output, const char *directory)
+{
+    const struct scenario *scenario = checked->scenario;
+    const struct check_result *result = &checked->result;
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, scenario, scenario->source);
+    recordings_take(recordings, scenario, scenario->tree);
+    g_autofree char *source = scenario_source(scenario, scenario->seed);
+    g_autofree char *json = checked_json(checked, FALSE);
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    struct result_file files[2 + CHECK_TRACES_MAX] = {{.name = "result.json", .text = json},
+                                                      {.name = "scenario.yaml", .text = source}};
+    size_t count = 2;
+    uint32_t main = result->verdict == CHECK_VIOLATION ? result->trace_count - 1 : 0;
+    for (uint32_t i = 0; i < result->trace_count; i++) {
+        char *text = trace_repro(checked, &result->traces[i]);
+        char *name = i == main ? g_strdup("repro.yaml") : g_strdup_printf("%s.yaml", trace_name(&result->traces[i]));
+        g_ptr_array_add(texts, text);
+        g_ptr_array_add(texts, name);
+        files[count++] = (struct result_file){.name = name, .text = text};
+    }
+    return result_write(output, directory, files, count, recordings);
+}
+
+/* Prints the chapter without the lines of news_print(). `directory` is NULL if it was not written. */
+static void check_print(const struct checked *checked, const char *json, const char *directory, bool verbose)
+{
+    const struct check_result *result = &checked->result;
+    g_autoptr(GString) replay = g_string_new("crashq replay");
+    bool replays = directory != NULL && result->trace_count > 0;
+    if (replays)
+        command_add(replay, "", directory);
+    struct chapter *chapter = chapter_of_json(
+        json, (struct page_wishes){.verbose = verbose, .repeat = replays ? replay->str : NULL, .directory = directory});
+    chapter->continues = verbose && result->round_count + result->trace_count > 0;
+    for (guint i = 0; verbose && i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        block->page_only |= block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
+    }
+    chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
+                     (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
+        ->detail = true;
+    if (directory != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
+    chapter_print(chapter);
+}
+
+static void checked_run(struct checked *checked, const struct check_command_options *options)
+{
+    const struct request *request = &options->request;
+    struct searching searching = {.checked = checked, .request = request};
+    progress_begin(&searching.progress, request->output.quiet);
+    struct check_options check = {
+        .start = checked->start,
+        .jobs = request->jobs != 0 ? request->jobs : g_get_num_processors(),
+        .memory_max_bytes = options->memory_bytes != 0 ? options->memory_bytes : check_memory_default(),
+        .expected = checked->expected,
+        .expected_without_faults = properties_without_faults(checked->scenario),
+        .progress = check_progress,
+        .stop = check_stop,
+        .covered = check_covered,
+        .found = check_found,
+        .context = &searching,
+    };
+    checked->began_us = g_get_monotonic_time();
+    checked->running = true;
+    check_run(checked->shape, &check, &checked->result);
+    checked->running = false;
+    checked->seconds = checked_elapsed(checked);
+    progress_end(&searching.progress);
+}
+
+static int check_scenario(struct scenario *scenario, const struct world_shape *shape,
+                          const struct check_command_options *options)
+{
+    const struct request *request = &options->request;
+    g_autofree char *directory = result_directory(request, scenario->name, "check");
+    if (!result_directory_usable(directory))
+        return EXIT_IO;
+    struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
+    if (!check_start(scenario, &checked.start))
+        return EXIT_VACUOUS;
+    checked_run(&checked, options);
+    int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;
+    int status = exit_worst(check_status(&checked), stored);
+    g_autofree char *json = checked_json(&checked, TRUE);
+    if (request->output.json)
+        cli_print(json);
+    else
+        check_print(&checked, json, stored == EXIT_HELD ? directory : NULL, request->output.verbose);
+    check_result_clear(&checked.result);
+    if (checked.start != NULL)
+        world_snapshot_free(checked.start);
+    return status;
+}
+
+static int check_file(const char *file, const struct check_command_options *options)
+{
+    const struct request *request = &options->request;
+    int status;
+    struct scenario *scenario = cli_load(file, &request->input, &status);
+    if (scenario == NULL)
+        return status;
+    struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
+    if (scenario_is_in_memory(scenario)) {
+        cli_say(stderr, "%s: a check cannot lose the replicas of a queue in memory. Use 'crashq hunt'\n", file);
+        status = EXIT_USAGE;
+    } else if (shape_can_be_checked(shape)) {
+        status = check_scenario(scenario, shape, options);
+    } else {
+        cli_say(stderr,
+                "%s: too large to check: %u nodes, %u queues, %u clients. Reduce them, for example to 3, 1 and 2\n",
+                file, shape->node_count, scenario->queue_count, shape->client_count);
+        status = EXIT_USAGE;
+    }
+    shape_free(shape);
+    scenario_free(scenario);
+    return status;
+}
+
+static int check_main(const void *parsed)
+{
+    const struct check_command_options *options = parsed;
+    const struct request *request = &options->request;
+    int status = EXIT_USAGE;
+    if (request->input.files->len != 1)
+        cli_say(stderr, "crashq: check takes one scenario. Try: crashq check scenarios/check/no-fsync.yaml\n");
+    else if (result_directory_available(request))
+        status = check_file(request->input.files->pdata[0], options);
+    return status;
+}
+
+static bool memory_parse(const char *name, const char *text, void *member)
+{
+    guint64 *bytes = member;
+    g_autofree char *problem = value_size(text, bytes);
+    if (problem == NULL && *bytes > 0)
+        return true;
+    cli_say(stderr, "crashq: --%s takes a size above 0, such as 500MB or 4GB, not '%s'\n", name, text);
+    return false;
+}
+
+static bool states_parse(const char *name, const char *text, void *member)
+{
+    g_autofree char *set = g_strconcat("check.states=", text, NULL);
+    return option_number(name, text, G_MAXUINT64, &(guint64){0}) && option_append(name, set, member);
+}
+
+static const char about[] =
+    "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
+    "one fault, and everything else happens in its usual order. Then one action is out of order, then there are two\n"
+    "faults, and so on, for 60 seconds. Small scenarios are explored completely. 'check:' in the scenario changes\n"
+    "the bounds, see 'crashq list keys'.\n"
+    "\n"
+    "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
+    "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.";
+
+#define OPTIONS struct check_command_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    OPTIONS_INPUT(request.input),
+    {"states", "N", "stop after N states; the same as --set check.states=N",
+     REPEATED(states_parse, request.input.sets)},
+    {"memory", "SIZE", "use at most this much memory, such as 4GB (default: three quarters of the free memory)",
+     PARSED(memory_parse, guint64, memory_bytes)},
+    OPTION_JOBS(request.jobs),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_check = {
+    .name = "check",
+    .line = "let faults strike at every moment, and look for broken promises",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = check_main,
+};

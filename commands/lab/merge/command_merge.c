@@ -1,0 +1,62 @@
+/* crashq merge: gives the runs of all shards to the command that they are a part of (commands/study/shards/shard.h). */
+#include "commands/cli/door.h"
+#include "commands/study/shards/door.h"
+
+static int merge_shards(const struct request *given, const GPtrArray *shards)
+{
+    const struct shard *first = shards->pdata[0];
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    g_ptr_array_add(files, g_build_filename(first->directory, "scenario.yaml", NULL));
+    struct request request = {
+        .input = {.files = files, .sets = (const char *[]){NULL}, .only = first->only},
+        .seeds = {.seed = first->seed, .runs = first->runs, .seed_given = true, .runs_given = true},
+        .jobs = given->jobs,
+        .shards = {.merged = shards, .merged_digest = first->digest},
+        .output = given->output,
+    };
+    const struct command *command = command_find(first->command);
+    if (command != NULL && command->merge != NULL)
+        return command->merge(&request);
+    cli_say(stderr, "crashq: this program cannot merge the shards of '%s'. Use the one that wrote %s\n", first->command,
+            first->directory);
+    return EXIT_USAGE;
+}
+
+static int merge_main(const void *parsed)
+{
+    const struct request *request = parsed;
+    int status = EXIT_USAGE;
+    g_autoptr(GPtrArray) shards = NULL;
+    if (request->input.files->len == 0)
+        cli_say(stderr,
+                "crashq: merge takes the directories that --shard wrote. Try: crashq merge shards/* --out result\n");
+    else
+        shards = gather_shards(request->input.files, &status);
+    if (shards != NULL)
+        status = merge_shards(request, shards);
+    return status;
+}
+
+static const char about[] =
+    "Joins the directories that 'run', 'compare', 'hunt' or 'test' wrote with --shard. The files and the exit status\n"
+    "are those of the same command without --shard. Missing, repeated, foreign and unfinished shards are named.\n"
+    "\n"
+    "  crashq compare mine.yaml --runs 1000 --shard 1/2 --out shards/1\n"
+    "  crashq compare mine.yaml --runs 1000 --shard 2/2 --out shards/2\n"
+    "  crashq merge shards/* --out result";
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("DIR...", input.files)},
+    OPTION_JOBS(jobs),
+    {"resume", NULL, "continue an interrupted merge", FLAG(output.resume)},
+    OPTIONS_OUTPUT(output),
+};
+
+const struct command command_merge = {
+    .name = "merge",
+    .line = "join the shards of a study into its result",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = merge_main,
+};

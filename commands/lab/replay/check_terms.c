@@ -1,0 +1,63 @@
+#include "commands/lab/replay/check_terms.h"
+
+#include "analysis/measures/expect.h"
+
+bool expectation_forbids_loss(const struct scenario_expectation *expectation)
+{
+    return (g_str_has_suffix(expectation->path, "messages.lost") ||
+            g_str_has_suffix(expectation->path, "messages.missing")) &&
+           expectation->over != EXPECT_MEAN && expectation_accepts(expectation, 0) &&
+           !expectation_accepts(expectation, 1);
+}
+
+static bool forbids_any_loss(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    return expectation_forbids_loss(expectation) &&
+           (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages."));
+}
+
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    return forbids_any_loss(scenario, expectation) && g_str_has_suffix(expectation->path, "messages.lost");
+}
+
+uint32_t properties_expected(const struct scenario *scenario)
+{
+    uint32_t expected = 0;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (forbids_any_loss(scenario, &scenario->expectations[i]))
+            expected |= UINT32_C(1) << PROPERTY_DURABILITY;
+    return expected;
+}
+
+uint32_t properties_without_faults(const struct scenario *scenario)
+{
+    struct scenario calm = *scenario;
+    calm.check.kills = calm.check.power_offs = calm.check.stops = calm.check.disconnects = calm.check.suspicions = 0;
+    calm.check.disk_errors = calm.check.corruptions = 0;
+    struct world_shape *shape = shape_new(&calm, SHAPE_CHECK);
+    uint32_t promised = shape->promised;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        promised &= shape->oracle_queue[queue].promised | shape->oracle.promised;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) /* a rebalance is enough to make it skip records */
+        if (scenario->consumers[i].member.new_group && scenario->consumers[i].member.resets_to_latest)
+            promised &= ~(UINT32_C(1) << PROPERTY_DURABILITY);
+    shape_free(shape);
+    return promised;
+}
+
+const char *trace_name(const struct check_trace *trace)
+{
+    return trace->property == PROPERTY_COUNT ? "check" : property_name((enum property)trace->property);
+}
+
+GPtrArray *trace_texts(const struct world_shape *shape, const struct check_trace *trace)
+{
+    GPtrArray *actions = g_ptr_array_new_with_free_func(g_free);
+    for (uint32_t i = 0; i < trace->length; i++) {
+        char text[ACTION_TEXT_MAX];
+        action_text(shape, &trace->actions[i], text);
+        g_ptr_array_add(actions, g_strdup(text));
+    }
+    return actions;
+}

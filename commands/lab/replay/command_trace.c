@@ -1,0 +1,315 @@
+/* crashq trace: prints what happened in a run or in a counterexample, or the story of one message. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/story/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/replay/door.h"
+#include "commands/study/trace/door.h"
+#include "models/base/units.h"
+#include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/value.h"
+
+#define AROUND_NS (100 * NS_PER_MS)
+#define AROUND_ACTIONS 5
+
+struct trace_options {
+    GPtrArray *files;
+    const char *around, *only, *as;
+    bool all;
+};
+
+struct trace_request {
+    const struct trace_options *options;
+    const struct repro *repro;
+    const struct scenario *scenario;
+    struct world_shape *shape;
+    bool listed; /* a counterexample: the time is the number of the action */
+    enum trace_format format;
+    struct trace_filter filter;
+    guint64 events; /* printed so far */
+};
+
+/* ---- the command line ---- */
+
+static bool format_read(const char *name, enum trace_format *ret_format)
+{
+    struct nearest nearest = {.text = name};
+    for (enum trace_format format = 0; format < TRACE_FORMATS; format++) {
+        nearest_offer(&nearest, trace_format_names[format]);
+        if (strcmp(name, trace_format_names[format]) == 0) {
+            *ret_format = format;
+            return true;
+        }
+    }
+    cli_say(stderr, "crashq: --as takes text, jsonl, svg or perfetto, not '%s'%s%s%s\n", name,
+            nearest.best != NULL ? "; did you mean '" : "", nearest.best != NULL ? nearest.best : "",
+            nearest.best != NULL ? "'?" : "");
+    return false;
+}
+
+static bool around_read(struct trace_request *request, const char *text)
+{
+    guint64 action;
+    int64_t time_ns;
+    struct trace_filter *filter = &request->filter;
+    filter->scope = TRACE_PERIOD;
+    if (request->listed) {
+        if (!g_ascii_string_to_unsigned(text, 10, 1, G_MAXUINT32, &action, NULL)) {
+            cli_say(stderr, "crashq: in a counterexample, --around takes the number of an action, not '%s'\n", text);
+            return false;
+        }
+        filter->from_ns = (int64_t)action - AROUND_ACTIONS;
+        filter->to_ns = (int64_t)action + AROUND_ACTIONS + 1;
+        return true;
+    }
+    g_autofree char *problem = value_duration(text, &time_ns);
+    if (problem != NULL) {
+        cli_say(stderr, "crashq: --around takes a time in the run, such as 10s: %s\n", problem);
+        return false;
+    }
+    filter->from_ns = time_ns - AROUND_NS;
+    filter->to_ns = time_ns + AROUND_NS;
+    return true;
+}
+
+/* The group of a client; the name of a node. */
+static const char *group_name(const struct world_shape *shape, uint32_t actor)
+{
+    const struct shape_actor *client = &shape->actors[actor];
+    if (shape_is_node(shape, actor))
+        return client->name;
+    return client->kind == CLIENT_PRODUCER ? shape->scenario->producers[client->group].name
+                                           : shape->scenario->consumers[client->group].name;
+}
+
+static bool name_is_known(const struct world_shape *shape, const char *name)
+{
+    struct nearest nearest = {.text = name};
+    for (uint32_t actor = 0; actor < shape->actor_count; actor++) {
+        const char *group = group_name(shape, actor);
+        if (strcmp(name, shape->actors[actor].name) == 0 || strcmp(name, group) == 0)
+            return true;
+        nearest_offer(&nearest, shape->actors[actor].name);
+        if (!shape_is_node(shape, actor) && shape->actors[actor].member == 0)
+            nearest_offer(&nearest, group);
+    }
+    cli_say(stderr, "crashq: --only: there is no node or client '%s'%s%s%s\n", name,
+            nearest.best != NULL ? ", did you mean '" : "", nearest.best != NULL ? nearest.best : "",
+            nearest.best != NULL ? "'?" : "");
+    return false;
+}
+
+static bool only_read(struct trace_request *request, const char *names)
+{
+    bool known = true;
+    request->filter.only = g_strsplit(names, ",", -1);
+    for (guint i = 0; request->filter.only[i] != NULL; i++)
+        known &= name_is_known(request->shape, request->filter.only[i]);
+    return known;
+}
+
+static bool message_read(struct trace_request *request, const char *name)
+{
+    const struct world_shape *shape = request->shape;
+    if (message_parse(shape, name, &request->filter.message)) {
+        request->filter.scope = TRACE_MESSAGE;
+        return true;
+    }
+    cli_say(stderr, "crashq: '%s' is not a message: write PRODUCER.NUMBER/MESSAGE, such as %s/1\n", name,
+            shape->client_count > 0 ? shape->actors[shape->node_count].name : "web.1");
+    return false;
+}
+
+/* False: an error was printed. */
+static bool request_read(struct trace_request *request)
+{
+    const struct trace_options *options = request->options;
+    request->filter.scope = options->all ? TRACE_ALL : request->listed ? TRACE_SETTLED : TRACE_CLUSTER;
+    if (options->as != NULL && !format_read(options->as, &request->format))
+        return false;
+    request->filter.waits = options->all && request->format == TRACE_JSONL && !request->listed;
+    return (options->files->len < 2 || message_read(request, options->files->pdata[1])) &&
+           (options->around == NULL || around_read(request, options->around)) &&
+           (options->only == NULL || only_read(request, options->only));
+}
+
+/* ---- the trace ---- */
+
+struct printer {
+    struct trace_output *output;
+    guint64 events;
+};
+
+static void printer_event(void *context, const struct event *event)
+{
+    struct printer *printer = context;
+    printer->events++;
+    trace_output_event(printer->output, event);
+}
+
+static void printer_transfer(void *context, const struct transfer *transfer)
+{
+    struct printer *printer = context;
+    trace_output_transfer(printer->output, transfer);
+}
+
+static int trace_source_print(const struct trace_request *request, const struct trace_source *source)
+{
+    struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed, 0)};
+    bool arrows = request->format == TRACE_SVG || request->format == TRACE_PERFETTO;
+    g_autofree char *failure =
+        trace_play(source, &request->filter,
+                   &(struct trace_listener){
+                       .event = printer_event, .transfer = arrows ? printer_transfer : NULL, .context = &printer});
+    bool complete = trace_output_end(printer.output);
+    if (failure != NULL)
+        cli_say(stderr, "crashq: the trace ends early: %s\n", failure);
+    if (printer.events == 0 && request->options->files->len > 1) {
+        cli_say(stderr, "crashq: nothing happened to '%s'%s\n", (const char *)request->options->files->pdata[1],
+                request->options->around != NULL || request->options->only != NULL ? " there" : " in this run");
+        return EXIT_USAGE;
+    }
+    if (printer.events == 0 && request->options->around != NULL)
+        cli_say(stderr, "crashq: nothing happened at that time\n");
+    else if (printer.events == 0)
+        cli_say(stderr, "crashq: there were no faults, and no message was lost in a crash; --all prints all events\n");
+    if (!complete)
+        cli_say(stderr, "crashq: there are too many events for a diagram. Choose a message, or a time with --around\n");
+    return complete ? EXIT_HELD : EXIT_USAGE;
+}
+
+static void failure_note(void *context, const struct event *event)
+{
+    struct message *message = context;
+    if ((event->kind == EVENT_LOST || event->kind == EVENT_BROKEN) && message->sequence == 0)
+        *message = event->message;
+}
+
+static int trace_counterexample(struct trace_request *request, const struct action *actions, guint count,
+                                const char *property)
+{
+    struct world_snapshot *start = NULL;
+    if (!check_start(request->scenario, &start))
+        return EXIT_USAGE;
+    struct trace_source source = {.shape = request->shape, .actions = actions, .action_count = count, .start = start};
+    source.property = property;
+    if (request->filter.scope == TRACE_SETTLED) /* which message is it about? */
+        g_free(trace_play(&source, &(struct trace_filter){.scope = TRACE_ALL},
+                          &(struct trace_listener){.event = failure_note, .context = &request->filter.message}));
+    int status = trace_source_print(request, &source);
+    if (start != NULL)
+        world_snapshot_free(start);
+    return status;
+}
+
+static int trace_stored(struct trace_request *request)
+{
+    const struct repro *repro = request->repro;
+    if (!request->listed)
+        return trace_source_print(request, &(struct trace_source){.shape = request->shape, .seed = repro->seed});
+    g_autofree struct action *actions = repro_actions(repro, request->shape);
+    return actions != NULL ? trace_counterexample(request, actions, repro->actions->len, repro->property) : EXIT_USAGE;
+}
+
+/* A trace is always simulated, so the reader must learn if it is not the run that another release has stored. */
+static int trace_foreign(struct trace_request *request)
+{
+    struct replay replay;
+    int status = replay_run(&replay, request->repro, request->scenario, FALSE);
+    if (status == EXIT_HELD) {
+        replay_change_say(&replay);
+        if (replay.outdated == NULL)
+            status = trace_stored(request);
+        else if (replay.steps > 0)
+            status = trace_counterexample(request, replay.actions, (guint)replay.steps, replay.property);
+        else
+            status = EXIT_VACUOUS;
+    }
+    replay_clear(&replay);
+    return status;
+}
+
+static int trace_result(const struct trace_options *options, const struct repro *repro, const struct scenario *scenario)
+{
+    struct trace_request request = {
+        .options = options, .repro = repro, .scenario = scenario, .listed = repro->scheduler == REPRO_LISTED};
+    request.shape = shape_new(scenario, request.listed ? SHAPE_CHECK : SHAPE_RUN);
+    int status = EXIT_USAGE;
+    if (request_read(&request))
+        status = repro_is_foreign(repro) ? trace_foreign(&request) : trace_stored(&request);
+    g_strfreev(request.filter.only);
+    shape_free(request.shape);
+    return status;
+}
+
+static int trace_live(const struct trace_options *options)
+{
+    int status = EXIT_USAGE;
+    g_autofree char *run = NULL;
+    struct scenario *scenario = live_result_open(options->files->pdata[0], &run, &status);
+    if (scenario == NULL)
+        return status;
+    struct trace_request request = {.options = options, .scenario = scenario, .shape = shape_new(scenario, SHAPE_RUN)};
+    g_autoptr(GArray) events = g_array_new(FALSE, FALSE, sizeof(struct event));
+    status = request_read(&request) ? live_history_read(run, request.shape, events) : EXIT_USAGE;
+    if (status == EXIT_HELD)
+        status = trace_source_print(&request, &(struct trace_source){.shape = request.shape, .recorded = events});
+    g_strfreev(request.filter.only);
+    shape_free(request.shape);
+    scenario_free(scenario);
+    return status;
+}
+
+static int trace_main(const void *parsed)
+{
+    const struct trace_options *options = parsed;
+    int status = EXIT_USAGE;
+    struct repro *repro = NULL;
+    if (options->files->len < 1 || options->files->len > 2)
+        cli_say(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
+    else if (live_result_is(options->files->pdata[0]))
+        status = trace_live(options);
+    else
+        repro = repro_load(options->files->pdata[0], &status);
+    struct scenario *scenario = repro != NULL ? repro_scenario(repro) : NULL;
+    if (scenario != NULL) {
+        status = trace_result(options, repro, scenario);
+        scenario_free(scenario);
+    } else if (repro != NULL) {
+        status = EXIT_USAGE;
+    }
+    if (repro != NULL)
+        repro_free(repro);
+    return status;
+}
+
+static const char about[] =
+    "Repeats the run or counterexample of a result, and prints its faults, elections, lost messages and broken\n"
+    "properties. With the name of a message, such as web.1/1988, it prints the events of this message, and what\n"
+    "happened to the nodes meanwhile. 'crashq list events' explains the events. If a trace does not start at the\n"
+    "beginning, it first lists the leaders, the nodes that are down, and the faults that have not ended.\n"
+    "\n"
+    "--as svg draws a diagram in which time runs down: crashq trace out/latest web.1/1988 --as svg >story.svg\n"
+    "\n"
+    "In a counterexample of 'crashq check', times are numbers of actions, and --around 12 shows actions 7 to 17.";
+
+#define OPTIONS struct trace_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT [MESSAGE]", files)},
+    {"around", "TIME", "everything that happened within 100 ms of this time", STRING(around)},
+    {"only", "NAME,NAME,...", "only events of these nodes and clients", STRING(only)},
+    {"all", NULL, "every event, also those of all messages", FLAG(all)},
+    {"as", "FORMAT", "text (default), jsonl (an object per event), svg (a diagram) or perfetto (for ui.perfetto.dev)",
+     STRING(as)},
+};
+
+const struct command command_trace = {
+    .name = "trace",
+    .line = "print what happened in a run, or to one message",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = trace_main,
+    .only_prints = true,
+};

@@ -1,0 +1,287 @@
+#include "commands/lab/replay/replay.h"
+
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "analysis/story/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/replay/check_start.h"
+#include "commands/study/experiment/door.h"
+#include "models/base/host.h"
+
+static const char *breached_name(guint32 breached)
+{
+    return breached == 0 ? NULL : property_name((enum property)__builtin_ctz(breached));
+}
+
+static guint32 effects_breached(const struct world_effects *effects)
+{
+    guint32 breached = 0;
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        breached |= effects->verdicts[i].breached;
+    return breached;
+}
+
+static guint32 effects_violated(const struct world_effects *effects)
+{
+    guint32 violated = 0;
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        violated |= effects->verdicts[i].violated;
+    return violated;
+}
+
+/* Keeps the first violation of each property; without one, its first breach. */
+static void mismatches_note(struct mismatch *by_property, const struct world_effects *effects)
+{
+    for (uint32_t i = 0; i < effects->observation_count; i++)
+        for (uint64_t nth = 0; nth < effects->verdicts[i].mismatch_count; nth++) {
+            const struct mismatch *mismatch = &effects->verdicts[i].mismatches[nth];
+            struct mismatch *kept = &by_property[mismatch->property];
+            if (kept->kind == MISMATCH_NONE || mismatch->violated > kept->violated)
+                *kept = *mismatch;
+        }
+}
+
+/* Chooses the property to report: the recorded one if it was broken again, otherwise a promised one, otherwise any. */
+static guint32 breached_choose(const struct replay *replay, guint32 breached, guint32 promised)
+{
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (g_strcmp0(replay->recorded->property, property_name((enum property)property)) == 0 &&
+            (breached >> property & 1) != 0)
+            return UINT32_C(1) << property;
+    return (breached & promised) != 0 ? breached & promised : breached;
+}
+
+static gboolean actions_have_fault(const struct action *actions, guint count)
+{
+    for (guint i = 0; i < count; i++)
+        if (actions[i].kind == ACTION_CRASH || actions[i].kind == ACTION_BREAK || actions[i].kind == ACTION_GIVE_UP ||
+            actions[i].kind == ACTION_SUSPECT || actions[i].kind == ACTION_HANG_UP ||
+            actions[i].kind == ACTION_HAND_OVER || actions[i].kind == ACTION_DISK_ERROR || actions[i].cut != 0)
+            return TRUE;
+    return FALSE;
+}
+
+static void replay_actions(struct replay *replay, struct world *world, const struct action *actions)
+{
+    guint32 breached = 0;
+    struct mismatch mismatches[PROPERTY_COUNT] = {0};
+    /* The loop below adds the properties that were promised when they were broken. */
+    const struct scenario *scenario = world_shape(world)->scenario;
+    guint32 promised = properties_expected(scenario);
+    if (!actions_have_fault(actions, replay->texts->len))
+        promised |= properties_without_faults(scenario);
+    const struct world_effects *effects;
+    for (guint i = 0; i < replay->texts->len; i++) {
+        gboolean enabled = world_is_enabled(world, &actions[i]);
+        if (!enabled || !world_apply(world, &actions[i], 0, NULL, NULL, &effects)) {
+            replay->stopped =
+                g_strdup_printf("action %u is impossible: '%s' %s", i + 1, (const char *)replay->texts->pdata[i],
+                                enabled ? "exceeds a limit of the simulator" : "is not pending");
+            return;
+        }
+        breached |= effects_breached(effects);
+        promised |= effects_violated(effects);
+        mismatches_note(mismatches, effects);
+        replay->broke[i] = breached_name(effects_breached(effects));
+        replay->steps++;
+    }
+    digest_text(world_fingerprint(world), replay->fingerprint);
+    guint32 chosen = breached_choose(replay, breached, promised);
+    if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
+        world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
+        promised |= effects_violated(effects);
+        mismatches_note(mismatches, effects);
+        chosen = breached_choose(replay, breached | effects_breached(effects), promised);
+    }
+    replay->property = breached_name(chosen);
+    replay->violated = (chosen & promised) != 0;
+    if (chosen == 0)
+        return;
+    replay->expected = mismatch_expected(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
+    replay->seen = mismatch_seen(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
+}
+
+struct playing {
+    struct replay *replay;
+    struct world *world;
+};
+
+static void playing_run(void *context)
+{
+    const struct playing *playing = context;
+    replay_actions(playing->replay, playing->world, playing->replay->actions);
+}
+
+/* False: a name is unknown, and the replay has stopped. */
+static bool actions_parse(struct replay *replay, const struct world_shape *shape)
+{
+    for (guint i = 0; i < replay->texts->len; i++) {
+        const char *text = replay->texts->pdata[i];
+        size_t at = 0;
+        if (!action_parse(shape, text, &replay->actions[i], &at)) {
+            replay->stopped = g_strdup_printf("action %u is unknown: '%s'", i + 1, text);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* An action of another release can make a choice that its step no longer offers, which fails a CHECK. */
+static void replay_texts(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+                         const GPtrArray *texts)
+{
+    replay->texts = texts;
+    replay->actions = g_new0(struct action, texts->len);
+    replay->broke = g_new0(const char *, texts->len);
+    if (!actions_parse(replay, shape))
+        return;
+    struct playing playing = {.replay = replay, .world = world_new(shape)};
+    struct host_failure failure;
+    if (start != NULL)
+        world_restore(playing.world, start);
+    if (!repro_is_foreign(replay->recorded) || replay->outdated != NULL)
+        playing_run(&playing);
+    else if (!host_try(playing_run, &playing, &failure))
+        replay->stopped =
+            g_strdup_printf("action %" G_GUINT64_FORMAT " fails at '%s'", replay->steps + 1, failure.fact);
+    world_free(playing.world);
+}
+
+static int replay_search(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+                         gboolean quiet)
+{
+    struct replay again = {.recorded = replay->recorded,
+                           .scenario = replay->scenario,
+                           .outdated = g_strdup(replay->stopped != NULL ? replay->stopped : "they end differently"),
+                           .search = search_again(shape, start, replay->recorded->property, quiet)};
+    replay_clear(replay);
+    *replay = again;
+    if (cli_interrupted()) {
+        cli_say(stderr, "crashq: the search for new actions was interrupted\n");
+        return EXIT_INTERRUPTED;
+    }
+    if (replay->search.actions != NULL)
+        replay_texts(replay, shape, start, replay->search.actions);
+    return EXIT_HELD;
+}
+
+static int replay_in_shape(struct replay *replay, const struct world_shape *shape, gboolean quiet)
+{
+    bool foreign = repro_is_foreign(replay->recorded);
+    g_autofree struct action *valid = foreign ? NULL : repro_actions(replay->recorded, shape);
+    struct world_snapshot *start = NULL;
+    if ((!foreign && valid == NULL) || !check_start(shape->scenario, &start))
+        return EXIT_USAGE;
+    replay_texts(replay, shape, start, replay->recorded->actions);
+    bool search = foreign && !replay_same(replay) && shape_can_be_checked(shape);
+    int status = search ? replay_search(replay, shape, start, quiet) : EXIT_HELD;
+    if (start != NULL)
+        world_snapshot_free(start);
+    return status;
+}
+
+/* Format 1 printed each value without a comparison as an equation: "availability = 100%". A web page
+ * may have put no-break spaces into the text. */
+static char *expectation_plain(const char *text, guint64 format)
+{
+    GString *plain = g_string_new(text);
+    g_string_replace(plain, "\u00a0", " ", 0);
+    if (format == 1) {
+        g_string_replace(plain, " at least ", " = ", 1);
+        g_string_replace(plain, " at most ", " = ", 1);
+    }
+    return g_string_free(plain, FALSE);
+}
+
+static bool expectation_is_recorded(const struct repro *recorded, const char *text)
+{
+    if (g_strcmp0(recorded->expectation, text) == 0)
+        return true;
+    if (recorded->expectation == NULL || text == NULL)
+        return false;
+    g_autofree char *before = expectation_plain(recorded->expectation, recorded->format);
+    g_autofree char *now = expectation_plain(text, recorded->format);
+    return g_str_equal(before, now);
+}
+
+/* A reproducer names only the first failure of each kind. In another release, a new one can come before it. */
+static void recorded_prefer(struct replay *replay, const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 violated = run_violated(experiment, result);
+    replay->property = breached_name(breached_choose(replay, violated | run_findings(experiment, result), violated));
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (one->verdict != EXPECTATION_FAILED || !expectation_is_recorded(replay->recorded, one->expectation->text))
+            continue;
+        g_free(replay->expectation);
+        replay->expectation = g_strdup(one->expectation->text);
+    }
+}
+
+static int replay_timed(struct replay *replay, const struct scenario *scenario, gboolean quiet)
+{
+    struct experiment *experiment = experiment_run(scenario, replay->recorded->seed, 1, 1, quiet);
+    if (experiment == NULL)
+        return EXIT_INTERRUPTED;
+    const struct run_result *result = experiment->results->pdata[0];
+    digest_text(result->totals.fingerprint, replay->fingerprint);
+    replay->property = run_broken_property(experiment, result);
+    replay->expectation = g_strdup(run_failed_expectation(experiment, result));
+    replay->violated = run_violated(experiment, result) != 0 || replay->expectation != NULL || result->broken;
+    replay->steps = result->totals.events;
+    replay->stopped = result->broken ? NULL : g_strdup(result->failure); /* a broken run stops again */
+    replay->experiment = experiment;
+    if (repro_is_foreign(replay->recorded))
+        recorded_prefer(replay, experiment, result);
+    return EXIT_HELD;
+}
+
+int replay_run(struct replay *replay, const struct repro *repro, const struct scenario *scenario, gboolean quiet)
+{
+    *replay = (struct replay){.recorded = repro, .scenario = scenario};
+    if (repro->scheduler == REPRO_TIMED)
+        return replay_timed(replay, scenario, quiet);
+    struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
+    int status = replay_in_shape(replay, shape, quiet);
+    shape_free(shape);
+    return status;
+}
+
+void replay_clear(struct replay *replay)
+{
+    g_free(replay->expectation);
+    g_free(replay->stopped);
+    g_clear_pointer(&replay->experiment, experiment_free);
+    g_free(replay->actions);
+    g_free(replay->broke);
+    g_free(replay->outdated);
+    g_free(replay->expected);
+    g_free(replay->seen);
+    if (replay->search.actions != NULL)
+        g_ptr_array_unref(replay->search.actions);
+}
+
+static bool repro_failed(const struct repro *repro)
+{
+    return repro->property != NULL || repro->expectation != NULL;
+}
+
+bool replay_same(const struct replay *replay)
+{
+    const struct repro *recorded = replay->recorded;
+    bool may_add = repro_is_foreign(recorded) && repro_failed(recorded); /* releases differ in their properties */
+    return replay->stopped == NULL &&
+           (g_strcmp0(recorded->property, replay->property) == 0 || (may_add && recorded->property == NULL)) &&
+           (expectation_is_recorded(recorded, replay->expectation) || (may_add && recorded->expectation == NULL));
+}
+
+bool replay_identical(const struct replay *replay)
+{
+    return replay->outdated == NULL && strcmp(replay->recorded->fingerprint, replay->fingerprint) == 0;
+}
+
+bool replay_changed(const struct replay *replay)
+{
+    return repro_is_foreign(replay->recorded) && !(replay_identical(replay) && replay_same(replay));
+}

@@ -1,0 +1,139 @@
+/* The result of a replay. */
+#include "analysis/report/door.h"
+#include "analysis/result/json.h"
+#include "analysis/story/door.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/experiment/door.h"
+#include "models/base/units.h"
+
+int replay_status(const struct replay *replay)
+{
+    if (replay->violated)
+        return EXIT_VIOLATED;
+    const GPtrArray *results = replay->experiment != NULL ? replay->experiment->results : NULL;
+    const struct run_result *first = results != NULL && results->len > 0 ? results->pdata[0] : NULL;
+    if (first != NULL && first->guest.detailed && first->guest.undecided != NULL)
+        return EXIT_VACUOUS;
+    return replay_same(replay) && (replay_identical(replay) || replay_changed(replay)) ? EXIT_HELD : EXIT_VACUOUS;
+}
+
+static void json_outcome(struct json *json, const char *key, const char *property, const char *expectation,
+                         const char *fingerprint, guint64 steps)
+{
+    json_open(json, key, '{');
+    json_string(json, "property", property);
+    json_string(json, "expectation", expectation);
+    json_string(json, "fingerprint", fingerprint);
+    json_unsigned(json, "steps", steps);
+    json_close(json, '}');
+}
+
+static void json_search(struct json *json, const struct replay *replay)
+{
+    if (replay->outdated == NULL) {
+        json_string(json, "search", NULL);
+        return;
+    }
+    json_open(json, "search", '{');
+    json_string(json, "reason", replay->outdated);
+    json_unsigned(json, "states", replay->search.states);
+    json_string(json, "stopped_by", replay->search.stopped_by);
+    json_open(json, "actions", '[');
+    for (guint i = 0; i < replay->steps; i++)
+        json_string(json, NULL, replay->texts->pdata[i]);
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
+static void json_actions(struct json *json, const struct replay *replay)
+{
+    json_string(json, "expected", replay->expected);
+    json_string(json, "seen", replay->seen);
+    json_open(json, "actions", '[');
+    for (guint i = 0; i < replay->steps; i++) {
+        json_open(json, NULL, '{');
+        json_string(json, "action", replay->texts->pdata[i]);
+        json_string(json, "breaks", replay->broke[i]);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+static void json_run(struct json *json, const struct experiment *experiment)
+{
+    const struct run_result *result = experiment->results->pdata[0];
+    const struct scenario *scenario = experiment->scenario;
+    json_unsigned(json, "seed", result->seed);
+    json_open(json, "breaches", '[');
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        const struct breach *first = run_breach(result, property);
+        if (first->time_ns == NS_NEVER)
+            continue;
+        g_autofree char *subject = violation_subject(experiment->shape, &first->message);
+        g_autofree char *message =
+            first->message.sequence != 0 ? message_name(experiment->shape, &first->message) : NULL;
+        uint16_t queue = first->message.route;
+        json_open(json, NULL, '{');
+        json_string(json, "property", property_name((enum property)property));
+        json_decimal(json, "time", first->time_ns, 9);
+        json_string(json, "subject", subject);
+        json_bool(json, "violation", first->violations > 0);
+        json_string(json, "message", message);
+        json_string(json, "queue", queue < scenario->queue_count ? scenario->queues[queue].name : NULL);
+        mismatch_json(json, experiment->shape, &first->mismatch);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    if (result->failure != NULL) {
+        json_open(json, "ended_early", '{');
+        json_decimal(json, "time", result->totals.simulated_ns, 9);
+        json_string(json, "reason", result->failure);
+        json_close(json, '}');
+    }
+    harm_json(json, experiment);
+    if (result->conduct != NULL)
+        guest_judge.json(json, result->conduct);
+}
+
+char *replay_json(const struct replay *replay)
+{
+    const struct repro *recorded = replay->recorded;
+    struct json json = json_result(replay->scenario->name);
+    json_string(&json, "verdict",
+                replay->violated                     ? "violated"
+                : replay_status(replay) == EXIT_HELD ? "held"
+                                                     : "vacuous");
+    json_string(&json, "reproducer", recorded->file);
+    json_string(&json, "scheduler", recorded->scheduler == REPRO_TIMED ? "timed" : "listed");
+    json_bool(&json, "reproduced", replay_same(replay));
+    json_bool(&json, "identical", replay_identical(replay));
+    json_bool(&json, "violated", replay->violated);
+    json_outcome(&json, "recorded", recorded->property, recorded->expectation, recorded->fingerprint, recorded->step);
+    json_outcome(&json, "replayed", replay->property, replay->expectation, replay->fingerprint, replay->steps);
+    json_string(&json, "stopped", replay->stopped);
+    json_open(&json, "written_by", '{');
+    json_string(&json, "version", recorded->version);
+    json_unsigned(&json, "format", recorded->format);
+    json_close(&json, '}');
+    json_bool(&json, "changed", replay_changed(replay));
+    json_search(&json, replay);
+    if (replay->experiment != NULL)
+        json_run(&json, replay->experiment);
+    else
+        json_actions(&json, replay);
+    return json_finish(&json);
+}
+
+void replay_change_say(const struct replay *replay)
+{
+    if (!replay_changed(replay))
+        return;
+    g_autofree char *json = replay_json(replay);
+    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER && block->severity == SEVERITY_NONE)
+            cli_say(stderr, "crashq: %s\n", block->text);
+    }
+    chapter_free(chapter);
+}

@@ -1,0 +1,83 @@
+#include "commands/lab/replay/search_again.h"
+
+#include "commands/cli/door.h"
+#include "commands/lab/replay/check_start.h"
+
+struct searching {
+    const struct world_shape *shape;
+    const char *property;
+    bool found;
+    struct progress progress;
+};
+
+static void search_progress(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth)
+{
+    (void)transitions;
+    (void)frontier;
+    struct searching *searching = context;
+    g_autofree char *text =
+        g_strdup_printf("searching again: %.2f million states, depth %u", (double)states / 1e6, depth);
+    progress_show(&searching->progress, states, 0, text);
+}
+
+/* A finding ends the search only if the property is never promised. Otherwise a violation may follow. */
+static void search_found(void *context, const struct check_trace *trace)
+{
+    struct searching *searching = context;
+    if (trace->property < PROPERTY_COUNT && g_strcmp0(trace_name(trace), searching->property) == 0)
+        searching->found = (searching->shape->promised >> trace->property & 1) == 0;
+}
+
+static const char *search_stop(void *context)
+{
+    const struct searching *searching = context;
+    const struct scenario_check *bounds = &searching->shape->scenario->check;
+    bool rounds = bounds->faults == CHECK_IN_ROUNDS || bounds->reorderings == CHECK_IN_ROUNDS;
+    if (searching->found)
+        return "a finding";
+    if (cli_interrupted())
+        return "interruption";
+    return rounds && g_get_monotonic_time() - searching->progress.began_us >= bounds->for_ns / 1000 ? "time" : NULL;
+}
+
+static bool trace_breaks(const struct check_trace *trace, const char *name)
+{
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if ((trace->broken >> property & 1) != 0 && g_strcmp0(property_name((enum property)property), name) == 0)
+            return true;
+    return g_strcmp0(trace_name(trace), name) == 0;
+}
+
+/* A violation is the last trace. */
+static const struct check_trace *trace_choose(const struct check_result *result, const char *property)
+{
+    for (uint32_t i = result->trace_count; i > 0; i--)
+        if (trace_breaks(&result->traces[i - 1], property))
+            return &result->traces[i - 1];
+    return result->verdict == CHECK_VIOLATION ? &result->traces[result->trace_count - 1] : NULL;
+}
+
+struct new_search search_again(const struct world_shape *shape, const struct world_snapshot *start,
+                               const char *property, gboolean quiet)
+{
+    struct searching searching = {.shape = shape, .property = property};
+    struct check_options options = {.start = start,
+                                    .jobs = g_get_num_processors(),
+                                    .memory_max_bytes = check_memory_default(),
+                                    .expected = properties_expected(shape->scenario),
+                                    .expected_without_faults = properties_without_faults(shape->scenario),
+                                    .progress = search_progress,
+                                    .found = search_found,
+                                    .stop = search_stop,
+                                    .context = &searching};
+    struct check_result result;
+    progress_begin(&searching.progress, quiet);
+    check_run(shape, &options, &result);
+    progress_end(&searching.progress);
+    const struct check_trace *trace = trace_choose(&result, property);
+    struct new_search search = {.actions = trace != NULL ? trace_texts(shape, trace) : NULL,
+                                .stopped_by = result.verdict == CHECK_VIOLATION ? "a violation" : result.truncated_by,
+                                .states = result.states};
+    check_result_clear(&result);
+    return search;
+}

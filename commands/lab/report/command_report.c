@@ -1,0 +1,145 @@
+/* crashq report: turns results into one page, a comment for a pull request, or test results for CI. */
+
+#include "analysis/figure/door.h"
+#include "analysis/report/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/report/door.h"
+
+struct report_options {
+    GPtrArray *files;
+    const char *output, *as;
+    bool quiet, verbose;
+};
+
+/* NULL: an error was printed. */
+static const struct page_format *format_choose(const char *as, const char *file)
+{
+    g_autoptr(GString) names = g_string_new(NULL), files = g_string_new(NULL);
+    for (const struct page_format *format = page_formats; format->name != NULL; format++) {
+        if (as != NULL ? g_str_equal(as, format->name) : file != NULL && g_str_has_suffix(file, format->ending))
+            return format;
+        const char *between = format == page_formats ? "" : format[1].name != NULL ? ", " : " or ";
+        g_string_append_printf(names, "%s%s", between, format->name);
+        g_string_append_printf(files, "-o FILE%s, ", format->ending);
+    }
+    if (as != NULL)
+        cli_say(stderr, "crashq: --as takes %s, not '%s'\n", names->str, as);
+    else
+        cli_say(stderr, "crashq: report needs %sor --as %s\n", files->str, names->str);
+    return NULL;
+}
+
+/* False: an error was printed. */
+static bool output_is_usable(const char *file)
+{
+    if (!figure_file_is_of_result(file))
+        return figure_directory_exists(file);
+    cli_say(stderr, "crashq: the report would replace %s, a file of a result. Choose another name with -o\n", file);
+    return false;
+}
+
+/* Results of the same scenario are told apart by the names under which they were given. */
+static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *directories)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GHashTable) repeated = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; i < chapters->len; i++) {
+        const struct chapter *chapter = chapters->pdata[i];
+        if (!g_hash_table_add(seen, g_strdup(chapter->title)))
+            g_hash_table_add(repeated, g_strdup(chapter->title));
+    }
+    for (guint i = 0; i < chapters->len; i++) {
+        struct chapter *chapter = chapters->pdata[i];
+        if (!g_hash_table_contains(repeated, chapter->title))
+            continue;
+        g_autofree char *title = chapter->title;
+        chapter->title = g_strdup_printf("%s: %s", title, (const char *)directories->pdata[i]);
+    }
+}
+
+static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format,
+                         bool verbose)
+{
+    g_autofree char *gnuplot = g_find_program_in_path("gnuplot");
+    struct page_wishes wishes = {.stories = format->stories,
+                                 .slider = format->pictures,
+                                 .figures = format->pictures && gnuplot != NULL,
+                                 .verbose = verbose,
+                                 .retell = &reteller};
+    for (guint i = 0; i < directories->len; i++) {
+        int status;
+        struct chapter *chapter = chapter_read(directories->pdata[i], wishes, &status);
+        if (chapter != NULL)
+            g_ptr_array_add(chapters, chapter);
+        if (chapter == NULL || cli_interrupted())
+            return cli_interrupted() ? EXIT_INTERRUPTED : status;
+    }
+    if (format->pictures && gnuplot == NULL)
+        cli_say(stderr, "crashq: the report has no figures, because gnuplot is missing: apt-get install gnuplot-nox\n");
+    titles_distinguish(chapters, directories);
+    return EXIT_HELD;
+}
+
+static int report_write(const struct report_options *options)
+{
+    const char *file = g_strcmp0(options->output, "-") != 0 ? options->output : NULL;
+    const struct page_format *format = format_choose(options->as == NULL && file == NULL ? "text" : options->as, file);
+    if (format == NULL || (file != NULL && !output_is_usable(file)))
+        return EXIT_USAGE;
+    g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
+    g_autoptr(GString) text = g_string_new(NULL);
+    int status = chapters_read(chapters, options->files, format, options->verbose);
+    if (status != EXIT_HELD)
+        return status;
+    if (!format->write(text, chapters))
+        return EXIT_IO;
+    if (file == NULL)
+        cli_print(text->str);
+    else if (!figure_files_write(&(struct figure_file){file, text->str, text->len}, 1))
+        return EXIT_IO;
+    else if (!options->quiet)
+        cli_print_line("written  %s", file);
+    return EXIT_HELD;
+}
+
+static int report_main(const void *parsed)
+{
+    const struct report_options *options = parsed;
+    int status = EXIT_USAGE;
+    if (options->files->len == 0)
+        cli_say(stderr, "crashq: report needs a results directory. Try: crashq report out/latest -o report.html\n");
+    else
+        status = report_write(options);
+    return status;
+}
+
+static const char *format_name_at(size_t index)
+{
+    return page_formats[index].name;
+}
+
+static const char about[] =
+    "Writes a report of results directories of any command and any release: the conclusion in words, figures,\n"
+    "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
+    "\n"
+    "HTML is one file that needs no network. For a run, it has a player that shows the cluster. Markdown is for\n"
+    "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are.";
+
+#define OPTIONS struct report_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT...", files)},
+    {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
+     .letter = 'o'},
+    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file, or text)", STRING(as),
+     .word_at = format_name_at},
+    {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
+    {"verbose", NULL, "a text also has the details, which the other formats always have", FLAG(verbose)},
+};
+
+const struct command command_report = {
+    .name = "report",
+    .line = "write results as one page, as Markdown or as JUnit XML",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = report_main,
+};

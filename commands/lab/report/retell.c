@@ -1,0 +1,224 @@
+#include "commands/lab/report/retell.h"
+
+#include <math.h>
+
+#include "analysis/measures/measures.h"
+#include "analysis/report/door.h"
+#include "analysis/result/door.h"
+#include "analysis/story/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/replay/door.h"
+#include "commands/study/trace/door.h"
+#include "models/base/units.h"
+#include "sim/run/simulator.h"
+#include "sim/scenario/load.h"
+
+#define SLIDER_HEADING "The cluster over time"
+
+/* ---- simulated runs ---- */
+
+struct repetition {
+    struct recorder *recorder;
+    struct story *story;
+    struct film *film;
+    int64_t step_ns;        /* between samples of the queues */
+    uint32_t violated;      /* bits of the properties whose promise broke first */
+    struct message message; /* the first lost one, or else that of this violation */
+};
+
+static void repetition_recorded(void *context, const struct history_event *event)
+{
+    struct repetition *repetition = context;
+    recorder_sink(repetition->recorder, event);
+    story_recorded(repetition->story, event);
+    if (event->kind == HISTORY_OBSERVED)
+        film_observed(repetition->film, event->time_ns, event->observation);
+    if (event->kind == HISTORY_BREACH && repetition->violated == 0) {
+        repetition->violated = event->verdict->violated;
+        repetition->message = event->verdict->violation;
+    }
+}
+
+static void repetition_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
+                               const struct world_effects *effects)
+{
+    story_applied(((struct repetition *)context)->story, time_ns, action, world, effects);
+}
+
+/* A power of ten that gives the load 200 to 2000 samples, unless the drain is much longer. */
+static int64_t sample_step(const struct subject *subject)
+{
+    double seconds =
+        fmax(field_number(subject->result, "time.load"), field_number(subject->result, "time.simulated") / 10);
+    int64_t step_ns = NS_PER_MS;
+    while ((double)step_ns * 2000 < fmin(seconds, 1e9) * (double)NS_PER_S)
+        step_ns *= 10;
+    return step_ns;
+}
+
+/* Returns whether it had the stored events, and counted the stored losses. */
+static bool repetition_run(struct repetition *repetition, const struct subject *subject,
+                           const struct trace_source *source)
+{
+    repetition->story = story_new(source->shape, film_event, repetition->film);
+    struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){.seed = source->seed,
+                                                                                     .sink = repetition_recorded,
+                                                                                     .sink_context = repetition,
+                                                                                     .applied = repetition_applied,
+                                                                                     .applied_context = repetition});
+    enum simulator_status status = SIMULATOR_RUNNING;
+    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !cli_interrupted(); until_ns += repetition->step_ns) {
+        status = simulator_run(sim, until_ns, 0);
+        film_sample(repetition->film, status == SIMULATOR_RUNNING ? until_ns : simulator_now(sim));
+    }
+    story_free(repetition->story);
+    struct history_totals totals = *simulator_totals(sim);
+    if (status != SIMULATOR_DONE) {
+        totals.simulated_ns = simulator_now(sim);
+        recorder_sink(
+            repetition->recorder,
+            &(struct history_event){.time_ns = totals.simulated_ns, .kind = HISTORY_PHASE, .value = PHASE_END});
+    }
+    struct measures *measures = recorder_measures(repetition->recorder, &totals);
+    const struct witness *witness = measures_witness(measures, "messages.lost");
+    double lost = fmax(0, measures_get(measures, "messages.lost").value);
+    char fingerprint[33];
+    digest_text(totals.fingerprint, fingerprint);
+    if (lost > 0 && witness != NULL)
+        repetition->message = witness->message;
+    measures_free(measures);
+    simulator_free(sim);
+    return field_is(subject->result, "fingerprint", fingerprint) &&
+           lost == fmax(0, field_number(subject->result, "messages.lost"));
+}
+
+/* Another release can judge the same events differently. */
+static bool violation_is_stored(const struct subject *subject, uint32_t violated)
+{
+    struct json_object *property;
+    for (guint i = 0; violated != 0 && (property = field_item(subject->result, "properties", i)) != NULL; i++)
+        if (field_is(property, "name", property_name((enum property)__builtin_ctz(violated))))
+            return field_number(property, "breaches") > 0;
+    return false;
+}
+
+static bool scenario_retell(const struct subject *subject, const struct scenario *scenario, guint64 seed,
+                            const char *of)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct trace_source source = {.shape = shape, .seed = seed};
+    struct repetition repetition = {.recorder = recorder_new(scenario, shape->node_count, shape->client_count),
+                                    .step_ns = sample_step(subject)};
+    repetition.film = film_new(subject, shape, repetition.recorder);
+    bool same = repetition_run(&repetition, subject, &source);
+    bool lost = field_number(subject->result, "messages.lost") > 0;
+    guint blocks = subject->chapter->blocks->len;
+    bool loss_told = same && failure_stories_add(subject, scenario, of);
+    bool told = subject->chapter->blocks->len > blocks;
+    if (same && (lost ? !loss_told : !told && violation_is_stored(subject, repetition.violated))) {
+        chapter_add(subject->chapter, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
+            ->detail = lost;
+        story_add(subject, &source, &repetition.message);
+    }
+    if (same && subject->wishes.slider) {
+        g_autofree char *step = value_words(MEASURE_SECONDS, (double)repetition.step_ns / (double)NS_PER_S);
+        logs_retell(repetition.film, &source, repetition.recorder, lost ? &repetition.message : &(struct message){0});
+        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING "%s", of);
+        film_add(repetition.film, subject, of);
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
+                    "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
+                    "replica, reported last; they are sampled every %s and at each event. The "
+                    "log of a quorum queue shows the entries that the replica has applied.",
+                    seed, step);
+    }
+    film_free(repetition.film);
+    recorder_free(repetition.recorder);
+    shape_free(shape);
+    return same;
+}
+
+struct scenario *reproducer_open(const struct subject *subject, enum repro_scheduler scheduler, guint64 *ret_seed)
+{
+    int status;
+    struct repro *repro = subject_has(subject, "repro.yaml") ? repro_load(subject->directory, &status) : NULL;
+    if (repro == NULL)
+        return NULL;
+    struct scenario *scenario = repro->scheduler == scheduler ? repro_scenario(repro) : NULL;
+    *ret_seed = repro->seed;
+    repro_free(repro);
+    return scenario;
+}
+
+static void retell_run(const struct subject *subject, const char *of)
+{
+    bool lost = field_number(subject->result, "messages.lost") > 0;
+    bool needed = subject->wishes.slider || lost || field_is(subject->result, "verdict", "violated");
+    if (!subject->wishes.stories || !needed || *subject->status != EXIT_HELD)
+        return;
+    guint64 seed;
+    struct scenario *scenario = reproducer_open(subject, REPRO_TIMED, &seed);
+    bool told = scenario != NULL && scenario_retell(subject, scenario, seed, of);
+    if (told && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL && scenario->guest == NULL)
+        retell_loss_cause(subject, scenario, seed);
+    const char *reason = scenario == NULL ? "The folder has no usable repro.yaml"
+                                          : "With this repro.yaml, crashq " CRASHQ_VERSION
+                                            " simulates other events than those of the stored run";
+    g_clear_pointer(&scenario, scenario_free);
+    if (!told && subject->wishes.slider && subject->results != NULL) { /* not for a variant inside a comparison */
+        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
+        film_add_stored(subject);
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "%s. So the player shows only the stored faults, and the stored length at the end of each window.",
+                    reason);
+    }
+    if (!told && lost) {
+        chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message%s", of);
+        chapter_add(subject->chapter, BLOCK_TEXT, "%s. So this report cannot tell the story of the message.", reason);
+    }
+}
+
+/* ---- real runs ---- */
+
+static void history_retell(const struct subject *subject, struct world_shape *shape, const GArray *events)
+{
+    struct film *film = film_new(subject, shape, NULL);
+    const struct event *loss = NULL;
+    for (guint i = 0; i < events->len; i++) {
+        const struct event *event = &g_array_index(events, struct event, i);
+        film_event(film, event);
+        loss = loss == NULL && event->kind == EVENT_LOST ? event : loss;
+    }
+    if (subject->wishes.slider) {
+        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
+        film_add(film, subject, "");
+        chapter_add(subject->chapter, BLOCK_NOTE,
+                    "The recorded events of seed %s. They do not include leaders and the lengths of queues.",
+                    field_text(subject->result, "seed"));
+    }
+    if (loss != NULL) {
+        chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message");
+        story_add(subject, &(struct trace_source){.shape = shape, .recorded = events}, &loss->message);
+    }
+    film_free(film);
+}
+
+static void retell_live(const struct subject *subject)
+{
+    g_autofree char *run = NULL;
+    if (!subject->wishes.stories || *subject->status != EXIT_HELD)
+        return;
+    struct scenario *scenario = live_result_open(subject->directory, &run, subject->status);
+    if (scenario == NULL)
+        return;
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    g_autoptr(GArray) events = g_array_new(FALSE, FALSE, sizeof(struct event));
+    subject_fail(subject, live_history_read(run, shape, events));
+    if (*subject->status == EXIT_HELD)
+        history_retell(subject, shape, events);
+    shape_free(shape);
+    scenario_free(scenario);
+}
+
+const struct reteller reteller = {
+    .run = retell_run, .live = retell_live, .actions = retell_actions, .diagram = retell_diagram};

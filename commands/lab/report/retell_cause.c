@@ -1,0 +1,21 @@
+/* A comparison makes no repetitions, so its report proves the cause of a loss whose story it tells. */
+#include "analysis/result/door.h"
+#include "commands/lab/report/retell.h"
+#include "commands/study/experiment/door.h"
+
+void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed)
+{
+    struct experiment *experiment = experiment_run(scenario, seed, 1, 1, TRUE);
+    if (experiment == NULL)
+        return;
+    experiment_prove(experiment);
+    g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE), *problem = NULL;
+    g_autoptr(json_object) result = stored_json_parse(json, &problem);
+    g_autoptr(GString) cause = g_string_new(NULL);
+    double lost = field_number(result, "messages.lost");
+    largest_cause_append(cause, result, "loss");
+    if (cause->len > 0)
+        chapter_add(subject->chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " lost %.0f confirmed message%s.%s", seed,
+                    lost, plural_ending(lost), cause->str);
+    experiment_free(experiment);
+}

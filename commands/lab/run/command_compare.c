@@ -1,0 +1,291 @@
+/* crashq compare: runs the variants of a scenario with the same seeds and compares them. With the same seed, all
+ * variants have the same arrivals, latencies and faults. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/measures/timeline.h"
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/lab/run/compare.h"
+#include "commands/lab/run/sweep.h"
+#include "commands/lab/run/tell.h"
+#include "commands/study/shards/door.h"
+#include "sim/scenario/load.h"
+
+static void compare_begin(struct comparing *comparing)
+{
+    guint variants = comparing->experiments->len;
+    const struct experiment *first = comparing->experiments->pdata[0];
+    comparing->seeds = first->results->len;
+    comparing->asked = first->asked;
+    comparing->runs = g_new0(const struct measures **, variants + 1);
+    for (guint variant = 0; variant < variants; variant++) {
+        const struct experiment *experiment = comparing->experiments->pdata[variant];
+        comparing->runs[variant] = g_new(const struct measures *, comparing->seeds);
+        for (guint64 seed = 0; seed < comparing->seeds; seed++)
+            comparing->runs[variant][seed] =
+                ((const struct run_result *)experiment->results->pdata[seed])->measures;
+    }
+    guint expected;
+    comparing->paths = estimate_paths(comparing->experiments, &expected);
+    comparing->comparison =
+        comparison_new((const char *const *)comparing->paths, (const struct measures *const *const *)comparing->runs,
+                       variants, comparing->seeds);
+}
+
+static void compare_end(struct comparing *comparing)
+{
+    comparison_free(comparing->comparison);
+    g_strfreev(comparing->paths);
+    for (guint variant = 0; comparing->runs[variant] != NULL; variant++)
+        g_free(comparing->runs[variant]);
+    g_free(comparing->runs);
+}
+
+/* ---- files ---- */
+
+static void files_add(GArray *files, char *name, char *text)
+{
+    struct result_file file = {.name = name, .text = text};
+    g_array_append_val(files, file);
+}
+
+static void file_clear(void *data)
+{
+    struct result_file *file = data;
+    g_free((char *)(guintptr)file->name);
+    g_free((char *)(guintptr)file->text);
+}
+
+/* A recording has the same name as beside scenario.yaml, so that this file gives the same result again. */
+static void files_add_variant(GArray *files, const struct experiment *experiment, const struct scenario *base)
+{
+    const char *variant = experiment_variant(experiment);
+    g_autoptr(GPtrArray) recordings = resume_recordings(base), used = resume_recordings(experiment->scenario);
+    recordings_take(recordings, experiment->scenario, experiment->scenario->tree);
+    g_autoptr(GArray) own = result_files_of_run(experiment, experiment_telling_run(experiment));
+    for (guint i = 0; i < own->len; i++) {
+        const struct result_file *file = &g_array_index(own, struct result_file, i);
+        files_add(files, g_strdup_printf("%s/%s", variant, file->name), g_strdup(file->text));
+    }
+    for (guint i = 0; i < recordings->len; i++) {
+        const struct recording *recording = recordings->pdata[i];
+        for (guint at = 0; at < used->len; at++)
+            if (g_str_equal(((const struct recording *)used->pdata[at])->source, recording->source))
+                files_add(files, g_strdup_printf("%s/%s", variant, recording->name), g_strdup(recording->text));
+    }
+}
+
+/* Writes result.json and runs.csv of all runs, timeline.csv and faults.csv of the first seed, and a directory for each
+ * variant. Returns the exit status. */
+static int compare_write(const struct comparing *comparing, const struct request *request, const char *directory,
+                         const char *json, struct result_file stamp)
+{
+    GString *timeline = g_string_new(TIMELINE_CSV_HEAD),
+            *faults = g_string_new(FAULTS_CSV_HEAD);
+    g_autoptr(GArray) files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
+    g_array_set_clear_func(files, file_clear);
+    for (guint variant = 0; variant < comparing->experiments->len; variant++) {
+        const struct experiment *experiment = comparing->experiments->pdata[variant];
+        result_timeline_csv(timeline, experiment, experiment->results->pdata[0]);
+        result_faults_csv(faults, experiment, experiment->results->pdata[0]);
+        files_add_variant(files, experiment, comparing->base);
+    }
+    files_add(files, g_strdup("result.json"), g_strdup(json));
+    files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
+    struct result_file runs = {
+        .name = g_strdup("runs.csv"), .write = result_runs_csv, .content = comparing->experiments};
+    g_array_append_val(files, runs);
+    files_add(files, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
+    files_add(files, g_strdup("faults.csv"), g_string_free(faults, FALSE));
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, comparing->base, comparing->base->source);
+    files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));
+    return files_store(request, directory, (const struct result_file *)(void *)files->data, files->len, recordings);
+}
+
+/* ---- the command ---- */
+
+static struct scenario *variant_find(const GPtrArray *scenarios, const char *name)
+{
+    for (guint i = 0; i < scenarios->len; i++) {
+        struct scenario *scenario = scenarios->pdata[i];
+        if (g_strcmp0(scenario->variant, name) == 0 ||
+            (scenario->variant == NULL && strcmp(name, "base") == 0 && i == 0))
+            return scenario;
+    }
+    return NULL;
+}
+
+/* Chooses the variants that --only names, in that order, or else all variants of the file. False: an error was
+ * printed. */
+static gboolean variants_choose(const GPtrArray *scenarios, const char *only, GPtrArray *chosen)
+{
+    g_auto(GStrv) names = only != NULL ? g_strsplit(only, ",", -1) : NULL;
+    for (guint i = 1; only == NULL && i < scenarios->len; i++)
+        g_ptr_array_add(chosen, scenarios->pdata[i]);
+    for (guint i = 0; only != NULL && names[i] != NULL; i++) {
+        struct scenario *scenario = variant_find(scenarios, g_strstrip(names[i]));
+        if (scenario == NULL || g_ptr_array_find(chosen, scenario, NULL)) {
+            cli_say(stderr, "crashq: --only: %s '%s'\n",
+                    scenario == NULL ? "there is no variant" : "given twice:", names[i]);
+            return FALSE;
+        }
+        g_ptr_array_add(chosen, scenario);
+    }
+    const struct scenario *base = scenarios->pdata[0];
+    if (base->point_count > 0 && chosen->len == 0)
+        g_ptr_array_add(chosen, scenarios->pdata[0]);
+    if (base->point_count > 0)
+        return TRUE;
+    if (chosen->len < 2)
+        cli_say(stderr, "crashq: compare needs at least two variants: %s\n",
+                scenarios->len < 3 ? "add them to the scenario under 'variants:'" : "name them, as in --only a,b");
+    return chosen->len >= 2;
+}
+
+/* A variant fails only if it breaks an expectation. Anything that was not tested is reported as well. */
+static int compare_status(const GPtrArray *experiments)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < experiments->len; i++) {
+        const struct experiment *experiment = experiments->pdata[i];
+        g_autofree char *vacuous = NULL;
+        gboolean broken = experiment_status(experiment, &vacuous) == EXIT_INTERNAL;
+        if (vacuous != NULL)
+            status = exit_worst(status, broken ? EXIT_INTERNAL : EXIT_VACUOUS);
+        for (guint at = 0; at < experiment->expectations->len; at++)
+            if (g_array_index(experiment->expectations, struct expectation_result, at).verdict == EXPECTATION_FAILED)
+                status = exit_worst(status, EXIT_VIOLATED);
+    }
+    return status;
+}
+
+/* out/NAME-compare-SEED, followed by the variants of --only */
+static char *compare_directory(const struct request *request, const char *name, guint64 seed)
+{
+    g_autofree char *only = request->input.only == NULL ? NULL : g_strdelimit(g_strdup(request->input.only), ", ", '-');
+    g_autofree char *suffix = g_strdup_printf("compare-%" G_GUINT64_FORMAT "%s%s", seed, only != NULL ? "-" : "",
+                                              only != NULL ? only : "");
+    return result_directory(request, name, suffix);
+}
+
+static int compare_scenarios(const GPtrArray *chosen, const char *file, const struct request *request,
+                             const struct scenario *base, guint64 seed, struct resume *resume)
+{
+    struct comparing comparing = {.base = base, .seed = seed};
+    g_autofree char *directory = compare_directory(request, base->name, seed);
+    int status;
+    comparing.experiments = resume_run(resume, chosen, NULL, seed, request, directory, &status);
+    if (comparing.experiments == NULL)
+        return status;
+    compare_begin(&comparing);
+    status = compare_status(comparing.experiments);
+    g_autofree char *json = compare_json(&comparing, request, status);
+    study_tell(json, "compare", request, file, seed, directory);
+    status = exit_worst(status, compare_write(&comparing, request, directory, json, resume_stamp(resume)));
+    compare_end(&comparing);
+    g_ptr_array_unref(comparing.experiments);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+static int compare_sweep(const GPtrArray *chosen, const char *file, const struct request *request,
+                         const struct scenario *base, guint64 seed, struct resume *resume)
+{
+    struct sweep sweep = {.command = "compare",
+                          .file = file,
+                          .request = request,
+                          .resume = resume,
+                          .base = base,
+                          .seed = seed,
+                          .variants = chosen,
+                          .judge = compare_status};
+    g_autofree char *directory = compare_directory(request, base->name, seed);
+    return sweep_run(&sweep, directory);
+}
+
+static gboolean compare_arguments_valid(const struct request *request)
+{
+    if (request->input.files->len != 1)
+        cli_say(stderr, "crashq: compare takes one scenario with variants. "
+                        "Try: crashq compare scenarios/start-here/primary-crash.yaml --runs 30\n");
+    else if (request->seeds.runs < 2)
+        cli_say(stderr, "crashq: compare needs at least 2 runs of each variant: add --runs 30\n");
+    else
+        return result_directory_available(request);
+    return FALSE;
+}
+
+static int compare_file(const struct request *request)
+{
+    const char *file = request->input.files->pdata[0];
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    GPtrArray *scenarios = scenario_load_all(file, request->input.sets, &problems, &io_error);
+    cli_problems_print(problems);
+    if (scenarios == NULL)
+        return io_error ? EXIT_IO : EXIT_USAGE;
+    const struct scenario *base = scenarios->pdata[0];
+    g_autoptr(GPtrArray) chosen = g_ptr_array_new();
+    int status = EXIT_USAGE;
+    guint64 seed = request_seed(request, base);
+    struct resume resume = {.command = "compare", .base = base};
+    if (variants_choose(scenarios, request->input.only, chosen) &&
+        (request->seeds.precision <= 0 || estimate_possible(chosen)))
+        status =
+            (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, request, base, seed, &resume);
+    resume_end(&resume, status);
+    g_ptr_array_unref(scenarios);
+    return status;
+}
+
+static int compare_request(const struct request *request)
+{
+    return compare_arguments_valid(request) ? compare_file(request) : EXIT_USAGE;
+}
+
+static int compare_main(const void *parsed)
+{
+    const struct request *request = parsed;
+    return study_options_valid(request, NULL) ? compare_request(request) : EXIT_USAGE;
+}
+
+static const char about[] =
+    "Runs each variant of the scenario with the same seeds, so all variants meet the same arrivals, latencies and\n"
+    "faults. Prints each measure with its 95 % confidence interval: the mean over the runs, or the median for\n"
+    "percentiles. Then it prints the differences to the first variant, and marks the significant ones.\n"
+    "\n"
+    "With --vary, or with 'vary:' in the scenario, it runs each variant with all combinations of the given values.\n"
+    "It then prints a table for each measure, and no differences.\n"
+    "\n"
+    "The results are written to out/NAME-compare-SEED: result.json, runs.csv, timeline.csv and faults.csv (both of\n"
+    "the first seed), and a directory for each variant with the files that 'crashq run' writes.\n"
+    "\n"
+    "The exit status is 1 only if a variant violates its own expectations. After Ctrl-C, the comparison covers the\n"
+    "seeds that all variants have finished.";
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", input.files)},
+    OPTIONS_SEEDS(seeds, "run each variant with N seeds (at least 2), starting at --seed"),
+    OPTION_PRECISION(seeds),
+    OPTION_SET(input),
+    {"only", "NAME,NAME,...", "compare these variants, in this order; 'base' is the scenario without a variant",
+     STRING(input.only)},
+    OPTION_VARY(input, "run with"),
+    OPTION_JOBS(jobs),
+    OPTIONS_SHARDS(shards),
+    OPTION_RESUME(output),
+    OPTIONS_OUTPUT(output),
+};
+
+const struct command command_compare = {
+    .name = "compare",
+    .line = "run the variants of a scenario with the same seeds, side by side",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = compare_main,
+    .merge = compare_request,
+};

@@ -1,0 +1,256 @@
+/* crashq run: simulates scenarios, prints and writes their results. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/lab/run/determinism.h"
+#include "commands/lab/run/sweep.h"
+#include "commands/lab/run/tell.h"
+#include "commands/lab/search/door.h"
+#include "commands/study/shards/door.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+struct run_options {
+    struct request request;
+    bool explain, show_faults, verify_determinism;
+};
+
+static int run_write(const GPtrArray *experiments, const struct request *request, const char *directory,
+                     guint64 seed, const struct resume *resume)
+{
+    const struct experiment *experiment = experiments->pdata[0];
+    const struct scenario *scenario = experiment->scenario;
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, scenario, scenario->source);
+    recordings_take(recordings, scenario, scenario->tree);
+    g_autoptr(GArray) files = result_files_of_run(experiment, experiment_telling_run(experiment));
+    struct result_file runs = {.name = "runs.csv", .content = experiments};
+    if (experiment->results->len > 1)
+        runs.write = result_runs_csv;
+    g_array_append_val(files, runs);
+    struct result_file whole = {.name = "scenario.yaml", .text = scenario_source(scenario, seed)};
+    g_array_append_val(files, whole);
+    struct result_file stamp = resume_stamp(resume);
+    stamp.text = g_strdup(stamp.text);
+    g_array_append_val(files, stamp);
+    return files_store(request, directory, (const struct result_file *)(void *)files->data, files->len, recordings);
+}
+
+static int run_experiment(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
+                          struct resume *resume)
+{
+    const struct scenario *scenario = scenarios->pdata[0];
+    g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
+    int status;
+    GPtrArray *experiments = resume_run(resume, scenarios, NULL, seed, request, directory, &status);
+    if (experiments == NULL)
+        return status;
+    struct experiment *experiment = experiments->pdata[0];
+    experiment->precision = request->seeds.precision;
+    g_autofree char *vacuous = NULL;
+    status = experiment_status(experiment, &vacuous);
+    experiment_prove(experiment);
+    run_tell(experiment, request, file, directory);
+    status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
+    g_ptr_array_unref(experiments);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+static int run_judge(const GPtrArray *experiments)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < experiments->len; i++) {
+        g_autofree char *vacuous = NULL;
+        status = exit_worst(status, experiment_status(experiments->pdata[i], &vacuous));
+    }
+    return status;
+}
+
+static int run_sweep(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
+                     struct resume *resume)
+{
+    const struct scenario *scenario = scenarios->pdata[0];
+    struct sweep sweep = {.command = "run",
+                          .file = file,
+                          .request = request,
+                          .resume = resume,
+                          .base = scenario,
+                          .seed = seed,
+                          .variants = scenarios,
+                          .judge = run_judge};
+    g_autofree char *suffix = g_strdup_printf("sweep-%" G_GUINT64_FORMAT, seed);
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
+    return sweep_run(&sweep, directory);
+}
+
+static int run_deterministic(const struct scenario *scenario, const char *file, const struct request *request,
+                             guint64 seed)
+{
+    int status = EXIT_HELD;
+    for (guint64 run = 0; run < request->seeds.runs; run++)
+        status = exit_worst(status, determinism_verify(scenario, file, &request->input, seed + run));
+    return status;
+}
+
+static int run_show_faults(const struct scenario *scenario, guint64 seed)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    g_autoptr(GPtrArray) faults = explicit_faults(shape, seed, NS_NEVER);
+    struct tree_node *tree = tree_collection(TREE_MAP, (struct place){0}), *list = tree_collection(TREE_LIST, tree->at);
+    for (guint i = 0; i < faults->len; i++)
+        g_ptr_array_add(list->items, tree_copy(faults->pdata[i]));
+    tree_put(tree, "faults", list);
+    g_autofree char *text = tree_yaml_short(tree);
+    cli_print(text);
+    tree_free(tree);
+    shape_free(shape);
+    return EXIT_HELD;
+}
+
+static int run_scenario(struct scenario *scenario, const char *file, const struct run_options *options,
+                        struct resume *resume)
+{
+    const struct request *request = &options->request;
+    guint64 seed = request_seed(request, scenario);
+    gboolean varies = scenario->point_count > 0;
+    if (options->explain) {
+        if (varies)
+            tree_put(scenario->tree, "vary", tree_copy(tree_get(scenario->source, "vary")));
+        g_autofree char *text = scenario_explain_origins(scenario, seed);
+        cli_print(text);
+        return EXIT_HELD;
+    }
+    if (options->show_faults)
+        return run_show_faults(scenario, seed);
+    if (options->verify_determinism && varies) {
+        cli_say(stderr, "crashq: --verify-determinism runs one combination: choose the value of each path that the "
+                        "scenario varies, as in --set cluster.nodes=3\n");
+        return EXIT_USAGE;
+    }
+    if (options->verify_determinism)
+        return run_deterministic(scenario, file, request, seed);
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
+    g_ptr_array_add(scenarios, scenario);
+    if (request->seeds.precision > 0 && !estimate_possible(scenarios))
+        return EXIT_USAGE;
+    resume->base = scenario;
+    int status = (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
+    if (status == EXIT_HELD && request->input.only == NULL && tree_get(scenario->source, "variants") != NULL)
+        cli_say(stderr, "crashq: note: no variant of this scenario was run. Use 'crashq compare', or --only NAME\n");
+    return status;
+}
+
+static gboolean run_words_good(const struct run_options *options)
+{
+    const struct request *request = &options->request;
+    if (request->input.files->len == 0)
+        cli_say(stderr, "crashq: run needs a scenario. Try: crashq run scenarios/one-node.yaml\n");
+    else if (request->output.out != NULL && request->input.files->len > 1)
+        cli_say(stderr, "crashq: --out works with one scenario only; run the others separately\n");
+    else if (options->verify_determinism &&
+             (request->output.out != NULL || request->output.force || request->output.json || request->output.resume))
+        cli_say(stderr, "crashq: --verify-determinism writes no result; remove %s\n",
+                request->output.out != NULL ? "--out"
+                : request->output.force     ? "--force"
+                : request->output.resume    ? "--resume"
+                                     : "--json");
+    else if (options->verify_determinism &&
+             g_ptr_array_find_with_equal_func(request->input.files, "-", g_str_equal, NULL))
+        cli_say(stderr, "crashq: --verify-determinism reads the scenario twice: give a file, not standard input\n");
+    else
+        return result_directory_available(request);
+    return FALSE;
+}
+
+static void scenario_unref(gpointer scenario)
+{
+    if (scenario != NULL)
+        scenario_free(scenario);
+}
+
+static int run_files(const struct run_options *options)
+{
+    const struct request *request = &options->request;
+    if (!run_words_good(options))
+        return EXIT_USAGE;
+    int status = EXIT_HELD;
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new_with_free_func(scenario_unref);
+    for (guint i = 0; i < request->input.files->len; i++) {
+        int loaded;
+        g_ptr_array_add(scenarios, cli_load(request->input.files->pdata[i], &request->input, &loaded));
+        status = exit_worst(status, loaded);
+    }
+    struct resume resume = {.command = "run"};
+    gboolean good = status == EXIT_HELD; /* if one of several files has an error, nothing is run */
+    for (guint i = 0; good && i < scenarios->len && !cli_interrupted(); i++) {
+        if (i > 0 && !request->output.json)
+            cli_print("\n");
+        status =
+            exit_worst(status, run_scenario(scenarios->pdata[i], request->input.files->pdata[i], options, &resume));
+    }
+    if (cli_interrupted())
+        status = EXIT_INTERRUPTED;
+    resume_end(&resume, status);
+    return status;
+}
+
+static int run_request(const struct request *request)
+{
+    return run_files(&(struct run_options){.request = *request});
+}
+
+static int run_main(const void *parsed)
+{
+    const struct run_options *options = parsed;
+    const char *conflict = options->explain || options->show_faults || options->verify_determinism
+                               ? "does not work with --explain, --show-faults or --verify-determinism: remove it"
+                               : NULL;
+    return study_options_valid(&options->request, conflict) ? run_files(options) : EXIT_USAGE;
+}
+
+static const char about[] =
+    "Simulates each scenario, and prints its measures and a verdict.\n"
+    "\n"
+    "The results are written to out/NAME-SEED, and out/latest is a link to the newest ones: result.json,\n"
+    "timeline.csv, faults.csv, repro.yaml for 'crashq replay', and runs.csv if there are several runs. With several\n"
+    "runs, repro.yaml repeats the first run that violated something, otherwise the first run. --runs and --set\n"
+    "become part of the directory's name, as in out/NAME-1-runs-30-set-1f0c83d2.\n"
+    "\n"
+    "With --vary, or with 'vary:' in the scenario, it runs all combinations of the given values with the same seeds,\n"
+    "and prints a table for each measure, those in 'expect:' first. runs.csv has a column for each varied path, with\n"
+    "durations in seconds. --set chooses one value of a path: crashq run FILE --set cluster.nodes=3\n"
+    "\n"
+    "Ctrl-C stops a single run without a result. Of several runs, the results of the finished ones are kept.";
+
+#define OPTIONS struct run_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE...", request.input.files)},
+    OPTIONS_SEEDS(request.seeds, "run N seeds, starting at --seed"),
+    OPTION_PRECISION(request.seeds),
+    OPTIONS_INPUT(request.input),
+    OPTION_VARY(request.input, "run with"),
+    OPTION_JOBS(request.jobs),
+    OPTIONS_SHARDS(request.shards),
+    OPTION_RESUME(request.output),
+    OPTIONS_OUTPUT(request.output),
+    {"explain", NULL, "print the scenario with all defaults, and run nothing", FLAG(explain)},
+    {"show-faults", NULL, "print the faults of this seed as a list with fixed times and targets, and write no result",
+     FLAG(show_faults)},
+    {"verify-determinism", NULL, "run twice in separate processes and compare all events; print and write no result",
+     FLAG(verify_determinism)},
+};
+
+const struct command command_run = {
+    .name = "run",
+    .line = "simulate scenarios, and print measures and a verdict",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = run_main,
+    .merge = run_request,
+};

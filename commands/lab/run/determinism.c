@@ -1,0 +1,160 @@
+/* Two child processes write their events (time, action, fingerprint so far) to pipes. The parent reads both pipes in
+ * parallel and compares the events. */
+#include "commands/lab/run/determinism.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "analysis/report/door.h"
+#include "commands/cli/door.h"
+#include "models/base/units.h"
+#include "sim/run/simulator.h"
+#include "sim/scenario/load.h"
+
+struct streamed_event {
+    int64_t time_ns;
+    struct action action;
+    struct digest fingerprint; /* of all events so far */
+};
+
+struct stream_writer {
+    FILE *to;
+    const struct simulator *sim;
+};
+
+static void stream_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
+                   const struct world_effects *seen)
+{
+    (void)world, (void)seen;
+    struct stream_writer *writer = context;
+    struct streamed_event event = {
+        .time_ns = time_ns, .action = *action, .fingerprint = simulator_totals(writer->sim)->fingerprint};
+    if (fwrite(&event, sizeof event, 1, writer->to) != 1)
+        _exit(EXIT_IO);
+}
+
+static int stream_file(const char *file, const struct request *request)
+{
+    int status;
+    struct scenario *scenario = cli_load(file, &request->input, &status);
+    if (scenario == NULL)
+        return status;
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct stream_writer writer = {.to = stdout};
+    struct simulator_options simulator_options = {
+        .seed = request->seeds.seed, .applied = stream_applied, .applied_context = &writer};
+    struct simulator *sim = simulator_new(shape, &simulator_options);
+    writer.sim = sim;
+    simulator_run(sim, NS_NEVER, 0);
+    simulator_free(sim);
+    shape_free(shape);
+    scenario_free(scenario);
+    return EXIT_HELD;
+}
+
+static int stream_main(const void *parsed)
+{
+    const struct request *request = parsed;
+    return request->input.files->len == 1 ? stream_file(request->input.files->pdata[0], request) : EXIT_USAGE;
+}
+
+static FILE *stream_open(const char *file, const struct input_options *input, guint64 seed, GPid *ret_child)
+{
+    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
+    int out = -1;
+    g_ptr_array_add(words, g_strdup(program != NULL ? program : "crashq"));
+    g_ptr_array_add(words, g_strdup("stream-events"));
+    g_ptr_array_add(words, g_strdup_printf("--seed=%" G_GUINT64_FORMAT, seed));
+    if (input->only != NULL)
+        g_ptr_array_add(words, g_strdup_printf("--only=%s", input->only));
+    for (const char **set = input->sets; *set != NULL; set++)
+        g_ptr_array_add(words, g_strdup_printf("--set=%s", *set));
+    g_ptr_array_add(words, g_strdup("--"));
+    g_ptr_array_add(words, g_strdup(file));
+    g_ptr_array_add(words, NULL);
+    if (!g_spawn_async_with_pipes(NULL, (char **)words->pdata, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, ret_child,
+                                  NULL, &out, NULL, NULL))
+        return NULL;
+    return fdopen(out, "rb");
+}
+
+/* Reads both streams to their ends. Returns the number of equal events. If *ret_differ, a and b are the first events
+ * that differ. */
+static guint64 streams_compare(FILE *const streams[2], struct streamed_event events[2], gboolean *ret_differ)
+{
+    for (guint64 equal = 0;; equal++) {
+        size_t got[2];
+        for (int i = 0; i < 2; i++) {
+            memset(&events[i], 0, sizeof events[i]);
+            got[i] = fread(&events[i], sizeof events[i], 1, streams[i]);
+        }
+        *ret_differ = got[0] != got[1] || memcmp(&events[0], &events[1], sizeof events[0]) != 0;
+        if (*ret_differ || got[0] == 0)
+            return equal;
+    }
+}
+
+int determinism_verify(const struct scenario *scenario, const char *file, const struct input_options *input,
+                       guint64 seed)
+{
+    FILE *streams[2];
+    GPid children[2];
+    for (int i = 0; i < 2; i++) {
+        streams[i] = stream_open(file, input, seed, &children[i]);
+        if (streams[i] == NULL) {
+            cli_say(stderr, "crashq: cannot start another process of crashq\n");
+            return EXIT_IO;
+        }
+    }
+    struct streamed_event events[2];
+    gboolean differ;
+    guint64 equal = streams_compare(streams, events, &differ);
+    gboolean failed = FALSE;
+    for (int i = 0; i < 2; i++) {
+        int code = 0;
+        fclose(streams[i]);
+        waitpid(children[i], &code, 0);
+        failed = failed || (!differ && code != 0);
+    }
+    if (failed || (equal == 0 && !differ)) {
+        cli_say(stderr, "crashq: a process ended before its run was finished\n");
+        return EXIT_INTERNAL;
+    }
+    if (!differ) {
+        cli_print_line("deterministic: %s, seed %" G_GUINT64_FORMAT ": %" G_GUINT64_FORMAT
+                       " events are equal in two processes",
+                       scenario->name, seed, equal);
+        return EXIT_HELD;
+    }
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct chapter *chapter = chapter_new();
+    chapter_add(chapter, BLOCK_ANSWER, "NOT deterministic: event %" G_GUINT64_FORMAT " differs.", equal + 1);
+    struct page_table *table = chapter_table(chapter, "", "n:process|n:time in ns|t:action");
+    for (int i = 0; i < 2; i++) {
+        char text[ACTION_TEXT_MAX];
+        action_text(shape, &events[i].action, text);
+        cell_add(table, i == 0 ? "1" : "2");
+        cell_take(table, g_strdup_printf("%" G_GINT64_FORMAT, events[i].time_ns));
+        cell_add(table, text);
+    }
+    chapter_print(chapter);
+    shape_free(shape);
+    return EXIT_INTERNAL;
+}
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", input.files)},
+    OPTION_SEED(seeds),
+    OPTIONS_INPUT(input),
+};
+
+const struct command command_stream = {
+    .name = "stream-events",
+    .about = "Writes the events that --verify-determinism compares.",
+    OPTION_TABLE(rows),
+    .run = stream_main,
+};

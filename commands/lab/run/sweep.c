@@ -1,0 +1,45 @@
+#include "commands/lab/run/sweep.h"
+
+#include <stdio.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/lab/run/tell.h"
+#include "sim/scenario/load.h"
+
+static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)
+{
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, sweep->base, sweep->base->source);
+    g_autofree char *source = scenario_source(sweep->base, sweep->seed);
+    const struct result_file files[] = {{.name = "result.json", .text = json},
+                                        {.name = "scenario.yaml", .text = source},
+                                        resume_stamp(sweep->resume),
+                                        {.name = "runs.csv", .write = result_runs_csv, .content = sweep->experiments}};
+    return files_store(sweep->request, directory, files, G_N_ELEMENTS(files), recordings);
+}
+
+int sweep_run(struct sweep *sweep, const char *directory)
+{
+    g_autoptr(GPtrArray) points = g_ptr_array_new();
+    for (guint i = 0; i < sweep->variants->len; i++) {
+        const struct scenario *variant = sweep->variants->pdata[i];
+        for (uint32_t point = 0; point < variant->point_count; point++)
+            g_ptr_array_add(points, variant->points[point]);
+    }
+    int status;
+    sweep->experiments =
+        resume_run(sweep->resume, points, sweep->base, sweep->seed, sweep->request, directory, &status);
+    if (sweep->experiments == NULL)
+        return status;
+    sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
+    status = sweep->judge(sweep->experiments);
+    g_autofree char *json = sweep_json(sweep, status);
+    study_tell(json, sweep->command, sweep->request, sweep->file, sweep->seed, directory);
+    status = exit_worst(status, sweep_write(sweep, directory, json));
+    g_strfreev(sweep->paths);
+    g_ptr_array_unref(sweep->experiments);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}

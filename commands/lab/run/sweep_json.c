@@ -1,0 +1,76 @@
+/* The result.json of a sweep. */
+#include "analysis/result/json.h"
+#include "commands/lab/run/sweep.h"
+#include "sim/scenario/evidence.h"
+
+/* Why a point did not hold, and the seed that shows it. */
+static char *reason_text(const struct experiment *experiment, const char *vacuous, guint64 *ret_seed)
+{
+    const struct run_result *telling = experiment_telling_run(experiment);
+    *ret_seed = telling->seed;
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (result->verdict != EXPECTATION_FAILED)
+            continue;
+        if (result->expectation->over == EXPECT_EVERY_RUN)
+            *ret_seed = result->seed;
+        return g_strdup_printf("FAILED %s, got %s", result->expectation->text, result->actual);
+    }
+    if (run_violated(experiment, telling) != 0)
+        return g_strdup_printf("VIOLATED promised property %s", run_broken_property(experiment, telling));
+    return g_strdup_printf("VACUOUS %s", vacuous);
+}
+
+static void json_point(struct json *json, const struct sweep *sweep, const struct experiment *experiment)
+{
+    const struct scenario *point = experiment->scenario;
+    g_autofree char *vacuous = NULL;
+    int status = experiment_status(experiment, &vacuous);
+    json_open(json, NULL, '{');
+    json_string(json, "variant", scenario_variant(point));
+    json_open(json, "values", '{');
+    for (uint32_t i = 0; i < point->varied_count; i++)
+        json_string(json, point->varied[i].path, point->varied[i].value); /* runs.csv has the numbers */
+    json_close(json, '}');
+    json_string(json, "verdict", status_verdict(status));
+    json_string(json, "vacuous", vacuous);
+    guint64 seed = 0;
+    g_autofree char *reason = status != EXIT_HELD ? reason_text(experiment, vacuous, &seed) : NULL;
+    g_autofree char *failure =
+        status == EXIT_VIOLATED ? g_strdup_printf("%s (seed %" G_GUINT64_FORMAT ")", reason, seed) : NULL;
+    json_string(json, "failure", failure);
+    if (status != EXIT_HELD)
+        json_unsigned(json, "seed", seed);
+    harm_json(json, experiment);
+    idle_json(json, experiment);
+    experiment_struck_json(json, experiment);
+    g_autofree char *evidence = evidence_text(point);
+    json_string(json, "evidence", evidence);
+    doubts_json(json, experiment);
+    json_open(json, "measures", '{');
+    for (char **path = sweep->paths; *path != NULL; path++) {
+        struct interval interval = estimate_interval(experiment, *path);
+        estimate_json(json, *path, &interval);
+    }
+    json_close(json, '}');
+    json_close(json, '}');
+}
+
+char *sweep_json(const struct sweep *sweep, int status)
+{
+    const struct experiment *first = sweep->experiments->pdata[0];
+    struct json json = json_result(sweep->base->name);
+    json_unsigned(&json, "seed", sweep->seed);
+    json_unsigned(&json, "runs", first->results->len); /* of each combination */
+    json_unsigned(&json, "asked", first->asked);
+    json_string(&json, "verdict", status_verdict(status));
+    json_number(&json, "confidence", REPORT_CONFIDENCE);
+    json_unsigned(&json, "measures_expected", sweep->expected);
+    precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
+    json_open(&json, "points", '[');
+    for (guint i = 0; i < sweep->experiments->len; i++)
+        json_point(&json, sweep, sweep->experiments->pdata[i]);
+    json_close(&json, ']');
+    return json_finish(&json);
+}

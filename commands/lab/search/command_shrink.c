@@ -1,0 +1,129 @@
+/* crashq shrink: reduces a failing run to a short scenario that fails for the same cause. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/lab/replay/door.h"
+#include "commands/lab/search/door.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_options *output, const char *directory)
+{
+    g_autofree char *yaml = tree_yaml(shrunk->tree);
+    g_autoptr(GPtrArray) problems = NULL, recordings = recordings_new();
+    struct scenario *scenario = scenario_load_bytes(file, yaml, strlen(yaml), NULL, &problems);
+    struct experiment *experiment = experiment_run(scenario, shrunk->seed, 1, 1, TRUE);
+    char *text = NULL;
+    if (experiment != NULL) {
+        recordings_take(recordings, scenario, scenario->tree);
+        recordings_take(recordings, scenario, shrunk->tree);
+        text = tree_yaml_short(shrunk->tree);
+        experiment_prove(experiment);
+        g_autoptr(GArray) files = result_files_of_run(experiment, experiment->results->pdata[0]);
+        struct result_file whole = {.name = "scenario.yaml", .text = g_strdup(text)};
+        g_array_append_val(files, whole);
+        const struct result_file *first = (const struct result_file *)(void *)files->data;
+        if (!result_write(output, directory, first, files->len, recordings))
+            g_clear_pointer(&text, g_free);
+        experiment_free(experiment);
+    }
+    scenario_free(scenario);
+    return text;
+}
+
+/* After an interrupt, the shortest scenario so far is printed, but not written. */
+static int shrink_scenario(const struct scenario *scenario, guint64 seed, const struct request *request,
+                           const char *directory)
+{
+    struct shrunk *shrunk = shrink_run(scenario, seed, TRUE, request->jobs, request->output.quiet);
+    if (shrunk == NULL && !cli_interrupted())
+        cli_say(stderr, "crashq: this run breaks neither a property nor an expectation: there is nothing to shrink\n");
+    if (shrunk == NULL)
+        return EXIT_USAGE;
+    g_autofree char *text = cli_interrupted() ? tree_yaml_short(shrunk->tree)
+                                              : shrunk_write(shrunk, scenario->file, &request->output, directory);
+    if (text != NULL)
+        cli_print(text);
+    if (text != NULL && !cli_interrupted() && !request->output.quiet)
+        cli_say(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
+    shrunk_free(shrunk);
+    return text != NULL ? EXIT_HELD : EXIT_IO;
+}
+
+/* The failure to reduce is that of today's simulation, which can differ from the stored one. */
+static int change_report(const struct repro *repro, const struct scenario *scenario, gboolean quiet)
+{
+    struct replay replay;
+    int status = replay_run(&replay, repro, scenario, quiet);
+    if (status == EXIT_HELD)
+        replay_change_say(&replay);
+    replay_clear(&replay);
+    return status;
+}
+
+static int shrink_timed(const struct repro *repro, const struct request *request)
+{
+    struct scenario *scenario = repro_scenario(repro);
+    if (scenario == NULL)
+        return EXIT_USAGE;
+    g_autofree char *suffix = g_strdup_printf("shrink-%" G_GUINT64_FORMAT, repro->seed);
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
+    int status = result_directory_usable(directory) ? EXIT_HELD : EXIT_IO;
+    if (status == EXIT_HELD && repro_is_foreign(repro))
+        status = change_report(repro, scenario, request->output.quiet);
+    if (status == EXIT_HELD)
+        status = shrink_scenario(scenario, repro->seed, request, directory);
+    scenario_free(scenario);
+    return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+static int shrink_main(const void *parsed)
+{
+    const struct request *request = parsed;
+    int status = EXIT_USAGE;
+    struct repro *repro = NULL;
+    if (request->input.files->len != 1)
+        cli_say(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
+    else if (result_directory_available(request))
+        repro = repro_load(request->input.files->pdata[0], &status);
+    if (repro != NULL && repro->served) {
+        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
+                        "faults differently. 'crashq trace' shows its events\n");
+        status = EXIT_USAGE;
+    } else if (repro != NULL && repro->scheduler == REPRO_TIMED) {
+        status = shrink_timed(repro, request);
+    } else if (repro != NULL) {
+        cli_say(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
+                        "fewer faults first\n");
+        status = EXIT_USAGE;
+    }
+    if (repro != NULL)
+        repro_free(repro);
+    return status;
+}
+
+static const char about[] =
+    "Repeats the failing run of a results directory, and removes faults, nodes, clients and settings from its\n"
+    "scenario as long as it still fails for the same cause. The cause is the broken property or the failed\n"
+    "expectation, and the action of the last fault before it.\n"
+    "\n"
+    "Prints the short scenario. The results are written to out/NAME-shrink-SEED, for 'crashq trace' and 'replay'.";
+
+#define OPTIONS struct request
+static const struct option_row rows[] = {
+    {ARGUMENTS("RESULT", input.files)},
+    OPTION_JOBS(jobs),
+    OPTIONS_FOLDER(output),
+    {"quiet", NULL, "print only the short scenario", FLAG(output.quiet)},
+};
+
+const struct command command_shrink = {
+    .name = "shrink",
+    .line = "reduce a failing run to a short scenario that fails for the same cause",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = shrink_main,
+};

@@ -1,0 +1,177 @@
+/* The values of <node>, <queue>, <rate> and the other names in ranges. They follow from the scenario so far. Its fixed
+ * keys are not checked yet, so a value of the wrong type counts as missing. */
+#include <string.h>
+
+#include "commands/lab/search/drawing.h"
+#include "models/base/check.h"
+#include "models/base/units.h"
+#include "sim/scenario/value.h"
+
+/* Messages of all producers in a run. Many short runs find more than a few long ones. */
+#define MESSAGES_RANGE "<3..30>|7*<30..800>"
+
+const struct tree_node *setting(const struct tree_node *map, const char *key)
+{
+    return map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
+}
+
+static const char *setting_text(const struct tree_node *map, const char *key)
+{
+    const struct tree_node *value = setting(map, key);
+    return value != NULL && value->kind == TREE_TEXT ? value->text : "";
+}
+
+bool setting_is(const struct tree_node *map, const char *key, const char *text)
+{
+    return g_str_equal(setting_text(map, key), text);
+}
+
+bool setting_occurs(const struct tree_node *node, const char *key)
+{
+    for (guint i = 0; node != NULL && node->kind != TREE_TEXT && i < node->items->len; i++)
+        if (setting_occurs(node->items->pdata[i], key))
+            return true;
+    return setting(node, key) != NULL;
+}
+
+static uint32_t setting_count(const struct tree_node *map, const char *key, uint32_t most)
+{
+    uint64_t count = g_ascii_strtoull(setting_text(map, key), NULL, 10);
+    return (uint32_t)CLAMP(count, 1, most);
+}
+
+/* NULL: the nodes are given by their number. */
+static const GPtrArray *node_names(const struct drawing *drawing)
+{
+    const struct tree_node *nodes = setting(setting(drawing->root, "cluster"), "nodes");
+    return nodes != NULL && nodes->kind == TREE_LIST && nodes->items->len > 0 ? nodes->items : NULL;
+}
+
+uint8_t drawing_model(const struct drawing *drawing)
+{
+    uint8_t model = MODEL_BROKER;
+    if (setting(drawing->root, "model") != NULL)
+        g_free(value_word(setting_text(drawing->root, "model"), key_find(IN_SCENARIO, "model")->words, &model));
+    return model;
+}
+
+uint32_t drawing_nodes(const struct drawing *drawing)
+{
+    const GPtrArray *names = node_names(drawing);
+    return names != NULL ? MIN(names->len, NODES_MAX)
+                         : setting_count(setting(drawing->root, "cluster"), "nodes", NODES_MAX);
+}
+
+uint32_t drawing_replicas(const struct drawing *drawing)
+{
+    const struct tree_node *queues = setting(drawing->root, "queues");
+    const struct tree_node *first = drawing_entries(drawing, "queues") > 0 ? queues->items->pdata[1] : NULL;
+    uint32_t nodes = drawing_nodes(drawing);
+    return setting(first, "replicas") != NULL ? setting_count(first, "replicas", nodes) : nodes;
+}
+
+char *drawing_node_name(const struct drawing *drawing, uint32_t node)
+{
+    const GPtrArray *names = node_names(drawing);
+    const struct tree_node *name = names != NULL ? names->pdata[node] : NULL;
+    return name != NULL && name->kind == TREE_TEXT ? g_strdup(name->text) : g_strdup_printf("n%u", node + 1);
+}
+
+uint32_t drawing_entries(const struct drawing *drawing, const char *section)
+{
+    const struct tree_node *entries = setting(drawing->root, section);
+    return entries != NULL && entries->kind == TREE_MAP ? entries->items->len / 2 : 0;
+}
+
+int64_t drawing_duration_ns(const struct drawing *drawing)
+{
+    int64_t ns = 0;
+    g_free(value_duration(key_find(IN_SCENARIO, "duration")->fallback, &ns));
+    g_free(value_duration(setting_text(drawing->root, "duration"), &ns));
+    return ns - drawing->calm_ns;
+}
+
+/* Appends the name of an entry. In a selector, a name with blanks needs quotes. */
+static bool entry_append(const struct drawing *drawing, const char *section, uint32_t number, GString *to)
+{
+    uint32_t count = drawing_entries(drawing, section);
+    if (count == 0)
+        return false;
+    const struct tree_node *name = setting(drawing->root, section)->items->pdata[2 * (number % count)];
+    const char *quote = to->len > 0 && strchr(name->text, ' ') != NULL ? "\"" : "";
+    g_string_append_printf(to, "%s%s%s", quote, name->text, quote);
+    return true;
+}
+
+/* The messages of one producer. */
+static uint32_t messages_draw(const struct drawing *drawing, struct stream *dice)
+{
+    uint32_t clients = 0;
+    for (uint32_t i = 0; i < drawing_entries(drawing, "producers"); i++)
+        clients += setting_count(setting(drawing->root, "producers")->items->pdata[2 * i + 1], "count", UINT16_MAX);
+    return 1 + drawing_count(drawing, MESSAGES_RANGE, dice) / MAX(clients, 1);
+}
+
+static char *load_draw(const struct drawing *drawing, const char *name, struct stream *dice)
+{
+    int64_t duration_ms = drawing_duration_ns(drawing) / NS_PER_MS;
+    if (g_str_equal(name, "time"))
+        return duration_text((int64_t)draw_below(stream_next(dice), (uint64_t)duration_ms) * NS_PER_MS);
+    uint32_t messages = messages_draw(drawing, dice);
+    int64_t interval_ms = 1 + duration_ms / messages;
+    if (g_str_equal(name, "messages"))
+        return g_strdup_printf("%u", messages);
+    if (g_str_equal(name, "interval"))
+        return duration_text(interval_ms * NS_PER_MS);
+    if (g_str_equal(name, "rate"))
+        return g_strdup_printf("%" G_GINT64_FORMAT "/s", 1 + 1000 / interval_ms);
+    CHECK(g_str_equal(name, "bursts")); /* with about the same mean */
+    return g_strdup_printf("lognormal(median %" G_GINT64_FORMAT "us p99 %" G_GINT64_FORMAT "ms)", interval_ms * 50,
+                           interval_ms * 15);
+}
+
+/* NULL: it is no abbreviation. Routing keys have few different words, so that bindings often match. */
+static const char *abbreviation(const char *name)
+{
+    static const char *const rows[][2] = {
+        {"key", "3*<word>|2*<word>.<word>|<word>.<word>.<word>"},
+        {"word", "2*a|b"},
+        {"pattern", "3*<key>|<part>|2*<part>.<part>|<part>.<part>.<part>"},
+        {"part", "2*<word>|*|#"},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (g_str_equal(name, rows[i][0]))
+            return rows[i][1];
+    return NULL;
+}
+
+/* Mostly, the first group of clients uses the first queue, and so on, so that a queue has producers and consumers. */
+static bool name_append(const void *context, const char *name, struct stream *dice, GString *to)
+{
+    const struct drawing *drawing = context;
+    uint32_t any = dice_below(dice, UINT32_MAX);
+    if (g_str_equal(name, "queue"))
+        return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry, to);
+    if (g_str_equal(name, "next-queue"))
+        return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry + 1, to);
+    if (g_str_equal(name, "exchange") || g_str_equal(name, "producer") || g_str_equal(name, "consumer")) {
+        g_autofree char *section = g_strconcat(name, "s", NULL);
+        return entry_append(drawing, section, any, to);
+    }
+    g_autofree char *text = g_str_equal(name, "node")    ? drawing_node_name(drawing, any % drawing_nodes(drawing))
+                            : abbreviation(name) != NULL ? drawing_text(drawing, abbreviation(name), dice)
+                                                         : load_draw(drawing, name, dice);
+    g_string_append(to, text);
+    return true;
+}
+
+char *drawing_text(const struct drawing *drawing, const char *range, struct stream *dice)
+{
+    return range_draw(range, dice, name_append, drawing);
+}
+
+uint32_t drawing_count(const struct drawing *drawing, const char *range, struct stream *dice)
+{
+    g_autofree char *text = drawing_text(drawing, range, dice);
+    return (uint32_t)g_ascii_strtoull(text, NULL, 10);
+}

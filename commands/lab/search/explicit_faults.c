@@ -1,0 +1,207 @@
+#include "commands/lab/search/explicit_faults.h"
+
+#include <string.h>
+
+#include "models/base/units.h"
+#include "sim/run/faults/kinds.h"
+#include "sim/run/simulator.h"
+#include "sim/scenario/keys.h"
+#include "sim/scenario/tree.h"
+#include "sim/scenario/value.h"
+
+static const struct place nowhere;
+
+/* ---- recording ---- */
+
+struct strike { /* one occurrence of a fault */
+    uint32_t fault;
+    int64_t begin_ns, end_ns; /* end: of the last target; -1: none has ended */
+    int64_t event_ns;         /* `when`: time of its event */
+    uint64_t nodes, others;   /* bit per node: targets; far ends of their links */
+    uint32_t actor, other;    /* the first target, and the far end of its link */
+    uint32_t targets;         /* number of actors, or of links */
+};
+
+struct strikes {
+    const struct world_shape *shape;
+    GArray *list;          /* struct strike */
+    int64_t *triggered_ns; /* by fault: time of the event that it waited for */
+};
+
+static struct strike *strike_of(const struct strikes *strikes, uint32_t fault)
+{
+    for (guint i = strikes->list->len; i-- > 0;) {
+        struct strike *strike = &g_array_index(strikes->list, struct strike, i);
+        if (strike->fault == fault)
+            return strike;
+    }
+    return NULL;
+}
+
+static void strikes_add(void *context, const struct history_event *event)
+{
+    struct strikes *strikes = context;
+    if (event->kind == HISTORY_FAULT_TRIGGERED)
+        strikes->triggered_ns[event->fault] = event->time_ns;
+    if (event->kind != HISTORY_FAULT_BEGINS && event->kind != HISTORY_FAULT_ENDS)
+        return;
+    struct strike *strike = strike_of(strikes, event->fault);
+    if (event->kind == HISTORY_FAULT_ENDS) {
+        strike->end_ns = event->time_ns;
+        return;
+    }
+    if (strike == NULL || strike->begin_ns != event->time_ns) {
+        struct strike first = {.fault = event->fault,
+                               .begin_ns = event->time_ns,
+                               .event_ns = strikes->triggered_ns[event->fault],
+                               .end_ns = -1,
+                               .actor = event->actor,
+                               .other = event->value};
+        g_array_append_val(strikes->list, first);
+        strike = &g_array_index(strikes->list, struct strike, strikes->list->len - 1);
+    }
+    if (shape_is_node(strikes->shape, event->actor))
+        strike->nodes |= UINT64_C(1) << event->actor;
+    if (shape_is_node(strikes->shape, event->value))
+        strike->others |= UINT64_C(1) << event->value;
+    strike->targets++;
+}
+
+/* ---- writing ---- */
+
+/* "n1", or [n1, n2] */
+static struct tree_node *nodes_node(const struct world_shape *shape, uint64_t nodes)
+{
+    struct tree_node *list = tree_collection(TREE_LIST, nowhere);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if ((nodes >> node & 1) != 0)
+            g_ptr_array_add(list->items, tree_text(shape->actors[node].name, nowhere));
+    if (list->items->len != 1)
+        return list;
+    struct tree_node *only = tree_copy(list->items->pdata[0]);
+    tree_free(list);
+    return only;
+}
+
+/* "n1", or "consumer worker 2" */
+static char *actor_selector(const struct world_shape *shape, uint32_t index)
+{
+    const struct shape_actor *actor = &shape->actors[index];
+    const struct scenario *scenario = shape->scenario;
+    if (actor->is_node)
+        return g_strdup(actor->name);
+    return actor->kind == CLIENT_PRODUCER
+               ? g_strdup_printf("producer %s %u", scenario->producers[actor->group].name, actor->member + 1)
+               : g_strdup_printf("consumer %s %u", scenario->consumers[actor->group].name, actor->member + 1);
+}
+
+/* [[n1], [n2], [n3, n4, n5]]: the targets lose their connections to all other nodes. */
+static struct tree_node *partition_node(const struct world_shape *shape, const struct strike *strike)
+{
+    struct tree_node *groups = tree_collection(TREE_LIST, nowhere);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if ((strike->nodes >> node & 1) != 0)
+            g_ptr_array_add(groups->items, tree_text(shape->actors[node].name, nowhere));
+    if ((strike->others & ~strike->nodes) != 0)
+        g_ptr_array_add(groups->items, nodes_node(shape, strike->others & ~strike->nodes));
+    return groups;
+}
+
+static gboolean selector_draws(const struct scenario_selector *selector)
+{
+    return selector->kind < SELECT_PRODUCER && selector->count > 0;
+}
+
+/* The targets, as the value of the action. `written` is the value in the scenario, and is kept unless it is random. */
+static struct tree_node *targets_node(const struct world_shape *shape, const struct strike *strike,
+                                      const struct fault_kind *kind, const struct tree_node *written)
+{
+    const struct scenario_fault *fault = &shape->scenario->faults[strike->fault];
+    gboolean links = kind->scope == FAULT_OF_LINK;
+    gboolean random = selector_draws(&fault->target) || selector_draws(&fault->other);
+    if (written != NULL && (!random || (links && strike->targets > 1)))
+        return tree_copy(written);
+    if (kind == &fault_partition)
+        return partition_node(shape, strike);
+    if (shape_is_node(shape, strike->actor) && !links)
+        return nodes_node(shape, strike->nodes);
+    g_autofree char *target = actor_selector(shape, strike->actor), *other = actor_selector(shape, strike->other);
+    g_autofree char *link = g_strdup_printf("%s %s %s", target, fault->one_way ? "->" : "<->", other);
+    return tree_text(links ? link : target, nowhere);
+}
+
+/* Adds the keys that the fault has in the scenario, except its name, its times and its action. */
+static void others_add(struct tree_node *map, const struct tree_node *written, const char *action)
+{
+    static const char *const own[] = {"name", "at", "every", "when", "after", "from", "until", NULL};
+    for (guint i = 0; i < written->items->len; i += 2) {
+        const struct tree_node *name = written->items->pdata[i];
+        if (!g_strv_contains(own, name->text) && !g_str_equal(name->text, action))
+            tree_put(map, name->text, tree_copy(written->items->pdata[i + 1]));
+    }
+}
+
+/* A fault that waits for an event still does: at the same time as its event, it could strike before it. */
+static void time_add(struct tree_node *map, const struct strike *strike, const struct tree_node *written)
+{
+    const struct tree_node *when = tree_get(written, "when");
+    int64_t since_ns = when != NULL ? strike->event_ns : 0;
+    g_autofree char *time = duration_text(strike->begin_ns - since_ns);
+    if (when != NULL)
+        tree_put(map, "when", tree_copy(when));
+    if (when == NULL || strike->begin_ns > since_ns)
+        tree_put(map, when != NULL ? "after" : "at", tree_text(time, nowhere));
+}
+
+const struct fault_kind *explicit_kind(const struct scenario_fault *fault)
+{
+    const struct fault_kind *kind = fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
+    gboolean as_written = fault->random == NULL && kind == fault->kind;
+    return !as_written && kind == &fault_cut ? &fault_partition : kind; /* it cuts a node off from all others */
+}
+
+static struct tree_node *strike_node(const struct world_shape *shape, const struct strike *strike)
+{
+    const struct scenario_fault *fault = &shape->scenario->faults[strike->fault];
+    const struct tree_node *list = tree_get(shape->scenario->tree, "faults");
+    const struct tree_node *written = list->items->pdata[fault->entry];
+    const struct fault_kind *kind = explicit_kind(fault);
+    gboolean as_written = fault->random == NULL && kind == fault->kind;
+    const char *action = kind->keys[0].name;
+    struct tree_node *map = tree_collection(TREE_MAP, nowhere);
+    time_add(map, strike, written);
+    tree_put(map, action, targets_node(shape, strike, kind, as_written ? tree_get(written, action) : NULL));
+    if (as_written)
+        others_add(map, written, action);
+    if (fault->ends && kind->ends_with != NULL && strike->end_ns >= 0 &&
+        (!as_written || fault->length.kind != VARIATE_CONSTANT)) {
+        g_autofree char *length = duration_text(strike->end_ns - strike->begin_ns);
+        tree_put(map, kind->ends_with, tree_text(length, nowhere));
+    }
+    return map;
+}
+
+static void node_unref(gpointer node)
+{
+    tree_free(node);
+}
+
+GPtrArray *explicit_faults(const struct world_shape *shape, guint64 seed, int64_t until_ns)
+{
+    struct strikes strikes = {.shape = shape,
+                              .list = g_array_new(FALSE, FALSE, sizeof(struct strike)),
+                              .triggered_ns = g_new0(int64_t, shape->scenario->fault_count)};
+    struct simulator *sim =
+        simulator_new(shape, &(struct simulator_options){.seed = seed, .sink = strikes_add, .sink_context = &strikes});
+    simulator_run(sim, NS_NEVER, 0);
+    simulator_free(sim);
+    GPtrArray *faults = g_ptr_array_new_with_free_func(node_unref);
+    for (guint i = 0; i < strikes.list->len; i++) {
+        const struct strike *strike = &g_array_index(strikes.list, struct strike, i);
+        if (strike->begin_ns <= until_ns)
+            g_ptr_array_add(faults, strike_node(shape, strike));
+    }
+    g_array_unref(strikes.list);
+    g_free(strikes.triggered_ns);
+    return faults;
+}

@@ -1,0 +1,183 @@
+#include "commands/lab/search/failure.h"
+
+#include <string.h>
+
+#include "analysis/measures/timeline.h"
+#include "analysis/story/door.h"
+#include "commands/lab/search/explicit_faults.h"
+#include "models/base/units.h"
+#include "sim/scenario/keys.h"
+
+/* ---- when it broke ---- */
+
+/* Measures that count the breaches of a property. A property breaks when a message is lost, for example; the measure
+ * only shows when it was published. */
+static const struct {
+    const char *ending; /* of the path */
+    enum property property;
+} counted[] = {
+    {"messages.lost", PROPERTY_DURABILITY},
+    {"messages.missing", PROPERTY_DURABILITY},
+    {"messages.duplicated", PROPERTY_NO_DUPLICATE},
+    {"messages.reordered", PROPERTY_FIFO},
+};
+
+static int64_t expectation_broke_ns(const struct scenario *scenario, const struct run_result *result, const char *path)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(counted); i++)
+        if (g_str_has_suffix(path, counted[i].ending) && run_breach(result, counted[i].property)->time_ns != NS_NEVER)
+            return run_breach(result, counted[i].property)->time_ns;
+    const struct witness *witness = measures_witness(result->measures, path);
+    return witness == NULL ? result->totals.simulated_ns : witness->time_ns + scenario->window_ns;
+}
+
+/* ---- the decisive fault ---- */
+
+static gboolean fault_hits_clients(const struct scenario_fault *fault)
+{
+    gboolean actors = fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER;
+    return actors && fault->target.kind >= SELECT_PRODUCER;
+}
+
+static const char *fault_action(const struct scenario_fault *fault)
+{
+    return explicit_kind(fault)->keys[0].name;
+}
+
+/* The action of the last fault that began until this time; NULL: there is none. */
+static const char *action_before(const struct scenario *scenario, const struct run_result *result, int64_t broke_ns)
+{
+    const struct fault_span *last = NULL;
+    for (guint i = 0; i < result->measures->fault_spans->len; i++) {
+        const struct fault_span *span = &g_array_index(result->measures->fault_spans, struct fault_span, i);
+        gboolean client = fault_hits_clients(&scenario->faults[span->fault]);
+        gboolean last_client = last == NULL || fault_hits_clients(&scenario->faults[last->fault]);
+        if (span->begin_ns <= broke_ns &&
+            (last == NULL || client < last_client || (client == last_client && span->begin_ns >= last->begin_ns)))
+            last = span;
+    }
+    return last == NULL ? NULL : fault_action(&scenario->faults[last->fault]);
+}
+
+/* ---- causes ---- */
+
+struct world_shape *failure_shape(const struct scenario *scenario)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    shape->oracle.continues = 1;
+    return shape;
+}
+
+/* The promised property that broke first; the others can be consequences. But a message that a replica lacks matters
+ * only if it is lost later, so then the loss is the cause. Returns a bit of enum property, or 0. */
+static guint32 promise_broken(const struct experiment *experiment, const struct run_result *result)
+{
+    const guint32 durability = UINT32_C(1) << PROPERTY_DURABILITY;
+    gboolean lost = run_lost_promised(experiment, result);
+    guint32 violated = result->totals.violated, first = lost ? durability : 0;
+    int64_t first_ns = NS_NEVER;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if ((violated >> property & 1) != 0 && run_breach(result, property)->time_ns < first_ns) {
+            first = UINT32_C(1) << property;
+            first_ns = run_breach(result, property)->time_ns;
+        }
+    return lost && first == UINT32_C(1) << PROPERTY_REPLICAS_AGREE ? durability : first;
+}
+
+static struct failure failure_of_property(const struct experiment *experiment, const struct run_result *result,
+                                          uint32_t property)
+{
+    const struct scenario *scenario = experiment->scenario;
+    struct failure failure = {.property = property_name((enum property)property),
+                              .broke_ns = violation_first(experiment, result, (enum property)property).time_ns};
+    if (failure.broke_ns == NS_NEVER) /* only the analysis found the loss */
+        failure.broke_ns = result->totals.simulated_ns;
+    failure.action = action_before(scenario, result, failure.broke_ns);
+    return failure;
+}
+
+/* The first failed expectation, or the one with this text. */
+static gboolean failure_of_expectation(const struct scenario *scenario, const struct run_result *result,
+                                       const char *text, struct failure *ret)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict != EXPECTATION_FAILED || (text != NULL && !g_str_equal(one->expectation->text, text)))
+            continue;
+        ret->property = NULL;
+        ret->expectation = g_strdup(one->expectation->text);
+        ret->broke_ns = expectation_broke_ns(scenario, result, one->expectation->path);
+        ret->action = action_before(scenario, result, ret->broke_ns);
+        return TRUE;
+    }
+    return FALSE;
+}
+
+static struct failure failure_of_check(const struct scenario *scenario, const struct run_result *result)
+{
+    int64_t broke_ns = result->totals.simulated_ns;
+    return (struct failure){
+        .check = g_strdup(result->failure), .broke_ns = broke_ns, .action = action_before(scenario, result, broke_ns)};
+}
+
+gboolean failure_find(const struct world_shape *shape, const struct run_result *result, gboolean findings,
+                      struct failure *ret)
+{
+    struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
+    guint32 violated = promise_broken(&experiment, result), broken = run_findings(&experiment, result);
+    gboolean promised = violated != 0;
+    *ret = (struct failure){0};
+    if (!promised && result->broken) {
+        *ret = failure_of_check(shape->scenario, result);
+        return TRUE;
+    }
+    if (!promised && failure_of_expectation(shape->scenario, result, NULL, ret))
+        return TRUE;
+    if (!promised && findings)
+        violated = broken;
+    if (violated != 0)
+        *ret = failure_of_property(&experiment, result, (uint32_t)__builtin_ctz(violated));
+    ret->promised = promised;
+    return violated != 0;
+}
+
+gboolean failure_repeats(const struct failure *failure, const struct world_shape *shape,
+                         const struct run_result *result, int64_t *ret_broke_ns)
+{
+    struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
+    guint32 broken = promise_broken(&experiment, result) | (failure->promised ? 0 : run_findings(&experiment, result));
+    struct failure now = {0};
+    gboolean found = failure->expectation != NULL && !result->broken &&
+                     failure_of_expectation(shape->scenario, result, failure->expectation, &now);
+    if (failure->check != NULL && result->broken) {
+        now = failure_of_check(shape->scenario, result);
+        found = g_str_equal(failure->check, now.check);
+    }
+    for (uint32_t property = 0; failure->property != NULL && property < PROPERTY_COUNT; property++)
+        if ((broken >> property & 1) != 0 && g_str_equal(failure->property, property_name((enum property)property))) {
+            now = failure_of_property(&experiment, result, property);
+            found = TRUE;
+        }
+    *ret_broke_ns = now.broke_ns;
+    found = found && (result->failure == NULL || result->broken) && g_strcmp0(now.action, failure->action) == 0;
+    failure_clear(&now);
+    return found;
+}
+
+char *failure_text(const struct failure *failure)
+{
+    const char *after = failure->action != NULL ? "after " : "without a fault";
+    const char *action = failure->action != NULL ? failure->action : "";
+    if (failure->check != NULL)
+        return g_strdup_printf("%s %s%s", failure->check, after, action);
+    return g_strdup_printf("%s %s %s%s", failure->property != NULL ? failure->property : failure->expectation,
+                           failure->property != NULL ? "broken" : "failed", after, action);
+}
+
+void failure_clear(struct failure *failure)
+{
+    g_clear_pointer(&failure->expectation, g_free);
+    g_clear_pointer(&failure->check, g_free);
+}

@@ -1,0 +1,47 @@
+#include "commands/lab/search/guide.h"
+
+#include <string.h>
+
+#include "models/base/draw.h"
+
+/* Long runs hit more marks. Without this bound, their relatives would take most of the time. */
+#define PARENT_EVENTS_MAX 40000
+
+/* Marks that fewer than one seed in 200 hits are equally rare, so that one of them cannot take all seeds. */
+static uint64_t mark_weight(const struct guide *guide, const struct guide_mark *mark)
+{
+    uint64_t runs = guide->runs - guide->runs % GUIDE_ROUND_SEEDS;
+    return mark->recipe.count == 0 ? 0 : (UINT64_C(1) << 48) / (1 + mark->seeds + runs / 200);
+}
+
+struct recipe guide_recipe(const struct guide *guide, uint64_t seed)
+{
+    struct stream dice;
+    stream_seed(&dice, seed, DRAW_PICK, 0);
+    if (draw_below(stream_next(&dice), 2) == 0)
+        return recipe_of_seed(seed);
+    struct recipe recipe = {0};
+    uint64_t sum = 0;
+    for (unsigned mark = 0; mark < MARK_COUNT; mark++) {
+        uint64_t weight = mark_weight(guide, &guide->before[mark]);
+        sum += weight;
+        if (draw_below(stream_next(&dice), sum) < weight)
+            recipe = guide->before[mark].recipe;
+    }
+    recipe.seeds[recipe.count++] = seed;
+    return recipe;
+}
+
+void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events)
+{
+    for (unsigned number = 0; number < MARK_COUNT; number++) {
+        struct guide_mark *mark = &guide->now[number];
+        if (!mark_set_has(marks, number))
+            continue;
+        mark->seeds++;
+        if (recipe->count < RECIPE_SEEDS_MAX && (events <= PARENT_EVENTS_MAX || mark->recipe.count == 0))
+            mark->recipe = *recipe;
+    }
+    if (++guide->runs % GUIDE_ROUND_SEEDS == 0)
+        memcpy(guide->before, guide->now, sizeof guide->before);
+}

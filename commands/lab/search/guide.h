@@ -1,0 +1,30 @@
+/* Steers a swarm towards rare marks. Half of the seeds draw a new scenario. The others choose a mark, a rare one more
+ * often, and draw a relative of the last scenario that hit it.
+ *
+ * A seed knows only the results of earlier rounds, so the seeds of one round can run in any order and on any number of
+ * cores. A guide is plain data, and starts as zeros. */
+#ifndef CRASHQ_SEARCH_GUIDE_H
+#define CRASHQ_SEARCH_GUIDE_H
+
+#include "commands/lab/search/recipe.h"
+#include "models/base/marks.h"
+
+#define GUIDE_ROUND_SEEDS 256
+
+struct guide_mark {
+    uint64_t seeds;       /* that hit it */
+    struct recipe recipe; /* the last of them that can have relatives */
+};
+
+struct guide {
+    uint64_t runs;
+    struct guide_mark now[MARK_COUNT];
+    struct guide_mark before[MARK_COUNT]; /* when the current round began */
+};
+
+/* The recipe for a seed of the current round. */
+struct recipe guide_recipe(const struct guide *guide, uint64_t seed);
+/* Adds the result of the next seed: its set of marks, and the number of its events. */
+void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events);
+
+#endif

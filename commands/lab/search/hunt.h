@@ -1,0 +1,80 @@
+/* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
+ * its own. If the run of such a seed holds, every `check_every`th seed also draws a check (small_check.h).
+ *
+ * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
+ * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */
+#ifndef CRASHQ_HUNT_H
+#define CRASHQ_HUNT_H
+
+#include "commands/cli/door.h"
+#include "commands/lab/search/guide.h"
+#include "commands/lab/search/swarm.h"
+#include "commands/study/experiment/door.h"
+#include "sim/world/shape.h"
+
+struct group {
+    char *cause;
+    guint64 seeds, first;
+    struct recipe recipe;  /* --swarm: of the first seed */
+    char *expected, *seen; /* of the property that it broke, once hunt_json() has repeated it */
+    bool repeated;
+};
+
+struct hunt_checks {
+    guint64 seeds, states;
+    guint64 with_a_round; /* seeds whose check finished at least one round */
+    guint64 skipped;      /* further seeds, whose scenario could not be drawn or checked */
+};
+
+struct hunt {
+    const struct request *request;
+    bool first;          /* --first */
+    gint64 for_ns;       /* --for; 0: not given */
+    guint64 check_every; /* 0: no seed draws a check */
+    const char *name, *directory;
+    const struct world_shape *shape; /* NULL with --swarm */
+    const struct swarm *swarm;       /* NULL without it */
+    char digest[33];                 /* of the scenario, or of the fixed keys */
+    struct risk *risk;               /* with --swarm, it has no queues */
+    struct struck struck;            /* lacks the seeds that an earlier release ran */
+    guint64 testing;                 /* of these, the seeds that tested all promises and expectations */
+    char *untested;                  /* if none did: the reason, once the search has ended */
+    guint64 from, runs;              /* first seed; finished runs */
+    bool unfinished;                 /* it still runs, or a signal has ended it */
+    GArray *groups;                  /* struct group */
+    struct hunt_checks checks;
+    guint64 fingerprint; /* with --swarm: of the events of all runs */
+    struct guide guide;  /* counts the marks also without --swarm */
+};
+
+/* ---- hunt_state.c: result.json, from which --resume continues ---- */
+
+GArray *hunt_groups_new(void);
+/* Adds seeds to the group of their cause, which is copied. */
+void hunt_group_add(struct hunt *hunt, const struct group *seeds);
+/* Whether a step did not end. Such a seed cannot be repeated or reduced. */
+bool cause_is_endless(const char *cause);
+bool group_is_of_check(const struct group *group);
+/* With --swarm: the scenario in which the first seed of a group has failed. NULL: it cannot be drawn. */
+struct scenario *group_draw(const struct hunt *hunt, const struct group *group);
+guint64 hunt_failures(const struct hunt *hunt);
+/* The exit status for the seeds so far. */
+int hunt_status(const struct hunt *hunt);
+/* Free it with g_free(). */
+char *hunt_json(const struct hunt *hunt);
+/* Reads the state of an earlier hunt, if there is one. False: an error was printed, and *ret_status is the exit
+ * status. */
+gboolean hunt_read(struct hunt *hunt, int *ret_status);
+/* False: an error was printed. */
+gboolean hunt_write(const struct hunt *hunt);
+/* Deletes the reduced scenarios of an earlier hunt, which a new one does not continue. */
+void hunt_forget(const struct hunt *hunt);
+
+/* ---- hunt_search.c ---- */
+
+/* Runs the seeds that are left, and writes the state. Returns EXIT_HELD, or the status of a printed error. */
+int hunt_search(struct hunt *hunt);
+/* Runs and writes only the shard that --shard names. Returns the exit status. */
+int hunt_shard(struct hunt *hunt);
+
+#endif

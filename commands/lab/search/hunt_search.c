@@ -1,0 +1,344 @@
+/* Runs the seeds of a hunt, one round of its guide at a time. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/search/hunt.h"
+#include "commands/lab/search/shrink.h"
+#include "commands/lab/search/small_check.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/folder/door.h"
+#include "commands/study/shards/door.h"
+#include "models/base/host_guard.h"
+#include "models/base/units.h"
+
+#define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
+#define STEP_LIMIT_NS (5 * NS_PER_S) /* a slice of a drawn run takes milliseconds */
+
+struct outcome {
+    char *cause; /* "": the seed did not fail; NULL: it did not run */
+    char *risk;  /* see risk_word(); NULL: no scenario was drawn */
+    struct mark_set marks;
+    guint64 events, fingerprint;
+    char *struck;   /* see struck_word(); NULL: no scenario was drawn */
+    bool counts;    /* for the bound */
+    bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
+    gboolean named; /* a property or an expectation failed */
+    struct hunt_checks checks;
+};
+
+struct search {
+    struct hunt *hunt;
+    struct seed_journal *journal;
+    struct progress progress;
+    guint64 wanted;
+    gint64 until_us;
+    gint found; /* a task that ends the search; later ones need not run */
+    struct outcome outcomes[GUIDE_ROUND_SEEDS];
+};
+
+/* ---- one seed ---- */
+
+static char *untested_reason(const struct world_shape *shape, const struct run_result *result)
+{
+    const struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
+    return run_untested(&experiment, result);
+}
+
+static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
+{
+    struct failure failure = {0};
+    struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
+    struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
+                              .events = result->totals.events,
+                              .fingerprint = result->totals.fingerprint.low};
+    outcome.risk = risk_word(shape->scenario, result);
+    outcome.struck = struck_word(shape->scenario, result);
+    g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
+    outcome.tests = drawn ? strchr(outcome.struck, '1') != NULL || shape->scenario->fault_count == 0 : untested == NULL;
+    outcome.counts =
+        run_counts(shape->scenario, result) && (untested == NULL || run_decides_expectations(shape->scenario, result));
+    gboolean limit = result->failure != NULL && !result->broken;
+    gboolean failed = failure_find(shape, result, FALSE, &failure);
+    /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
+    if (limit && (!drawn || result->totals.violated == 0 || failure.property == NULL)) {
+        outcome.cause = g_strdup(HUNT_LIMIT);
+    } else {
+        outcome.cause = !failed ? g_strdup("") : drawn ? shrink_drawn_cause(&failure) : failure_text(&failure);
+        outcome.named = failed && failure.check == NULL;
+    }
+    failure_clear(&failure);
+    run_result_free(result);
+    return outcome;
+}
+
+static void outcome_clear(struct outcome *outcome)
+{
+    g_clear_pointer(&outcome->cause, g_free);
+    g_clear_pointer(&outcome->risk, g_free);
+    g_clear_pointer(&outcome->struck, g_free);
+}
+
+/* A check that Ctrl-C has stopped says nothing, so its seed counts as not run. */
+static void outcome_add_check(struct outcome *outcome, const struct swarm *swarm, guint64 seed)
+{
+    struct scenario *scenario = swarm_draw_check(swarm, seed);
+    struct small_check *check = scenario != NULL ? small_check_run(scenario, SMALL_CHECK_STATES_MAX) : NULL;
+    outcome->checks.skipped = check == NULL;
+    if (check != NULL) {
+        const struct check_result *result = &check->checked.result;
+        outcome->checks.seeds = 1;
+        outcome->checks.states = result->states;
+        outcome->checks.with_a_round = result->round_count > 0 || result->verdict == CHECK_COMPLETE;
+    }
+    if (check != NULL && check->cause != NULL) {
+        g_free(outcome->cause);
+        outcome->cause = g_strdup(check->cause);
+        outcome->named = small_check_trace(check)->property != PROPERTY_COUNT;
+    }
+    if (check != NULL && check->interrupted)
+        outcome_clear(outcome);
+    small_check_free(check);
+    scenario_free(scenario);
+}
+
+static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
+{
+    if (hunt->swarm == NULL)
+        return outcome_of_run(hunt->shape, seed, FALSE);
+    struct recipe recipe = guide_recipe(&hunt->guide, seed);
+    struct scenario *scenario = swarm_draw(hunt->swarm, &recipe);
+    if (scenario == NULL)
+        return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
+    struct world_shape *shape = failure_shape(scenario);
+    struct watchdog watchdog = watchdog_begin(STEP_LIMIT_NS);
+    struct outcome outcome = outcome_of_run(shape, seed, TRUE);
+    shape_free(shape);
+    scenario_free(scenario);
+    if (outcome.cause[0] == '\0' && hunt->check_every != 0 && seed % hunt->check_every == 0)
+        outcome_add_check(&outcome, hunt->swarm, seed);
+    watchdog_end(&watchdog);
+    return outcome;
+}
+
+/* After an endless step, each further seed could take seconds. */
+static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *outcome)
+{
+    return (hunt->first && outcome->named) || (outcome->cause != NULL && cause_is_endless(outcome->cause));
+}
+
+/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has two words and the fingerprint, with
+ * commas between them. After a check, EVENTS has a comma and its states. */
+static char *outcome_record(const struct outcome *outcome)
+{
+    GString *record = g_string_new(NULL);
+    g_string_printf(record, "%" PRIx64 ",%" PRIx64 ",%" PRIx64 " %" PRIu64, outcome->marks.of_steps,
+                    outcome->marks.of_rules, outcome->fingerprint, outcome->events);
+    if (outcome->checks.seeds > 0)
+        g_string_append_printf(record, ",%" PRIu64, outcome->checks.states);
+    g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->struck != NULL ? outcome->struck : "",
+                           outcome->named ? "n" : "", outcome->counts ? "c" : "", outcome->tests ? "t" : "",
+                           outcome->checks.with_a_round ? "r" : "", outcome->checks.skipped ? "s" : "",
+                           outcome->risk != NULL ? outcome->risk : "", outcome->cause);
+    return g_string_free(record, FALSE);
+}
+
+/* One of the numbers between commas; 0: there are fewer. */
+static guint64 number_at(const char *word, guint index, guint base)
+{
+    g_auto(GStrv) numbers = g_strsplit(word, ",", -1);
+    return index < g_strv_length(numbers) ? g_ascii_strtoull(numbers[index], NULL, base) : 0;
+}
+
+static struct hunt_checks checks_read(const char *events, const char *flags)
+{
+    return (struct hunt_checks){.seeds = strchr(events, ',') != NULL,
+                                .states = number_at(events, 1, 10),
+                                .with_a_round = strchr(flags, 'r') != NULL,
+                                .skipped = strchr(flags, 's') != NULL};
+}
+
+static struct outcome outcome_journaled(const struct search *search, guint64 seed)
+{
+    g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
+    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 6);
+    if (g_strv_length(words) == 6)
+        return (struct outcome){.marks = {number_at(words[0], 0, 16), number_at(words[0], 1, 16)},
+                                .fingerprint = number_at(words[0], 2, 16),
+                                .events = g_ascii_strtoull(words[1], NULL, 10),
+                                .struck = g_strdup(words[2]),
+                                .counts = strchr(words[3], 'c') != NULL,
+                                .tests = strchr(words[3], 't') != NULL,
+                                .named = strchr(words[3], 'n') != NULL,
+                                .checks = checks_read(words[1], words[3]),
+                                .risk = g_strdup(words[4]),
+                                .cause = g_strdup(words[5])};
+    struct outcome outcome = outcome_of_seed(search->hunt, seed);
+    g_autofree char *record = outcome.cause != NULL ? outcome_record(&outcome) : NULL;
+    if (record != NULL)
+        seed_journal_add(search->journal, seed, 0, record);
+    return outcome;
+}
+
+/* ---- rounds ---- */
+
+/* The first seed of a round always runs, so no hunt is empty. */
+static void search_task(void *context, guint64 task)
+{
+    struct search *search = context;
+    if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
+        return;
+    search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
+    if (outcome_ends_search(search->hunt, &search->outcomes[task]))
+        g_atomic_int_set(&search->found, (gint)task);
+}
+
+static void search_watch(void *context, guint64 done, gboolean interrupted)
+{
+    struct search *search = context;
+    const struct hunt *hunt = search->hunt;
+    guint64 whole = search->wanted == G_MAXUINT64 ? 0 : search->wanted;
+    g_autofree char *of = whole > 0 ? g_strdup_printf(" of %" G_GUINT64_FORMAT, whole) : g_strdup("");
+    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT "%s seeds, %" G_GUINT64_FORMAT " failed, causes: %u",
+                                            hunt->runs + done, of, hunt_failures(hunt), hunt->groups->len);
+    progress_show(&search->progress, hunt->runs + done, whole, text);
+    if (interrupted && !search->progress.quiet) {
+        progress_end(&search->progress);
+        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+    }
+}
+
+static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
+{
+    guint64 seed = hunt->from + hunt->runs++;
+    struct group one = {.cause = outcome->cause, .seeds = 1, .first = seed};
+    if (hunt->swarm != NULL)
+        one.recipe = guide_recipe(&hunt->guide, seed);
+    if (outcome->cause[0] != '\0')
+        hunt_group_add(hunt, &one);
+    risk_add(hunt->risk, outcome->risk != NULL ? outcome->risk : "");
+    struck_add(&hunt->struck, outcome->struck != NULL ? outcome->struck : "", outcome->counts);
+    hunt->testing += outcome->tests;
+    hunt->fingerprint = digest_u64(hunt->fingerprint, outcome->fingerprint);
+    hunt->checks.seeds += outcome->checks.seeds;
+    hunt->checks.states += outcome->checks.states;
+    hunt->checks.with_a_round += outcome->checks.with_a_round;
+    hunt->checks.skipped += outcome->checks.skipped;
+    guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
+}
+
+/* Sets `untested`. The journal holds no reasons, so this repeats the first seed that was counted. */
+static void untested_find(struct hunt *hunt)
+{
+    if (hunt->testing > 0 || hunt->struck.runs == 0 || hunt->swarm != NULL || hunt_failures(hunt) > 0)
+        return;
+    guint64 seed = hunt->from + hunt->runs - hunt->struck.runs;
+    struct run_result *result = run_one_bounded(hunt->shape, seed, G_MAXUINT64);
+    hunt->untested = untested_reason(hunt->shape, result);
+    run_result_free(result);
+}
+
+/* False: the search is over. */
+static gboolean search_round(struct search *search)
+{
+    struct hunt *hunt = search->hunt;
+    guint64 tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, search->wanted - hunt->runs);
+    parallel_run(&(struct parallel){
+        .tasks = tasks, .jobs = hunt->request->jobs, .run = search_task, .context = search, .watch = search_watch});
+    gboolean goes_on = TRUE;
+    for (guint64 task = 0; task < tasks; task++) {
+        struct outcome *outcome = &search->outcomes[task];
+        goes_on = goes_on && outcome->cause != NULL;
+        if (goes_on)
+            outcome_count(hunt, outcome);
+        goes_on = goes_on && !outcome_ends_search(hunt, outcome);
+        outcome_clear(outcome);
+    }
+    return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
+}
+
+/* ---- shards ---- */
+
+/* The seeds that are left. */
+static struct study hunt_study(const struct hunt *hunt)
+{
+    return (struct study){.command = "hunt",
+                          .request = hunt->request,
+                          .base = hunt->swarm == NULL ? hunt->shape->scenario : NULL,
+                          .identity = hunt->digest,
+                          .seed = hunt->from + hunt->runs,
+                          .seeds = MAX(hunt->request->seeds.runs, hunt->runs) - hunt->runs,
+                          .parts = 1};
+}
+
+static char *shard_simulate(void *hunt, guint64 seed, G_GNUC_UNUSED guint part)
+{
+    struct outcome outcome = outcome_of_seed(hunt, seed);
+    char *record = outcome_record(&outcome);
+    outcome_clear(&outcome);
+    return record;
+}
+
+int hunt_shard(struct hunt *hunt)
+{
+    struct study study = hunt_study(hunt);
+    return study_run_shard(&study, hunt->directory, shard_simulate, hunt);
+}
+
+/* ---- the search ---- */
+
+/* After a kill, --resume must not find the state of an earlier hunt. But a refused merge leaves that hunt whole. */
+static int search_begin(const struct search *search)
+{
+    const struct hunt *hunt = search->hunt;
+    struct study study = hunt_study(hunt);
+    int status =
+        hunt->request->shards.merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    if (status != EXIT_HELD)
+        return status;
+    if (!hunt->request->output.resume)
+        hunt_forget(hunt);
+    if (!hunt_write(hunt))
+        return EXIT_IO;
+    return hunt->request->shards.slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+}
+
+int hunt_search(struct hunt *hunt)
+{
+    const struct request *request = hunt->request;
+    int status = EXIT_IO;
+    gint64 written_us = g_get_monotonic_time();
+    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
+    struct search search = {.hunt = hunt,
+                            .journal = seed_journal_open(hunt->directory, identity, &request->output, &status),
+                            .wanted =
+                                hunt->for_ns > 0 && !request->seeds.runs_given ? G_MAXUINT64 : request->seeds.runs,
+                            .until_us = hunt->for_ns > 0 ? written_us + hunt->for_ns / NS_PER_US : G_MAXINT64,
+                            .found = G_MAXINT};
+    if (search.journal == NULL)
+        return status;
+    hunt->unfinished = true;
+    status = search_begin(&search);
+    if (status != EXIT_HELD) {
+        seed_journal_close(search.journal, FALSE);
+        return status;
+    }
+    gboolean good = TRUE;
+    progress_begin(&search.progress, request->output.quiet);
+    while (good && hunt->runs < search.wanted && search_round(&search))
+        if (!request->shards.slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+            good = hunt_write(hunt);
+            written_us = g_get_monotonic_time();
+        }
+    progress_end(&search.progress);
+    untested_find(hunt);
+    gboolean shards_stay = request->shards.slurm && hunt->runs < search.wanted; /* they begin after the stored state */
+    hunt->unfinished = shards_stay || (cli_interrupted() && hunt->runs < search.wanted);
+    good = good && (shards_stay || hunt_write(hunt));
+    seed_journal_close(search.journal, good && !cli_interrupted());
+    if (good && request->shards.slurm && !shards_stay)
+        slurm_forget(hunt->directory);
+    return good ? EXIT_HELD : EXIT_IO;
+}

@@ -1,0 +1,448 @@
+/* The files of a hunt. result.json is its result and its whole state. */
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "analysis/story/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/search/failure.h"
+#include "commands/lab/search/hunt.h"
+#include "commands/lab/search/small_check.h"
+#include "commands/study/folder/door.h"
+#include "models/base/host_guard.h"
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/world/models.h"
+
+/* ---- groups ---- */
+
+static void group_clear(void *group)
+{
+    g_free(((struct group *)group)->cause);
+    g_free(((struct group *)group)->expected);
+    g_free(((struct group *)group)->seen);
+}
+
+GArray *hunt_groups_new(void)
+{
+    GArray *groups = g_array_new(FALSE, FALSE, sizeof(struct group));
+    g_array_set_clear_func(groups, group_clear);
+    return groups;
+}
+
+/* The most frequent cause first. */
+static gint groups_compare(gconstpointer a, gconstpointer b)
+{
+    const struct group *x = a, *y = b;
+    return x->seeds != y->seeds ? (x->seeds < y->seeds ? 1 : -1) : x->first < y->first ? -1 : x->first > y->first;
+}
+
+void hunt_group_add(struct hunt *hunt, const struct group *seeds)
+{
+    guint i = 0;
+    while (i < hunt->groups->len && !g_str_equal(g_array_index(hunt->groups, struct group, i).cause, seeds->cause))
+        i++;
+    if (i == hunt->groups->len) {
+        struct group group = {.cause = g_strdup(seeds->cause), .first = seeds->first, .recipe = seeds->recipe};
+        g_array_append_val(hunt->groups, group);
+    }
+    g_array_index(hunt->groups, struct group, i).seeds += seeds->seeds;
+    g_array_sort(hunt->groups, groups_compare);
+}
+
+bool cause_is_endless(const char *cause)
+{
+    return strstr(cause, "'" GUARD_STEP_ENDS "'") != NULL;
+}
+
+bool group_is_of_check(const struct group *group)
+{
+    return g_str_has_suffix(group->cause, HUNT_IN_CHECKER);
+}
+
+struct scenario *group_draw(const struct hunt *hunt, const struct group *group)
+{
+    return group_is_of_check(group) ? swarm_draw_check(hunt->swarm, group->first)
+                                    : swarm_draw(hunt->swarm, &group->recipe);
+}
+
+guint64 hunt_failures(const struct hunt *hunt)
+{
+    guint64 failures = 0;
+    for (guint i = 0; i < hunt->groups->len; i++)
+        failures += g_array_index(hunt->groups, struct group, i).seeds;
+    return failures;
+}
+
+static const struct scenario *hunt_scenario(const struct hunt *hunt)
+{
+    return hunt->swarm == NULL ? hunt->shape->scenario : NULL;
+}
+
+/* What no seed has tested, or NULL. Free it with g_free(). */
+static char *hunt_vacuous(const struct hunt *hunt)
+{
+    int fault = struck_never(hunt_scenario(hunt), &hunt->struck);
+    if (hunt->struck.runs == 0)
+        return NULL;
+    if (fault >= 0)
+        return g_strdup_printf("the fault '%s' never struck", hunt_scenario(hunt)->faults[fault].name);
+    if (hunt->testing > 0)
+        return NULL;
+    return g_strdup(hunt->untested != NULL ? hunt->untested
+                    : hunt->swarm != NULL  ? "no fault struck"
+                                           : "no seed tested all promises and expectations");
+}
+
+int hunt_status(const struct hunt *hunt)
+{
+    g_autofree char *vacuous = hunt_vacuous(hunt);
+    int status = hunt->runs > 0 && vacuous == NULL ? EXIT_HELD : EXIT_VACUOUS;
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        bool fails = hunt_cause_is_failure(g_array_index(hunt->groups, struct group, i).cause);
+        status = exit_worst(status, fails ? EXIT_VIOLATED : EXIT_VACUOUS);
+    }
+    return status;
+}
+
+/* ---- writing ---- */
+
+static void json_recipe(struct json *json, const struct recipe *recipe)
+{
+    g_autofree char *text = recipe_text(recipe);
+    if (recipe->count > 0)
+        json_string(json, "recipe", text);
+}
+
+static void json_marks(struct json *json, const char *key, const struct guide_mark *marks)
+{
+    json_open(json, key, '{');
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        json_open(json, mark_rows[mark].name, '{');
+        json_unsigned(json, "seeds", marks[mark].seeds);
+        json_recipe(json, &marks[mark].recipe);
+        json_close(json, '}');
+    }
+    json_close(json, '}');
+}
+
+/* Without --swarm, only the marks of the scenario's model count. */
+static void json_marks_missed(struct json *json, const struct hunt *hunt)
+{
+    json_open(json, "marks_missed", '[');
+    for (guint mark = 0; mark < MARK_COUNT; mark++)
+        if (hunt->guide.now[mark].seeds == 0 &&
+            (hunt->swarm != NULL || model_aims_at_mark(hunt->shape->scenario->model, mark)))
+            json_string(json, NULL, mark_rows[mark].name);
+    json_close(json, ']');
+}
+
+static void json_risk(struct json *json, const struct scenario *scenario, const struct risk *risk)
+{
+    json_open(json, "at_risk", '{');
+    json_unsigned(json, "runs", risk->runs);
+    json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_open(json, "runs_with_harm", '{');
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);
+    json_close(json, '}');
+    json_open(json, "queues", '[');
+    for (uint32_t queue = 0; scenario != NULL && queue < risk->queue_count; queue++) {
+        json_open(json, NULL, '{');
+        json_string(json, "name", scenario->queues[queue].name);
+        json_unsigned(json, "struck", risk->queues[queue].struck);
+        json_unsigned(json, "empty", risk->queues[queue].empty);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    json_close(json, '}');
+    if (scenario != NULL)
+        risk_json(json, scenario, risk);
+}
+
+static void json_swarm(struct json *json, const struct hunt *hunt)
+{
+    g_autofree char *fingerprint = g_strdup_printf("%016" G_GINT64_MODIFIER "x", hunt->fingerprint);
+    json_string(json, "fingerprint_of_runs", fingerprint);
+    json_open(json, "checks", '{');
+    json_unsigned(json, "every", hunt->check_every);
+    json_unsigned(json, "seeds", hunt->checks.seeds);
+    json_unsigned(json, "states", hunt->checks.states);
+    json_unsigned(json, "with_a_round", hunt->checks.with_a_round);
+    json_unsigned(json, "skipped", hunt->checks.skipped);
+    json_close(json, '}');
+}
+
+static void group_check_again(struct group *group, const struct scenario *drawn)
+{
+    struct small_check *check = small_check_run(drawn, SMALL_CHECK_STATES_MAX);
+    const struct check_trace *trace = check != NULL ? small_check_trace(check) : NULL;
+    if (trace != NULL && trace->property != PROPERTY_COUNT) {
+        struct mismatch mismatch = counterexample_mismatch(check->checked.shape, check->checked.start, trace);
+        group->expected = mismatch_expected(check->checked.shape, &mismatch);
+        group->seen = mismatch_seen(check->checked.shape, &mismatch);
+    }
+    small_check_free(check);
+}
+
+/* `drawn` is NULL without --swarm. */
+static void group_run_again(const struct hunt *hunt, struct group *group, const struct scenario *drawn)
+{
+    struct world_shape *shape = failure_shape(drawn != NULL ? drawn : hunt->shape->scenario);
+    struct run_result *result =
+        run_one_bounded(shape, group->first, drawn != NULL ? swarm_events_max(drawn) : G_MAXUINT64);
+    struct failure failure = {0};
+    if (failure_find(shape, result, FALSE, &failure))
+        for (enum property property = 0; property < PROPERTY_COUNT; property++)
+            if (g_strcmp0(failure.property, property_name(property)) == 0) {
+                group->expected = mismatch_expected(shape, &run_breach(result, property)->mismatch);
+                group->seen = mismatch_seen(shape, &run_breach(result, property)->mismatch);
+            }
+    failure_clear(&failure);
+    run_result_free(result);
+    shape_free(shape);
+}
+
+static void group_repeat(const struct hunt *hunt, struct group *group)
+{
+    group->repeated = true;
+    struct scenario *drawn = hunt->swarm != NULL ? group_draw(hunt, group) : NULL;
+    if (drawn != NULL && group_is_of_check(group))
+        group_check_again(group, drawn);
+    else if (drawn != NULL || hunt->swarm == NULL)
+        group_run_again(hunt, group, drawn);
+    scenario_free(drawn);
+}
+
+char *hunt_json(const struct hunt *hunt)
+{
+    struct json json = json_result(hunt->name);
+    int status = hunt_status(hunt);
+    g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
+    json_string(&json, "verdict", status == EXIT_VIOLATED ? "violated" : status == EXIT_HELD ? "held" : "vacuous");
+    g_autofree char *vacuous = status == EXIT_VACUOUS ? hunt_vacuous(hunt) : NULL;
+    json_string(&json, "vacuous", vacuous);
+    json_string(&json, "evidence", evidence);
+    json_string(&json, "digest", hunt->digest);
+    json_unsigned(&json, "seed", hunt->from);
+    json_unsigned(&json, "runs", hunt->runs);
+    if (hunt->unfinished)
+        json_bool(&json, "unfinished", TRUE);
+    json_open(&json, "causes", '[');
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        struct group *group = &g_array_index(hunt->groups, struct group, i);
+        if (!group->repeated && hunt_cause_is_failure(group->cause) && !cause_is_endless(group->cause))
+            group_repeat(hunt, group);
+        json_open(&json, NULL, '{');
+        json_string(&json, "cause", group->cause);
+        json_unsigned(&json, "seeds", group->seeds);
+        json_unsigned(&json, "first", group->first);
+        json_string(&json, "expected", group->expected);
+        json_string(&json, "seen", group->seen);
+        json_recipe(&json, &group->recipe);
+        json_close(&json, '}');
+    }
+    json_close(&json, ']');
+    json_risk(&json, hunt_scenario(hunt), hunt->risk);
+    struck_json(&json, hunt_scenario(hunt), &hunt->struck);
+    json_unsigned(&json, "runs_testing_all", hunt->testing);
+    if (hunt->swarm != NULL)
+        json_swarm(&json, hunt);
+    json_marks_missed(&json, hunt);
+    json_marks(&json, "marks", hunt->guide.now);
+    if (hunt->swarm != NULL)
+        json_marks(&json, "marks_before_round", hunt->guide.before);
+    return json_finish(&json);
+}
+
+/* Adds the name and the text of a file with the whole scenario of a group's first seed. */
+static void drawn_add(const struct hunt *hunt, const struct group *group, GPtrArray *texts, GPtrArray *recordings)
+{
+    struct scenario *scenario = group_draw(hunt, group);
+    if (scenario == NULL)
+        return;
+    recordings_take(recordings, scenario, scenario->source);
+    g_ptr_array_add(texts, g_strdup_printf("seed-%" G_GUINT64_FORMAT ".yaml", group->first));
+    g_ptr_array_add(texts, tree_yaml_short(scenario->source));
+    scenario_free(scenario);
+}
+
+/* recordings_take() renames the recordings in its tree, and a hunt writes several times. So it gets a copy. */
+static void scenario_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *recordings)
+{
+    struct scenario scenario = *hunt->shape->scenario;
+    scenario.source = tree_copy(scenario.source != NULL ? scenario.source : scenario.tree);
+    recordings_take(recordings, &scenario, scenario.source);
+    g_ptr_array_add(texts, g_strdup("scenario.yaml"));
+    g_ptr_array_add(texts, scenario_source(&scenario, hunt->from));
+    tree_free(scenario.source);
+}
+
+static void fixed_add(const struct hunt *hunt, GPtrArray *texts, GPtrArray *recordings)
+{
+    g_autofree char *file = g_strdup(hunt->swarm->file);
+    struct tree_node *fixed = tree_copy(hunt->swarm->fixed);
+    recordings_take(recordings, &(struct scenario){.file = file}, fixed);
+    tree_put(fixed, "name", tree_text(hunt->name, fixed->at));
+    g_ptr_array_add(texts, g_strdup("fixed.yaml"));
+    g_ptr_array_add(texts, tree_yaml_short(fixed));
+    tree_free(fixed);
+}
+
+gboolean hunt_write(const struct hunt *hunt)
+{
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free); /* name, text, name, text, ... */
+    g_ptr_array_add(texts, g_strdup("result.json"));
+    g_ptr_array_add(texts, hunt_json(hunt));
+    if (hunt->swarm == NULL)
+        scenario_add(hunt, texts, recordings);
+    else
+        fixed_add(hunt, texts, recordings);
+    for (guint i = 0; hunt->swarm != NULL && i < hunt->groups->len; i++)
+        drawn_add(hunt, &g_array_index(hunt->groups, struct group, i), texts, recordings);
+    g_autofree struct result_file *files = g_new0(struct result_file, texts->len / 2);
+    for (guint i = 0; i < texts->len / 2; i++)
+        files[i] = (struct result_file){.name = texts->pdata[2 * i], .text = texts->pdata[2 * i + 1]};
+    return result_write(&hunt->request->output, hunt->directory, files, texts->len / 2, recordings);
+}
+
+void hunt_forget(const struct hunt *hunt)
+{
+    g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!hunt->request->output.quiet && g_file_test(state, G_FILE_TEST_EXISTS))
+        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
+    g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
+    for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
+        g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
+        g_autofree char *shard = g_build_filename(inside, RESULT_SHARD_FILE, NULL);
+        if (g_file_test(inside, G_FILE_TEST_IS_DIR) && !g_file_test(shard, G_FILE_TEST_EXISTS))
+            result_remove(inside);
+    }
+}
+
+/* ---- reading ---- */
+
+static bool number_read(struct json_object *object, const char *path, guint64 *ret)
+{
+    return field_whole(object, path, 0, G_MAXUINT64, ret);
+}
+
+static gboolean groups_read(struct hunt *hunt, struct json_object *tree)
+{
+    struct json_object *entry;
+    for (guint i = 0; (entry = field_item(tree, "causes", i)) != NULL; i++) {
+        g_autofree char *cause = g_strdup(field_text_or_null(entry, "cause"));
+        const char *recipe = field_text_or_null(entry, "recipe");
+        struct group group = {.cause = cause};
+        if (cause == NULL || !number_read(entry, "seeds", &group.seeds) || !number_read(entry, "first", &group.first) ||
+            (recipe != NULL && !recipe_read(recipe, &group.recipe)) || (hunt->swarm != NULL && group.recipe.count == 0))
+            return FALSE;
+        hunt_group_add(hunt, &group);
+    }
+    return TRUE;
+}
+
+/* Earlier releases wrote no marks. */
+static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, const char *key, struct guide_mark *ret)
+{
+    for (guint mark = 0; mark < MARK_COUNT; mark++) {
+        struct json_object *entry = field(field(tree, key), mark_rows[mark].name);
+        const char *recipe = field_text_or_null(entry, "recipe");
+        if ((field(entry, "seeds") != NULL && !field_whole(entry, "seeds", 0, hunt->runs, &ret[mark].seeds)) ||
+            (recipe != NULL && !recipe_read(recipe, &ret[mark].recipe)) || ret[mark].recipe.count == RECIPE_SEEDS_MAX)
+            return FALSE;
+    }
+    return TRUE;
+}
+
+/* Earlier releases did not count these, so the counts have their own number of runs. */
+static gboolean risk_read(struct risk *risk, struct json_object *tree)
+{
+    if (field(tree, "at_risk.runs") == NULL)
+        return TRUE;
+    for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
+        struct json_object *entry = field_item(tree, "at_risk.queues", queue);
+        if (!number_read(entry, "struck", &risk->queues[queue].struck) ||
+            !number_read(entry, "empty", &risk->queues[queue].empty))
+            return FALSE;
+    }
+    struct json_object *harms = field(tree, "at_risk.runs_with_harm");
+    for (size_t kind = 0; harms != NULL && kind < HARM_KINDS; kind++)
+        if (field(harms, harm_kinds[kind].key) != NULL && /* an earlier release knew fewer kinds */
+            !number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
+            return FALSE;
+    return number_read(tree, "at_risk.runs", &risk->runs) &&
+           number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
+}
+
+static gboolean swarm_read(struct hunt *hunt, struct json_object *tree)
+{
+    return g_ascii_string_to_unsigned(field_text(tree, "fingerprint_of_runs"), 16, 0, G_MAXUINT64, &hunt->fingerprint,
+                                      NULL) &&
+           field_whole(tree, "checks.seeds", 0, hunt->runs, &hunt->checks.seeds) &&
+           field_whole(tree, "checks.states", 0, G_MAXINT64, &hunt->checks.states) &&
+           field_whole(tree, "checks.with_a_round", 0, hunt->checks.seeds, &hunt->checks.with_a_round) &&
+           field_whole(tree, "checks.skipped", 0, hunt->runs, &hunt->checks.skipped);
+}
+
+/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
+static gboolean other_release_continues(const struct hunt *hunt, struct json_object *tree)
+{
+    if (hunt->swarm != NULL || field_is(tree, "crashq", CRASHQ_VERSION) || field(tree, "digest") == NULL ||
+        !field_is(tree, "scenario", hunt->name))
+        return FALSE;
+    g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error;
+    struct scenario *stored = scenario_load_variant(path, hunt->request->input.only, NULL, &problems, &io_error);
+    if (stored == NULL)
+        return FALSE;
+    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);
+    scenario_free(stored);
+    return g_str_equal(theirs, ours);
+}
+
+static gboolean state_take(struct hunt *hunt, struct json_object *tree)
+{
+    if ((!field_is(tree, "digest", hunt->digest) && !other_release_continues(hunt, tree)) ||
+        !number_read(tree, "seed", &hunt->from) || !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
+        return FALSE;
+    if (!struck_read(tree, hunt_scenario(hunt), &hunt->struck) || hunt->struck.runs > hunt->runs ||
+        (hunt->struck.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->struck.runs, &hunt->testing)))
+        return FALSE;
+    if (hunt->swarm != NULL && !swarm_read(hunt, tree))
+        return FALSE;
+    hunt->guide.runs = hunt->runs;
+    return groups_read(hunt, tree) && risk_read(hunt->risk, tree) && marks_read(hunt, tree, "marks", hunt->guide.now) &&
+           marks_read(hunt, tree, "marks_before_round", hunt->guide.before);
+}
+
+gboolean hunt_read(struct hunt *hunt, int *ret_status)
+{
+    g_autofree char *path = g_build_filename(hunt->directory, "result.json", NULL);
+    if (!g_file_test(path, G_FILE_TEST_EXISTS))
+        return TRUE; /* there is nothing to continue */
+    g_autoptr(json_object) tree = stored_json_tree(hunt->directory, ret_status);
+    if (tree == NULL)
+        return FALSE;
+    const char *version = field_text(tree, "crashq");
+    bool foreign = !g_str_equal(version, CRASHQ_VERSION), taken = state_take(hunt, tree);
+    if (taken && foreign)
+        cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
+                version);
+    if (taken)
+        return TRUE;
+    if (foreign && hunt->swarm != NULL)
+        cli_say(stderr,
+                "crashq: crashq %s wrote %s, and each release draws its own scenarios. Resume with that version, or "
+                "start a new hunt without --resume\n",
+                version, hunt->directory);
+    else
+        cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n",
+                hunt->directory);
+    *ret_status = EXIT_USAGE;
+    return FALSE;
+}

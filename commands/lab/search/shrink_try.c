@@ -1,0 +1,206 @@
+/* Each change also changes the random values, so a candidate is tried with several seeds. Candidates run in parallel;
+ * the first in their order that fails is taken, whichever run ends first. */
+#include "commands/lab/search/shrink_try.h"
+
+#include <string.h>
+
+#include "commands/cli/door.h"
+#include "commands/lab/search/small_check.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+enum {
+    SEEDS_MIN = 4, /* tried for each candidate */
+    SEEDS_MAX = 24,
+    EVENTS = 100000, /* simulated for each candidate, within these bounds */
+    LONGER = 2,      /* times the events of the shortest scenario: a candidate with more is not shorter */
+};
+
+struct batch {
+    struct shrinking *shrinking;
+    GPtrArray *shapes; /* struct world_shape; NULL: not a valid scenario */
+    guint64 seeds[SEEDS_MAX];
+    guint seed_count;
+    GMutex mutex;  /* protects the following members */
+    guint64 found; /* the first task that failed for the same cause */
+    int64_t broke_ns;
+    guint64 events, runs;
+};
+
+struct scenario *tree_load(const char *file, const struct tree_node *tree)
+{
+    g_autofree char *yaml = tree_yaml(tree);
+    g_autoptr(GPtrArray) problems = NULL;
+    return scenario_load_bytes(file, yaml, strlen(yaml), NULL, &problems);
+}
+
+char *shrink_drawn_cause(const struct failure *failure)
+{
+    if (failure->check != NULL)
+        return g_strdup(failure->check);
+    return failure->property != NULL ? g_strconcat(failure->property, " broken", NULL)
+                                     : g_strconcat(failure->expectation, " failed", NULL);
+}
+
+static gboolean cause_repeats(const struct shrinking *shrinking, const struct world_shape *shape,
+                              const struct run_result *result, int64_t *ret_broke_ns)
+{
+    struct failure now = {0};
+    if (shrinking->fixed == NULL)
+        return failure_repeats(&shrinking->failure, shape, result, ret_broke_ns);
+    if ((result->failure != NULL && !result->broken) || !failure_find(shape, result, FALSE, &now))
+        return FALSE;
+    g_autofree char *wanted = shrink_drawn_cause(&shrinking->failure), *found = shrink_drawn_cause(&now);
+    *ret_broke_ns = now.broke_ns;
+    failure_clear(&now);
+    return g_str_equal(wanted, found);
+}
+
+static gboolean check_repeats(const struct shrinking *shrinking, const struct scenario *scenario)
+{
+    struct small_check *check = small_check_run(scenario, shrinking->states_max);
+    gboolean repeats = check != NULL && g_strcmp0(check->cause, shrinking->check_cause) == 0;
+    small_check_free(check);
+    return repeats;
+}
+
+static void batch_run(void *context, guint64 task)
+{
+    struct batch *batch = context;
+    const struct world_shape *shape = batch->shapes->pdata[task / batch->seed_count];
+    g_mutex_lock(&batch->mutex);
+    gboolean wanted = shape != NULL && task < batch->found;
+    batch->runs += wanted ? 1 : 0;
+    g_mutex_unlock(&batch->mutex);
+    int64_t at_ns = 0;
+    guint64 seed = batch->seeds[task % batch->seed_count], events_max = LONGER * batch->shrinking->events + EVENTS;
+    gboolean checks = batch->shrinking->check_cause != NULL;
+    struct run_result *result = wanted && !checks ? run_one_short(shape, seed, events_max) : NULL;
+    gboolean repeats = checks ? wanted && check_repeats(batch->shrinking, shape->scenario)
+                              : result != NULL && cause_repeats(batch->shrinking, shape, result, &at_ns);
+    g_mutex_lock(&batch->mutex);
+    if (repeats && task < batch->found) {
+        batch->found = task;
+        batch->broke_ns = at_ns;
+        batch->events = result != NULL ? result->totals.events : 0;
+    }
+    g_mutex_unlock(&batch->mutex);
+    run_result_free(result);
+}
+
+static void batch_watch(void *context, guint64 done, gboolean interrupted)
+{
+    struct shrinking *shrinking = ((struct batch *)context)->shrinking;
+    const struct tree_node *faults = tree_get(shrinking->tree, "faults");
+    g_autofree char *text = g_strdup_printf("shrinking: %" G_GUINT64_FORMAT " runs, %u faults left", shrinking->runs,
+                                            faults != NULL ? faults->items->len : 0);
+    (void)done;
+    (void)interrupted;
+    progress_show(&shrinking->progress, 0, 0, text);
+}
+
+/* The current seed is the most likely to fail again. As soon as runs are short, the seed 1 is tried first, because it
+ * needs no key. The shorter the runs are, the more seeds are tried, because rare failures need them. */
+static guint seeds_choose(const struct shrinking *shrinking, guint64 *seeds)
+{
+    guint count = 0, wanted = (guint)CLAMP(EVENTS / MAX(shrinking->events, 1), SEEDS_MIN, SEEDS_MAX);
+    seeds[count++] = shrinking->runs_are_short ? 1 : shrinking->seed;
+    if (shrinking->seed != 1)
+        seeds[count++] = shrinking->runs_are_short ? shrinking->seed : 1;
+    for (guint64 seed = 2; count < wanted; seed++)
+        if (seed != shrinking->seed)
+            seeds[count++] = seed;
+    return wanted;
+}
+
+void shape_unref(gpointer data)
+{
+    struct world_shape *shape = data;
+    if (shape == NULL)
+        return;
+    struct scenario *scenario = (struct scenario *)(guintptr)shape->scenario;
+    shape_free(shape);
+    scenario_free(scenario);
+}
+
+static void tree_unref(gpointer tree)
+{
+    tree_free(tree);
+}
+
+void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const struct scenario *scenario, guint64 seed)
+{
+    tree_free(shrinking->tree);
+    g_free(shrinking->explained);
+    shrinking->tree = tree;
+    shrinking->seed = seed;
+    shrinking->explained = scenario_explain(scenario, 1);
+}
+
+/* Whether `tree`, which has all defaults, has these values. The failure replaces some keys at the top. */
+static gboolean tree_keeps(const struct tree_node *tree, const struct tree_node *fixed, gboolean top)
+{
+    static const char *const replaced[] = {"name", "description", "seed", "expect", NULL};
+    if (tree == NULL || tree->kind != fixed->kind)
+        return FALSE;
+    if (fixed->kind == TREE_TEXT)
+        return g_str_equal(tree->text, fixed->text);
+    gboolean keeps = fixed->kind == TREE_MAP || tree->items->len == fixed->items->len;
+    for (guint i = 0; keeps && fixed->kind == TREE_LIST && i < fixed->items->len; i++)
+        keeps = tree_keeps(tree->items->pdata[i], fixed->items->pdata[i], FALSE);
+    for (guint i = 0; keeps && fixed->kind == TREE_MAP && i < fixed->items->len; i += 2) {
+        const char *key = ((const struct tree_node *)fixed->items->pdata[i])->text;
+        keeps = (top && g_strv_contains(replaced, key)) ||
+                tree_keeps(tree_get(tree, key), fixed->items->pdata[i + 1], FALSE);
+    }
+    return keeps;
+}
+
+int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
+{
+    struct batch batch = {.shrinking = shrinking, .found = G_MAXUINT64};
+    batch.shapes = g_ptr_array_new_with_free_func(shape_unref);
+    batch.seed_count = shrinking->check_cause != NULL ? 1 : seeds_choose(shrinking, batch.seeds);
+    for (guint i = 0; i < candidates->len; i++) {
+        struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
+        if (scenario != NULL && shrinking->fixed != NULL && !tree_keeps(scenario->tree, shrinking->fixed, TRUE))
+            g_clear_pointer(&scenario, scenario_free);
+        if (scenario != NULL && shrinking->profile != NULL && scenario->profile != shrinking->profile)
+            g_clear_pointer(&scenario, scenario_free);
+        g_ptr_array_add(batch.shapes, scenario != NULL ? failure_shape(scenario) : NULL);
+    }
+    g_mutex_init(&batch.mutex);
+    parallel_run(&(struct parallel){.tasks = (guint64)candidates->len * batch.seed_count,
+                                    .jobs = shrinking->jobs,
+                                    .run = batch_run,
+                                    .context = &batch,
+                                    .watch = batch_watch});
+    g_mutex_clear(&batch.mutex);
+    shrinking->runs += batch.runs;
+    int index = -1;
+    if (batch.found != G_MAXUINT64 && !cli_interrupted()) {
+        index = (int)(batch.found / batch.seed_count);
+        const struct world_shape *shape = batch.shapes->pdata[index];
+        struct tree_node *tree = candidates->pdata[index];
+        candidates->pdata[index] = NULL;
+        shrinking->broke_ns = batch.broke_ns;
+        shrinking->events = batch.events;
+        shrinking->endless = FALSE;
+        candidate_take(shrinking, tree, shape->scenario, batch.seeds[batch.found % batch.seed_count]);
+    }
+    g_ptr_array_unref(batch.shapes);
+    g_ptr_array_unref(candidates);
+    return index;
+}
+
+GPtrArray *candidates_new(void)
+{
+    return g_ptr_array_new_with_free_func(tree_unref);
+}
+
+gboolean candidate_try(struct shrinking *shrinking, struct tree_node *candidate)
+{
+    GPtrArray *candidates = candidates_new();
+    g_ptr_array_add(candidates, candidate);
+    return candidates_try(shrinking, candidates) >= 0;
+}

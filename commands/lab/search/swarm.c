@@ -1,0 +1,191 @@
+/* Draws a tree and loads it. If the loader refuses drawn values, only those are drawn again. If it refuses a fixed one,
+ * such as `kill: n5` with three nodes, a new attempt draws everything again. */
+#include "commands/lab/search/swarm.h"
+
+#include <string.h>
+
+#include "commands/lab/search/drawing.h"
+#include "models/base/digest.h"
+#include "models/base/units.h"
+#include "sim/scenario/value.h"
+#include "sim/world/shape.h"
+
+enum {
+    ATTEMPTS_MAX = 1000,
+    REPAIRS_MAX = 8,  /* in one attempt */
+    REFUSALS_MAX = 2, /* of one decision */
+    DRAWN_LINES_FROM = 1 << 30,
+    DRAIN_S_MAX = 200,
+    EVENTS_SPARE = 5000000,
+    EVENTS_PER_MESSAGE = 1000,
+};
+
+uint64_t path_below(uint64_t path, const char *name, uint32_t number)
+{
+    return digest_u64(digest_bytes(name, strlen(name), path).low, number);
+}
+
+struct place drawing_place(uint64_t path)
+{
+    return (struct place){.line = DRAWN_LINES_FROM + (uint32_t)(path % DRAWN_LINES_FROM), .column = 1};
+}
+
+bool value_is_fixed(const struct tree_node *value)
+{
+    return value != NULL && value->at.line < DRAWN_LINES_FROM;
+}
+
+static uint32_t refusals(const struct drawing *drawing, uint64_t path)
+{
+    uint32_t count = 0;
+    for (guint i = 0; i < drawing->refused->len; i++)
+        count += g_array_index(drawing->refused, uint32_t, i) == drawing_place(path).line;
+    return count;
+}
+
+bool drawing_gave_up(const struct drawing *drawing, uint64_t path)
+{
+    return refusals(drawing, path) >= REFUSALS_MAX;
+}
+
+struct stream drawing_dice(const struct drawing *drawing, uint64_t path)
+{
+    struct stream dice;
+    uint64_t again = (uint64_t)drawing->attempt << 32 | refusals(drawing, path);
+    stream_seed(&dice, recipe_decider(drawing->recipe, path), DRAW_PICK, digest_u64(path, again));
+    return dice;
+}
+
+/* Moves the problems of drawn values to `refused`. False: there is none. */
+static bool problems_learn(struct drawing *drawing, GPtrArray *problems)
+{
+    guint before = drawing->refused->len;
+    for (guint i = problems->len; i-- > 0;) {
+        const struct scenario_problem *problem = problems->pdata[i];
+        if (problem->line < DRAWN_LINES_FROM)
+            continue;
+        g_array_append_val(drawing->refused, problem->line);
+        g_ptr_array_remove_index(problems, i);
+    }
+    return drawing->refused->len > before;
+}
+
+/* The oracle judges liveness only after the time that recovery may take, and each dead node can delay a client. So a
+ * drawn drain grows with that time. False: it is fixed, or long enough. */
+static bool drain_extend(struct tree_node *root, const struct scenario *scenario)
+{
+    const struct tree_node *length = setting(setting(root, "drain"), "for");
+    if (length == NULL || value_is_fixed(length))
+        return false;
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    int64_t down = scenario->heal ? 0 : (scenario->node_count - 1) / 2;
+    int64_t needed_s = MIN((shape->recovery_ns / NS_PER_S + 1) * (1 + down) * 5 / 2, DRAIN_S_MAX);
+    shape_free(shape);
+    if (needed_s * NS_PER_S <= scenario->drain_ns)
+        return false;
+    g_autofree char *text = duration_text(needed_s * NS_PER_S);
+    tree_put(tree_get(root, "drain"), "for", tree_text(text, length->at));
+    return true;
+}
+
+/* *fewest keeps the shortest list of problems of fixed keys, because a longer one has problems that a better draw
+ * avoids. */
+static struct scenario *attempt_draw(const struct swarm *swarm, struct drawing *drawing, GPtrArray **fewest)
+{
+    for (uint32_t repairs = 0; repairs <= REPAIRS_MAX; repairs++) {
+        g_autoptr(GPtrArray) problems = NULL;
+        drawing->root = tree_copy(swarm->fixed);
+        if (drawing->root->kind == TREE_MAP)
+            keys_draw(drawing, IN_SCENARIO, drawing->root, 0);
+        struct scenario *scenario = scenario_load_tree(swarm->file, drawing->root, swarm->sets, &problems);
+        if (scenario != NULL && drain_extend(drawing->root, scenario)) {
+            scenario_free(scenario);
+            g_ptr_array_unref(problems);
+            scenario = scenario_load_tree(swarm->file, drawing->root, swarm->sets, &problems);
+        }
+        if (scenario != NULL) {
+            scenario->source = drawing->root;
+            return scenario;
+        }
+        tree_free(drawing->root);
+        if (problems_learn(drawing, problems) && problems->len == 0)
+            continue;
+        if ((*fewest)->len == 0 || problems->len < (*fewest)->len) {
+            g_ptr_array_unref(*fewest);
+            *fewest = g_steal_pointer(&problems);
+        }
+        break;
+    }
+    return NULL;
+}
+
+static struct scenario *attempts_draw(const struct swarm *swarm, const struct recipe *recipe, bool check,
+                                      GPtrArray **ret_problems)
+{
+    g_autoptr(GPtrArray) fewest = g_ptr_array_new();
+    for (uint32_t attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        g_autoptr(GArray) refused = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+        struct drawing drawing = {.check = check, .recipe = recipe, .attempt = attempt, .refused = refused};
+        drawing.theme = theme_draw(&drawing);
+        struct scenario *scenario = attempt_draw(swarm, &drawing, &fewest);
+        if (scenario != NULL)
+            return scenario;
+    }
+    if (ret_problems != NULL)
+        *ret_problems = g_steal_pointer(&fewest);
+    return NULL;
+}
+
+static struct scenario *seeded_draw(const struct swarm *swarm, const struct recipe *recipe, bool check)
+{
+    g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, recipe->seeds[recipe->count - 1]);
+    struct tree_node *fixed = tree_copy(swarm->fixed);
+    tree_put(fixed, "seed", tree_text(seed, fixed->at));
+    const struct swarm seeded = {.fixed = fixed, .file = swarm->file, .sets = swarm->sets};
+    struct scenario *scenario = attempts_draw(&seeded, recipe, check, NULL);
+    tree_free(fixed);
+    return scenario;
+}
+
+struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe)
+{
+    return seeded_draw(swarm, recipe, false);
+}
+
+struct scenario *swarm_draw_check(const struct swarm *swarm, uint64_t seed)
+{
+    const struct recipe recipe = recipe_of_seed(seed);
+    return seeded_draw(swarm, &recipe, true);
+}
+
+bool swarm_has_checks(const struct swarm *swarm)
+{
+    return setting(swarm->fixed, "faults") == NULL;
+}
+
+struct scenario *swarm_sample(const struct swarm *swarm, GPtrArray **ret_problems)
+{
+    const struct recipe recipe = recipe_of_seed(1);
+    return attempts_draw(swarm, &recipe, false, ret_problems);
+}
+
+static double producer_messages(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    if (producer->messages > 0)
+        return (double)producer->messages;
+    if (producer->arrivals == ARRIVALS_TRACE)
+        return (double)producer->trace_count;
+    int64_t interval_ns = variate_mean(&producer->interval); /* 0 in a closed loop */
+    return (double)scenario->duration_ns / (double)MAX(interval_ns, NS_PER_US);
+}
+
+uint64_t swarm_events_max(const struct scenario *scenario)
+{
+    int64_t minutes = scenario->duration_ns / (60 * NS_PER_S);
+    double events = EVENTS_SPARE * (double)(1 + minutes);
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        events += producer_messages(scenario, producer) * producer->count * EVENTS_PER_MESSAGE;
+    }
+    return (uint64_t)MIN(events, 1e18);
+}

@@ -1,0 +1,34 @@
+/* Draws whole scenarios: cluster, queues, routes, clients and faults. Each scenario uses only some features, and those
+ * heavily ("Swarm Testing", Groce et al. 2012).
+ *
+ * The table of keys gives the ranges (range.h). The loader alone decides what is valid: a value that it refuses is
+ * drawn again. So a new key takes part without code in this folder. */
+#ifndef CRASHQ_SEARCH_SWARM_H
+#define CRASHQ_SEARCH_SWARM_H
+
+#include "commands/lab/search/recipe.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/tree.h"
+
+struct swarm {
+    /* A part of a scenario, from scenario_read_tree(). Its values and lists stay as they are. Its queues, exchanges and
+     * groups of clients get drawn values for their other keys. */
+    const struct tree_node *fixed;
+    const char *file;        /* from which it was read */
+    const char *const *sets; /* ... and the arguments of --set, or NULL */
+};
+
+/* The same recipe always gives the same scenario; its `source` has the drawn and the fixed keys. NULL: nothing that was
+ * drawn makes the fixed keys valid. */
+struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe);
+/* The same for a small scenario with bounds for the model checker, and without a list of faults. */
+struct scenario *swarm_draw_check(const struct swarm *swarm, uint64_t seed);
+/* A check has faults of its own, so a swarm with fixed `faults` draws none by default. */
+bool swarm_has_checks(const struct swarm *swarm);
+/* Checks the fixed keys by drawing one scenario, which keeps their seed. NULL: *ret_problems lists their problems, as
+ * scenario_load() does. */
+struct scenario *swarm_sample(const struct swarm *swarm, GPtrArray **ret_problems);
+/* A number of events that a run of this scenario exceeds only if something spins. */
+uint64_t swarm_events_max(const struct scenario *scenario);
+
+#endif

@@ -1,0 +1,199 @@
+/* crashq tune: finds the best values of `vary` that meet `expect` (commands/lab/tune/tune.h), and writes the result. */
+#include "analysis/report/door.h"
+#include "commands/cli/door.h"
+#include "commands/lab/tune/door.h"
+#include "commands/study/folder/door.h"
+#include "sim/scenario/load.h"
+
+#define RUNS_USUAL 30u
+#define RUNS_MIN 6u /* for the interval of a median */
+
+struct tune_options {
+    struct request request;
+    const char *minimize, *maximize;
+};
+
+/* The command that runs the winner on its fresh seeds. --vary with one value changes the scenario exactly as in the
+ * search, and --set does not always. */
+static char *winner_command(const struct tune *tune, const char *file)
+{
+    const struct scenario *point = tune->confirmed->scenario;
+    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
+    for (const char **set = tune->request->input.sets; *set != NULL; set++)
+        if (!g_str_has_prefix(*set, SCENARIO_VARY))
+            g_ptr_array_add(sets, g_strdup(*set));
+    for (uint32_t i = 0; i < point->varied_count; i++)
+        g_ptr_array_add(sets, g_strdup_printf(SCENARIO_VARY "%s=%s", point->varied[i].path, point->varied[i].value));
+    g_ptr_array_add(sets, NULL);
+    struct request request = {.input = {.sets = (const char **)sets->pdata, .only = tune->request->input.only},
+                              .seeds.runs = tune->seeds};
+    return request_command_line("run", &request, file, tune->seed + tune->seeds);
+}
+
+/* `directory` NULL: nothing was written. */
+static void tune_print(const struct tune *tune, const char *json, const char *directory)
+{
+    const char *file = tune->request->input.files->pdata[0];
+    g_autofree char *line = request_command_line("tune", tune->request, file, tune->seed);
+    g_autofree char *winner = tune->winner != NULL ? winner_command(tune, file) : NULL;
+    g_autoptr(GString) repeat = g_string_new(line);
+    command_add(repeat, tune->maximize ? "--maximize" : "--minimize", tune->path);
+    struct chapter *chapter = chapter_of_json(
+        json,
+        (struct page_wishes){.verbose = tune->request->output.verbose, .repeat = repeat->str, .directory = directory});
+    if (winner != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "winner", "%s", winner);
+    if (directory != NULL)
+        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
+    chapter_print(chapter);
+}
+
+static int tune_write(const struct tune *tune, const struct resume *resume, const char *directory)
+{
+    const struct request *request = tune->request;
+    g_autofree char *json = tune_json(tune);
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, tune->scenario, tune->scenario->source);
+    g_autofree char *source = scenario_source(tune->scenario, tune->seed);
+    const struct result_file files[] = {{.name = "result.json", .text = json},
+                                        {.name = "scenario.yaml", .text = source},
+                                        resume_stamp(resume),
+                                        {.name = "runs.csv", .write = result_runs_csv, .content = tune->experiments}};
+    bool written = result_write(&request->output, directory, files, G_N_ELEMENTS(files), recordings);
+    if (request->output.json)
+        cli_print(json);
+    else
+        tune_print(tune, json, written ? directory : NULL);
+    return written ? EXIT_HELD : EXIT_IO;
+}
+
+static int tune_in_directory(struct tune *tune)
+{
+    const struct scenario *scenario = tune->scenario;
+    g_autofree char *aim = g_strdup_printf("tune-%s-%s", tune->maximize ? "max" : "min", tune->path);
+    g_autofree char *suffix = g_strdup_printf("%.80s-%" G_GUINT64_FORMAT, aim, tune->seed);
+    g_strcanon(suffix, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS, '-');
+    g_autofree char *directory = result_directory(tune->request, scenario->name, suffix);
+    g_autoptr(GPtrArray) points = g_ptr_array_new();
+    for (uint32_t i = 0; i < scenario->point_count; i++)
+        g_ptr_array_add(points, scenario->points[i]);
+    struct resume resume = {.command = aim, .base = scenario};
+    int status;
+    tune->journal = resume_claim(&resume, points, scenario, tune->seed, tune->request, directory, &status);
+    if (tune->journal == NULL)
+        return status;
+    if (tune_search(tune)) {
+        status = exit_worst(tune->status, tune_write(tune, &resume, directory));
+    } else {
+        cli_say(stderr,
+                "crashq: interrupted before a winner was confirmed. To continue, repeat the command with --resume\n");
+        status = EXIT_INTERRUPTED;
+    }
+    tune_clear(tune);
+    resume_end(&resume, status);
+    return status;
+}
+
+static gboolean scenario_has_measure(const struct scenario *scenario, const char *path)
+{
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct run_result *empty = run_one_bounded(shape, scenario->seed, 0);
+    gboolean has = measures_get(empty->measures, path).path != NULL;
+    run_result_free(empty);
+    shape_free(shape);
+    return has;
+}
+
+static int tune_scenario(const struct scenario *scenario, const struct tune_options *options)
+{
+    const struct request *request = &options->request;
+    gboolean maximize = options->maximize != NULL;
+    const char *option = maximize ? "--maximize" : "--minimize",
+               *written = maximize ? options->maximize : options->minimize;
+    guint64 seed = request_seed(request, scenario);
+    const struct measure_row *row = NULL;
+    g_autofree char *problem = NULL, *path = measure_find_as(written, scenario->sets_deadline, &row, &problem);
+    if (scenario->point_count == 0)
+        cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
+    else if (path == NULL)
+        cli_say(stderr, "crashq: %s: %s\n", option, problem);
+    else if (measure_list(row) != MEASURE_ONE)
+        cli_say(stderr,
+                "crashq: %s: '%s' is a list: choose a measure with one value for each run, such as max-outage\n",
+                option, written);
+    else if (!scenario_has_measure(scenario->points[0], path))
+        cli_say(stderr, "crashq: %s: the scenario has no measure '%s': correct the name of the queue or consumer\n",
+                option, path);
+    else if (seed > G_MAXUINT64 - (2 * request->seeds.runs - 1))
+        cli_say(stderr,
+                "crashq: tune uses twice --runs seeds, which exceeds the largest seed: choose a lower --seed\n");
+    else
+        return tune_in_directory(&(struct tune){.scenario = scenario,
+                                                .request = request,
+                                                .path = path,
+                                                .unit = row->unit,
+                                                .maximize = maximize,
+                                                .seed = seed,
+                                                .seeds = (guint)request->seeds.runs});
+    return EXIT_USAGE;
+}
+
+static gboolean tune_arguments_valid(const struct tune_options *options)
+{
+    const struct request *request = &options->request;
+    if (request->input.files->len != 1)
+        cli_say(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
+    else if ((options->minimize == NULL) == (options->maximize == NULL))
+        cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
+                        "for other measures belong in 'expect'\n");
+    else if (request->seeds.runs < RUNS_MIN)
+        cli_say(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);
+    else
+        return result_directory_available(request);
+    return FALSE;
+}
+
+static int tune_main(const void *parsed)
+{
+    const struct tune_options *options = parsed;
+    const struct request *request = &options->request;
+    int status = EXIT_USAGE;
+    struct scenario *scenario =
+        tune_arguments_valid(options) ? cli_load(request->input.files->pdata[0], &request->input, &status) : NULL;
+    if (scenario != NULL)
+        status = tune_scenario(scenario, options);
+    scenario_free(scenario);
+    return status;
+}
+
+static const char about[] =
+    "Searches the combinations of --vary for the best value of a measure, among those that meet 'expect:'. Poor\n"
+    "candidates are dropped after a few seeds, and the winner must hold again on fresh seeds. Prints the lines to\n"
+    "change, with the real broker's names if the scenario has a profile.\n"
+    "\n"
+    "  crashq tune mine.yaml --vary cluster.detector.timeout=500ms,1s,2s,5s --minimize max-outage\n"
+    "\n"
+    "The exit status is 1 if no candidate qualifies, or 3 if none could be tested.";
+
+#define OPTIONS struct tune_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE", request.input.files)},
+    {"minimize", "MEASURE", "find the lowest value of this measure; 'crashq list measures' lists them",
+     STRING(minimize)},
+    {"maximize", "MEASURE", "find the highest value of this measure", STRING(maximize)},
+    OPTION_VARY(request.input, "try"),
+    OPTIONS_SEEDS(request.seeds, "give the best candidates N seeds, and the winner N fresh ones (default: 30)"),
+    OPTIONS_INPUT(request.input),
+    OPTION_JOBS(request.jobs),
+    OPTION_RESUME(request.output),
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_tune = {
+    .name = "tune",
+    .line = "find the best settings that meet the expectations",
+    .about = about,
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.request.seeds.runs = RUNS_USUAL},
+    .run = tune_main,
+};

@@ -1,0 +1,64 @@
+/* Finds the combination of `vary` with the best measure, among those for which `crashq run` would say "held".
+ *
+ * A race (race.h) chooses the runs. Its leader had luck with these seeds, so it must hold on fresh ones too, and only
+ * these give its figure. If it fails there, the race goes on without it. */
+#ifndef CRASHQ_TUNE_TUNE_H
+#define CRASHQ_TUNE_TUNE_H
+
+#include "commands/lab/tune/race.h"
+#include "commands/study/experiment/door.h"
+
+enum standing { /* in the order of the report */
+                STANDING_WINNER,
+                STANDING_FINALIST, /* held in all seeds of the search */
+                STANDING_DROPPED,  /* has not failed in the seeds that it got */
+                STANDING_REFUTED,  /* led the race, but failed on the fresh seeds */
+                STANDING_FAILED,
+                STANDING_UNTESTED, /* vacuous, or without a value of the measure */
+};
+
+struct contender { /* a combination of values */
+    struct experiment *experiment;
+    struct entrant *entrant;
+    enum standing standing;
+    char *reason; /* why it cannot win; NULL: it can */
+};
+
+struct tune {
+    const struct scenario *scenario; /* its points are the candidates */
+    const struct request *request;
+    const char *path;
+    enum measure_unit unit;
+    gboolean maximize;
+    guint64 seed;
+    guint seeds;                  /* of the search; as many fresh ones follow them */
+    struct seed_journal *journal; /* can be NULL */
+
+    GPtrArray *experiments; /* of the contenders */
+    struct contender *contenders;
+    struct race *race;
+    const struct contender *winner;        /* NULL: none qualifies */
+    struct experiment *confirmed, *before; /* the winner and the unchanged scenario, on the fresh seeds */
+    guint64 runs_used;
+    int status;
+    struct progress progress;
+};
+
+/* The caller sets the members before `experiments`, and zeroes the others. False: interrupted. */
+gboolean tune_search(struct tune *tune);
+void tune_clear(struct tune *tune);
+/* The first broken promise or failed expectation, with its seed; NULL: none. Means count only if the experiment is
+ * `complete`. Free it with g_free(). */
+char *tune_failure(const struct experiment *experiment, gboolean complete);
+/* The text of result.json, after tune_search(). Free it with g_free(). */
+char *tune_json(const struct tune *tune);
+
+/* A candidate with the tree of the first scenario, which names the clients. */
+static inline struct scenario tune_named(const struct tune *tune, const struct scenario *point)
+{
+    struct scenario named = *point;
+    named.tree = tune->scenario->tree;
+    return named;
+}
+
+#endif

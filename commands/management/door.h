@@ -1,8 +1,0 @@
-/* The part of RabbitMQ's management API that tests and health checks use. */
-#ifndef CRASHQ_MANAGEMENT_DOOR_H
-#define CRASHQ_MANAGEMENT_DOOR_H
-
-#include "commands/management/entries.h"
-#include "commands/management/management.h"
-
-#endif

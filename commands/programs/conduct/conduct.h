@@ -1,0 +1,127 @@
+/* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
+ *
+ * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
+ * finding fails the program, is a note, or is undecided because the run ended too soon. docs/reference/verdict.md has
+ * the rules. */
+#ifndef CRASHQ_CONDUCT_H
+#define CRASHQ_CONDUCT_H
+
+#include "commands/study/experiment/door.h"
+
+#define CODE_NOT_FOUND 404
+#define REMARK_OF_STATUS "command_failed"
+
+enum deed {
+    /* lost messages, by their last publish */
+    DEED_NO_CONFIRM,
+    DEED_NACKED,
+    DEED_UNANSWERED,
+    DEED_TRANSIENT,
+    DEED_AUTO_ACK,
+    DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
+    DEED_UNROUTABLE,
+    DEED_DISCARDED, /* rejected without requeue, and without a dead letter */
+    DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
+    /* progress */
+    DEED_CONSUMER_AWAY,
+    DEED_CONNECTION_AWAY,
+    DEED_CONSUMER_STALLED,
+    DEED_PUBLISHER_STALLED,
+    DEED_POLLER_STALLED,
+    DEED_NOT_ROUTED,
+    DEED_QUEUE_MISSING,
+    DEED_ARRIVED,  /* without a confirm, and was never sent again */
+    DEED_REPEATED, /* after its confirm */
+    /* protocol errors */
+    DEED_UNKNOWN_TAG,
+    DEED_FRAME_ORDER,
+    DEED_CLOSED_CHANNEL,
+    /* the ledger */
+    DEED_WANTED,
+    DEED_ACKNOWLEDGED,
+    DEED_DONE_TWICE,
+    /* others */
+    DEED_QUIT,
+    DEED_UNFINISHED,
+    DEED_TWICE,
+    DEED_UNNAMED, /* different messages with the same body and no message-id */
+    DEED_UNTOUCHED,
+    DEEDS,
+};
+
+enum remark_weight { REMARK_FAILED, REMARK_UNDECIDED, REMARK_NOTE };
+
+/* One case of a deed. */
+struct instance {
+    enum remark_weight weight;
+    int64_t time_ns;
+    struct message message; /* `route` is its queue; sequence 0: none */
+    uint32_t work, process; /* 0: none */
+    uint32_t error;         /* the code of the last error that the process got since then; 0: none */
+};
+
+struct deed_count {
+    uint64_t count;
+    uint64_t gravest;      /* the cases with the weight of `first` */
+    struct instance first; /* of the gravest ones */
+};
+
+struct absence {
+    uint64_t losses, returns;
+    int64_t longest_ns; /* from a loss to its return */
+};
+
+struct ledger_summary {
+    uint64_t lines, wanted, done;
+    uint64_t bad_lines, first_bad_line;
+    uint64_t unjudged; /* acknowledged messages of queues whose ids the ledger does not use */
+    uint64_t unlisted; /* the same for queues of which it reports too little work to tell */
+    bool unmatched;    /* wanted work is not done, and no message has an id of the ledger */
+    bool overflows;
+};
+
+struct remark {
+    enum remark_weight weight;
+    const char *key; /* of its deed, or REMARK_OF_STATUS; NULL: neither */
+    bool too_soon;   /* it is undecided because the run ended */
+    char *text;
+    const char *remedy; /* or NULL */
+    struct message example;
+};
+
+struct conduct {
+    const struct world_shape *shape;
+    uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
+    uint64_t refusals; /* commands that got an error from 400 to 499 */
+    uint32_t refusal;  /* the code of the last one */
+    struct deed_count deeds[DEEDS];
+    struct absence connection, consumer;
+    struct ledger_summary ledger;
+    bool struck;           /* a fault has begun */
+    bool left_down;        /* ... has ended the program, and it has not been started again */
+    bool had_no_time;      /* the command has succeeded during a fault, or a moment after the last one */
+    bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
+    GArray *remarks;       /* struct remark, by weight; after conduct_end() */
+    struct follow *follow; /* until conduct_end() */
+};
+
+/* The recorder gets each event first. */
+struct conduct *conduct_new(const struct world_shape *shape, struct recorder *recorder);
+void conduct_recorded(struct conduct *conduct, const struct history_event *event);
+/* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. */
+void conduct_end(struct conduct *conduct, bool complete);
+void conduct_free(struct conduct *conduct);
+
+/* ---- conduct_text.c ---- */
+
+void conduct_judge(struct conduct *conduct);
+/* Whether a longer run could end this finding, because the program may only be slow. */
+bool conduct_may_mend(const char *key);
+/* The first remark of this weight; NULL: there is none, or no conduct. */
+const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight);
+/* For measures.program. */
+GArray *conduct_measures(const struct conduct *conduct);
+/* Writes the member `program`. */
+void conduct_json(struct json *json, const struct conduct *conduct);
+
+#endif

@@ -1,0 +1,20 @@
+/* The verdict on a real program, as the lab calls it. */
+#include "commands/programs/conduct/conduct.h"
+
+static struct guest_verdict verdict_reach(struct conduct *conduct, bool complete)
+{
+    conduct_end(conduct, complete);
+    const struct remark *undecided = conduct_remark(conduct, REMARK_UNDECIDED);
+    return (struct guest_verdict){.failed = conduct_remark(conduct, REMARK_FAILED) != NULL,
+                                  .undecided = undecided != NULL ? undecided->text : NULL,
+                                  .detailed = conduct->detailed};
+}
+
+const struct guest_judge guest_judge = {
+    .begin = conduct_new,
+    .recorded = conduct_recorded,
+    .end = verdict_reach,
+    .measures = conduct_measures,
+    .json = conduct_json,
+    .free = conduct_free,
+};

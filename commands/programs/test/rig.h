@@ -1,0 +1,43 @@
+/* The things that all runs of one `crashq test` share, and the start of a run (commands/programs/trial/trial.h). */
+#ifndef CRASHQ_TEST_RIG_H
+#define CRASHQ_TEST_RIG_H
+
+#include <sched.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "sim/scenario/tree.h"
+
+#define RIG_PROFILE "rabbitmq-4.2"
+#define RIG_OLDER_PROFILE "rabbitmq-3.13"
+#define RIG_DISCARD_WRITES "--discard-writes" /* the default of a test */
+
+struct rig {
+    const struct request *request;
+    char **command;
+    const char *bodies;     /* NULL: there are none */
+    const char *queues;     /* the type of the added queues; NULL: both */
+    const char *file;       /* the scenario among the files of the request, or NULL */
+    GPtrArray *definitions; /* char*: the other files, as options of `serve` */
+    bool guesses_profile;
+    GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
+    struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */
+    struct scenario *scenario; /* the same without these things */
+    uint64_t seed;
+    gint status;  /* of the first run that could not be judged; atomic */
+    GMutex mutex; /* protects the next member */
+    uint16_t core_runs[CPU_SETSIZE];
+};
+
+/* Sets the other members from those up to `queues`, and `serving`. Returns the exit status; an error was printed. */
+int rig_load(struct rig *rig);
+void rig_clear(struct rig *rig);
+
+/* Runs the command in a scenario, and returns the answer. Any thread may call it. NULL: crashq was interrupted, or
+ * `status` is set and an error was printed. */
+struct json_object *rig_run(struct rig *rig, const struct tree_node *scenario, bool learns);
+
+/* Appends the words for a shell, each after a space. */
+void words_append(GString *line, char *const *words, size_t count);
+
+#endif

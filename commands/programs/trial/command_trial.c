@@ -1,0 +1,353 @@
+/* crashq trial: runs a command as `serve --virtual-time` does, and answers `crashq test` (trial.h). */
+#include <fcntl.h>
+#include <math.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "commands/programs/conduct/door.h"
+#include "commands/programs/trial/run_story.h"
+#include "commands/programs/trial/survey.h"
+#include "commands/programs/trial/trial.h"
+#include "commands/study/experiment/door.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/yaml_tree.h"
+
+#define AFTER_FAILURE                                                                                                  \
+    "Catch the error, and connect again. If a supervisor restarts your program, put that loop into the command."
+#define AFTER_NO_LOGIN                                                                                                 \
+    "Read its output in the story. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
+    "the command does not start, need --share-network."
+#define AFTER_EXPECTATION "'crashq list measures' explains the measure."
+#define AFTER_BREACH "This is a bug of crashq, and not of the program. Please report it with the folder of this run."
+
+const char *const trial_outcomes[TRIAL_OUTCOMES] = {"held", "untouched", "ended_first", "undecided", "failed"};
+
+struct trial_options {
+    struct serve_options serve;
+    bool learns;
+};
+
+struct trial {
+    bool learns, too_busy;
+    struct tree_node *tree;
+    struct survey *survey;
+    struct run_story *story;
+    struct json json; /* the answer; without a text until the run is judged */
+};
+
+/* ---- during the run ---- */
+
+static void trial_recorded(void *context, const struct stage *stage, const struct history_event *event)
+{
+    struct trial *trial = context;
+    survey_recorded(trial->survey, stage, event);
+    run_story_recorded(trial->story, stage, event);
+}
+
+static void trial_published(void *context, const struct publication *publication, uint32_t queues)
+{
+    survey_published(((struct trial *)context)->survey, publication, queues);
+}
+
+static void trial_missed(void *context, const char *virtual_host, const char *name, bool is_exchange)
+{
+    survey_missed(((struct trial *)context)->survey, virtual_host, name, is_exchange);
+}
+
+static void trial_noted(void *context, int64_t time_ns, const char *text, bool of_fault)
+{
+    run_story_noted(((struct trial *)context)->story, time_ns, text, of_fault);
+}
+
+static bool trial_turned(void *context, const struct stage *stage, struct gateway *gateway)
+{
+    struct trial *trial = context;
+    run_story_listen(trial->story, stage->now_ns);
+    if (trial->learns)
+        survey_turned(trial->survey, stage, gateway);
+    trial->too_busy = survey_events(trial->survey) >= TRIAL_EVENTS_MAX / (trial->learns ? 4 : 1);
+    return !trial->too_busy && !(trial->learns && survey_suffices(trial->survey, stage));
+}
+
+/* ---- problems ---- */
+
+struct problem {
+    enum trial_outcome outcome;
+    char *key, *text;
+    const char *remedy;
+};
+
+static void problem_clear(gpointer problem)
+{
+    g_free(((struct problem *)problem)->key);
+    g_free(((struct problem *)problem)->text);
+}
+
+static void problem_note_at(GArray *list, guint at, enum trial_outcome outcome, const char *key, const char *text,
+                            const char *remedy)
+{
+    g_array_insert_vals(list, at, &(struct problem){outcome, g_strdup(key), g_strdup(text), remedy}, 1);
+}
+
+/* The end of the command causes the other findings of its run, so it comes first. */
+static void remarks_take(GArray *problems, const struct conduct *conduct, enum remark_weight weight)
+{
+    for (guint i = 0; i < conduct->remarks->len; i++) {
+        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
+        bool of_status = g_strcmp0(remark->key, REMARK_OF_STATUS) == 0;
+        g_autofree char *beginning = g_strndup(remark->text, strcspn(remark->text, G_CSET_DIGITS));
+        if (remark->weight != weight || g_strcmp0(remark->key, "untouched") == 0 ||
+            (weight == REMARK_UNDECIDED && remark->too_soon && conduct->had_no_time))
+            continue;
+        problem_note_at(problems, of_status ? 0 : problems->len,
+                        weight == REMARK_FAILED ? TRIAL_FAILED : TRIAL_UNDECIDED,
+                        remark->key != NULL ? remark->key : beginning, remark->text,
+                        of_status && conduct->struck ? AFTER_FAILURE : remark->remedy);
+    }
+}
+
+/* A finding of the verdict has better words than its expectation. */
+static void expectation_take(GArray *problems, const struct conduct *conduct, const struct expectation_result *result)
+{
+    const char *path = result->expectation->path;
+    for (guint i = 0; i < conduct->remarks->len && g_str_has_prefix(path, "program."); i++) {
+        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
+        if (g_strcmp0(remark->key, path + strlen("program.")) == 0) {
+            problem_note_at(problems, problems->len, TRIAL_FAILED, remark->key, remark->text, remark->remedy);
+            return;
+        }
+    }
+    g_autofree char *text =
+        g_strdup_printf("the expectation '%s' failed with %s", result->expectation->text, result->actual);
+    problem_note_at(problems, problems->len, TRIAL_FAILED, path, text, AFTER_EXPECTATION);
+}
+
+/* The gravest ones come first. */
+static GArray *problems_find(const struct trial *trial, const struct experiment *experiment)
+{
+    const struct run_result *result = experiment->results->pdata[0];
+    const struct guest_end *end = &experiment->scenario->guest->end;
+    GArray *list = g_array_new(FALSE, FALSE, sizeof(struct problem));
+    g_array_set_clear_func(list, problem_clear);
+    if (result->conduct->connections == 0) {
+        g_autofree char *text =
+            end->status != 0 ? g_strdup_printf("the command ended with status %u, and did not log in", end->status)
+                             : g_strdup("the program did not log in");
+        problem_note_at(list, 0, TRIAL_UNDECIDED, TRIAL_NO_LOGIN, text, AFTER_NO_LOGIN);
+        return list;
+    }
+    remarks_take(list, result->conduct, REMARK_FAILED);
+    for (guint i = 0; i < experiment->expectations->len; i++)
+        if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == EXPECTATION_FAILED)
+            expectation_take(list, result->conduct,
+                             &g_array_index(experiment->expectations, struct expectation_result, i));
+    if (run_violated(experiment, result) != 0) {
+        const char *property = run_broken_property(experiment, result);
+        g_autofree char *text = g_strdup_printf("the broker broke its promise %s", property);
+        problem_note_at(list, list->len, TRIAL_FAILED, property, text, AFTER_BREACH);
+    }
+    if (trial->too_busy)
+        problem_note_at(
+            list, list->len, TRIAL_UNDECIDED, TRIAL_TOO_BUSY,
+            "the program handles too many messages for a run through a failure",
+            "Computation takes no virtual time. Let it pause between messages, or end after some thousand.");
+    if (result->failure != NULL)
+        problem_note_at(list, list->len, TRIAL_UNDECIDED, "stopped", result->failure,
+                        result->broken ? AFTER_BREACH : NULL);
+    remarks_take(list, result->conduct, REMARK_UNDECIDED);
+    return list;
+}
+
+static void problems_json(struct json *json, const GArray *problems)
+{
+    json_string(json, "key", g_array_index(problems, struct problem, 0).key);
+    json_open(json, "problems", '[');
+    for (guint i = 0; i < problems->len; i++) {
+        const struct problem *problem = &g_array_index(problems, struct problem, i);
+        json_open(json, NULL, '{');
+        json_string(json, "outcome", trial_outcomes[problem->outcome]);
+        json_string(json, "key", problem->key);
+        json_string(json, "text", problem->text);
+        json_string(json, "remedy", problem->remedy);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+/* ---- the answer ---- */
+
+static void file_json(struct json *json, const struct result_file *file)
+{
+    char *bytes = NULL;
+    size_t count = 0;
+    FILE *to = open_memstream(&bytes, &count);
+    if (file->write != NULL)
+        file->write(to, file->content);
+    else if (file->text != NULL)
+        fputs(file->text, to);
+    fclose(to);
+    g_autofree char *encoded = g_base64_encode((const guchar *)bytes, count);
+    json_string(json, file->name, encoded);
+    free(bytes);
+}
+
+static bool files_json(const void *context, const struct result_file *files, size_t count, const GPtrArray *recordings)
+{
+    struct json *json = *(struct json *const *)context;
+    for (size_t i = 0; i < count; i++)
+        file_json(json, &files[i]);
+    for (guint i = 0; i < recordings->len; i++) {
+        const struct recording *recording = recordings->pdata[i];
+        file_json(json, &(struct result_file){.name = recording->name, .text = recording->text});
+    }
+    return true;
+}
+
+static void evidence_json(struct trial *trial, const struct experiment *experiment)
+{
+    struct json *json = &trial->json;
+    g_autoptr(GPtrArray) recordings = recordings_new();
+    recordings_take(recordings, experiment->scenario, trial->tree);
+    g_autofree char *scenario = tree_yaml_short(trial->tree);
+    run_story_json(json, trial->story, &experiment->scenario->guest->end);
+    json_open(json, "files", '{');
+    serve_files_give(experiment, recordings, files_json, &json);
+    file_json(json, &(struct result_file){.name = TRIAL_SCENARIO_FILE, .text = scenario});
+    file_json(json, &(struct result_file){.name = "output.txt", .text = run_story_output(trial->story)});
+    json_close(json, '}');
+}
+
+static void numbers_json(struct json *json, const struct experiment *experiment)
+{
+    const struct run_result *result = experiment->results->pdata[0];
+    const struct conduct *conduct = result->conduct;
+    const struct guest_end *end = &experiment->scenario->guest->end;
+    bool returned = conduct->connection.returns + conduct->consumer.returns > 0;
+    json_bool(json, "exited", end->how == GUEST_EXITED);
+    json_bool(json, "drained", end->time_ns >= experiment->scenario->duration_ns);
+    json_decimal(json, "ended", end->time_ns, 9);
+    json_unsigned(json, "connections", conduct->connections);
+    json_unsigned(json, "published", conduct->messages);
+    json_unsigned(json, "deliveries", conduct->deliveries);
+    json_unsigned(json, "ledger", conduct->ledger.lines);
+    json_unsigned(json, "unroutable", conduct->deeds[DEED_UNROUTABLE].count);
+    json_unsigned(json, "permitted", conduct->deeds[DEED_PERMITTED].count);
+    json_unsigned(json, "discarded", conduct->deeds[DEED_DISCARDED].count);
+    json_unsigned(json, "wanted", conduct->ledger.wanted);
+    json_unsigned(json, "twice", conduct->deeds[DEED_TWICE].count);
+    json_number(json, "lost", result_value(result, "messages.lost"));
+    json_number(json, "back",
+                returned ? (double)MAX(conduct->connection.longest_ns, conduct->consumer.longest_ns) / 1e9 : NAN);
+}
+
+static void expectations_json(struct json *json, const char *key, const struct experiment *experiment, bool held)
+{
+    json_open(json, key, '[');
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *it = &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (it->verdict != EXPECTATION_FAILED && (it->verdict == EXPECTATION_HELD) == held)
+            json_string(json, NULL, it->expectation->text);
+    }
+    json_close(json, ']');
+}
+
+static void run_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    const struct run_result *result = experiment->results->pdata[0];
+    const GPtrArray *limits = served_of(scenario)->virtual_time.limits;
+    char fingerprint[33];
+    digest_text(virtual_run_outcome(scenario, scenario->guest->fingerprint), fingerprint);
+    json_string(json, "fingerprint", fingerprint);
+    json_bool(json, "kept_writes", served_of(scenario)->virtual_time.keeps_writes);
+    json_open(json, "struck", '[');
+    for (uint32_t fault = 0; fault < scenario->guest->own_faults; fault++)
+        json_bool(json, NULL, result->faults[fault].struck);
+    json_close(json, ']');
+    json_open(json, "limits", '[');
+    for (guint i = 0; i < limits->len; i++)
+        json_string(json, NULL, limits->pdata[i]);
+    json_close(json, ']');
+    expectations_json(json, "held", experiment, true);
+    expectations_json(json, "untested", experiment, false);
+    numbers_json(json, experiment);
+}
+
+static int trial_judged(void *context, const struct experiment *experiment, int status)
+{
+    (void)status;
+    struct trial *trial = context;
+    const struct scenario *scenario = experiment->scenario;
+    const struct conduct *conduct = ((const struct run_result *)experiment->results->pdata[0])->conduct;
+    g_autoptr(GArray) problems = problems_find(trial, experiment);
+    bool missed = scenario->guest->own_faults > 0 && (!conduct->struck || conduct->deeds[DEED_UNTOUCHED].count > 0);
+    enum trial_outcome outcome = problems->len > 0 ? g_array_index(problems, struct problem, 0).outcome
+                                 : missed          ? TRIAL_UNTOUCHED
+                                 : conduct_remark(conduct, REMARK_UNDECIDED) != NULL ? TRIAL_ENDED_FIRST
+                                                                                     : TRIAL_HELD;
+    trial->json = (struct json){.text = g_string_new(NULL), .one_line = TRUE};
+    json_open(&trial->json, NULL, '{');
+    json_string(&trial->json, "outcome", trial_outcomes[outcome]);
+    run_json(&trial->json, experiment);
+    if (problems->len > 0)
+        problems_json(&trial->json, problems);
+    if (trial->learns)
+        survey_json(&trial->json, trial->survey, scenario);
+    if (problems->len > 0 || trial->learns)
+        evidence_json(trial, experiment);
+    json_close(&trial->json, '}');
+    return EXIT_HELD;
+}
+
+static int trial_main(const void *parsed)
+{
+    const struct trial_options *options = parsed;
+    g_autoptr(GPtrArray) problems = NULL;
+    FILE *answer = fcntl(TRIAL_DESCRIPTOR, F_SETFD, FD_CLOEXEC) == 0 ? fdopen(TRIAL_DESCRIPTOR, "w") : NULL;
+    if (answer == NULL) {
+        cli_say(stderr, "crashq: 'trial' is a part of 'crashq test'. Try: crashq test -- python3 worker.py\n");
+        return EXIT_USAGE;
+    }
+    struct trial trial = {.learns = options->learns,
+                          .tree = scenario_read_tree("-", NULL, NULL, &problems, &(bool){false}),
+                          .survey = survey_new(),
+                          .story = run_story_new(STDERR_FILENO)};
+    struct watcher watcher = {trial_recorded, trial_published, trial_missed, trial_noted,
+                              trial_turned,   trial_judged,    &trial};
+    struct serve_options serve = options->serve;
+    serve.tree = trial.tree;
+    serve.server.watcher = &watcher;
+    serve.virtual_run.wanted = true;
+    prctl(PR_SET_NAME, "crashq-trial"); /* instead of "exe" */
+    g_unsetenv(WORK_LEDGER_VARIABLE);   /* parallel runs cannot share a ledger */
+    cli_problems_print(problems);
+    int status = trial.tree != NULL ? serve_perform(&serve) : EXIT_USAGE;
+    if (trial.json.text != NULL) {
+        fputs(trial.json.text->str, answer);
+        g_string_free(trial.json.text, TRUE);
+    }
+    g_clear_pointer(&trial.tree, tree_free);
+    survey_free(trial.survey);
+    run_story_free(trial.story);
+    return fclose(answer) == 0 ? status : exit_worst(status, EXIT_IO);
+}
+
+#define OPTIONS struct trial_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("FILE -- COMMAND...", serve.request.input.files)},
+    {REST(serve.server.command)},
+    {"learn", NULL, "add a survey of the program, and end the run when it is complete", FLAG(learns)},
+    {"port", "N", "as in serve", OPTION_SERVICE(serve.server.services, SERVICE_AMQP)},
+    {"share-network", NULL, "as in serve", FLAG(serve.virtual_run.shares_network)},
+    {"discard-writes", NULL, "as in serve", FLAG(serve.virtual_run.isolation.discards_writes)},
+    OPTIONS_LOGINS(serve.logins),
+    OPTIONS_SERVICES(serve.server.services),
+};
+
+const struct command command_trial = {
+    .name = "trial",
+    .about = "Makes one run for 'crashq test'. Its input and output can change in any release.",
+    OPTION_TABLE(rows),
+    .defaults = &(const OPTIONS){.serve.server.services.ports[SERVICE_AMQP] = {true, SERVER_PORT}},
+    .run = trial_main,
+};

@@ -1,7 +1,0 @@
-/* Repeats stored runs for their reports. */
-#ifndef CRASHQ_RETELL_DOOR_H
-#define CRASHQ_RETELL_DOOR_H
-
-#include "commands/report/retell.h"
-
-#endif

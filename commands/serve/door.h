@@ -1,9 +1,0 @@
-/* `crashq serve`: the simulated cluster at the pace of the real clock, behind real sockets. */
-#ifndef CRASHQ_SERVE_DOOR_H
-#define CRASHQ_SERVE_DOOR_H
-
-#include "commands/serve/control.h"
-#include "commands/serve/serving.h"
-#include "commands/serve/work_ledger.h"
-
-#endif

@@ -1,0 +1,81 @@
+#include "commands/study/experiment/doubts.h"
+
+#include "analysis/result/json.h"
+#include "models/base/units.h"
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/situations.h"
+
+/* 0 if no run has a value. */
+static double highest(const struct experiment *experiment, const char *path)
+{
+    double most = 0;
+    for (guint run = 0; run < experiment->results->len; run++) {
+        double value = result_value(experiment->results->pdata[run], path);
+        most = value > most ? value : most;
+    }
+    return most;
+}
+
+/* An upper bound. */
+static double backlog_bytes(const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    double messages = 0, size_bytes = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        size_bytes = MAX(size_bytes, scenario->producers[i].size_bytes);
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        g_autofree char *subject = measures_subject("queues", scenario->queues[i].name);
+        g_autofree char *path = g_strconcat(subject, ".length_max", NULL);
+        messages += highest(experiment, path);
+    }
+    return messages * size_bytes;
+}
+
+static bool sequence_was_at_risk(const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        if (!producer_risks_sequence(scenario, &scenario->producers[i]))
+            continue;
+        g_autofree char *subject = measures_subject("queues", scenario->queues[scenario->producers[i].queue].name);
+        g_autofree char *path = g_strconcat(subject, ".retriable_errors", NULL);
+        if (highest(experiment, path) > 0)
+            return true;
+    }
+    return false;
+}
+
+/* Bits of enum profile_situation that the scenario allows, and that no run has reached. */
+static unsigned situations_unmet(const struct experiment *experiment)
+{
+    unsigned possible = situations_of(experiment->scenario, NULL), unmet = WHEN_BACKLOG_GROWS;
+    if ((possible & WHEN_BACKLOG_GROWS) != 0 && backlog_bytes(experiment) > BACKLOG_BYTES)
+        unmet = 0;
+    if (highest(experiment, "alarms.memory") + highest(experiment, "alarms.disk") == 0)
+        unmet |= WHEN_MEMORY_FILLS;
+    if (experiment->scenario->profile->patience_s == 0 && highest(experiment, "messages.timed_out") == 0)
+        unmet |= WHEN_CONSUMER_HOLDS;
+    double wait_s = MAX(highest(experiment, "latency.confirm.max"), highest(experiment, "outage.publish.longest"));
+    if (!producers_fill(experiment->scenario, wait_s * NS_PER_S))
+        unmet |= WHEN_PRODUCER_FILLS;
+    if (!sequence_was_at_risk(experiment))
+        unmet |= WHEN_SEQUENCE_BREAKS;
+    return unmet;
+}
+
+void doubts_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    json_open(json, "doubts", '[');
+    if (scenario->profile != NULL) {
+        g_autofree bool *struck = g_new0(bool, scenario->fault_count + 1);
+        for (guint run = 0; run < experiment->results->len; run++)
+            for (uint32_t i = 0; i < scenario->fault_count; i++)
+                struck[i] |= ((const struct run_result *)experiment->results->pdata[run])->faults[i].struck != 0;
+        g_autoptr(GPtrArray) sentences = evidence_doubts(scenario, struck, situations_unmet(experiment));
+        for (guint i = 0; i < sentences->len; i++)
+            json_string(json, NULL, sentences->pdata[i]);
+    }
+    json_close(json, ']');
+}

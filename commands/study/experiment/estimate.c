@@ -1,0 +1,172 @@
+#include "commands/study/experiment/estimate.h"
+
+#include <math.h>
+#include <stdio.h>
+
+#include "analysis/measures/comparison.h"
+#include "analysis/result/json.h"
+
+static const char *const usual_paths[] = {"messages.lost",
+                                          "messages.missing",
+                                          "messages.duplicated",
+                                          "outage.publish.longest",
+                                          "outage.delivery.longest",
+                                          "availability.publish.requests",
+                                          "availability.delivery.requests",
+                                          "availability.publish.max_outage",
+                                          "availability.delivery.max_outage",
+                                          "latency.confirm.p50",
+                                          "latency.confirm.p99",
+                                          "latency.completion.mean",
+                                          "latency.completion.p99",
+                                          "cost.frames_per_message"};
+
+/* Only if a run has a value above 0. */
+static const char *const rule_paths[] = {"messages.unprocessed",
+                                         "messages.stuck",
+                                         "messages.expired",
+                                         "messages.dead_lettered",
+                                         "messages.dead_letters_lost",
+                                         "messages.erased",
+                                         "messages.overflowed",
+                                         "messages.timed_out",
+                                         "alarms.blocked",
+                                         "availability.fall_back.count",
+                                         "availability.fall_back.at_risk"};
+
+static void path_add(GPtrArray *paths, const char *path)
+{
+    if (!g_ptr_array_find_with_equal_func(paths, path, g_str_equal, NULL))
+        g_ptr_array_add(paths, g_strdup(path));
+}
+
+static void paths_add_expected(GPtrArray *paths, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (scenario->expectations[i].list == EXPECT_VALUE)
+            path_add(paths, scenario->expectations[i].path);
+}
+
+char **estimate_paths(const GPtrArray *experiments, guint *ret_expected)
+{
+    GPtrArray *paths = g_ptr_array_new();
+    for (guint i = 0; i < experiments->len; i++)
+        paths_add_expected(paths, ((const struct experiment *)experiments->pdata[i])->scenario);
+    *ret_expected = paths->len;
+    for (size_t i = 0; i < G_N_ELEMENTS(usual_paths); i++)
+        path_add(paths, usual_paths[i]);
+    for (size_t i = 0; i < G_N_ELEMENTS(rule_paths); i++)
+        for (guint variant = 0; variant < experiments->len; variant++)
+            if (estimate_interval(experiments->pdata[variant], rule_paths[i]).centre > 0)
+                path_add(paths, rule_paths[i]);
+    g_ptr_array_add(paths, NULL);
+    return (char **)g_ptr_array_free(paths, FALSE);
+}
+
+static const struct measures *measures_of(const struct experiment *experiment, guint run)
+{
+    return ((const struct run_result *)experiment->results->pdata[run])->measures;
+}
+
+struct interval estimate_interval(const struct experiment *experiment, const char *path)
+{
+    guint count = experiment->results->len;
+    g_autofree const struct measures **runs = g_new(const struct measures *, count + 1);
+    for (guint i = 0; i < count; i++)
+        runs[i] = measures_of(experiment, i);
+    return comparison_interval(path, runs, count);
+}
+
+void estimate_json(struct json *json, const char *key, const struct interval *interval)
+{
+    json_open(json, key, '{');
+    json_string(json, "statistic", interval->of_median ? "median" : "mean");
+    json_number(json, "value", interval->centre);
+    json_number(json, "low", interval->low);
+    json_number(json, "high", interval->high);
+    json_unsigned(json, "count", interval->count);
+    json_number(json, "mean", interval->mean);
+    json_number(json, "half_width", interval->half_width);
+    json_string(json, "method", "student"); /* of half_width */
+    json_close(json, '}');
+}
+
+/* ---- --precision ---- */
+
+gboolean estimate_possible(const GPtrArray *scenarios)
+{
+    g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < scenarios->len; i++)
+        paths_add_expected(paths, scenarios->pdata[i]);
+    if (paths->len > 0)
+        return TRUE;
+    cli_say(stderr, "crashq: --precision is about the measures in 'expect', but there is none with a single value: add "
+                    "for example --set 'expect.confirm.p99=< 1s'\n");
+    return FALSE;
+}
+
+/* The half-width relative to the mean or median. INFINITY: too few runs for an interval, or the value is 0. */
+static double estimate_share(const struct interval *interval)
+{
+    double half_width = (interval->high - interval->low) / 2;
+    if (isnan(half_width))
+        return INFINITY;
+    return half_width <= 0 ? 0 : half_width / fabs(interval->centre);
+}
+
+struct estimate_widest estimate_widest(const GPtrArray *experiments)
+{
+    struct estimate_widest widest = {.share = 0};
+    for (guint i = 0; i < experiments->len; i++) {
+        const struct experiment *experiment = experiments->pdata[i];
+        g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
+        paths_add_expected(paths, experiment->scenario);
+        for (guint path = 0; path < paths->len; path++) {
+            struct interval interval = estimate_interval(experiment, paths->pdata[path]);
+            double share = estimate_share(&interval);
+            if (interval.count == 0 || (widest.path != NULL && share <= widest.share))
+                continue;
+            g_free(widest.path);
+            widest = (struct estimate_widest){g_strdup(paths->pdata[path]), experiment, share};
+        }
+    }
+    return widest;
+}
+
+void precision_json(struct json *json, const GPtrArray *experiments, double wanted)
+{
+    if (wanted <= 0)
+        return;
+    struct estimate_widest widest = estimate_widest(experiments);
+    json_open(json, "precision", '{');
+    json_number(json, "wanted", wanted);
+    json_number(json, "reached", widest.share);
+    json_string(json, "measure", widest.path);
+    json_close(json, '}');
+    g_free(widest.path);
+}
+
+/* ---- one experiment ---- */
+
+static GPtrArray *only(const struct experiment *experiment)
+{
+    GPtrArray *experiments = g_ptr_array_new();
+    g_ptr_array_add(experiments, (gpointer)(guintptr)experiment);
+    return experiments;
+}
+
+void estimate_json_all(struct json *json, const struct experiment *experiment)
+{
+    guint expected;
+    if (experiment->results->len < 2)
+        return;
+    g_autoptr(GPtrArray) experiments = only(experiment);
+    g_auto(GStrv) paths = estimate_paths(experiments, &expected);
+    json_open(json, "intervals", '{');
+    for (char **path = paths; *path != NULL; path++) {
+        struct interval interval = estimate_interval(experiment, *path);
+        estimate_json(json, *path, &interval);
+    }
+    json_close(json, '}');
+    precision_json(json, experiments, experiment->precision);
+}

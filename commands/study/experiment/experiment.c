@@ -1,0 +1,333 @@
+/* Judges the runs of an experiment: violated, vacuous or held. */
+#include "commands/study/experiment/experiment.h"
+
+#include <string.h>
+
+#include "commands/study/experiment/struck.h"
+#include "models/base/units.h"
+#include "sim/run/simulator.h"
+#include "sim/scenario/load.h"
+#include "sim/world/suspicion.h"
+
+double result_value(const struct run_result *result, const char *path)
+{
+    return measures_get(result->measures, path).value;
+}
+
+/* The recorder counts lost messages independently of the monitor. If a queue promises durability, a loss that either of
+ * them finds is a violation. */
+gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result)
+{
+    for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++)
+        if ((experiment->shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) != 0 &&
+            result->measures->lost_from[queue] > 0)
+            return TRUE;
+    return FALSE;
+}
+
+guint32 run_violated(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 lost = run_lost_promised(experiment, result) ? 1u << PROPERTY_DURABILITY : 0;
+    return result->totals.violated | lost;
+}
+
+guint32 run_findings(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 broken = 0;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (result->totals.breaches[property] > 0)
+            broken |= 1u << property;
+    return broken & ~run_violated(experiment, result);
+}
+
+const char *run_broken_property(const struct experiment *experiment, const struct run_result *result)
+{
+    guint32 violated = run_violated(experiment, result);
+    guint32 broken = violated != 0 ? violated : run_findings(experiment, result);
+    return broken == 0 ? NULL : property_name((enum property)__builtin_ctz(broken));
+}
+
+const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(experiment->scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict == EXPECTATION_FAILED)
+            return one->expectation->text;
+    }
+    return result->guest.failed ? CONDUCT_EXPECTATION : NULL;
+}
+
+bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict == EXPECTATION_UNTESTED && one->expectation->over == EXPECT_EVERY_RUN)
+            return false;
+    }
+    return true;
+}
+
+const struct run_result *experiment_telling_run(const struct experiment *experiment)
+{
+    const struct run_result *finding = NULL;
+    for (guint i = 0; i < experiment->results->len; i++) /* a broken promise precedes a failed expectation */
+        if (run_violated(experiment, experiment->results->pdata[i]) != 0)
+            return experiment->results->pdata[i];
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (run_failed_expectation(experiment, result) != NULL)
+            return result;
+        if (finding == NULL && run_findings(experiment, result) != 0)
+            finding = result;
+    }
+    return finding != NULL ? finding : experiment->results->pdata[0];
+}
+
+/* ---- vacuous: something was not tested. Each function returns the reason, or NULL; the caller frees it. ---- */
+
+static const struct run_result *result_at(const struct experiment *experiment, guint run)
+{
+    return experiment->results->pdata[run];
+}
+
+static guint64 messages_counted(const struct experiment *experiment, const char *path)
+{
+    guint64 count = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        count += (guint64)measures_get(result_at(experiment, i)->measures, path).value;
+    return count;
+}
+
+/* A run reached a capacity of the simulated world, or a CHECK failed. */
+static char *vacuous_stop(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        if (result->failure != NULL)
+            return g_strdup_printf("seed %" G_GUINT64_FORMAT " stopped at %.3f s: %s", result->seed,
+                                   (double)result->totals.simulated_ns / (double)NS_PER_S, result->failure);
+    }
+    return NULL;
+}
+
+/* Why a fault had no effect in any run. */
+static char *skipped_text(const struct experiment *experiment, guint fault)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        const struct fault_outcome *skipped = &result->faults[fault];
+        const char *actor = experiment->shape->actors[skipped->actor].name;
+        const char *const reasons[] = {[SKIP_ACTIVE] = "it was still active",
+                                       [SKIP_DOWN] = "was already down",
+                                       [SKIP_DISCONNECTED] = "was already disconnected",
+                                       [SKIP_NO_LEADER] = "its queue had no leader",
+                                       [SKIP_NO_LINK] = "its targets had no connections to each other",
+                                       [SKIP_NO_DATA] = "had no sound data with an fsync on its disk",
+                                       [SKIP_UNREAD] = "got damage that it never read: a node reads its log only when "
+                                                       "it starts, so restart it soon afterwards",
+                                       [SKIP_UNUSED] = "got a failing disk, and made no write or fsync of the kind "
+                                                       "that 'fails' names"};
+        gboolean of_actor =
+            skipped->reason == SKIP_DOWN || skipped->reason == SKIP_DISCONNECTED || skipped->reason >= SKIP_NO_DATA;
+        if (skipped->reason != 0)
+            return g_strdup_printf("at %.3f s of seed %" G_GUINT64_FORMAT ", %s%s%s",
+                                   (double)skipped->time_ns / (double)NS_PER_S, result->seed, of_actor ? actor : "",
+                                   of_actor ? " " : "", reasons[skipped->reason]);
+    }
+    const struct scenario_trigger *when = &experiment->scenario->faults[fault].when;
+    return g_strdup_printf("its time%s%s%s did not come before the end of the %s", when->given ? " (" : "",
+                           when->given ? when->text : "", when->given ? ")" : "",
+                           experiment->scenario->heal ? "load phase" : "run");
+}
+
+static char *vacuous_fault(const struct experiment *experiment)
+{
+    struct struck struck = struck_of(experiment);
+    int fault = struck_never(experiment->scenario, &struck);
+    struck_clear(&struck);
+    if (fault < 0)
+        return NULL;
+    g_autofree char *reason = skipped_text(experiment, (guint)fault);
+    return g_strdup_printf("the fault '%s' never struck: %s", experiment->scenario->faults[fault].name, reason);
+}
+
+static guint64 property_judged(const struct experiment *experiment, enum property property)
+{
+    guint64 judged = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        judged += result_at(experiment, i)->totals.exercised[property];
+    return judged;
+}
+
+/* When a run ended, a liveness property was neither met nor overdue. */
+static char *vacuous_pending(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = result_at(experiment, i);
+        guint32 pending = result->totals.pending & experiment->shape->promised;
+        if (pending == 0)
+            continue;
+        double calm_s = (double)(result->totals.simulated_ns - result->totals.disturbed_ns) / (double)NS_PER_S;
+        const char *name = property_name((enum property)__builtin_ctz(pending));
+        int64_t recovery_ns = experiment->shape->recovery_ns;
+        if (recovery_ns == NS_NEVER)
+            return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended before '%s' was decided. Without failure "
+                                   "detectors, recovery can take forever: set the timeout of the detectors",
+                                   result->seed, name);
+        return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended %.3g s after the last fault, before '%s' was decided. "
+                               "Recovery can take %.3g s: increase drain.for",
+                               result->seed, calm_s, name, (double)recovery_ns / (double)NS_PER_S);
+    }
+    return NULL;
+}
+
+/* The reason, if it is known, as the beginning of a sentence. */
+static const char *nothing_happened(const struct experiment *experiment, enum property property)
+{
+    if (property == PROPERTY_DURABILITY && messages_counted(experiment, "messages.acknowledged") == 0)
+        return "nothing was acknowledged, so ";
+    if (property == PROPERTY_ONE_ANSWER || property == PROPERTY_ROUTING)
+        return "no publish was answered, so ";
+    if (property == PROPERTY_REPLICAS_AGREE)
+        return "the run ended before its queues were idle (increase drain.for), so ";
+    if (property == PROPERTY_LOG_MATCHING || property == PROPERTY_STATE_MACHINE)
+        return "no two replicas had the same entry, so ";
+    if (property == PROPERTY_LEADER_COMPLETENESS)
+        return "no leader was elected after a commit, so ";
+    bool consumers = experiment->scenario->consumer_count > 0;
+    return consumers && messages_counted(experiment, "messages.delivered") == 0 ? "nothing was delivered, so " : "";
+}
+
+/* Scenarios that held before `detection` knew other kinds than `heartbeat` must keep their exit status. Their result
+ * lists the property as not tested. */
+static bool property_needs_test(const struct world_shape *shape, enum property property)
+{
+    return (shape->promised >> property & 1) != 0 &&
+           (property != PROPERTY_DETECTION || detectors_are_judged(shape, false));
+}
+
+/* The name of a queue that could not serve at the end of the first run; NULL: none. */
+static const char *queue_left_down(const struct experiment *experiment)
+{
+    const GArray *downtimes = experiment->results->len > 0 ? result_at(experiment, 0)->measures->downtimes : NULL;
+    for (guint i = 0; downtimes != NULL && i < downtimes->len; i++)
+        if (g_array_index(downtimes, struct downtime, i).lasts == DOWNTIME_LASTS)
+            return experiment->scenario->queues[g_array_index(downtimes, struct downtime, i).queue].name;
+    return NULL;
+}
+
+/* After a violation, the oracle tests no other property. */
+static char *vacuous_promise(const struct experiment *experiment, bool pending_too)
+{
+    for (guint i = 0; i < experiment->results->len; i++)
+        if (result_at(experiment, i)->totals.violated != 0)
+            return NULL;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        if (!property_needs_test(experiment->shape, property) || property_judged(experiment, property) > 0)
+            continue;
+        const char *reason = nothing_happened(experiment, (enum property)property);
+        if (*reason != '\0')
+            return g_strdup_printf("%s'%s' was not tested", reason, property_name(property));
+        if ((PROPERTIES_OF_LIVENESS >> property & 1) != 0 && queue_left_down(experiment) != NULL)
+            return g_strdup_printf("the queue %s was still down when the run ended, so '%s' was not tested",
+                                   queue_left_down(experiment), property_name(property));
+        return g_strdup_printf("no event could have broken '%s' (%s)", property_name(property),
+                               property_description(property));
+    }
+    return pending_too ? vacuous_pending(experiment) : NULL;
+}
+
+/* The expectation is about something that was not measured, or that its measure could not have shown. */
+static char *vacuous_expectation(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        const char *text = result->expectation->text;
+        if (result->gap != NULL)
+            return g_strdup_printf("%s, so '%s' was not tested", result->gap, text);
+        if (result->verdict == EXPECTATION_UNTESTED)
+            return g_strdup_printf("'%s' was not tested", text);
+    }
+    return NULL;
+}
+
+/* A run with a real program tests that program, so it need not publish, or exercise each promise of the broker. */
+static char *vacuous_guest(const struct experiment *experiment)
+{
+    char *reason = vacuous_fault(experiment);
+    if (reason == NULL)
+        reason = g_strdup(result_at(experiment, 0)->guest.undecided);
+    return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
+static char *experiment_vacuous(const struct experiment *experiment)
+{
+    char *reason = vacuous_stop(experiment);
+    if (reason == NULL && experiment->scenario->guest != NULL)
+        return vacuous_guest(experiment);
+    if (reason == NULL && messages_counted(experiment, "messages.attempted") == 0)
+        reason = g_strdup("nothing was published");
+    if (reason == NULL)
+        reason = vacuous_fault(experiment);
+    if (reason == NULL)
+        reason = vacuous_promise(experiment, true);
+    return reason != NULL ? reason : vacuous_expectation(experiment);
+}
+
+char *run_untested(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GPtrArray) results = g_ptr_array_new();
+    g_autoptr(GArray) judged = expect_judge(experiment->scenario, runs, &result->seed, 1);
+    g_ptr_array_add(results, (gpointer)(guintptr)result);
+    const struct experiment alone = {experiment->scenario, experiment->shape, results, .expectations = judged};
+    if (messages_counted(&alone, "messages.attempted") == 0)
+        return g_strdup("nothing was published");
+    char *reason = vacuous_promise(&alone, false);
+    return reason != NULL ? reason : vacuous_expectation(&alone);
+}
+
+int experiment_status(const struct experiment *experiment, char **ret_vacuous)
+{
+    int status = EXIT_HELD;
+    *ret_vacuous = experiment_vacuous(experiment);
+    if (*ret_vacuous != NULL)
+        status = EXIT_VACUOUS;
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (result->verdict == EXPECTATION_FAILED)
+            status = exit_worst(status, EXIT_VIOLATED);
+    }
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (run_violated(experiment, result) != 0 || result->guest.failed)
+            status = exit_worst(status, EXIT_VIOLATED);
+        if (result->broken && result->totals.violated == 0) /* otherwise the failed CHECK is a consequence */
+            status = exit_worst(status, EXIT_INTERNAL);
+    }
+    return status;
+}
+
+const char *status_verdict(int status)
+{
+    return status == EXIT_HELD       ? "held"
+           : status == EXIT_VACUOUS  ? "vacuous"
+           : status == EXIT_INTERNAL ? "bug"
+                                     : "violated";
+}
+
+const char *scenario_variant(const struct scenario *scenario)
+{
+    return scenario->variant != NULL ? scenario->variant : SCENARIO_BASE;
+}
+
+const char *experiment_variant(const struct experiment *experiment)
+{
+    return scenario_variant(experiment->scenario);
+}

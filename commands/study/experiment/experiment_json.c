@@ -1,0 +1,211 @@
+#include "commands/study/experiment/experiment_json.h"
+#include "analysis/story/door.h"
+
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "analysis/text/severity.h"
+#include "commands/study/experiment/doubts.h"
+#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/risk.h"
+#include "commands/study/experiment/struck.h"
+#include "commands/study/experiment/violation.h"
+#include "models/base/units.h"
+#include "sim/scenario/evidence.h"
+
+/* Where to look for the cause: the seed, the time and the message. */
+static void json_witness(struct json *json, const struct experiment *experiment,
+                         const struct expectation_result *result)
+{
+    const struct witness *witness = report_witness(experiment, result);
+    if (result->verdict == EXPECTATION_FAILED && result->expectation->over == EXPECT_EVERY_RUN)
+        json_unsigned(json, "seed", result->seed);
+    json_number(json, "at", witness == NULL ? NAN : (double)witness->time_ns / (double)NS_PER_S);
+    json_open(json, "messages", '[');
+    g_autofree char *message = witness == NULL ? NULL : report_message(experiment, &witness->message);
+    if (message != NULL)
+        json_string(json, NULL, message);
+    json_close(json, ']');
+}
+
+static void json_expectations(struct json *json, const struct experiment *experiment)
+{
+    json_open(json, "expectations", '[');
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        json_open(json, NULL, '{');
+        json_string(json, "text", result->expectation->text);
+        json_bool(json, "held", result->verdict == EXPECTATION_HELD);
+        json_bool(json, "tested", result->verdict != EXPECTATION_UNTESTED);
+        json_number(json, "actual", result->value);
+        json_string(json, "got", result->actual);
+        if (result->expectation->over == EXPECT_MEAN)
+            json_number(json, "half_width", result->half_width);
+        json_witness(json, experiment, result);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+struct broken { /* a property over all runs */
+    guint64 breaches;
+    guint runs;                     /* runs with a breach */
+    const struct run_result *first; /* of these */
+};
+
+static guint32 violated_properties(const struct experiment *experiment)
+{
+    guint32 violated = 0;
+    for (guint i = 0; i < experiment->results->len; i++)
+        violated |= run_violated(experiment, experiment->results->pdata[i]);
+    return violated;
+}
+
+/* If a promise is broken, the breaches in queues without this promise do not count. */
+static struct broken broken_in(const struct experiment *experiment, enum property property)
+{
+    struct broken broken = {0};
+    bool violated = (violated_properties(experiment) >> property & 1) != 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        if (((violated ? run_violated(experiment, result) : run_findings(experiment, result)) >> property & 1) == 0)
+            continue;
+        broken.breaches +=
+            violated ? violation_first(experiment, result, property).violations : result->totals.breaches[property];
+        broken.first = broken.runs++ == 0 ? result : broken.first;
+    }
+    return broken;
+}
+
+/* The one of these properties that broke first. The others may be its consequences. */
+static enum property violated_first(const struct experiment *experiment, guint32 violated)
+{
+    const struct run_result *result = experiment->results->pdata[0];
+    for (guint i = 1; (run_violated(experiment, result) & violated) == 0; i++)
+        result = experiment->results->pdata[i];
+    guint32 timed = result->totals.violated & violated;
+    return timed != 0 ? (enum property)__builtin_ctz(timed) : PROPERTY_DURABILITY;
+}
+
+static void broken_json(struct json *json, const struct experiment *experiment, enum property property, bool violation)
+{
+    struct broken broken = broken_in(experiment, property);
+    if (broken.runs == 0)
+        return;
+    struct breach breach = violation_first(experiment, broken.first, property);
+    const struct message *about = &breach.message;
+    const struct world_shape *shape = experiment->shape;
+    bool of_client = about->producer >= shape->node_count && about->producer < shape->actor_count;
+    g_autofree char *message = of_client ? report_message(experiment, about) : NULL;
+    json_open(json, NULL, '{');
+    json_string(json, "property", property_name(property));
+    json_bool(json, "violation", violation);
+    json_unsigned(json, "in_runs", broken.runs);
+    json_unsigned(json, "breaches", broken.breaches);
+    json_unsigned(json, "seed", broken.first->seed);
+    json_number(json, "at", breach.time_ns == NS_NEVER ? NAN : (double)breach.time_ns / (double)NS_PER_S);
+    json_string(json, "message", message);
+    if (of_client && message == NULL)
+        json_string(json, shape->actors[about->producer].kind == CLIENT_PRODUCER ? "producer" : "consumer",
+                    shape->actors[about->producer].name);
+    json_string(json, "queue",
+                about->route < shape->scenario->queue_count ? shape->scenario->queues[about->route].name : NULL);
+    mismatch_json(json, shape, &breach.mismatch);
+    json_close(json, '}');
+}
+
+/* Violations come first, in the order in which they happened, and then the findings. */
+void failures_json(struct json *json, const struct experiment *experiment)
+{
+    guint32 violated = violated_properties(experiment), found = 0;
+    json_expectations(json, experiment);
+    json_open(json, "broken", '[');
+    for (guint32 left = violated; left != 0;) {
+        enum property property = violated_first(experiment, left);
+        broken_json(json, experiment, property, true);
+        left &= ~(1U << property);
+    }
+    for (guint i = 0; i < experiment->results->len; i++)
+        found |= run_findings(experiment, experiment->results->pdata[i]);
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (((found & ~violated) >> property & 1) != 0)
+            broken_json(json, experiment, (enum property)property, false);
+    json_close(json, ']');
+}
+
+static void json_properties(struct json *json, const struct experiment *experiment, const struct run_result *result)
+{
+    json_open(json, "properties", '[');
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        const struct breach *first = run_breach(result, property);
+        json_open(json, NULL, '{');
+        json_string(json, "name", property_name(property));
+        json_bool(json, "promised", (experiment->shape->promised >> property & 1) != 0);
+        json_unsigned(json, "steps", result->totals.exercised[property]);
+        json_unsigned(json, "breaches", result->totals.breaches[property]);
+        json_number(json, "first", first->time_ns == NS_NEVER ? NAN : (double)first->time_ns / (double)NS_PER_S);
+        bool violated = (run_violated(experiment, result) >> property & 1) != 0;
+        uint32_t queue = violation_first(experiment, result, property).message.route;
+        bool named = (violated || first->time_ns != NS_NEVER) && queue < experiment->scenario->queue_count;
+        json_bool(json, "violated", violated);
+        json_string(json, "queue", named ? experiment->scenario->queues[queue].name : NULL);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+/* For each harm of the rank of lost messages, the first message that counts for it in this run. */
+static void first_lost_json(struct json *json, const struct experiment *experiment, const struct measures *measures)
+{
+    json_open(json, "first_lost", '{');
+    for (size_t i = 0; measures->witnesses != NULL && harm_kinds[i].severity == SEVERITY_LOST; i++) {
+        g_autofree char *path = g_strconcat("messages.", harm_kinds[i].key, NULL);
+        const struct witness *witness = measures_witness(measures, path);
+        g_autofree char *message = witness == NULL ? NULL : report_message(experiment, &witness->message);
+        if (message != NULL)
+            json_string(json, harm_kinds[i].key, message);
+    }
+    json_close(json, '}');
+}
+
+/* A reader compares the files with these numbers. */
+static void rows_json(struct json *json, const struct measures *measures)
+{
+    json_open(json, "rows", '{');
+    json_number(json, "timeline", measures->timeline != NULL ? (double)measures->timeline->len : NAN);
+    json_unsigned(json, "faults", measures->fault_spans->len);
+    json_close(json, '}');
+}
+
+char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall)
+{
+    struct json json = json_result(experiment->scenario->name);
+    char fingerprint[33];
+    g_autofree char *vacuous = NULL;
+    int status = experiment_status(experiment, &vacuous);
+    digest_text(result->totals.fingerprint, fingerprint);
+    json_unsigned(&json, "seed", result->seed);
+    json_string(&json, "fingerprint", fingerprint);
+    json_string(&json, "verdict", status_verdict(status));
+    g_autofree char *evidence = evidence_text(experiment->scenario);
+    json_string(&json, "evidence", evidence);
+    doubts_json(&json, experiment);
+    json_string(&json, "vacuous", status == EXIT_VACUOUS ? vacuous : NULL);
+    json_string(&json, "untested", status != EXIT_VACUOUS ? vacuous : NULL);
+    json_string(&json, "stopped", result->failure);
+    json_unsigned(&json, "runs", experiment->results->len);
+    json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
+    if (result->conduct != NULL)
+        guest_judge.json(&json, result->conduct);
+    failures_json(&json, experiment);
+    json_properties(&json, experiment, result);
+    estimate_json_all(&json, experiment);
+    json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
+    first_lost_json(&json, experiment, result->measures);
+    idle_json(&json, experiment);
+    experiment_struck_json(&json, experiment);
+    rows_json(&json, result->measures);
+    summary_json(&json, experiment);
+    return json_finish(&json);
+}

@@ -1,0 +1,560 @@
+/* Runs an experiment with a pool of threads. Each run has its own world. The order is seed by seed, and for each seed
+ * all scenarios, so that after an interrupt all scenarios have results for the same seeds. Results are stored in the
+ * order of seeds. */
+#include <math.h>
+#include <stdio.h>
+
+#include "analysis/result/door.h"
+#include "commands/cli/door.h"
+#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/proof.h"
+#include "commands/study/experiment/run_record.h"
+#include "commands/study/folder/door.h"
+#include "models/base/inlining.h"
+#include "models/base/units.h"
+
+struct observer {
+    struct recorder *recorder;
+    struct run_result *result;
+    const struct scenario *scenario;
+    guint16 *unnoticed; /* by fault of a disk: bit per node that it has hit, and that has not noticed it yet */
+};
+
+/* A fault of a disk tests nothing until a node finds the damage or gets an error. So only this counts as a strike. */
+NOT_INLINED
+static void disk_faults_notice(struct observer *observer, const struct observation *seen)
+{
+    if (seen->kind != OBSERVE_DAMAGE_FOUND && seen->kind != OBSERVE_DISK_FAILED)
+        return;
+    uint8_t disk = seen->kind == OBSERVE_DAMAGE_FOUND ? FAULT_DAMAGES_DISK : FAULT_FAILS_DISK;
+    for (guint fault = 0; fault < observer->scenario->fault_count; fault++)
+        if (observer->scenario->faults[fault].kind->disk == disk && (observer->unnoticed[fault] >> seen->actor & 1))
+            observer->result->faults[fault].struck = 1;
+}
+
+/* False: the event is no begin or end of a fault of a disk. */
+static bool disk_fault_note(struct observer *observer, const struct history_event *event)
+{
+    bool begins = event->kind == HISTORY_FAULT_BEGINS, ends = event->kind == HISTORY_FAULT_ENDS;
+    uint8_t disk = begins || ends ? observer->scenario->faults[event->fault].kind->disk : 0;
+    struct history_event idle = *event;
+    idle.kind = HISTORY_FAULT_SKIPPED;
+    idle.value = disk == FAULT_DAMAGES_DISK ? SKIP_UNREAD : SKIP_UNUSED;
+    if (disk != 0 && begins) {
+        observer->unnoticed[event->fault] |= (guint16)(1U << event->actor);
+        fault_outcomes_note(observer->result->faults, &idle);
+    } else if (disk == FAULT_FAILS_DISK) {
+        observer->unnoticed[event->fault] &= (guint16) ~(1U << event->actor);
+    }
+    return disk != 0;
+}
+
+NOT_INLINED
+static void observer_note(struct observer *observer, const struct history_event *event)
+{
+    if (!disk_fault_note(observer, event))
+        fault_outcomes_note(observer->result->faults, event);
+    if (event->kind != HISTORY_BREACH)
+        return;
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        if (((event->verdict->breached | event->verdict->violated) >> property & 1) == 0)
+            continue;
+        struct breach *first = run_breach_entry(observer->result, property);
+        bool violated = (event->verdict->violated >> property & 1) != 0;
+        if (violated ? first->violations == 0 : first->time_ns == NS_NEVER)
+            *first = (struct breach){.time_ns = event->time_ns,
+                                     .message = violated ? event->verdict->violation : event->verdict->message,
+                                     .mismatch = verdict_mismatch(event->verdict, property, violated)};
+        if (violated)
+            first->violations += event->verdict->violations;
+    }
+}
+
+static void observer_sink(void *context, const struct history_event *event)
+{
+    struct observer *observer = context;
+    if (event->kind != HISTORY_OBSERVED)
+        observer_note(observer, event);
+    else if (event->observation->kind >= OBSERVE_DAMAGED)
+        disk_faults_notice(observer, event->observation);
+    recorder_sink(observer->recorder, event);
+}
+
+static void observer_sink_with_guest(void *context, const struct history_event *event)
+{
+    observer_sink(context, event);
+    guest_judge.recorded(((struct observer *)context)->result->conduct, event);
+}
+
+/* A run checks for an interrupt after this many events, which take some hundredths of a second. */
+#define SLICE_EVENTS 50000u
+#define SLICE_NS NS_PER_S /* heartbeats do not count as events, so time is limited as well */
+
+/* Runs to the end. An interrupt (if `may_cut`), too many events or the time `last_ns` stop the run, and the result is
+ * SIMULATOR_RUNNING. */
+static enum simulator_status run_simulate(struct simulator *sim, gboolean may_cut, guint64 events_max, int64_t last_ns)
+{
+    enum simulator_status status = SIMULATOR_RUNNING;
+    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !(may_cut && cli_interrupted());) {
+        guint64 before = simulator_totals(sim)->events;
+        if (before >= events_max)
+            break;
+        status = simulator_run(sim, MIN(until_ns, last_ns), SLICE_EVENTS);
+        if (simulator_totals(sim)->events - before >= SLICE_EVENTS)
+            continue;
+        if (until_ns >= last_ns)
+            break;
+        until_ns += SLICE_NS;
+    }
+    return status;
+}
+
+char *run_stopped(const struct simulator *sim)
+{
+    const struct host_failure *check = simulator_check(sim);
+    if (check != NULL)
+        return g_strdup_printf("the check '%s' failed (%s:%d)", check->fact, check->file, check->line);
+    return g_strdup(simulator_failure(sim));
+}
+
+/* A run that stopped early has no end event, so this adds one. */
+static void run_end_early(struct run_result *result, struct observer *observer, const struct simulator *sim)
+{
+    struct history_event end = {.time_ns = simulator_now(sim), .kind = HISTORY_PHASE, .value = PHASE_END};
+    observer_sink(observer, &end);
+    result->totals.simulated_ns = simulator_now(sim);
+    result->failure = run_stopped(sim);
+    result->broken = simulator_check(sim) != NULL;
+}
+
+void run_result_free(struct run_result *result)
+{
+    if (result == NULL)
+        return;
+    measures_free(result->measures);
+    if (result->conduct != NULL)
+        guest_judge.free(result->conduct);
+    g_free(result->breaches);
+    g_free(result->faults);
+    g_free(result->busy);
+    g_free(result->failure);
+    g_free(result);
+}
+
+static void run_result_unref(gpointer result)
+{
+    run_result_free(result);
+}
+
+/* The runs of a thread follow each other, so each one can use the tables of the one before. */
+static struct simulator_tables *thread_tables(void)
+{
+    static GPrivate tables = G_PRIVATE_INIT(g_free);
+    if (g_private_get(&tables) == NULL)
+        g_private_set(&tables, g_new0(struct simulator_tables, 1));
+    return g_private_get(&tables);
+}
+
+/* With `names`, the measures are compact. */
+static struct run_result *run_within(const struct world_shape *shape, guint64 seed, gboolean may_cut,
+                                     guint64 events_max, const struct measure_names *names, gint64 *ret_cut_ns)
+{
+    struct run_result *result = g_new0(struct run_result, 1);
+    gint64 began_us = g_get_monotonic_time();
+    result->seed = seed;
+    result->faults = g_new0(struct fault_outcome, shape->scenario->fault_count);
+    g_autofree guint16 *unnoticed = g_new0(guint16, shape->scenario->fault_count);
+    struct observer observer = {.recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
+                                .result = result,
+                                .scenario = shape->scenario,
+                                .unnoticed = unnoticed};
+    result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;
+    struct simulator_options options = {
+        .seed = seed, .sink = observer_sink, .sink_context = &observer, .tables = thread_tables()};
+    options.busy = result->busy;
+    if (shape->guest != 0) {
+        CHECK(&guest_judge != NULL);
+        result->conduct = guest_judge.begin(shape, observer.recorder);
+        options.sink = observer_sink_with_guest;
+    }
+    struct simulator *sim = simulator_new(shape, &options);
+    enum simulator_status status = run_simulate(sim, may_cut, events_max, NS_NEVER);
+    result->totals = *simulator_totals(sim);
+    gboolean endless = status == SIMULATOR_RUNNING && !may_cut;
+    if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN || endless)
+        run_end_early(result, &observer, sim);
+    if (endless && result->failure == NULL)
+        result->failure = g_strdup("too many events");
+    if (status == SIMULATOR_RUNNING && may_cut) {
+        *ret_cut_ns = simulator_now(sim);
+        g_clear_pointer(&result, run_result_free);
+    } else {
+        if (result->conduct != NULL)
+            result->guest = guest_judge.end(result->conduct, result->failure == NULL);
+        result->measures = names != NULL ? recorder_measures_compact(observer.recorder, &result->totals, names)
+                                         : recorder_measures(observer.recorder, &result->totals);
+        if (result->conduct != NULL)
+            result->measures->program = guest_judge.measures(result->conduct);
+        result->wall_us = g_get_monotonic_time() - began_us;
+    }
+    simulator_free(sim);
+    recorder_free(observer.recorder);
+    return result;
+}
+
+struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns)
+{
+    return run_within(shape, seed, may_cut, G_MAXUINT64, NULL, ret_cut_ns);
+}
+
+struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max)
+{
+    gint64 cut_ns;
+    return run_within(shape, seed, TRUE, events_max, NULL, &cut_ns);
+}
+
+struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max)
+{
+    gint64 cut_ns;
+    return run_within(shape, seed, FALSE, events_max, NULL, &cut_ns);
+}
+
+struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
+                              int64_t until_ns, guint64 events_max)
+{
+    static const struct occurrence none;
+    struct run_result *result = g_new0(struct run_result, 1);
+    struct recorder *recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count);
+    result->seed = seed;
+    result->busy = g_new0(struct busy_times, shape->scenario->consumer_count);
+    struct simulator_options options = {
+        .seed = seed,
+        .sink = recorder_sink,
+        .sink_context = recorder,
+        .tables = thread_tables(),
+        .occurrences = occurrences->len > 0 ? &g_array_index(occurrences, struct occurrence, 0) : &none,
+        .occurrence_count = occurrences->len,
+        .busy = result->busy};
+    struct simulator *sim = simulator_new(shape, &options);
+    enum simulator_status status = run_simulate(sim, TRUE, events_max, until_ns);
+    result->totals = *simulator_totals(sim);
+    gboolean in_time = status == SIMULATOR_RUNNING && result->totals.events < events_max && !cli_interrupted();
+    if (in_time) {
+        result->totals.simulated_ns = until_ns;
+        struct history_event end = {.time_ns = until_ns, .kind = HISTORY_PHASE, .value = PHASE_END};
+        recorder_sink(recorder, &end);
+    }
+    if (in_time || status == SIMULATOR_DONE)
+        result->measures = recorder_measures(recorder, &result->totals);
+    simulator_free(sim);
+    recorder_free(recorder);
+    return result;
+}
+
+/* All runs of a scenario have the same measures, even one without events. */
+void experiment_name_measures(struct experiment *experiment)
+{
+    if (!g_once_init_enter(&experiment->names))
+        return;
+    struct run_result *empty = run_one_bounded(experiment->shape, experiment->scenario->seed, 0);
+    g_once_init_leave(&experiment->names, measure_names_new(empty->measures));
+    run_result_free(empty);
+}
+
+/* Reports need all details of only a few runs. runs_restore() repeats these. */
+static void run_compact(struct experiment *experiment, struct run_result *result)
+{
+    if (result->measures->values != NULL)
+        return;
+    if (g_once_init_enter(&experiment->names))
+        g_once_init_leave(&experiment->names, measure_names_new(result->measures));
+    g_clear_pointer(&result->busy, g_free);
+    result->measures = measures_compact(result->measures, experiment->names, experiment->scenario);
+}
+
+struct run_result *experiment_run_compact(struct experiment *experiment, guint64 seed)
+{
+    struct run_result *result = run_one_bounded(experiment->shape, seed, G_MAXUINT64);
+    run_compact(experiment, result);
+    return result;
+}
+
+struct pool {
+    const GPtrArray *experiments;
+    struct run_result **results; /* for each seed, one for each experiment; NULL: not finished */
+    guint64 seed, runs;          /* first seed; number of runs of all experiments */
+    gint64 cut_ns;               /* time at which the only run was interrupted */
+    struct seed_journal *journal; /* NULL: none */
+    struct progress progress;
+};
+
+/* After an interrupt, several runs are finished, because that takes a short time for each. A single run may take hours,
+ * so it is stopped. */
+static gboolean pool_may_cut(const struct pool *pool)
+{
+    return pool->runs == 1;
+}
+
+/* Results have the timeline of the first seed, except those of sweeps. */
+static gboolean pool_needs_details(const struct pool *pool, guint64 index)
+{
+    guint scenarios = pool->experiments->len;
+    const struct experiment *experiment = pool->experiments->pdata[index % scenarios];
+    gboolean first = index < scenarios && experiment->results->len == 0;
+    return first && (scenarios == 1 || experiment->scenario->varied_count == 0);
+}
+
+/* Takes the runs that an earlier command has finished. The journal holds no details. */
+static void pool_recall(struct pool *pool)
+{
+    guint scenarios = pool->experiments->len;
+    for (guint64 index = 0; index < pool->runs; index++) {
+        guint64 seed = pool->seed + index / scenarios;
+        guint part = (guint)(index % scenarios);
+        g_autofree char *record = seed_journal_find(pool->journal, seed, part);
+        if (record != NULL && !pool_needs_details(pool, index))
+            pool->results[index] = run_record_read(pool->experiments->pdata[part], seed, record);
+    }
+}
+
+static void pool_run_one(void *context, guint64 index)
+{
+    struct pool *pool = context;
+    if (pool->results[index] != NULL)
+        return;
+    guint scenarios = pool->experiments->len, part = (guint)(index % scenarios);
+    struct experiment *experiment = pool->experiments->pdata[part];
+    gboolean compact = !pool_needs_details(pool, index);
+    struct run_result *result =
+        run_within(experiment->shape, pool->seed + index / scenarios, pool_may_cut(pool), G_MAXUINT64,
+                   compact ? g_atomic_pointer_get(&experiment->names) : NULL, &pool->cut_ns);
+    if (result == NULL)
+        return;
+    if (compact)
+        run_compact(experiment, result);
+    if (pool->journal != NULL) {
+        g_autofree char *record = compact ? run_record_text(experiment, result) : g_strdup("");
+        seed_journal_add(pool->journal, result->seed, part, record);
+    }
+    pool->results[index] = result;
+}
+
+static void pool_watch(void *context, guint64 done, gboolean interrupted)
+{
+    struct pool *pool = context;
+    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, pool->runs);
+    progress_show(&pool->progress, done, pool->runs, text);
+    if (interrupted && !pool_may_cut(pool) && !pool->progress.quiet) {
+        progress_end(&pool->progress);
+        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
+    }
+}
+
+static void pool_run(struct pool *pool, guint jobs, gboolean quiet)
+{
+    progress_begin(&pool->progress, quiet);
+    parallel_run(&(struct parallel){
+        .tasks = pool->runs, .jobs = jobs, .run = pool_run_one, .context = pool, .watch = pool_watch});
+    progress_end(&pool->progress);
+}
+
+/* Moves the results of the first seeds that are finished for all experiments to the experiments. Returns the number of
+ * these seeds. */
+static guint64 pool_collect_results(struct pool *pool)
+{
+    guint scenarios = pool->experiments->len;
+    guint64 over = 0;
+    while (over < pool->runs && pool->results[over] != NULL)
+        over++;
+    guint64 seeds = over / scenarios;
+    for (guint64 index = 0; index < pool->runs; index++) {
+        const struct experiment *experiment = pool->experiments->pdata[index % scenarios];
+        if (index < seeds * scenarios)
+            g_ptr_array_add(experiment->results, pool->results[index]);
+        else
+            run_result_free(pool->results[index]);
+    }
+    g_free(pool->results);
+    return seeds;
+}
+
+static void pool_report_no_result(const struct pool *pool)
+{
+    if (pool_may_cut(pool))
+        cli_say(stderr,
+                "crashq: interrupted: seed %" G_GUINT64_FORMAT
+                " stopped after %.3f simulated seconds, without a result\n",
+                pool->seed, (double)pool->cut_ns / (double)NS_PER_S);
+    else
+        cli_say(stderr, "crashq: interrupted before %s was finished: there is no result\n",
+                pool->experiments->len > 1 ? "one seed of all variants" : "the first run");
+}
+
+/* ---- experiments ---- */
+
+struct experiment *experiment_new(const struct scenario *scenario)
+{
+    struct experiment *experiment = g_new0(struct experiment, 1);
+    experiment->scenario = scenario;
+    experiment->shape = shape_new(scenario, SHAPE_RUN);
+    experiment->results = g_ptr_array_new_with_free_func(run_result_unref);
+    return experiment;
+}
+
+void experiment_judge(struct experiment *experiment)
+{
+    gsize count = experiment->results->len;
+    g_autofree const struct measures **runs = g_new(const struct measures *, count);
+    g_autofree uint64_t *seeds = g_new(uint64_t, count);
+    for (gsize i = 0; i < count; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        runs[i] = result->measures;
+        seeds[i] = result->seed;
+    }
+    g_clear_pointer(&experiment->expectations, g_array_unref);
+    experiment->expectations = expect_judge(experiment->scenario, runs, seeds, count);
+}
+
+void experiment_free(struct experiment *experiment)
+{
+    if (experiment == NULL)
+        return;
+    if (experiment->expectations != NULL)
+        g_array_unref(experiment->expectations);
+    proof_free(experiment->proof);
+    g_ptr_array_unref(experiment->results);
+    measure_names_free(experiment->names);
+    shape_free(experiment->shape);
+    g_free(experiment);
+}
+
+static void experiment_unref(gpointer experiment)
+{
+    experiment_free(experiment);
+}
+
+/* Runs more seeds. Returns the number of seeds that were finished for all experiments. */
+static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs,
+                                  const struct request *request, struct seed_journal *journal)
+{
+    struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len, .journal = journal};
+    pool.results = g_new0(struct run_result *, pool.runs);
+    if (journal != NULL)
+        pool_recall(&pool);
+    pool_run(&pool, request->jobs, request->output.quiet);
+    guint64 seeds = pool_collect_results(&pool);
+    if (seeds == 0 && ((const struct experiment *)experiments->pdata[0])->results->len == 0)
+        pool_report_no_result(&pool);
+    return seeds;
+}
+
+GPtrArray *experiments_new(const GPtrArray *scenarios)
+{
+    GPtrArray *experiments = g_ptr_array_new_with_free_func(experiment_unref);
+    for (guint i = 0; i < scenarios->len; i++)
+        g_ptr_array_add(experiments, experiment_new(scenarios->pdata[i]));
+    return experiments;
+}
+
+/* Runs a seed again if it has no timeline. */
+static void run_restore(const struct experiment *experiment, guint64 seed)
+{
+    guint64 first = ((const struct run_result *)experiment->results->pdata[0])->seed;
+    struct run_result **result = (struct run_result **)&experiment->results->pdata[seed - first];
+    gint64 cut_ns;
+    if ((*result)->measures->timeline != NULL)
+        return;
+    run_result_free(*result);
+    *result = run_one(experiment->shape, seed, FALSE, &cut_ns);
+}
+
+/* If only the analysis found the first loss, its message is among the details of this run. */
+static void run_restore_loss(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *result = experiment->results->pdata[i];
+        guint32 broken = run_violated(experiment, result) | run_findings(experiment, result);
+        if ((broken >> PROPERTY_DURABILITY & 1) == 0)
+            continue;
+        if (run_breach(result, PROPERTY_DURABILITY)->time_ns == NS_NEVER)
+            run_restore(experiment, result->seed);
+        return;
+    }
+}
+
+/* The result directory has all details of one run, and broken promises and failed expectations name a message. */
+static void runs_restore(const struct experiment *experiment)
+{
+    run_restore(experiment, experiment_telling_run(experiment)->seed);
+    run_restore_loss(experiment);
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *result =
+            &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (result->verdict == EXPECTATION_FAILED && result->expectation->over == EXPECT_EVERY_RUN &&
+            experiment->names != NULL)
+            run_restore(experiment, result->seed);
+    }
+}
+
+static void experiments_judge(const GPtrArray *experiments, guint64 asked, gint64 began_us)
+{
+    for (guint i = 0; i < experiments->len; i++) {
+        struct experiment *experiment = experiments->pdata[i];
+        experiment->asked = asked;
+        experiment->wall_us = g_get_monotonic_time() - began_us;
+        experiment_judge(experiment);
+        if (experiment->scenario->varied_count == 0)
+            runs_restore(experiment);
+    }
+}
+
+GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet)
+{
+    struct request request = {.seeds.runs = runs, .jobs = jobs, .output.quiet = quiet};
+    return experiments_run_precisely(scenarios, seed, &request, NULL);
+}
+
+/* ---- --precision ---- */
+
+#define SEEDS_STEP 10u /* the first seeds, and the least number to add */
+
+/* The width of an interval falls with the square root of the number of runs. The estimate is rough after few runs, so
+ * the number at most doubles. */
+static guint64 seeds_wanted(guint64 seeds, double excess, guint64 most)
+{
+    double estimate = ceil((double)seeds * fmin(excess * excess, 2));
+    return MIN(MAX((guint64)estimate, seeds + SEEDS_STEP), most);
+}
+
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
+                                     struct seed_journal *journal)
+{
+    g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
+    gint64 began_us = g_get_monotonic_time();
+    guint64 seeds = 0,
+            wanted = request->seeds.precision > 0 ? MIN(SEEDS_STEP, request->seeds.runs) : request->seeds.runs;
+    while (seeds < wanted) {
+        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, request, journal);
+        gboolean cut = seeds + more < wanted;
+        seeds += more;
+        if (cut || request->seeds.precision <= 0)
+            break;
+        struct estimate_widest widest = estimate_widest(experiments);
+        if (widest.share > request->seeds.precision)
+            wanted = seeds_wanted(seeds, widest.share / request->seeds.precision, request->seeds.runs);
+        g_free(widest.path);
+    }
+    if (seeds == 0)
+        return NULL;
+    experiments_judge(experiments, wanted, began_us);
+    return g_steal_pointer(&experiments);
+}
+
+struct experiment *experiment_run(const struct scenario *scenario, guint64 seed, guint64 runs, guint jobs,
+                                  gboolean quiet)
+{
+    g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
+    g_ptr_array_add(scenarios, (gpointer)(guintptr)scenario);
+    g_autoptr(GPtrArray) experiments = experiments_run(scenarios, seed, runs, jobs, quiet);
+    return experiments == NULL ? NULL : g_ptr_array_steal_index(experiments, 0);
+}

@@ -1,0 +1,64 @@
+/* The member `harm` of a summary, a variant, a point, a winner or a replay (analysis/text/severity.h). */
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "analysis/text/severity.h"
+#include "commands/study/experiment/estimate.h"
+#include "sim/world/models.h"
+
+static double value_of_run(const void *run, const char *path)
+{
+    return result_value(run, path);
+}
+
+double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind)
+{
+    if (models[scenario->model].facts.keeps_messages && harm_kinds[kind].severity == SEVERITY_UNFINISHED)
+        return 0; /* a journal has no consumers */
+    if (!scenario->has_logs && &harm_kinds[kind] == harm_kind_named("erased"))
+        return 0;
+    return harm_amount(&harm_kinds[kind], value_of_run, run);
+}
+
+/* The longest wait of a message, if the outage is a series of much shorter waits that all ended well. Otherwise NAN. */
+static double slow_service(const struct experiment *experiment, const struct harm_kind *kind, double outage)
+{
+    bool delivery = kind == harm_kind_named("delivery_outage");
+    double slowest = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        double wait = result_value(run, delivery ? "latency.delivery.max" : "latency.confirm.max");
+        if (isnan(wait) || result_value(run, "messages.missing") > 0 || result_value(run, "error_rate.publish") > 0)
+            return NAN;
+        slowest = fmax(slowest, wait);
+    }
+    return (delivery || kind == harm_kind_named("publish_outage")) && outage > 4 * slowest ? slowest : NAN;
+}
+
+void harm_json(struct json *json, const struct experiment *experiment)
+{
+    guint runs = experiment->results->len;
+    g_autofree double *values = g_new(double, runs + 1);
+    json_open(json, "harm", '{');
+    for (size_t kind = 0; kind < HARM_KINDS; kind++) {
+        guint count = 0, hits = 0;
+        for (guint i = 0; i < runs; i++) {
+            values[count] = run_harm(experiment->scenario, experiment->results->pdata[i], kind);
+            hits += values[count] > 0;
+            count += isnan(values[count]) ? 0 : 1;
+        }
+        if (hits == 0 && count > 0)
+            continue;
+        struct interval mean = statistics_mean(values, count, REPORT_CONFIDENCE);
+        json_open(json, harm_kinds[kind].key, '{');
+        json_unsigned(json, "hits", hits);
+        json_unsigned(json, "runs", count);
+        json_number(json, "mean", mean.centre);
+        json_number(json, "half_width", mean.half_width);
+        double slowest = slow_service(experiment, &harm_kinds[kind], mean.centre);
+        if (!isnan(slowest))
+            json_number(json, "slow_service", slowest);
+        json_close(json, '}');
+    }
+    json_close(json, '}');
+}

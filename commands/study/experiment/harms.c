@@ -1,0 +1,195 @@
+/* The faults and the harms of a run, and the same harm in a repetition. */
+#include <math.h>
+
+#include "analysis/measures/timeline.h"
+#include "analysis/text/severity.h"
+#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/proof.h"
+#include "models/base/units.h"
+
+#define LOSS_GAP_NS NS_PER_S /* lost messages that were due within this time belong to the same loss */
+enum { HARMS_OF_KIND_MAX = 20 };
+
+/* An occurrence has several spans if it is over at once for each target, or hits its nodes in ascending order. */
+static bool span_continues(const struct scenario *scenario, const struct fault_span *span,
+                           const struct fault_span *previous)
+{
+    return span->begin_ns == previous->begin_ns ||
+           (scenario->faults[span->fault].kind->in_turn && span->targets[0].actor > previous->targets[0].actor);
+}
+
+GArray *occurrences_of(const struct scenario *scenario, const struct measures *measures)
+{
+    struct latest {
+        const struct fault_span *span;
+        guint occurrence;
+    };
+    g_autofree struct latest *by_fault = g_new0(struct latest, scenario->fault_count);
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct occurrence));
+    for (guint i = 0; i < measures->fault_spans->len; i++) {
+        const struct fault_span *span = &g_array_index(measures->fault_spans, struct fault_span, i);
+        struct latest *latest = &by_fault[span->fault];
+        if (latest->span == NULL || !span_continues(scenario, span, latest->span)) {
+            struct occurrence first = {.fault = span->fault, .begin_ns = span->begin_ns};
+            latest->occurrence = all->len;
+            g_array_append_val(all, first);
+        }
+        latest->span = span;
+        g_array_index(all, struct occurrence, latest->occurrence).end_ns = span->end_ns;
+    }
+    return all;
+}
+
+static gint lost_order(gconstpointer a, gconstpointer b)
+{
+    const struct lost_message *one = a, *other = b;
+    if (one->queue != other->queue)
+        return one->queue < other->queue ? -1 : 1;
+    return one->due_ns < other->due_ns ? -1 : one->due_ns > other->due_ns;
+}
+
+static void losses_add(GArray *harms, const struct scenario *scenario, const struct measures *measures)
+{
+    g_autoptr(GArray) lost = g_array_copy(measures->lost);
+    struct harm *loss = NULL;
+    g_array_sort(lost, lost_order);
+    for (guint i = 0; i < lost->len; i++) {
+        const struct lost_message *message = &g_array_index(lost, struct lost_message, i);
+        if (message->queue >= scenario->queue_count)
+            break;
+        if (loss == NULL || loss->queue != message->queue || message->due_ns - loss->end_ns > LOSS_GAP_NS) {
+            struct harm first = {.kind = HARM_LOSS, .queue = message->queue, .start_ns = message->due_ns};
+            g_array_append_val(harms, first);
+            loss = &g_array_index(harms, struct harm, harms->len - 1);
+        }
+        loss->end_ns = message->due_ns;
+        loss->amount++;
+    }
+}
+
+/* The worst kind comes first. */
+static void messages_add(GArray *harms, const struct scenario *scenario, const struct run_result *run)
+{
+    for (size_t row = 0; row < HARM_KINDS && run->measures->fault_spans->len > 0; row++) {
+        const struct harm_kind *kind = &harm_kinds[row];
+        double amount = run_harm(scenario, run, row);
+        if (kind == harm_kind_named("lost") || kind->severity == SEVERITY_UNAVAILABLE || !(amount > 0))
+            continue;
+        g_autofree char *path = g_strconcat("messages.", kind->key, NULL);
+        const struct witness *first = measures_witness(run->measures, path);
+        int64_t at_ns = first != NULL ? first->time_ns : 0;
+        struct harm harm = {
+            .kind = HARM_MESSAGES, .row = row, .start_ns = at_ns, .end_ns = at_ns, .amount = (int64_t)amount};
+        g_array_append_val(harms, harm);
+    }
+}
+
+static void outages_add(GArray *harms, const struct scenario *scenario, const struct measures *measures,
+                        enum harm_scope kind)
+{
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        const GArray *outages = measures_outages(measures, queue, kind == HARM_DELIVERY);
+        if (outages->len == 0 || (kind == HARM_DELIVERY && !queue_has_consumers(scenario, queue)))
+            continue;
+        for (guint i = 0; i < outages->len; i++) {
+            const struct outage *outage = &g_array_index(outages, struct outage, i);
+            struct harm harm = {.kind = kind,
+                                .queue = queue,
+                                .start_ns = outage->start_ns,
+                                .end_ns = outage->end_ns,
+                                .amount = outage->end_ns - outage->start_ns};
+            g_array_append_val(harms, harm);
+        }
+    }
+}
+
+static gint larger_first(gconstpointer a, gconstpointer b)
+{
+    const struct harm *one = a, *other = b;
+    return one->amount > other->amount ? -1 : one->amount < other->amount;
+}
+
+GArray *harms_of(const struct scenario *scenario, const struct run_result *run)
+{
+    const struct measures *measures = run->measures;
+    GArray *harms = g_array_new(FALSE, FALSE, sizeof(struct harm));
+    guint largest = 0;
+    for (enum harm_scope kind = HARM_LOSS; kind <= HARM_DELIVERY; kind++) {
+        g_autoptr(GArray) found = g_array_new(FALSE, FALSE, sizeof(struct harm));
+        if (kind == HARM_MESSAGES) {
+            messages_add(found, scenario, run);
+            g_array_insert_vals(harms, largest, found->data, found->len);
+            largest += found->len;
+            continue;
+        }
+        if (kind == HARM_LOSS)
+            losses_add(found, scenario, measures);
+        else
+            outages_add(found, scenario, measures, kind);
+        g_array_sort(found, larger_first);
+        for (guint i = 0; i < MIN(found->len, HARMS_OF_KIND_MAX); i++)
+            g_array_insert_vals(harms, i == 0 ? largest++ : harms->len, &g_array_index(found, struct harm, i), 1);
+    }
+    return harms;
+}
+
+int64_t harm_amount_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run)
+{
+    const struct measures *measures = run->measures;
+    int64_t amount = 0;
+    if (harm->kind == HARM_MESSAGES)
+        return (int64_t)fmin(run_harm(scenario, run, harm->row), (double)harm->amount);
+    if (harm->kind == HARM_LOSS) {
+        for (guint i = 0; i < measures->lost->len; i++) {
+            const struct lost_message *message = &g_array_index(measures->lost, struct lost_message, i);
+            amount += message->queue == harm->queue && message->due_ns >= harm->start_ns - LOSS_GAP_NS &&
+                      message->due_ns <= harm->end_ns + LOSS_GAP_NS;
+        }
+        return MIN(amount, harm->amount);
+    }
+    const GArray *outages = measures_outages(measures, harm->queue, harm->kind == HARM_DELIVERY);
+    for (guint i = 0; i < outages->len; i++) {
+        const struct outage *outage = &g_array_index(outages, struct outage, i);
+        amount += MAX(MIN(outage->end_ns, harm->end_ns) - MAX(outage->start_ns, harm->start_ns), 0);
+    }
+    return outages->len < OUTAGES_LISTED || amount == harm->amount ? amount : AMOUNT_UNKNOWN;
+}
+
+struct reach harm_reach_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run)
+{
+    bool delivery = harm->kind == HARM_DELIVERY;
+    const GArray *outages = measures_outages(run->measures, harm->queue, delivery);
+    g_autofree char *path =
+        queue_measure_path(scenario, harm->queue, delivery ? "messages.delivered" : "messages.acknowledged");
+    struct reach reach = {.served = result_value(run, path)};
+    for (guint i = 0; i < outages->len; i++) {
+        const struct outage *outage = &g_array_index(outages, struct outage, i);
+        if (outage->start_ns < harm->end_ns && outage->end_ns > harm->start_ns)
+            reach.end_ns = outage->end_ns;
+    }
+    reach.endless = reach.end_ns >= run->totals.simulated_ns;
+    return reach;
+}
+
+/* A message can be lost long after it was due. A wait counts for an outage once it has lasted long enough. */
+int64_t harm_settled_ns(const struct harm *harm, const struct scenario *scenario)
+{
+    if (!harm_is_period(harm))
+        return NS_NEVER;
+    int64_t behind_consumers_ns = harm->kind == HARM_DELIVERY ? scenario->deadline_ns + 1 : 0;
+    return ns_later(harm->end_ns, MAX(outage_min_length_ns(scenario, harm->queue), behind_consumers_ns));
+}
+
+double harm_busy_share(const struct harm *harm, const struct scenario *scenario, const struct busy_times *busy)
+{
+    int64_t period_ns = busy_period_ns(scenario), first = (harm->start_ns + period_ns - 1) / period_ns;
+    int64_t end = MIN(harm->end_ns / period_ns, BUSY_PERIODS);
+    double worked_ns = 0, available_ns = 0;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        for (int64_t period = first; period < end && scenario->consumers[group].queue == harm->queue; period++) {
+            worked_ns += (double)busy[group].ns[period];
+            available_ns += (double)period_ns * scenario->consumers[group].count;
+        }
+    return available_ns > 0 ? worked_ns / available_ns : NAN;
+}

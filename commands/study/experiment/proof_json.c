@@ -1,0 +1,89 @@
+/* The member `summary.proof` of result.json. */
+#include "analysis/measures/timeline.h"
+#include "analysis/result/json.h"
+#include "analysis/text/severity.h"
+#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/proof.h"
+#include "models/base/units.h"
+
+static double seconds(int64_t ns)
+{
+    return (double)ns / (double)NS_PER_S;
+}
+
+/* An occurrence with several spans is named without targets. */
+static void occurrence_json(struct json *json, const char *key, const struct experiment *experiment, guint index)
+{
+    const struct occurrence *occurrence = &g_array_index(experiment->proof->occurrences, struct occurrence, index);
+    const GArray *spans = experiment->proof->run->measures->fault_spans;
+    const struct fault_span *only = NULL;
+    guint count = 0;
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        if (span->fault == occurrence->fault && span->begin_ns >= occurrence->begin_ns &&
+            span->end_ns <= occurrence->end_ns)
+            only = count++ == 0 ? span : NULL;
+    }
+    g_autofree char *text = span_text(experiment, occurrence->fault, only);
+    json_open(json, key, '{');
+    json_string(json, "name", experiment->scenario->faults[occurrence->fault].name);
+    json_string(json, "fault", text);
+    json_number(json, "start", seconds(occurrence->begin_ns));
+    json_close(json, '}');
+}
+
+static void finding_json(struct json *json, const struct experiment *experiment, const struct harm *harm)
+{
+    static const char *const resources[RESOURCES] = {"consumers", "cpu", "disk", "network"};
+    json_number(json, "remaining", harm_is_period(harm) ? seconds(harm->remaining) : (double)harm->remaining);
+    json_open(json, "faults", '[');
+    for (guint i = 0; i < harm->faults->len; i++)
+        occurrence_json(json, NULL, experiment, g_array_index(harm->faults, guint, i));
+    json_close(json, ']');
+    if (harm->aggravating != 0) {
+        occurrence_json(json, "aggravating", experiment, harm->aggravating - 1);
+        json_number(json, "milder", harm_is_period(harm) ? seconds(harm->milder) : (double)harm->milder);
+    }
+    json_open(json, "too_slow", '[');
+    for (uint32_t resource = 0; resource < RESOURCES; resource++)
+        if ((harm->resources >> resource & 1) != 0)
+            json_string(json, NULL, resources[resource]);
+    json_close(json, ']');
+    json_number(json, "busy", harm->busy);
+}
+
+void proof_json(struct json *json, const struct experiment *experiment)
+{
+    static const char *const kinds[] = {[HARM_LOSS] = "loss", [HARM_PUBLISH] = "publish", [HARM_DELIVERY] = "delivery"};
+    static const char *const findings[] = {[FINDING_UNPROVED] = "unproved",
+                                           [FINDING_NO_FAULT] = "no-fault",
+                                           [FINDING_NEEDED] = "needed",
+                                           [FINDING_EACH] = "each",
+                                           [FINDING_PARTS] = "parts"};
+    const struct proof *proof = experiment->proof;
+    if (proof == NULL)
+        return;
+    json_open(json, "proof", '{');
+    json_unsigned(json, "seed", proof->run->seed);
+    json_unsigned(json, "repetitions", proof->repetitions);
+    json_unsigned(json, "events", proof->events);
+    json_open(json, "harms", '[');
+    for (guint i = 0; i < proof->harms->len; i++) {
+        const struct harm *harm = &g_array_index(proof->harms, struct harm, i);
+        json_open(json, NULL, '{');
+        json_string(json, "of", harm->kind == HARM_MESSAGES ? harm_kinds[harm->row].key : kinds[harm->kind]);
+        if (harm->kind != HARM_MESSAGES) {
+            json_string(json, "queue", experiment->scenario->queues[harm->queue].name);
+            json_number(json, "start", seconds(harm->start_ns));
+            json_number(json, "end", seconds(harm->end_ns));
+        }
+        json_number(json, "amount", harm_is_period(harm) ? seconds(harm->amount) : (double)harm->amount);
+        json_unsigned(json, "suspects", harm->suspects);
+        json_string(json, "finding", findings[harm->finding]);
+        if (harm->finding != FINDING_UNPROVED)
+            finding_json(json, experiment, harm);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    json_close(json, '}');
+}

@@ -1,0 +1,252 @@
+/* A record is a list of hexadecimal 64-bit words, each followed by a space. Structs without pointers are stored as they
+ * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length. */
+#include "commands/study/experiment/run_record.h"
+
+#include <string.h>
+
+#include "analysis/measures/timeline.h"
+#include "models/base/bits.h"
+
+#define WORD_BYTES sizeof(guint64)
+
+/* ---- writing ---- */
+
+/* With printf(), a record would cost as much as a short run. */
+static void word_put(GString *text, guint64 word)
+{
+    for (int shift = (63 - __builtin_clzll(word | 1)) / 4 * 4; shift >= 0; shift -= 4)
+        g_string_append_c(text, "0123456789abcdef"[word >> shift & 15]);
+    g_string_append_c(text, ' ');
+}
+
+static void bytes_put(GString *text, const void *bytes, size_t count)
+{
+    for (size_t at = 0; at < count; at += WORD_BYTES) {
+        guint64 word = 0;
+        memcpy(&word, (const char *)bytes + at, MIN(WORD_BYTES, count - at));
+        word_put(text, word);
+    }
+}
+
+static void string_put(GString *text, const char *string)
+{
+    size_t length = string != NULL ? strlen(string) : 0;
+    word_put(text, length);
+    bytes_put(text, string, length);
+}
+
+static void array_put(GString *text, GArray *array)
+{
+    word_put(text, array != NULL ? array->len : 0);
+    if (array != NULL)
+        bytes_put(text, array->data, (size_t)array->len * g_array_get_element_size(array));
+}
+
+static void outages_put(GString *text, const struct outages *outages)
+{
+    word_put(text, outages->queue);
+    word_put(text, outages->delivery);
+    word_put(text, outages->list->len);
+    for (guint i = 0; i < outages->list->len; i++) {
+        struct outage outage = g_array_index(outages->list, struct outage, i);
+        string_put(text, outage.cause);
+        outage.cause = NULL;
+        bytes_put(text, &outage, sizeof outage);
+    }
+}
+
+static void measures_put(GString *text, const struct measures *measures, const struct scenario *scenario)
+{
+    bytes_put(text, measures->values, measures_count(measures) * sizeof *measures->values);
+    bytes_put(text, measures->lost_from, (scenario->queue_count + 1) * sizeof *measures->lost_from);
+    array_put(text, measures->fault_spans);
+    array_put(text, measures->downtimes);
+    word_put(text, measures->lists->len);
+    for (guint i = 0; i < measures->lists->len; i++) {
+        const struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
+        string_put(text, entries->path);
+        array_put(text, entries->values);
+    }
+    word_put(text, measures->outages->len);
+    for (guint i = 0; i < measures->outages->len; i++)
+        outages_put(text, &g_array_index(measures->outages, struct outages, i));
+}
+
+char *run_record_text(const struct experiment *experiment, const struct run_result *result)
+{
+    GString *text = g_string_new(NULL);
+    bytes_put(text, &result->totals, sizeof result->totals);
+    word_put(text, result->breached);
+    bytes_put(text, result->breaches, bits_count(result->breached) * sizeof *result->breaches);
+    bytes_put(text, result->faults, experiment->scenario->fault_count * sizeof *result->faults);
+    string_put(text, result->failure);
+    word_put(text, (guint64)result->broken);
+    word_put(text, (guint64)result->wall_us);
+    measures_put(text, result->measures, experiment->scenario);
+    return g_string_free(text, FALSE);
+}
+
+/* ---- reading ---- */
+
+struct reader {
+    const char *at, *end;
+    gboolean bad; /* from then on, all words are 0 */
+};
+
+static guint64 word_take(struct reader *reader)
+{
+    const char *after = reader->at;
+    guint64 word = 0;
+    for (; g_ascii_isxdigit(*after); after++) /* strtoull() is too slow for a merge */
+        word = word << 4 | (guint64)((*after & 15) + 9 * (*after >> 6));
+    reader->bad = reader->bad || after == reader->at || *after != ' ';
+    if (reader->bad)
+        return 0;
+    reader->at = after + 1;
+    return word;
+}
+
+/* A number of items, for which the rest of the text must be long enough. */
+static guint count_take(struct reader *reader, size_t item_bytes)
+{
+    guint64 count = word_take(reader);
+    reader->bad = reader->bad || count > (guint64)(reader->end - reader->at) * WORD_BYTES / item_bytes;
+    return reader->bad ? 0 : (guint)count;
+}
+
+static void bytes_take(struct reader *reader, void *ret_bytes, size_t count)
+{
+    for (size_t at = 0; at < count; at += WORD_BYTES) {
+        guint64 word = word_take(reader);
+        memcpy((char *)ret_bytes + at, &word, MIN(WORD_BYTES, count - at));
+    }
+}
+
+/* The allocation ends with an additional zero byte. */
+static void *block_take(struct reader *reader, size_t bytes)
+{
+    void *block = g_malloc0(bytes + 1);
+    bytes_take(reader, block, bytes);
+    return block;
+}
+
+static char *string_take(struct reader *reader)
+{
+    return block_take(reader, count_take(reader, 1));
+}
+
+static GArray *array_take(struct reader *reader, guint item_bytes)
+{
+    GArray *array = g_array_set_size(g_array_new(FALSE, FALSE, item_bytes), count_take(reader, item_bytes));
+    bytes_take(reader, array->data, (size_t)array->len * item_bytes);
+    return array;
+}
+
+/* An outage does not own the name of its cause. */
+static const char *cause_take(struct reader *reader, const struct scenario *scenario)
+{
+    g_autofree char *name = string_take(reader);
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        if (g_str_equal(scenario->faults[i].name, name))
+            return scenario->faults[i].name;
+    reader->bad = reader->bad || !g_str_equal(name, "none");
+    return "none";
+}
+
+static struct outages outages_take(struct reader *reader, const struct scenario *scenario)
+{
+    struct outages outages = {.list = g_array_new(FALSE, FALSE, sizeof(struct outage))};
+    outages.queue = (uint32_t)word_take(reader);
+    outages.delivery = word_take(reader) != 0;
+    for (guint left = count_take(reader, sizeof(struct outage)); left > 0; left--) {
+        const char *cause = cause_take(reader, scenario);
+        struct outage outage;
+        bytes_take(reader, &outage, sizeof outage);
+        outage.cause = cause;
+        g_array_append_val(outages.list, outage);
+    }
+    return outages;
+}
+
+static void entries_clear(void *entries)
+{
+    g_free(((struct measure_entries *)entries)->path);
+    g_array_unref(((struct measure_entries *)entries)->values);
+}
+
+static void outages_clear(void *outages)
+{
+    g_array_unref(((struct outages *)outages)->list);
+}
+
+static guint names_count(const struct measure_names *names)
+{
+    return measures_count(&(struct measures){.names = names, .values = &(double){0}});
+}
+
+static struct measures *measures_take(struct reader *reader, const struct experiment *experiment)
+{
+    struct measures *measures = g_new0(struct measures, 1);
+    measures->names = experiment->names;
+    measures->values = block_take(reader, names_count(experiment->names) * sizeof *measures->values);
+    measures->lost_from = block_take(reader, (experiment->scenario->queue_count + 1) * sizeof *measures->lost_from);
+    measures->fault_spans = array_take(reader, sizeof(struct fault_span));
+    measures->downtimes = array_take(reader, sizeof(struct downtime));
+    if (measures->downtimes->len == 0)
+        g_clear_pointer(&measures->downtimes, g_array_unref);
+    measures->lists = g_array_new(FALSE, FALSE, sizeof(struct measure_entries));
+    g_array_set_clear_func(measures->lists, entries_clear);
+    for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
+        struct measure_entries entries = {.path = string_take(reader)};
+        entries.values = array_take(reader, sizeof(double));
+        g_array_append_val(measures->lists, entries);
+    }
+    measures->outages = g_array_new(FALSE, FALSE, sizeof(struct outages));
+    g_array_set_clear_func(measures->outages, outages_clear);
+    for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
+        struct outages outages = outages_take(reader, experiment->scenario);
+        g_array_append_val(measures->outages, outages);
+    }
+    return measures;
+}
+
+/* Records come from other machines, and reports use these numbers as indexes. */
+static gboolean indexes_fit(const struct experiment *experiment, const struct run_result *result)
+{
+    const struct scenario *scenario = experiment->scenario;
+    const struct measures *measures = result->measures;
+    gboolean fit = (guint64)(result->breached | result->totals.violated) >> PROPERTY_COUNT == 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        fit =
+            fit && result->faults[i].reason <= SKIP_UNUSED && result->faults[i].actor < experiment->shape->actor_count;
+    for (guint i = 0; i < measures->fault_spans->len; i++)
+        fit = fit && g_array_index(measures->fault_spans, struct fault_span, i).fault < scenario->fault_count;
+    for (guint i = 0; measures->downtimes != NULL && i < measures->downtimes->len; i++)
+        fit = fit && g_array_index(measures->downtimes, struct downtime, i).queue < scenario->queue_count;
+    for (guint i = 0; i < measures->outages->len; i++) {
+        uint32_t queue = g_array_index(measures->outages, struct outages, i).queue;
+        fit = fit && (queue <= scenario->queue_count || queue == OUTAGES_OF_ALL);
+    }
+    return fit;
+}
+
+struct run_result *run_record_read(struct experiment *experiment, guint64 seed, const char *text)
+{
+    experiment_name_measures(experiment);
+    struct reader reader = {.at = text, .end = text + strlen(text)};
+    struct run_result *result = g_new0(struct run_result, 1);
+    result->seed = seed;
+    bytes_take(&reader, &result->totals, sizeof result->totals);
+    result->breached = (uint32_t)word_take(&reader);
+    result->breaches = block_take(&reader, bits_count(result->breached) * sizeof *result->breaches);
+    result->faults = block_take(&reader, experiment->scenario->fault_count * sizeof *result->faults);
+    result->failure = string_take(&reader);
+    if (*result->failure == '\0')
+        g_clear_pointer(&result->failure, g_free);
+    result->broken = word_take(&reader) != 0;
+    result->wall_us = (gint64)word_take(&reader);
+    result->measures = measures_take(&reader, experiment);
+    if (reader.bad || reader.at != reader.end || !indexes_fit(experiment, result))
+        g_clear_pointer(&result, run_result_free);
+    return result;
+}

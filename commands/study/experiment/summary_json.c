@@ -1,0 +1,137 @@
+/* The `summary` in the result.json of a run, which covers all its seeds (analysis/result/summary.h). */
+#include <math.h>
+
+#include "analysis/result/door.h"
+#include "analysis/result/json.h"
+#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/experiment_json.h"
+#include "models/base/units.h"
+#include "sim/world/models.h"
+
+static double seconds(int64_t ns)
+{
+    return (double)ns / (double)NS_PER_S;
+}
+
+bool scenario_has_headers(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->exchange_count; i++)
+        if (scenario->exchanges[i].type == EXCHANGE_HEADERS)
+            return true;
+    return false;
+}
+
+char *queue_measure_path(const struct scenario *scenario, uint32_t queue, const char *measure)
+{
+    g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+    return g_strconcat(subject, ".", measure, NULL);
+}
+
+/* The facts of the scenario that a reader needs to interpret the measures. */
+static void settings_json(struct json *json, const struct scenario *scenario)
+{
+    bool fans_out = false;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        fans_out = fans_out || scenario->producers[i].further_count > 0;
+    json_open(json, "settings", '{');
+    json_number(json, "deadline", seconds(scenario->deadline_ns));
+    json_number(json, "window", seconds(scenario->window_ns));
+    json_number(json, "threshold", scenario->threshold_ppm / 1e6);
+    json_number(json, "warm_up", seconds(scenario->warm_up_ns));
+    json_bool(json, "keeps_messages", models[scenario->model].facts.keeps_messages);
+    json_bool(json, "dead_letters", scenario->has_dead_letters);
+    json_bool(json, "routes_by_headers", scenario_has_headers(scenario));
+    json_bool(json, "fans_out", fans_out);
+    if (scenario->has_logs)
+        json_bool(json, "logs", true);
+    json_close(json, '}');
+}
+
+static void differing_json(struct json *json, const GPtrArray *results)
+{
+    const struct measures *first = ((const struct run_result *)results->pdata[0])->measures;
+    guint count = results->len > 1 ? measures_count(first) : 0;
+    g_autofree struct over_runs *over = g_new0(struct over_runs, count + 1);
+    for (guint run = 0; run < results->len; run++) {
+        const struct run_result *result = results->pdata[run];
+        for (guint i = 0; i < count; i++)
+            over_runs_add(&over[i], result->seed, measures_at(result->measures, i).value);
+    }
+    json_open(json, "measures", '{');
+    for (guint i = 0; i < count; i++)
+        if (over_runs_differ(&over[i]))
+            over_runs_json(json, measures_at(first, i).path, &over[i]);
+    json_close(json, '}');
+}
+
+struct backlog {
+    const struct run_result *run;
+    uint32_t queue;
+    double messages, since_s, gone_s; /* INFINITY: it stayed */
+};
+
+/* Keeps the backlog that was gone last. One that is gone within a window is ordinary queueing. A busy log always has
+ * messages on their way to a member, so there a message must also have waited that long. */
+static void backlogs_offer(const struct experiment *experiment, uint32_t queue, struct backlog *last)
+{
+    const struct scenario *scenario = experiment->scenario;
+    g_autofree char *length = queue_measure_path(scenario, queue, "length_max");
+    g_autofree char *since = queue_measure_path(scenario, queue, "backlog_since");
+    g_autofree char *gone = queue_measure_path(scenario, queue, "backlog_gone");
+    g_autofree char *slowest = queue_measure_path(scenario, queue, "latency.delivery.max");
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        struct backlog backlog = {run, queue, result_value(run, length), result_value(run, since),
+                                  fmin(result_value(run, gone), INFINITY)};
+        bool flows = scenario->queues[queue].is_log && isfinite(backlog.gone_s) &&
+                     result_value(run, slowest) <= seconds(scenario->window_ns);
+        if (!flows && backlog.gone_s - backlog.since_s > seconds(scenario->window_ns) && backlog.messages > 1 &&
+            backlog.gone_s > last->gone_s)
+            *last = backlog;
+    }
+}
+
+static void backlog_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    struct backlog last = {0};
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        backlogs_offer(experiment, scenario->consumers[i].queue, &last);
+    if (last.run == NULL)
+        return;
+    json_open(json, "backlog", '{');
+    json_string(json, "queue", scenario->queues[last.queue].name);
+    json_unsigned(json, "seed", last.run->seed);
+    json_number(json, "length", last.messages);
+    json_number(json, "since", last.since_s);
+    json_number(json, "gone", last.gone_s);
+    json_close(json, '}');
+}
+
+static void tests_json(struct json *json, const GPtrArray *results)
+{
+    json_open(json, "tests", '{');
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+        guint64 tests = 0;
+        for (guint i = 0; i < results->len; i++)
+            tests += ((const struct run_result *)results->pdata[i])->totals.exercised[property];
+        json_unsigned(json, property_name((enum property)property), tests);
+    }
+    json_close(json, '}');
+}
+
+void summary_json(struct json *json, const struct experiment *experiment)
+{
+    json_open(json, "summary", '{');
+    json_unsigned(json, "runs", experiment->results->len);
+    json_unsigned(json, "first_seed", ((const struct run_result *)experiment->results->pdata[0])->seed);
+    settings_json(json, experiment->scenario);
+    harm_json(json, experiment);
+    outages_json(json, experiment);
+    proof_json(json, experiment);
+    faults_json(json, experiment);
+    backlog_json(json, experiment);
+    tests_json(json, experiment->results);
+    differing_json(json, experiment->results);
+    json_close(json, '}');
+}

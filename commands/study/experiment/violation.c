@@ -1,0 +1,81 @@
+#include "commands/study/experiment/violation.h"
+
+#include "models/base/units.h"
+
+/* A path quotes a name with unusual characters. */
+static const struct witness *queue_witness(const struct measures *measures, const char *queue, const char *measure)
+{
+    g_autofree char *plain = g_strdup_printf("queues.%s.messages.%s", queue, measure);
+    g_autofree char *quoted = g_strdup_printf("queues.\"%s\".messages.%s", queue, measure);
+    const struct witness *witness = measures_witness(measures, quoted);
+    return witness != NULL ? witness : measures_witness(measures, plain);
+}
+
+static struct breach loss_of_analysis(const struct experiment *experiment, const struct measures *measures)
+{
+    static const char *const measure_names[] = {"lost", "unprocessed"};
+    uint16_t queue = 0;
+    while ((experiment->shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) == 0 ||
+           measures->lost_from[queue] == 0)
+        queue++;
+    struct breach breach = {.time_ns = NS_NEVER, .violations = measures->lost_from[queue]};
+    for (size_t i = 0; i < G_N_ELEMENTS(measure_names) && measures->witnesses != NULL; i++) {
+        const struct witness *witness =
+            queue_witness(measures, experiment->scenario->queues[queue].name, measure_names[i]);
+        if (witness != NULL && breach.message.sequence == 0)
+            breach.message = witness->message;
+    }
+    breach.message.route = queue;
+    bool erased = breach.message.sequence == 0 && measures_get(measures, "messages.erased").value > 0;
+    breach.mismatch = (struct mismatch){.kind = erased ? MISMATCH_ERASED : MISMATCH_NEVER_PROCESSED,
+                                        .message = message_key(&breach.message),
+                                        .queue = queue};
+    return breach;
+}
+
+struct breach violation_first(const struct experiment *experiment, const struct run_result *result,
+                              enum property property)
+{
+    if (property == PROPERTY_DURABILITY && (result->totals.violated >> property & 1) == 0 &&
+        run_lost_promised(experiment, result))
+        return loss_of_analysis(experiment, result->measures);
+    return *run_breach(result, property);
+}
+
+static bool subject_has_client(const struct world_shape *shape, const struct message *subject)
+{
+    return subject->producer >= shape->node_count && subject->producer < shape->actor_count;
+}
+
+char *violation_subject(const struct world_shape *shape, const struct message *subject)
+{
+    GString *text = g_string_new(NULL);
+    if (subject_has_client(shape, subject)) {
+        const struct shape_actor *client = &shape->actors[subject->producer];
+        if (subject->sequence != 0)
+            g_string_printf(text, "message %s/%" G_GUINT64_FORMAT, client->name, subject->sequence);
+        else
+            g_string_printf(text, "%s %s", client->kind == CLIENT_PRODUCER ? "producer" : "consumer", client->name);
+    }
+    if (subject->route < shape->scenario->queue_count)
+        g_string_append_printf(text, "%squeue %s", text->len > 0 ? ", " : "",
+                               shape->scenario->queues[subject->route].name);
+    return g_string_free(text, FALSE);
+}
+
+const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
+{
+    const struct run_result *first = experiment->results->pdata[0];
+    if (result->verdict != EXPECTATION_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
+        return NULL;
+    const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
+    return measures_witness(run->measures, result->expectation->path);
+}
+
+char *report_message(const struct experiment *experiment, const struct message *message)
+{
+    if (message->sequence == 0 || message->producer >= experiment->shape->actor_count)
+        return NULL;
+    return g_strdup_printf("%s/%" G_GUINT64_FORMAT, experiment->shape->actors[message->producer].name,
+                           message->sequence);
+}

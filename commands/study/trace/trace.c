@@ -1,0 +1,545 @@
+#include "commands/study/trace/trace.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/story/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/trace/fate.h"
+#include "commands/study/trace/listed.h"
+#include "models/base/units.h"
+#include "sim/run/simulator.h"
+#include "sim/world/guest.h"
+
+/* ---- selecting events ---- */
+
+/* Bits of nodes. */
+struct copies {
+    uint32_t had;     /* have the message, or had it when they stopped */
+    uint32_t written; /* have it on disk */
+    uint32_t memory;  /* had it only in memory when they stopped */
+    uint32_t removed;
+    bool stored;  /* a node had the message at any time */
+    bool entered; /* ... or it was published to this queue */
+};
+
+/* The value of the event of its loss. */
+static uint64_t copies_reason(const struct copies *copies)
+{
+    if (copies->had == 0 && !copies->stored)
+        return LOST_NEVER_STORED;
+    if (copies->had == 0)
+        return copies->removed != 0 ? copies->removed | LOST_REMOVED : 0;
+    return copies->had | ((copies->had & ~copies->memory) == 0 ? LOST_MEMORY : 0);
+}
+
+struct selection {
+    const struct world_shape *shape;
+    const struct trace_filter *filter;
+    const struct trace_listener *listener;
+    bool blind;            /* the copies on nodes are unknown */
+    bool settled;          /* MESSAGE: it was delivered, removed or lost */
+    bool began;            /* the first event was selected */
+    struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
+    uint32_t broken;       /* CLUSTER: bits of the properties whose first breach was told */
+    GArray *earlier;       /* before that: struct event with a lasting effect */
+    GArray *waiting;       /* MESSAGE: struct event that belong to the story if the message has another event */
+    struct copies *copies; /* of the message, by queue */
+    uint32_t leaders;      /* bit for each node that leads its queue */
+    GHashTable *holders;   /* MESSAGE: consumers with `ack: auto` that have received it, and not processed it */
+};
+
+static bool actor_is_named(const struct world_shape *shape, uint32_t actor, char **only)
+{
+    if (only == NULL || actor >= shape->actor_count)
+        return only == NULL;
+    const char *name = shape->actors[actor].name;
+    const char *dot = strrchr(name, '.');
+    for (guint i = 0; only[i] != NULL; i++)
+        if (strcmp(only[i], name) == 0 ||
+            (dot != NULL && strlen(only[i]) == (size_t)(dot - name) && strncmp(only[i], name, strlen(only[i])) == 0))
+            return true;
+    return false;
+}
+
+/* Its dead letters can enter further queues. */
+static bool message_enters(const struct selection *selection, uint32_t queue)
+{
+    return queue < scenario_queue_total(selection->shape->scenario) && selection->copies[queue].entered;
+}
+
+/* Whether a partition or a group belongs to the log of the message. */
+static bool message_has_topic(const struct selection *selection, uint32_t queue)
+{
+    const struct world_shape *shape = selection->shape;
+    uint32_t own = shape->scenario->producers[shape->actors[selection->filter->message.producer].group].queue;
+    return scenario_role(shape->scenario, queue) != TOPIC_NONE && scenario_topic(shape->scenario, queue) == own;
+}
+
+/* Nodes, the producer of the message, and the consumers of its queues. */
+static bool actor_matters(const struct selection *selection, uint32_t actor)
+{
+    const struct world_shape *shape = selection->shape;
+    if (actor >= shape->actor_count || shape_is_node(shape, actor) || actor == selection->filter->message.producer)
+        return actor < shape->actor_count;
+    const struct shape_actor *client = &shape->actors[actor];
+    uint32_t queue = client->kind == CLIENT_CONSUMER ? shape->scenario->consumers[client->group].queue : UINT32_MAX;
+    return message_enters(selection, queue) || message_has_topic(selection, queue);
+}
+
+static bool is_between_nodes(const struct world_shape *shape, const struct event *event)
+{
+    return shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
+}
+
+/* Whether an event helps to understand what happened to the message. */
+static bool event_explains(struct selection *selection, const struct event *event)
+{
+    const struct world_shape *shape = selection->shape;
+    uint32_t node = event->actor < 32 ? UINT32_C(1) << event->actor : 0;
+    bool of_queue = message_enters(selection, event->queue), led = (selection->leaders & node) != 0;
+    switch (event->kind) {
+    case EVENT_KILLED:
+    case EVENT_LOST_POWER:
+    case EVENT_RESTARTED:
+    case EVENT_FAULT_BEGAN:
+    case EVENT_FAULT_ENDED:
+    case EVENT_ALARM:
+    case EVENT_ALARM_CLEARED:
+    case EVENT_CORRUPTED:
+    case EVENT_DAMAGE_FOUND:
+        return actor_matters(selection, event->actor) &&
+               (event->peer == UINT32_MAX || actor_matters(selection, event->peer));
+    case EVENT_ELECTED:
+    case EVENT_ACTIVATED:
+    case EVENT_CANCELLED:
+    case EVENT_FALL_BACK:
+    case EVENT_CAUGHT_UP:
+    case EVENT_LAGGING:
+    case EVENT_DOUBTED:
+    case EVENT_COMPLETE:
+    case EVENT_LOSS_REPORTED:
+    case EVENT_REPAIRED:
+    case EVENT_ASSIGNED:
+    case EVENT_OFFSET_RESET:
+    case EVENT_REVOKED:
+        return of_queue;
+    case EVENT_EXPELLED:
+    case EVENT_POLL_TIMEOUT:
+    case EVENT_SESSION_TIMEOUT:
+        return message_has_topic(selection, event->queue);
+    case EVENT_FOLLOWS: /* a leader steps down */
+    case EVENT_LEADERLESS:
+    case EVENT_CANDIDATE:
+        return of_queue && led;
+    case EVENT_DISCONNECTED:
+    case EVENT_SUSPECTED:
+    case EVENT_TRUSTED:
+        return is_between_nodes(shape, event);
+    case EVENT_FENCED:
+        return actor_matters(selection, event->peer);
+    case EVENT_CONTROLS:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* Connections of clients, fsyncs and commits are left out of the overview. */
+static bool event_is_of_cluster(const struct world_shape *shape, const struct event *event)
+{
+    if (event->kind == EVENT_CONNECTED || event->kind == EVENT_DISCONNECTED || event->kind == EVENT_SUSPECTED)
+        return is_between_nodes(shape, event);
+    return event->kind == EVENT_LOST || (event_rows[event->kind].about != ABOUT_MESSAGE &&
+                                         event->kind != EVENT_FSYNC_STARTED && event->kind != EVENT_COMMITTED);
+}
+
+/* The overview leaves out the start of the cluster. */
+static bool event_disturbs(const struct event *event)
+{
+    return event->kind == EVENT_LOST || event->kind == EVENT_BROKEN || event->kind == EVENT_KILLED ||
+           event->kind == EVENT_LOST_POWER || event->kind == EVENT_SUSPECTED || event->kind == EVENT_DISCONNECTED ||
+           event->kind == EVENT_FAULT_BEGAN || event->kind == EVENT_ALARM || event->kind == EVENT_FALL_BACK ||
+           event->kind == EVENT_CORRUPTED || event->kind == EVENT_LAGGING || event->kind == EVENT_EXPELLED ||
+           event->kind == EVENT_POLL_TIMEOUT || event->kind == EVENT_OFFSET_RESET;
+}
+
+static void losses_emit(struct selection *selection)
+{
+    if (selection->losses.lost > 0)
+        selection->listener->event(selection->listener->context, &selection->losses);
+    selection->losses.lost = 0;
+}
+
+/* Failures are kept for all nodes and clients. The overview tells the losses of a queue as one event, and only the
+ * first breach of any other property. */
+static void event_emit(struct selection *selection, const struct event *event)
+{
+    struct event *losses = &selection->losses;
+    if (event->kind != EVENT_LOST && event->kind != EVENT_BROKEN &&
+        !actor_is_named(selection->shape, event->actor, selection->filter->only))
+        return;
+    bool overview = selection->filter->scope == TRACE_CLUSTER, grouped = event->kind == EVENT_LOST && overview;
+    if (event->kind == EVENT_BROKEN && overview) {
+        if ((selection->broken >> event->value & 1) != 0)
+            return;
+        selection->broken |= UINT32_C(1) << event->value;
+    }
+    if (grouped && losses->lost > 0 && losses->queue == event->queue && losses->value == event->value) {
+        losses->lost += event->lost;
+        return;
+    }
+    losses_emit(selection);
+    if (grouped)
+        *losses = *event;
+    else
+        selection->listener->event(selection->listener->context, event);
+}
+
+static void events_emit(struct selection *selection, GArray *events)
+{
+    for (guint i = 0; i < events->len; i++)
+        event_emit(selection, &g_array_index(events, struct event, i));
+    g_array_set_size(events, 0);
+}
+
+/* ---- the nodes that have the message ---- */
+
+/* `own`: the event is about this copy of the message. */
+static void copies_note(struct copies *copies, const struct event *event, bool own)
+{
+    uint32_t node = event->actor < 32 ? UINT32_C(1) << event->actor : 0;
+    bool added = event->kind == EVENT_APPENDED || event->kind == EVENT_REPLICATED || event->kind == EVENT_RECOVERED;
+    if (own && added) {
+        copies->had |= node;
+        copies->stored = copies->entered = true;
+        copies->memory &= ~node;
+        copies->written = event->kind == EVENT_RECOVERED ? copies->written | node : copies->written & ~node;
+    }
+    if (own && event->kind == EVENT_WRITTEN)
+        copies->written |= node;
+    if (own && (event_removes(event) || event->kind == EVENT_DISCARDED))
+        copies->had &= ~node;
+    if (own && event_removes(event))
+        copies->removed |= node;
+    if (event->kind == EVENT_LOST_POWER)
+        copies->memory |= node & ~copies->written;
+}
+
+static struct copies *copies_new(const struct world_shape *shape, const struct message *message)
+{
+    const struct scenario *scenario = shape->scenario;
+    const struct scenario_producer *producer = &scenario->producers[shape->actors[message->producer].group];
+    struct copies *copies = g_new0(struct copies, scenario_queue_total(scenario) + 1);
+    const struct reroute *route = guest_route(scenario, message);
+    for (uint32_t queue = 0; route == NULL && queue < scenario_queue_total(scenario); queue++)
+        copies[queue].entered = scenario_producer_enters(producer, queue);
+    if (shape->actors[message->producer].lane > 0) {
+        copies[producer->queue].entered = false;
+        copies[scenario_partition(scenario, producer->queue, shape->actors[message->producer].lane)].entered = true;
+    }
+    for (uint32_t i = 0; route != NULL && i < route->count; i++)
+        copies[route->queues[i]].entered = true;
+    return copies;
+}
+
+/* The copy that the event is about. */
+static struct copies *copies_of(const struct selection *selection, const struct event *event)
+{
+    return &selection->copies[MIN(event->queue, scenario_queue_total(selection->shape->scenario))];
+}
+
+static void all_copies_note(struct selection *selection, const struct event *event)
+{
+    if (message_same(&event->message, &selection->filter->message))
+        copies_note(copies_of(selection, event), event, true);
+    for (uint32_t i = 0; event->kind == EVENT_LOST_POWER && i < scenario_queue_total(selection->shape->scenario); i++)
+        copies_note(&selection->copies[i], event, false);
+}
+
+static void leaders_note(struct selection *selection, const struct event *event)
+{
+    uint32_t node = event->actor < 32 ? UINT32_C(1) << event->actor : 0;
+    if (selection->filter->scope != TRACE_MESSAGE)
+        return;
+    bool of_queue = message_enters(selection, event->queue);
+    if (event->kind == EVENT_ELECTED && of_queue)
+        selection->leaders |= node;
+    else if (event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER ||
+             (of_queue &&
+              (event->kind == EVENT_FOLLOWS || event->kind == EVENT_LEADERLESS || event->kind == EVENT_CANDIDATE)))
+        selection->leaders &= ~node;
+}
+
+static bool acks_at_once(const struct world_shape *shape, uint32_t actor)
+{
+    return actor < shape->actor_count && actor != shape->guest && shape->actors[actor].kind == CLIENT_CONSUMER &&
+           shape->scenario->consumers[shape->actors[actor].group].auto_ack;
+}
+
+/* No later event of the message would show the death of such a consumer. */
+static void holders_note(struct selection *selection, const struct event *event)
+{
+    bool own = message_same(&event->message, &selection->filter->message);
+    if (own && event->kind == EVENT_DELIVERED && acks_at_once(selection->shape, event->actor))
+        g_hash_table_add(selection->holders, GUINT_TO_POINTER(event->actor));
+    else if ((own && event->kind == EVENT_PROCESSED) || event->kind == EVENT_KILLED)
+        g_hash_table_remove(selection->holders, GUINT_TO_POINTER(event->actor));
+}
+
+/* ---- the state before the first event ---- */
+
+static void earlier_add(struct selection *selection, const struct event *event)
+{
+    const struct trace_filter *filter = selection->filter;
+    for (guint i = selection->earlier->len; i > 0; i--)
+        if (event_ends(event, &g_array_index(selection->earlier, struct event, i - 1)))
+            g_array_remove_index(selection->earlier, i - 1);
+    if (!event_lasts(event) || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
+        return;
+    struct event earlier = *event;
+    earlier.earlier = true;
+    g_array_append_val(selection->earlier, earlier);
+}
+
+static bool event_is_wanted(const struct selection *selection, const struct event *event)
+{
+    const struct trace_filter *filter = selection->filter;
+    bool own = message_same(&event->message, &filter->message);
+    bool of_other = filter->message.sequence > 0 && event->message.sequence > 0 && !own;
+    switch (filter->scope) {
+    case TRACE_CLUSTER:
+        return event_is_of_cluster(selection->shape, event) && (selection->began || event_disturbs(event));
+    case TRACE_MESSAGE:
+        return own || (event->kind == EVENT_KILLED &&
+                       g_hash_table_contains(selection->holders, GUINT_TO_POINTER(event->actor)));
+    case TRACE_PERIOD:
+        return event->time_ns >= filter->from_ns && event->time_ns < filter->to_ns && !of_other;
+    case TRACE_SETTLED:
+        return selection->began || event->kind == EVENT_PUBLISHED;
+    default:
+        return true;
+    }
+}
+
+/* What a producer does with a message concerns all queues of the message. */
+static bool event_is_of_other_queue(const struct selection *selection, const struct event *event)
+{
+    uint32_t only = selection->filter->queue;
+    bool by_producer = event->actor == event->message.producer && event->message.sequence > 0 &&
+                       event->kind != EVENT_LOST && event->kind != EVENT_BROKEN;
+    return only != 0 && event->queue < scenario_queue_total(selection->shape->scenario) && event->queue != only - 1 &&
+           !by_producer && message_deaths(&event->message) == 0;
+}
+
+static void selection_event(void *context, const struct event *event)
+{
+    struct selection *selection = context;
+    if (event_is_of_other_queue(selection, event))
+        return;
+    if (selection->filter->message.sequence > 0)
+        all_copies_note(selection, event);
+    if (event_is_wanted(selection, event)) {
+        events_emit(selection, selection->earlier);
+        events_emit(selection, selection->waiting);
+        struct event told = *event;
+        if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
+            if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED)) == 0)
+                told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
+            told.lost = 1;
+        }
+        event_emit(selection, &told);
+        selection->began = true;
+        selection->settled |= told.kind == EVENT_DELIVERED || told.kind == EVENT_REMOVED || told.kind == EVENT_LOST;
+    } else if (!selection->began) {
+        earlier_add(selection, event);
+    } else if (selection->filter->scope == TRACE_MESSAGE && event_explains(selection, event)) {
+        g_array_append_val(selection->waiting, *event);
+    }
+    leaders_note(selection, event);
+    holders_note(selection, event);
+}
+
+static bool transfer_is_wanted(const struct selection *selection, const struct transfer *transfer)
+{
+    const struct trace_filter *filter = selection->filter;
+    uint8_t kind = transfer->frame.kind;
+    bool vote = kind == FRAME_ASK_VOTE || kind == FRAME_VOTE || kind == FRAME_RAFT_VOTE || kind == FRAME_RAFT_VOTED;
+    if (!actor_is_named(selection->shape, transfer->from, filter->only) ||
+        !actor_is_named(selection->shape, transfer->to, filter->only))
+        return false;
+    if (filter->scope == TRACE_PERIOD && (transfer->ended_ns < filter->from_ns || transfer->sent_ns >= filter->to_ns))
+        return false;
+    return transfer->followed || vote || filter->protocol ||
+           (filter->message.sequence == 0 && filter->scope != TRACE_CLUSTER);
+}
+
+static void selection_transfer(void *context, const struct transfer *transfer)
+{
+    struct selection *selection = context;
+    if (transfer_is_wanted(selection, transfer))
+        selection->listener->transfer(selection->listener->context, transfer);
+}
+
+/* ---- playing ---- */
+
+struct player {
+    struct selection selection;
+    struct story *story;
+    struct transfers *transfers; /* NULL: not needed */
+    struct recorder *recorder;   /* finds lost dead letters; NULL: no queue makes any */
+    struct fate *fate;           /* NULL: the trace follows no record of a log */
+};
+
+static void player_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
+                           const struct world_effects *effects)
+{
+    struct player *player = context;
+    if (player->transfers != NULL)
+        transfers_applied(player->transfers, time_ns, action, world, effects);
+    story_applied(player->story, time_ns, action, world, effects);
+}
+
+static void player_recorded(void *context, const struct history_event *event)
+{
+    struct player *player = context;
+    story_recorded(player->story, event);
+    if (player->recorder != NULL)
+        recorder_sink(player->recorder, event);
+    if (player->fate != NULL && event->kind == HISTORY_OBSERVED)
+        fate_observed(player->fate, event->observation);
+}
+
+static void player_begin(struct player *player, const struct world *world)
+{
+    if (player->selection.listener->transfer != NULL)
+        player->transfers =
+            transfers_new(world, &player->selection.filter->message, selection_transfer, &player->selection);
+}
+
+static void loss_tell(struct player *player, int64_t end_ns, const struct message *message, uint64_t reason)
+{
+    struct event event = event_new(EVENT_LOST, UINT32_MAX);
+    event.time_ns = end_ns;
+    event.message = *message;
+    event.queue = message->route;
+    event.value = reason;
+    event.lost = 1;
+    selection_event(&player->selection, &event);
+}
+
+/* These losses are certain only at the end. */
+static void last_losses_tell(struct player *player, int64_t end_ns)
+{
+    g_autoptr(GArray) letters = player->recorder != NULL ? recorder_letters_lost(player->recorder) : NULL;
+    for (guint i = 0; letters != NULL && i < letters->len; i++)
+        loss_tell(player, end_ns, &g_array_index(letters, struct message, i), LOST_DEAD_LETTER);
+    struct message record;
+    uint64_t reason = player->fate != NULL ? fate_loss(player->fate, &record) : 0;
+    if (reason != 0)
+        loss_tell(player, end_ns, &record, reason);
+}
+
+static char *play_run(struct player *player, const struct trace_source *source)
+{
+    const struct scenario *scenario = source->shape->scenario;
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario) && player->recorder == NULL; queue++)
+        if (scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
+            player->recorder = recorder_new(scenario, source->shape->node_count, source->shape->client_count);
+    player->fate = fate_new(source->shape, &player->selection.filter->message);
+    struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){
+                                                             .seed = source->seed,
+                                                             .sink = player_recorded,
+                                                             .sink_context = player,
+                                                             .applied = player_applied,
+                                                             .applied_context = player,
+                                                         });
+    player_begin(player, simulator_world(sim));
+    simulator_run(sim, NS_NEVER, 0);
+    char *failure = run_stopped(sim);
+    if (failure == NULL)
+        last_losses_tell(player, simulator_now(sim));
+    fate_free(player->fate);
+    recorder_free(player->recorder);
+    if (player->transfers != NULL)
+        transfers_end(player->transfers, simulator_now(sim));
+    simulator_free(sim);
+    return failure;
+}
+
+/* A counterexample whose last action breaks nothing ends in a quiet state, in which a liveness property is broken. */
+static char *play_actions(struct player *player, const struct trace_source *source)
+{
+    const struct world_effects *effects = NULL;
+    char *failure = NULL;
+    struct world *world = world_new(source->shape);
+    if (source->start != NULL)
+        world_restore(world, source->start);
+    player_begin(player, world);
+    for (guint i = 0; i < source->action_count && failure == NULL; i++) {
+        const struct action *action = &source->actions[i];
+        failure = listed_apply(world, action, i + 1, &effects);
+        if (failure == NULL)
+            player_applied(player, i + 1, action, world, effects);
+    }
+    if (failure == NULL && (effects == NULL || !listed_breaks(source->shape, effects, source->property))) {
+        failure = listed_apply(world, NULL, source->action_count, &effects);
+        if (failure == NULL)
+            player_applied(player, source->action_count, &(struct action){0}, world, effects);
+    }
+    if (player->transfers != NULL)
+        transfers_end(player->transfers, source->action_count);
+    world_free(world);
+    return failure;
+}
+
+static char *play_recorded(struct player *player, const struct trace_source *source)
+{
+    player->selection.blind = true;
+    for (guint i = 0; i < source->recorded->len; i++)
+        selection_event(&player->selection, &g_array_index(source->recorded, struct event, i));
+    return NULL;
+}
+
+/* A real program does not report that it gives a message up, so the next events must explain why the story ends. */
+static void aftermath_emit(struct selection *selection)
+{
+    enum { AFTERMATH_EVENTS = 3 };
+    if (selection->settled || selection->shape->guest == 0)
+        return;
+    g_array_set_size(selection->waiting, MIN(selection->waiting->len, AFTERMATH_EVENTS));
+    events_emit(selection, selection->waiting);
+}
+
+char *trace_play(const struct trace_source *source, const struct trace_filter *filter,
+                 const struct trace_listener *listener)
+{
+    struct player player = {.selection = {.shape = source->shape, .filter = filter, .listener = listener}};
+    player.selection.earlier = g_array_new(FALSE, FALSE, sizeof(struct event));
+    player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
+    player.selection.holders = g_hash_table_new(NULL, NULL);
+    source->shape->oracle.continues = source->actions == NULL; /* a counterexample is judged as in its check */
+    if (filter->message.sequence > 0) {
+        player.selection.copies = copies_new(source->shape, &filter->message);
+        source->shape->oracle.followed_producer = filter->message.producer; /* so the oracle names it if it is lost */
+        source->shape->oracle.followed_sequence = filter->message.sequence;
+    }
+    player.story = story_new(source->shape, selection_event, &player.selection);
+    if (filter->waits)
+        story_tell_waits(player.story);
+    if (filter->protocol)
+        story_tell_protocol(player.story);
+    if (listener->mismatch != NULL)
+        story_tell_mismatches(player.story, listener->mismatch, listener->context);
+    char *failure = source->recorded != NULL  ? play_recorded(&player, source)
+                    : source->actions != NULL ? play_actions(&player, source)
+                                              : play_run(&player, source);
+    story_free(player.story);
+    aftermath_emit(&player.selection);
+    losses_emit(&player.selection);
+    g_hash_table_unref(player.selection.holders);
+    g_array_unref(player.selection.earlier);
+    g_array_unref(player.selection.waiting);
+    g_free(player.selection.copies);
+    return failure;
+}
