@@ -19,8 +19,8 @@ status() {
 }
 # prints FILE TEXT: the file contains the text; lacks FILE TEXT: it does not; silent FILE: the file is empty
 prints() { grep -qF -e "$2" "$1" || { fail "$1 does not say '$2' but:"; head -n 12 "$1"; }; }
-lacks() { ! grep -qF -e "$2" "$1" || fail "$1 says '$2'"; }
-silent() { [ ! -s "$1" ] || { fail "$1 is not empty:"; head -n 5 "$1"; }; }
+lacks() { grep -qF -e "$2" "$1"; case $? in 0) fail "$1 says '$2'" ;; 2) fail "$1 cannot be read" ;; esac; }
+silent() { exists "$1"; [ ! -s "$1" ] || { fail "$1 is not empty:"; head -n 5 "$1"; }; }
 same() { cmp -s "$1" "$2" || { fail "$1 and $2 differ:"; diff "$1" "$2" | head -n 5; }; }
 exists() { [ -e "$1" ] || fail "there is no $1"; }
 gone() { [ ! -e "$1" ] || fail "there is still $1"; }
