@@ -126,6 +126,7 @@ $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(eval $(call archive,$(room)))
 HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
 $(HOSTED_OBJ): ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
+$(TESTS:%.c=$(BUILD)/%.o): ALL_CFLAGS += -O0# a test takes longer to optimise than to run
 
 # Reading glib.h is a third of the work for a file outside the pure zone.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
@@ -176,6 +177,8 @@ $(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o
 $(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o %/row_judge.o,$(SUPPORT_OBJ)) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
+$(FUZZERS): private ALL_LDFLAGS += -fsanitize=fuzzer
+
 # the one benchmark that must be able to leave the fingerprint out
 $(BUILD)/tests/bench/bench_run: ALL_LDFLAGS += -Wl,--wrap=history_outputs,--wrap=history_fold
 
@@ -198,10 +201,27 @@ test: setup
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
 	@$< --update
 
-test-long:
-	@tests/setup test arm
-	@$(MAKE) $(PARALLEL) crashq $(filter $(addprefix $(BUILD)/tests/,$(shell cat tests/long.txt)),$(TEST_BINS))
-	@JOBS=$(JOBS) tests/run $(BUILD) $$(cat tests/long.txt)
+test-long: setup
+	@$(MAKE) $(PARALLEL) crashq tests benches
+	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/long.txt)
+	@tests/answers
+
+test-san: setup
+	@$(MAKE) $(PARALLEL) MODE=san CC=clang BUILD=build/clang-san build/clang-san/crashq tests fuzzers
+	@JOBS=$(JOBS) tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
+	@SECONDS_EACH=0 tests/fuzz/run build/clang-san
+
+test-mutants: setup
+	@tests/mutants/run --no-hunt $$(tests/mutants/of_commit)
+
+test-release:
+	@tests/setup test arm live
+	@$(MAKE) $(PARALLEL) crashq tests
+	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/release.txt)
+	@tests/slurm/run $(BUILD)
+	@tests/monitoring/run $(BUILD) real_zabbix
+	@$(MAKE) --no-print-directory fuzz SECONDS_EACH=10
+	@$(MAKE) --no-print-directory lint
 
 test-real:
 	@tests/setup live
@@ -215,7 +235,6 @@ test-real:
 	@tests/setup kafka
 	@tests/live/run $(BUILD)
 	@tests/audit/real_plan $(BUILD) && tests/audit/real_gain $(BUILD) && echo "  ok    audit/real_plan, real_gain"
-	@tests/slurm/run $(BUILD)
 
 test-browser:
 	@tests/setup browser
@@ -266,7 +285,6 @@ mutants: setup
 fuzz:
 	@tests/setup fuzz
 	@$(MAKE) $(PARALLEL) MODE=fuzz CC=clang fuzzers
-	@ln -sfn ../../../../plots build/fuzz/tests/fuzz/plots
 	@tests/fuzz/run build/fuzz
 
 answers: setup
