@@ -4,6 +4,7 @@
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
+#include "commands/study/experiment/earlier.h"
 #include "commands/study/experiment/run_record.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/shards/door.h"
@@ -80,14 +81,16 @@ static gboolean stamp_is_covered(const char *directory, const char *identity, gu
 }
 
 /* False: --resume would replace another result, as only --force may; an error was printed. */
-static gboolean resume_is_safe(const char *directory, const char *identity, const struct request *request)
+static gboolean resume_is_safe(const char *directory, const char *identity, const struct request *request,
+                               const GPtrArray *scenarios, const struct scenario *swept, guint64 seed)
 {
     if (directory_has(directory, SEED_JOURNAL_FILE) ||
         (request->shards.slurm && directory_has(directory, RESULT_SLURM_FOLDER)) ||
         !directory_has(directory, "result.json"))
         return TRUE;
     if (request->output.out != NULL && !request->output.force &&
-        !stamp_is_covered(directory, identity, request->seeds.runs)) {
+        !stamp_is_covered(directory, identity, request->seeds.runs) &&
+        (scenarios == NULL || !earlier_is_covered(directory, scenarios, swept, seed, request->seeds.runs))) {
         cli_say(stderr,
                 "crashq: cannot resume: %s holds the result of another scenario, other options or another version. "
                 "Choose another directory, or add --force to replace it\n",
@@ -99,22 +102,17 @@ static gboolean resume_is_safe(const char *directory, const char *identity, cons
     return TRUE;
 }
 
-static struct seed_journal *journal_claim(const char *directory, const char *identity, const struct request *request,
-                                          int *ret_status)
+static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct request *request,
+                                           const char *directory, const GPtrArray *scenarios,
+                                           const struct scenario *swept, guint64 seed, int *ret_status)
 {
+    struct seed_journal *journal = NULL;
     if (!result_directory_usable(directory))
         *ret_status = EXIT_IO;
-    else if (request->output.resume && !resume_is_safe(directory, identity, request))
+    else if (request->output.resume && !resume_is_safe(directory, identity, request, scenarios, swept, seed))
         *ret_status = EXIT_USAGE;
     else
-        return seed_journal_open(directory, identity, &request->output, ret_status);
-    return NULL;
-}
-
-static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct request *request,
-                                           const char *directory, int *ret_status)
-{
-    struct seed_journal *journal = journal_claim(directory, identity, request, ret_status);
+        journal = seed_journal_open(directory, identity, &request->output, ret_status);
     if (journal == NULL)
         return NULL;
     resume->journals = g_slist_prepend(resume->journals, journal);
@@ -127,7 +125,7 @@ struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenar
                                   guint64 seed, const struct request *request, const char *directory, int *ret_status)
 {
     g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
-    return identity_claim(resume, identity, request, directory, ret_status);
+    return identity_claim(resume, identity, request, directory, NULL, NULL, seed, ret_status);
 }
 
 static char *shard_simulate(void *experiments, guint64 seed, guint part)
@@ -155,7 +153,8 @@ GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const s
         *ret_status = study_run_shard(&study, directory, shard_simulate, parts);
         return NULL;
     }
-    struct seed_journal *journal = identity_claim(resume, identity, request, directory, ret_status);
+    struct seed_journal *journal =
+        identity_claim(resume, identity, request, directory, scenarios, swept, seed, ret_status);
     if (journal != NULL)
         *ret_status = gather_runs(&study, directory, journal);
     if (*ret_status != EXIT_HELD)
