@@ -135,7 +135,7 @@ static char *keys_named(enum key_place place)
         if (key->place == place)
             g_ptr_array_add(names, (gpointer)key->name);
     if (names->len == 0 || names->len > NAMED_KEYS_MAX || place == IN_FAULT)
-        return g_strdup_printf("; 'crashq list %s' prints the valid keys", place == IN_FAULT ? "faults" : "keys");
+        return g_strdup_printf("; 'crashq list %s' prints the valid keys", place == IN_FAULT ? "faults" : "keys --all");
     g_ptr_array_add(names, NULL);
     g_autofree char *list = g_strjoinv(", ", (char **)names->pdata);
     return g_strdup_printf("; valid keys: %s", list);

@@ -71,6 +71,13 @@ enum key_shape {
     KEY_LIST,         /* a list of mappings of place `inner` */
 };
 
+/* Who needs a key. It changes only where `crashq list keys` and the reference show the key. */
+enum key_tier {
+    TIER_ADVANCED,
+    TIER_BASIC,    /* a newcomer: the tutorial and scenarios/start-here use these keys. There are about 40 */
+    TIER_PROFILED, /* it imitates a detail of a real broker or client, so a profile sets it and a user seldom does */
+};
+
 #define LOG_LINE "log: " /* the line of each key that only logs and their clients use begins like this */
 
 struct key {
@@ -88,13 +95,14 @@ struct key {
     const char *with;       /* "active|passive": needs this `replication`, or one of these keys beside it */
     const char *fallback;   /* default, as written in a file; NULL: none, or computed by the section */
     const char *line;
+    enum key_tier tier;
     /* The values that `hunt --swarm` draws (commands/lab/search/range.h). NAMED, LIST: the number of entries. NULL:
      * they follow from the shape and the default. */
     const char *range;
     const char *not_drawn; /* why the swarm leaves out this key and those below it; NULL: it takes part */
 };
 
-/* In the order of `--explain`. Ends with a NULL name. */
+/* In the order of `--explain`; the keys of a place stand together. Ends with a NULL name. */
 extern const struct key keys[];
 /* The table with the keys of a place: `keys`, or the one of a random fault. It has keys of other places, too. */
 const struct key *keys_of(enum key_place place);

@@ -1,5 +1,5 @@
-/* Refuses the keys of keys_in_sync.h where they could not have their effect. Values of a profile are left alone: they
- * apply where they can. */
+/* Refuses the keys of Kafka's in-sync set where they could not have their effect. Values of a profile are left alone:
+ * they apply where they can. */
 #include "sim/scenario/load_in_sync.h"
 
 #include "sim/scenario/in_sync.h"

@@ -1,5 +1,5 @@
-# The tables of docs/reference/keys.md, from the output of `crashq list keys`. The program prints some places in several parts; each
-# place gets one table. With -v title=TEXT, the input is one list of values instead, and gives one table under this title.
+# The body of docs/reference/keys.md, from the output of `crashq list keys --all`: a table of the basic keys, then a list of the others
+# for each place. With -v title=TEXT, the input is one list of values instead, and gives one table under this title.
 function escaped(text) {
   gsub(/[*|<[]/, "\\\\&", text)
   return text
@@ -16,6 +16,10 @@ function heading(place) {
   return sub(/^a fault's /, "", place) ? "`" place "` in a fault" : "`" place "`"
 }
 
+function path(place) {
+  return place == "a scenario" ? "" : place == "a fault" ? "faults.NAME." : place "."
+}
+
 NF == 0 { next }
 
 title != "" {
@@ -27,22 +31,35 @@ title != "" {
 
 /^[^ ]/ {
   place = $0
-  if (!(place in rows)) order[++places] = place
   next
 }
 
 {
+  if (!(place in seen)) order[seen[place] = ++places] = place
   meaning = $0
   fallback = ""
-  sub(/^ +[^ ]+ +/, "", meaning)
+  sub(/^ +[^ ]+ +[^ ]+ +/, "", meaning)
   if (match(meaning, / \(default:? .*\)$/)) {
     fallback = default_cell(substr(meaning, RSTART + 9, RLENGTH - 10))
     meaning = substr(meaning, 1, RSTART - 1)
   }
-  rows[place] = rows[place] sprintf("| `%s` | %s | %s |\n", $1, fallback, escaped(meaning))
 }
 
+$2 == "basic" {
+  basics = basics sprintf("| `%s%s` | %s | %s |\n", path(place), $1, fallback, escaped(meaning))
+  rows[place, $2] = rows[place, $2] (rows[place, $2] == "" ? " `" : ", `") $1 "`"
+  next
+}
+
+{ rows[place, $2] = rows[place, $2] sprintf("- **`%s`**%s: %s\n", $1, fallback == "" ? "" : " (" fallback ")", escaped(meaning)) }
+
 END {
-  for (i = 1; i <= places; i++)
-    printf "\n## %s\n\n| key | default | meaning |\n|---|---|---|\n%s", heading(order[i]), rows[order[i]]
+  if (places) printf "\n## Basic keys\n\n| key | default | meaning |\n|---|---|---|\n%s", basics
+  for (i = 1; i <= places; i++) {
+    place = order[i]
+    printf "\n## %s\n", heading(place)
+    if ((place, "basic") in rows) printf "\n[Basic](#basic-keys):%s.\n", rows[place, "basic"]
+    if ((place, "advanced") in rows) printf "\n%s", rows[place, "advanced"]
+    if ((place, "profiles") in rows) printf "\nSet by profiles:\n\n%s", rows[place, "profiles"]
+  }
 }

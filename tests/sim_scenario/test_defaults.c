@@ -175,7 +175,7 @@ static void the_nearest_key_is_within_two_edits(void **state)
         {IN_FAULT, "restrat", ", did you mean 'restart'?"},
         {IN_CONSUMER, "prefetsh", ", did you mean 'prefetch'?"},
         {IN_CONSUMER, "perfectch", ", did you mean 'prefetch'?"},
-        {IN_CONSUMER, "prfthc", "; 'crashq list keys' prints the valid keys"},
+        {IN_CONSUMER, "prfthc", "; 'crashq list keys --all' prints the valid keys"},
         {IN_FAULT, "ta", ", did you mean 'at'?"},
         {IN_FAULT, "xx", "; 'crashq list faults' prints the valid keys"},
         {IN_WHEN, "elects", "; valid keys: event, of, nth, times"},

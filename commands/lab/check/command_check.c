@@ -279,7 +279,7 @@ static const char about[] =
     "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
     "one fault, and everything else happens in its usual order. Then one action is out of order, then there are two\n"
     "faults, and so on, for 60 seconds. Small scenarios are explored completely. 'check:' in the scenario changes\n"
-    "the bounds, see 'crashq list keys'.\n"
+    "the bounds, see 'crashq list keys --all'.\n"
     "\n"
     "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
     "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.";

@@ -15,6 +15,7 @@
 
 struct list_options {
     GPtrArray *files;
+    bool all;
 };
 
 /* The tables have no heads, so that each indented line begins with a name. */
@@ -161,51 +162,78 @@ static void list_profiles(struct chapter *chapter)
     chapter_add(chapter, BLOCK_TEXT, "'crashq run FILE --explain' prints each value with its source.");
 }
 
+struct key_listing {
+    struct chapter *chapter;
+    bool all;  /* false: only the basic keys, without the column of the tier */
+    int place; /* of the last key that was added */
+};
+
 /* The keys of a place stand together, in a table under its name. */
-static void key_add(struct chapter *chapter, const struct key *key, bool begins_place)
+static void key_add(struct key_listing *listing, const struct key *key)
 {
-    if (begins_place)
-        list_table(chapter, key_place_name((enum key_place)key->place));
-    entry_add(&chapter_last(chapter)->table, key->name, key->fallback != NULL ? "%s (default %s)" : "%s", key->line,
-              key->fallback);
+    static const char *const tiers[] = {
+        [TIER_BASIC] = "basic", [TIER_ADVANCED] = "advanced", [TIER_PROFILED] = "profiles"};
+    if (!listing->all && key->tier != TIER_BASIC)
+        return;
+    if (key->place != listing->place)
+        chapter_table(listing->chapter, key_place_name(key->place), listing->all ? "k:|k:|t:" : "k:|t:");
+    listing->place = key->place;
+    struct page_table *table = &chapter_last(listing->chapter)->table;
+    cell_add(table, key->name);
+    if (listing->all)
+        cell_add(table, tiers[key->tier]);
+    cell_take(table, g_strdup_printf(key->fallback != NULL ? "%s (default %s)" : "%s", key->line, key->fallback));
 }
 
 /* Keys that only some faults have; each name once. */
-static void fault_keys_add(struct chapter *chapter)
+static void fault_keys_add(struct key_listing *listing)
 {
     for (size_t i = 0; fault_kinds[i] != NULL; i++)
         for (const struct key *key = fault_kinds[i]->keys; key->name != NULL; key++)
             if (key->place == IN_FAULT && key_find(IN_FAULT, key->name) == key)
-                key_add(chapter, key, false);
+                key_add(listing, key);
     for (size_t i = 0; fault_kinds[i] != NULL; i++) /* random faults have mappings of their own */
         for (const struct key *key = fault_kinds[i]->keys; key->name != NULL; key++)
             if (key->place != IN_FAULT)
-                key_add(chapter, key, key->place != key[-1].place);
+                key_add(listing, key);
+}
+
+static void keys_add(struct chapter *chapter, bool all)
+{
+    struct key_listing listing = {chapter, all, .place = -1};
+    for (const struct key *key = keys; key->name != NULL; key++) {
+        key_add(&listing, key);
+        if (key->place == IN_FAULT && key[1].place != IN_FAULT)
+            fault_keys_add(&listing);
+    }
 }
 
 static void list_keys(struct chapter *chapter)
 {
-    int place = -1;
-    for (const struct key *key = keys; key->name != NULL; key++) {
-        if (place == IN_FAULT && key->place != place)
-            fault_keys_add(chapter);
-        key_add(chapter, key, key->place != place);
-        place = key->place;
-    }
+    keys_add(chapter, false);
+    chapter_add(chapter, BLOCK_TEXT, "these are the basic keys; 'crashq list keys --all' prints the others, too");
+}
+
+static void list_all_keys(struct chapter *chapter)
+{
+    keys_add(chapter, true);
+    chapter_add(chapter, BLOCK_TEXT,
+                "the second column is the tier; profiles: 'profile:' or 'client:' sets the key, and you seldom do");
 }
 
 static const struct list {
     const char *name;
     void (*add)(struct chapter *chapter);
-} lists[] = {{"faults", list_faults},
-             {"properties", list_properties},
-             {"measures", list_measures},
-             {"distributions", list_distributions},
-             {"events", list_events},
-             {"marks", list_marks},
-             {"plots", list_plots},
-             {"profiles", list_profiles},
-             {"keys", list_keys}};
+    void (*add_all)(struct chapter *chapter); /* NULL: `add` leaves nothing out */
+} lists[] = {{"faults", .add = list_faults},
+             {"properties", .add = list_properties},
+             {"measures", .add = list_measures},
+             {"distributions", .add = list_distributions},
+             {"events", .add = list_events},
+             {"marks", .add = list_marks},
+             {"plots", .add = list_plots},
+             {"profiles", .add = list_profiles},
+             {"keys", .add = list_keys, .add_all = list_all_keys}};
 
 static const char *topic_at(size_t index)
 {
@@ -241,7 +269,8 @@ static int topic_refuse(const char *topic)
 
 static int list_main(const void *parsed)
 {
-    const GPtrArray *topics = ((const struct list_options *)parsed)->files;
+    const struct list_options *options = parsed;
+    const GPtrArray *topics = options->files;
     int status = topics->len > 0 ? EXIT_HELD : topic_refuse(NULL);
     for (guint i = 0; i < topics->len; i++)
         if (list_find(topics->pdata[i]) == NULL)
@@ -249,8 +278,10 @@ static int list_main(const void *parsed)
     if (status != EXIT_HELD)
         return status;
     struct chapter *chapter = chapter_new();
-    for (guint i = 0; i < topics->len; i++)
-        list_find(topics->pdata[i])->add(chapter);
+    for (guint i = 0; i < topics->len; i++) {
+        const struct list *list = list_find(topics->pdata[i]);
+        (options->all && list->add_all != NULL ? list->add_all : list->add)(chapter);
+    }
     chapter_print(chapter);
     return EXIT_HELD;
 }
@@ -262,6 +293,7 @@ static const char about[] =
 #define OPTIONS struct list_options
 static const struct option_row rows[] = {
     {ARGUMENTS("TOPIC...", files), .word_at = topic_at},
+    {"all", NULL, "list every key with its tier, instead of only the basic ones", FLAG(all)},
 };
 
 const struct command command_list = {

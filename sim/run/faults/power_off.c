@@ -4,7 +4,7 @@
 #include "sim/scenario/keys.h"
 
 static const struct key power_off_keys[] = {
-    {IN_FAULT, "power-off", KEY_OWN, .line = "the machine dies; data without fsync is lost"},
+    {IN_FAULT, "power-off", KEY_OWN, .line = "the machine dies; data without fsync is lost", .tier = TIER_BASIC},
     FAULT_KEY_DISK,
     {.name = NULL},
 };
