@@ -3,9 +3,12 @@ PREFIX ?= /usr/local
 ROOT    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 DATA_FILES = $(sort $(shell find plots scenarios -type f))
-DOC_FILES  = README.md LICENSE $(wildcard docs/*.md docs/*/*.md models/README.md models/*/README.md)
-# The pages link to these folders.
-DOC_LINKS  = plots scenarios
+DOC_FILES  = README.md LICENSE $(sort $(shell find docs models sim analysis commands tests \
+	\( -name node_modules -o -name '.*' -o -path 'tests/releases/*/*' \) -prune -o -name '*.md' -print))
+# Pages link between the data and the manual, so each of the two folders has symbolic links to the entries of the other.
+entries    = $(sort $(foreach file,$(1),$(firstword $(subst /, ,$(file)))))
+SHARED     = $(DATA_FILES:%=crashq/%) $(DOC_FILES:%=doc/crashq/%)
+SYMLINKS   = $(addprefix doc/crashq/,$(call entries,$(DATA_FILES))) $(addprefix crashq/,$(call entries,$(DOC_FILES)))
 # TOPIC:FILE for `crashq describe TOPIC`
 DESCRIBED  = man:man/man1/crashq.1 completion:bash-completion/completions/crashq schema:crashq/scenario.schema.json
 
@@ -17,9 +20,13 @@ install:
 	@install -D $(FASTEST) "$(ROOT)/bin/crashq" || \
 	  { echo 'Use "sudo make install", or "make install PREFIX=~/.local".' >&2; exit 1; }
 	@set -e; umask 022; share="$(ROOT)/share"; \
-	for file in $(DATA_FILES); do install -D -m 644 $$file "$$share/crashq/$$file"; done; \
-	for file in $(DOC_FILES); do install -D -m 644 $$file "$$share/doc/crashq/$$file"; done; \
-	for link in $(DOC_LINKS); do ln -sfn ../../crashq/$$link "$$share/doc/crashq/$$link"; done; \
+	for file in $(SHARED); do \
+	  source=$${file#*crashq/}; install -D -m 644 $$source "$$share/$$file"; \
+	  case $$file in *.md) INSTALLED='$(DATA_FILES) $(DOC_FILES)' awk -f commands/package/page.awk $$source >"$$share/$$file" ;; esac; \
+	done; \
+	for link in $(SYMLINKS); do \
+	  case $$link in doc/*) other=../../crashq ;; *) other=../doc/crashq ;; esac; ln -sfn $$other/$${link##*/} "$$share/$$link"; \
+	done; \
 	for pair in $(DESCRIBED); do \
 	  file="$$share/$${pair#*:}"; mkdir -p "$${file%/*}"; $(FASTEST) describe $${pair%:*} >"$$file"; \
 	done
@@ -27,7 +34,7 @@ install:
 
 uninstall:
 	@set -e; share="$(ROOT)/share"; rm -f "$(ROOT)/bin/crashq"; \
-	for file in $(DATA_FILES:%=crashq/%) $(addprefix doc/crashq/,$(DOC_FILES) $(DOC_LINKS)) $(DESCRIBED); do \
+	for file in $(SHARED) $(SYMLINKS) $(DESCRIBED); do \
 	  rm -f "$$share/$${file#*:}"; \
 	done; \
 	for folder in "$$share/crashq" "$$share/doc/crashq"; do [ ! -d "$$folder" ] || find "$$folder" -type d -empty -delete; done
