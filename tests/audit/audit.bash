@@ -3,12 +3,11 @@
 inputs=$top/tests/audit/inputs
 
 # shellcheck disable=SC2016 # variables of jq
-words='def cell($q; $f): .cells[] | select(.queue == $q and .failure == $f);
+jq_prefix='def cell($q; $f): .cells[] | select(.queue == $q and .failure == $f);
   def worst($h): [.cells[][$h].value] | max;
   def step($name): .plan.steps[] | select(.name == $name);
   def remedy($q; $f; $h): .risks[] | select(.queue == $q and .failure == $f and .harm == $h).remedy;'
-ask() { jq -er "$words $1" out/latest/result.json; }
-holds() { ask "$1" >/dev/null || fail "not true: $1"; }
+ask() { jq -er "$jq_prefix $1" out/latest/result.json; }
 # first_line_has TEXT: the first statement of the conclusion in ./stdout
 first_line_has() { sed -n 4p stdout >first-line; prints first-line "$1"; }
 # slowly N: sets $slowly to options that give the first N example producers the lowest rate, which saves time

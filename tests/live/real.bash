@@ -10,8 +10,8 @@ live() {
   status "$1" live - "${broker[@]}" --quiet --force --out result "${@:2}"
   [ "$failures" -eq "$before" ] || { cat stdout; finish; }
 }
-# holds PART CONDITION: expressions of jq about result.json
-holds() { jq -e "$1 | $2" result/result.json >/dev/null || fail "$1 lacks '$2': $(jq -c "$1" result/result.json | cut -c 1-600)"; }
+# part PART CONDITION: expressions of jq about result.json
+part() { holds result/result.json "$1 | $2"; }
 # follows FILE PATTERN...: lines match in this order
 follows() {
   local rest; rest=$(<"$1")

@@ -2,7 +2,7 @@
 # Functions for tests that stop a running crashq. They wait for its files, never for a time. Usage: after cli.bash
 
 pid=
-trap '[ -z "$pid" ] || kill -KILL "$pid" 2>/dev/null; rm -rf "$work"' EXIT
+trap 'leave "$pid"' EXIT
 
 # start ARGUMENTS...: starts crashq in the background, with the default action for SIGHUP
 start() {
