@@ -2,9 +2,7 @@
 
 #include <string.h>
 
-#include "commands/brokers/import/definitions.h"
-#include "commands/brokers/import/kafka.h"
-#include "commands/brokers/import/nats.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/check.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"

@@ -1,13 +1,13 @@
-/* Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
+/* The clients of an imported scenario. Most files describe no traffic, so most clients are examples.
+ *
+ * Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
  * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues
  * of each producer, the scenario is loaded once.
  *
  * If a file has the rate of a queue, only its own producer feeds it, and it has the consumers of the file. */
-#include "commands/brokers/import/clients.h"
-
 #include <string.h>
 
-#include "commands/brokers/import/facts.h"
+#include "commands/brokers/import/parts.h"
 #include "sim/scenario/load_limits.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -1,12 +1,12 @@
-/* Names and types of the settings are those of rabbit.schema in RabbitMQ 4.2.5. A setting is in one of three classes:
+/* Applies the settings of rabbitmq.conf to an import.
+ *
+ * Names and types of the settings are those of rabbit.schema in RabbitMQ 4.2.5. A setting is in one of three classes:
  * it has a row, it cannot change an answer, or a note lists it as not simulated. Notes show no values, because some are
  * passwords. */
-#include "commands/brokers/import/config.h"
-
 #include <string.h>
 
 #include "commands/brokers/import/conf_tree.h"
-#include "commands/brokers/import/facts.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"

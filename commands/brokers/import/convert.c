@@ -4,8 +4,7 @@
 #include <string.h>
 
 #include "commands/brokers/import/brokers.h"
-#include "commands/brokers/import/config.h"
-#include "commands/brokers/import/facts.h"
+#include "commands/brokers/import/parts.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"

@@ -1,16 +1,10 @@
-/* Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
-#include "commands/brokers/import/definitions.h"
-
+/* The description of a RabbitMQ or LavinMQ broker, which has the form of exported definitions.
+ *
+ * Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
 #include <string.h>
 
 #include "commands/brokers/import/brokers.h"
-#include "commands/brokers/import/clients.h"
-#include "commands/brokers/import/config.h"
-#include "commands/brokers/import/exchanges.h"
-#include "commands/brokers/import/facts.h"
-#include "commands/brokers/import/policies.h"
-#include "commands/brokers/import/queues.h"
-#include "commands/brokers/import/rules.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"
 

@@ -1,11 +1,8 @@
-#include "commands/brokers/import/exchanges.h"
-
+/* The exchanges and bindings of the definitions as those of a scenario. */
 #include <string.h>
 
-#include "commands/brokers/import/facts.h"
 #include "commands/brokers/import/json_tree.h"
-#include "commands/brokers/import/policies.h"
-#include "commands/brokers/import/settings.h"
+#include "commands/brokers/import/parts.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define EXCHANGE_KEYS "name|vhost|type|durable|internal|arguments"

@@ -1,6 +1,7 @@
-#include "commands/brokers/import/images.h"
-
+/* The broker and the version in the name of a container image, such as docker.io/library/rabbitmq:3.13-management. */
 #include <string.h>
+
+#include "commands/brokers/import/parts.h"
 
 /* Without registry, owner and digest. The registry can have a port. */
 static char *last_part(const char *image)

@@ -1,12 +1,13 @@
-/* A topic becomes a log. A setting of a topic wins over that of the brokers, and that one over the default of the
+/* The description of a Kafka cluster. `topics` maps each name to its `partitions`, `replicas` and `config`. The
+ * settings of the import are those of server.properties. Its deployment can have the numbers of separate `controllers`,
+ * and of `voters` among the brokers.
+ *
+ * A topic becomes a log. A setting of a topic wins over that of the brokers, and that one over the default of the
  * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4.1.0. */
-#include "commands/brokers/import/kafka.h"
-
 #include <string.h>
 
 #include "commands/brokers/import/brokers.h"
-#include "commands/brokers/import/clients.h"
-#include "commands/brokers/import/queues.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
 #include "sim/scenario/value.h"

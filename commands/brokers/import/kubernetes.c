@@ -1,6 +1,7 @@
-#include "commands/brokers/import/kubernetes.h"
-
+/* The resources of Kubernetes in a file: its documents, and the items of the lists that `kubectl get` prints. */
 #include <string.h>
+
+#include "commands/brokers/import/parts.h"
 
 static void resources_collect(GPtrArray *resources, const struct tree_node *node)
 {

@@ -1,10 +1,10 @@
-/* A stream becomes a queue with one durable consumer, as in the profile. Fields and defaults are those of StreamConfig
+/* The description of a NATS cluster: `streams`, a list of the configurations of its streams, and `consumers`, a list of
+ * those of their consumers with their `stream_name`.
+ *
+ * A stream becomes a queue with one durable consumer, as in the profile. Fields and defaults are those of StreamConfig
  * and ConsumerConfig in nats-server 2.10 (stream.go, consumer.go): a limit of 0 or -1 is no limit. */
-#include "commands/brokers/import/nats.h"
-
 #include "commands/brokers/import/brokers.h"
-#include "commands/brokers/import/clients.h"
-#include "commands/brokers/import/queues.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 
 enum { REPLICAS_MAX = 5 };

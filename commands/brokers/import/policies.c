@@ -1,8 +1,8 @@
-#include "commands/brokers/import/policies.h"
-
+/* Finds the policy of a queue or an exchange: the matching one of its virtual host with the highest priority. */
 #include <string.h>
 
-#include "commands/brokers/import/facts.h"
+#include "commands/brokers/import/parts.h"
+
 struct policy {
     const char *name;
     guint name_hash;

@@ -1,8 +1,5 @@
-#include "commands/brokers/import/queues.h"
-
-#include "commands/brokers/import/facts.h"
-#include "commands/brokers/import/policies.h"
-#include "commands/brokers/import/settings.h"
+/* The queues of the definitions as those of a scenario: their type, their replicas and their rules. */
+#include "commands/brokers/import/parts.h"
 #include "models/base/check.h"
 #include "models/base/limits.h"
 

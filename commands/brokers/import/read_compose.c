@@ -3,8 +3,7 @@
  * does not look at its own environment. */
 #include <string.h>
 
-#include "commands/brokers/import/images.h"
-#include "commands/brokers/import/kafka.h"
+#include "commands/brokers/import/parts.h"
 
 static const struct tree_node *services_of(const struct document *document)
 {

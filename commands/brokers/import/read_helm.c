@@ -4,10 +4,7 @@
  * Values do not name their chart, and leave out its defaults. So each default that the import assumes has a note. */
 #include <string.h>
 
-#include "commands/brokers/import/config.h"
-#include "commands/brokers/import/definitions.h"
-#include "commands/brokers/import/images.h"
-#include "commands/brokers/import/kafka.h"
+#include "commands/brokers/import/parts.h"
 
 #define REPLICAS "replicaCount|replicas"
 

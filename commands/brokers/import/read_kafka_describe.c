@@ -8,7 +8,7 @@
  * after a colon, and a copy from a terminal has spaces for tabs. */
 #include <string.h>
 
-#include "commands/brokers/import/kafka.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "sim/scenario/pasted.h"
 

@@ -2,7 +2,7 @@
  * are several nodes. */
 #include <string.h>
 
-#include "commands/brokers/import/kafka.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "sim/scenario/pasted.h"
 

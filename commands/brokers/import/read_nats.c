@@ -1,6 +1,6 @@
 /* Reads the JSON of JetStream's streams and consumers: a configuration, the output of `nats stream info --json` and
  * `nats consumer info --json`, the backup.json of a stream, lists of these, and /jsz with `config=true`. */
-#include "commands/brokers/import/nats.h"
+#include "commands/brokers/import/parts.h"
 
 #define LISTS "streams|consumers|account_details|stream_detail|consumer_detail"
 

@@ -1,8 +1,6 @@
 /* Reads the resources of RabbitMQ's two operators for Kubernetes. Fields and defaults are those of the cluster operator
  * 2.22 (api/v1beta1, internal/resource/configmap.go) and of the messaging topology operator 1.20 (api/v1beta1). */
-#include "commands/brokers/import/config.h"
-#include "commands/brokers/import/images.h"
-#include "commands/brokers/import/kubernetes.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 
 /* `pairs`: a key of the definitions, and its key in `spec`. It ends with NULL. */

@@ -1,7 +1,5 @@
 /* Reads the resources of Strimzi, Kafka's operator for Kubernetes: KafkaTopic, Kafka and KafkaNodePool. */
-#include "commands/brokers/import/images.h"
-#include "commands/brokers/import/kafka.h"
-#include "commands/brokers/import/kubernetes.h"
+#include "commands/brokers/import/parts.h"
 
 static void topic_read(struct import *import, const struct tree_node *resource)
 {

@@ -1,8 +1,7 @@
 /* An import that has only its policies, and whose notes are never read. */
 #include "commands/brokers/import/rulebook.h"
 
-#include "commands/brokers/import/policies.h"
-#include "commands/brokers/import/settings.h"
+#include "commands/brokers/import/parts.h"
 
 struct rulebook {
     struct import import;

@@ -1,8 +1,7 @@
-#include "commands/brokers/import/rules.h"
-
+/* Writes the rules of a queue into the scenario. settings.c calls each function with the value that counts. */
 #include <string.h>
 
-#include "commands/brokers/import/exchanges.h"
+#include "commands/brokers/import/parts.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/profile.h"

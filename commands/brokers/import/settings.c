@@ -1,13 +1,13 @@
-/* One row for each setting of a queue. To import a rule that crashq has learnt, give its row a `write`.
+/* The settings of a queue, from its arguments, its policy and its operator policy, with the precedence of RabbitMQ.
+ *
+ * One row for each setting of a queue. To import a rule that crashq has learnt, give its row a `write`.
  *
  * The precedence is that of RabbitMQ 4.2.5. First the policy and the operator policy are merged (rabbit_policies.erl,
  * merge_policy_value). The result then meets the argument (rabbit_amqqueue_process.erl, process_args_policy;
  * rabbit_quorum_queue.erl, gather_policy_config). */
-#include "commands/brokers/import/settings.h"
-
 #include <string.h>
 
-#include "commands/brokers/import/rules.h"
+#include "commands/brokers/import/parts.h"
 
 enum precedence {
     LOWER_WINS, /* a negative number means no limit */

@@ -1,11 +1,10 @@
-#include "commands/programs/amqp/answers.h"
-
+/* The answers of a client to deliveries. The channel checks their tags itself, so that no later command runs after an
+ * error, and tag 0 does not cover deliveries that the client has not got yet. */
 #include <inttypes.h>
 
-#include "commands/programs/amqp/channels.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/readers.h"
 #include "commands/programs/amqp/replies.h"
-#include "commands/programs/amqp/transactions.h"
 
 static void refuse_tag(struct channel *channel, uint64_t tag)
 {

@@ -1,8 +1,8 @@
-#include "commands/programs/amqp/arguments.h"
-
+/* The arguments of queue.declare. Each one takes effect, is refused, or is reported to the user. */
 #include <inttypes.h>
 #include <string.h>
 
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/replies.h"
 
 enum argument {

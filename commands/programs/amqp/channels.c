@@ -1,15 +1,8 @@
-#include "commands/programs/amqp/channels.h"
-
-#include "commands/programs/amqp/answers.h"
-#include "commands/programs/amqp/consuming.h"
-#include "commands/programs/amqp/exchanges.h"
-#include "commands/programs/amqp/handshake.h"
-#include "commands/programs/amqp/link.h"
-#include "commands/programs/amqp/publishing.h"
+/* Channels: their life, their commands in order, and their requests to the node. */
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/readers.h"
 #include "commands/programs/amqp/replies.h"
-#include "commands/programs/amqp/transactions.h"
 
 #define UPDATE_SECRET_METHOD 0x000A0046U
 

@@ -1,10 +1,7 @@
-#include "commands/programs/amqp/consuming.h"
-
+/* Consumers, basic.get and basic.qos. Direct reply-to is a consumer of a queue that lives as long as it does. */
 #include <string.h>
 
-#include "commands/programs/amqp/answers.h"
-#include "commands/programs/amqp/channels.h"
-#include "commands/programs/amqp/letters.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/readers.h"
 #include "commands/programs/amqp/replies.h"

@@ -1,6 +1,5 @@
-#include "commands/programs/amqp/exchanges.h"
-
-#include "commands/programs/amqp/access.h"
+/* The class `exchange`, and the bindings of queues. */
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/replies.h"
 

@@ -1,7 +1,6 @@
 #include "commands/programs/amqp/gateway.h"
 
-#include "commands/programs/amqp/dead_letters.h"
-#include "commands/programs/amqp/link.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/readers.h"
 

@@ -1,9 +1,8 @@
-#include "commands/programs/amqp/handshake.h"
-
+/* The class `connection`: protocol header, login, limits and close. The channel of its methods is channel 0. */
 #include <string.h>
 
-#include "commands/programs/amqp/link.h"
 #include "commands/programs/amqp/operator.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/replies.h"
 #include "sim/scenario/version.h"
 

@@ -1,10 +1,9 @@
-#include "commands/programs/amqp/letters.h"
-
+/* Messages between their two forms: an identity and an address for the nodes, and a payload for clients. */
 #include <inttypes.h>
 #include <string.h>
 
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/replies.h"
-#include "commands/programs/amqp/simulated.h"
 
 #define LABELS_MAX 64 /* further headers are not searched for an id */
 

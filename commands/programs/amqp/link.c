@@ -1,10 +1,7 @@
-#include "commands/programs/amqp/link.h"
-
+/* The work of a link: its packets, the frames of its node, its timers and its end. */
 #include <string.h>
 
-#include "commands/programs/amqp/channels.h"
-#include "commands/programs/amqp/handshake.h"
-#include "commands/programs/amqp/publishing.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/replies.h"
 

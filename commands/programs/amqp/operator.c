@@ -1,9 +1,6 @@
 #include "commands/programs/amqp/operator.h"
 
-#include "commands/programs/amqp/access.h"
-#include "commands/programs/amqp/arguments.h"
-#include "commands/programs/amqp/channels.h"
-#include "commands/programs/amqp/exchanges.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/queues.h"
 #include "commands/programs/amqp/readers.h"
 

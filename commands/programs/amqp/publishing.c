@@ -1,13 +1,9 @@
-#include "commands/programs/amqp/publishing.h"
-
+/* basic.publish with its content, returns, confirms and connection.blocked. */
 #include <inttypes.h>
 #include <string.h>
 
-#include "commands/programs/amqp/access.h"
-#include "commands/programs/amqp/letters.h"
-#include "commands/programs/amqp/link.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/replies.h"
-#include "commands/programs/amqp/transactions.h"
 
 /* ---- flow ---- */
 

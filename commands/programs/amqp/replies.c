@@ -3,8 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "commands/programs/amqp/channels.h"
-#include "commands/programs/amqp/link.h"
+#include "commands/programs/amqp/parts.h"
 
 #define NOTES_MAX 1000
 

@@ -1,10 +1,9 @@
-#include "commands/programs/amqp/simulated.h"
-
+/* The scenario as real clients see it: its definitions, and the messages of its producers. */
 #include <inttypes.h>
 #include <string.h>
 
 #include "commands/programs/amqp/bodies.h"
-#include "commands/programs/amqp/letters.h"
+#include "commands/programs/amqp/parts.h"
 
 static char *exchange_name(const struct scenario *scenario, uint32_t exchange)
 {

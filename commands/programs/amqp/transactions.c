@@ -1,11 +1,8 @@
-#include "commands/programs/amqp/transactions.h"
-
+/* The class `tx`. As in RabbitMQ, a publish finds its queues at once. A commit sends the publishes and acknowledgements
+ * of its channel, and succeeds when all these queues have confirmed. It is not atomic. */
 #include <string.h>
 
-#include "commands/programs/amqp/answers.h"
-#include "commands/programs/amqp/channels.h"
-#include "commands/programs/amqp/letters.h"
-#include "commands/programs/amqp/publishing.h"
+#include "commands/programs/amqp/parts.h"
 #include "commands/programs/amqp/replies.h"
 
 /* An uncommitted publish. */

@@ -1,0 +1,162 @@
+/* The functions that the parts of an import offer each other. Each file begins with the description of its part. */
+#ifndef CRASHQ_IMPORT_PARTS_H
+#define CRASHQ_IMPORT_PARTS_H
+
+#include "commands/brokers/import/facts.h"
+
+/* ---- definitions.c ---- */
+
+/* Adds a copy of an export, with its version. */
+void definitions_join(struct import *import, const struct tree_node *export);
+/* The same for an export in a value of another file. */
+void definitions_text_join(struct import *import, const struct tree_node *text);
+/* See struct broker_row. */
+void definitions_convert(struct import *import);
+
+/* ---- config.c ---- */
+
+/* Adds the settings in a value of another file, which can be NULL. */
+void config_text_add(struct import *import, const struct tree_node *text);
+/* Adds a setting that an operator or a chart makes, unless a file has it. */
+void config_default_put(struct import *import, const char *key, const char *value);
+
+/* Fills `cluster`, `defaults` and the number of nodes of an import that has its version. `config` has the lines
+ * of conf_tree_read(), and lives as long as the import. */
+void config_apply(struct import *import, const struct tree_node *config, struct problems *problems);
+/* After the queues are read: removes the settings that only quorum queues use, if there is none. */
+void config_trim(struct import *import);
+
+/* ---- policies.c ---- */
+
+enum policy_owner { POLICY_OF_USER, POLICY_OF_OPERATOR };
+enum { POLICY_FOR_EXCHANGES = TYPE_ANY + 1 };
+
+/* Reads an entry of `policies`. */
+void policy_add(struct import *import, const struct tree_node *entry);
+/* Reads such an entry, or one of `parameters`, as an operator policy. */
+void operator_policy_add(struct import *import, const struct tree_node *entry);
+/* The definition of the policy of a queue or an exchange, or NULL. `target`: a queue_type or POLICY_FOR_EXCHANGES. */
+const struct tree_node *policy_find(struct import *import, const struct tree_node *entry, unsigned target,
+                                    enum policy_owner owner);
+/* The entry of the user's policy. Without `skips`, also one that the queue skips because of a key. */
+const struct tree_node *policy_entry_find(struct import *import, const struct tree_node *entry, unsigned target,
+                                          bool skips);
+/* False: a queue of this type skips each policy that has this key. */
+bool policy_key_applies(unsigned version, unsigned type, const char *key);
+/* Notes the policies that policy_find() never returned. */
+void policies_note_unused(struct import *import);
+/* The entry of the policy with the highest priority that mirrors queues of this virtual host, or NULL. */
+const struct tree_node *policy_find_mirroring(const struct import *import, const char *host);
+
+/* ---- queues.c ---- */
+
+#define EXAMPLE_QUEUE "example"
+
+/* Reads an entry of `vhosts`. Call it before the queues. */
+void import_host(struct import *import, const struct tree_node *entry);
+/* Reads an entry of `queues`. */
+void import_queue(struct import *import, const struct tree_node *entry);
+/* For definitions without queues, whose clients declare them. */
+void import_example_queue(struct import *import);
+
+/* ---- settings.c ---- */
+
+struct settings {
+    struct import *import;
+    const char *name; /* in the scenario */
+    enum queue_type type;
+    const struct tree_node *entry;                                /* of the definitions */
+    const struct tree_node *arguments, *policy, *operator_policy; /* mappings, or NULL */
+    struct tree_node *queue;                                      /* of the scenario */
+};
+
+bool settings_has_row(const char *name);
+/* The value that counts for a setting with a row, or NULL. `name` has no "x-". */
+const struct tree_node *settings_value(const struct settings *settings, const char *name);
+/* The same as a number. Another value is a problem. */
+gint64 settings_number(const struct settings *settings, const char *name, gint64 otherwise);
+const char *settings_word(const struct settings *settings, const char *name, const char *otherwise);
+/* Reports that the value of a setting is not the `expected` one. */
+void settings_refuse(const struct settings *settings, const char *name, const char *expected);
+/* Writes the rules that crashq simulates into the queue, and notes all other settings. */
+void settings_apply(const struct settings *settings);
+
+/* ---- rules.c ---- */
+
+/* The setting becomes the scenario's `key`. */
+typedef void rule_write(const struct settings *settings, const char *name, const char *key);
+
+rule_write rule_number_write; /* milliseconds, bytes or a count, as the key demands */
+rule_write rule_priorities_write, rule_flag_write, rule_overflow_write, rule_dead_letter_write, rule_timeout_write;
+rule_write rule_version_write;
+
+/* After all bindings. Dead letters keep the key that the broker knows, also if their queue has another name here. */
+void rules_keep_keys(struct import *import);
+
+/* ---- exchanges.c ---- */
+
+/* Each reads an entry of `exchanges` or `bindings`. Call them in this order, after the queues. */
+void import_exchange(struct import *import, const struct tree_node *entry);
+void import_binding(struct import *import, const struct tree_node *entry);
+void import_alternate(struct import *import, const struct tree_node *entry);
+/* Binds a queue to each exchange, with its name as the key. */
+void import_bindings_to(struct import *import, const char *queue);
+/* The name in the scenario of the exchange `own` that `entry` refers to, or NULL. */
+const char *import_exchange_find(struct import *import, const struct tree_node *entry, const char *own);
+
+/* ---- kafka.c ---- */
+
+/* Finds or adds a topic. */
+struct tree_node *kafka_topic(struct import *import, const char *name, struct place at);
+/* Adds a copy of the settings of one node. */
+void kafka_settings_add(struct import *import, const struct tree_node *settings);
+/* Whether these settings are those of a controller that is no broker. */
+bool kafka_only_controls(const struct tree_node *settings);
+/* Adds the lines of a Java properties file to `map`. See conf_tree_read() for `origin` and `spans`. */
+void properties_read(struct tree_node *map, const char *text, struct place origin, bool spans);
+
+/* See struct broker_row. */
+void kafka_convert(struct import *import);
+
+/* ---- nats.c ---- */
+
+/* See struct broker_row. */
+void nats_convert(struct import *import);
+
+/* ---- clients.c ---- */
+
+/* Fills the producers and consumers of an import that has its queues, exchanges and bindings. */
+void example_clients_add(struct import *import);
+/* Adds a producer and a consumer to a stream or a topic, and returns the consumer. */
+struct tree_node *example_pair_add(struct import *import, const char *queue);
+
+/* ---- kubernetes.c ---- */
+
+struct resource_row {
+    const char *kind;
+    /* NULL: it cannot change an answer. */
+    void (*read)(struct import *import, const struct tree_node *resource);
+};
+
+/* The kinds of one operator. */
+struct resource_table {
+    const char *group;        /* of apiVersion */
+    const char *cluster_kind; /* the resource of the cluster itself */
+    /* The cluster to which another resource belongs. Sets the namespace if it is not that of the resource. */
+    const char *(*cluster_of)(const struct tree_node *resource, const char **space);
+    const struct resource_row *rows; /* ends with a NULL kind */
+};
+
+/* Whether the file has a resource with a `read`. */
+bool resources_any(const struct document *document, const struct resource_table *table);
+/* Reads the resources of the first cluster that the files name, and notes all others. */
+void resources_read(struct import *import, const struct document *document, const struct resource_table *table);
+
+/* ---- images.c ---- */
+
+/* 0: it is none of the brokers. */
+unsigned image_broker(const char *image);
+/* Sets the version of the import from an image of its broker, or notes that the tag has none. */
+void image_version_put(struct import *import, const char *image, struct place at);
+
+#endif
