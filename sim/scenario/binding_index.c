@@ -1,11 +1,12 @@
-/* Each binding is filed under one label, which every matching key leads to:
+/* Finds the few bindings of an exchange that can match a routing key, without a look at all the others.
+ *
+ * Each binding is filed under one label, which every matching key leads to:
  *
  *   its whole key      if it has no wildcard
  *   one of its words   if it has wildcards; the word with the fewest bindings so far
  *   its exchange       if it has only wildcards, or belongs to a fanout or headers exchange */
-#include "sim/scenario/binding_index.h"
-
 #include "models/contract/contract.h"
+#include "sim/scenario/loading.h"
 
 enum label_kind { BY_KEY, BY_WORD, BY_EXCHANGE };
 

@@ -1,12 +1,13 @@
-/* A search from the queues of each producer through all dead-letter exchanges.
+/* The ways that the messages of a scenario can take as dead letters.
+ *
+ * A search from the queues of each producer through all dead-letter exchanges.
  *
  * The way of a dead letter depends on its trail: its key, its headers, and the queues in which it has died since
  * a consumer last rejected it. As in RabbitMQ, it skips those queues, so only a consumer keeps a cycle going. */
-#include "sim/scenario/dead_letters.h"
-
 #include <string.h>
 
 #include "sim/scenario/load_limits.h"
+#include "sim/scenario/loading.h"
 
 enum { TURNS_MAX = 40000, TRAILS_MAX = 32000, TARGETS_MAX = 4000000 };
 G_STATIC_ASSERT(QUEUES_MAX + CLIENTS_MAX + TURNS_MAX < UINT16_MAX); /* routes and trails have 16 bits */

@@ -1,9 +1,8 @@
 #include "sim/scenario/evidence.h"
 
-#include "sim/scenario/load_profile.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/recorded.h"
-#include "sim/scenario/rules_used.h"
 #include "sim/scenario/situations.h"
 #include "sim/scenario/text_file.h"
 

@@ -6,7 +6,7 @@
 #include "models/contract/contract.h"
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/load_logs.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
 
 static const struct place nowhere;

@@ -1,7 +1,7 @@
-#include "sim/scenario/headers.h"
-
+/* The headers of messages, and the arguments with which a binding of a headers exchange asks for them. */
 #include <string.h>
 
+#include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
 
 static void match_read(struct loading *loading, const struct tree_node *node, struct scenario_headers *headers)

@@ -1,6 +1,7 @@
-#include "sim/scenario/load_access.h"
-
+/* `connect` and `heartbeat-timeout` of a group of clients. */
 #include <string.h>
+
+#include "sim/scenario/loading.h"
 
 #define ONLY "only "
 

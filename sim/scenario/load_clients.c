@@ -4,8 +4,6 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/column.h"
-#include "sim/scenario/headers.h"
-#include "sim/scenario/load_access.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"
 

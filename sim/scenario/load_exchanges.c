@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
-#include "sim/scenario/headers.h"
 #include "sim/scenario/loading.h"
 
 static_assert(SCENARIO_NO_EXCHANGE == UINT32_MAX, "a missing name gives 0 - 1");

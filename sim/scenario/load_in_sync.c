@@ -1,8 +1,7 @@
 /* Refuses the keys of Kafka's in-sync set where they could not have their effect. Values of a profile are left alone:
  * they apply where they can. */
-#include "sim/scenario/load_in_sync.h"
-
 #include "sim/scenario/in_sync.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 
 /* NULL: it is missing, or a profile has supplied it. */

@@ -2,7 +2,7 @@
  *
  * Scenarios of `profile: kafka` were written when a topic was a queue, and may use these settings. There the queue
  * stays a queue, with a note, unless it says `kind: log` itself. So it does for the default of a `client`. */
-#include "sim/scenario/load_logs.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 
 #define NO_REJECTIONS "a member of a group can only go on, so it cannot reject a message"

@@ -2,9 +2,8 @@
  *
  * Partition p has the replicas of the named queue, moved on by p nodes. A group is like a partition of Kafka's
  * __consumer_offsets: it has three replicas, and its first leader is the last broker. */
-#include "sim/scenario/load_logs.h"
-
 #include "models/base/units.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/setting_names.h"
 #include "sim/scenario/value.h"

@@ -1,9 +1,10 @@
-#include "sim/scenario/load_profile.h"
-
+/* Fills the values of `profile` and `client` into the tree of a scenario, before any other key is read. They then pass
+ * the same checks as those of the file. The scenario's own keys win over a client, and a client over a profile. */
 #include <string.h>
 
 #include "models/base/check.h"
 #include "sim/scenario/detector_list.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 
 struct choice {

@@ -1,10 +1,8 @@
-#include "sim/scenario/load_rules.h"
-
+/* Checks and completes the rules of queues and the limits of alarms, after their keys are read. */
 #include <string.h>
 
-#include "sim/scenario/dead_letters.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
-#include "sim/scenario/rules_used.h"
 #include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 

@@ -19,7 +19,7 @@ struct loading {
     char *directory;    /* directory of the file, in which relative names of trace files start */
     GHashTable *actors; /* name of a node or group of clients -> "node", "producer" or "consumer"; names must differ */
     GHashTable *queues, *exchanges; /* name, borrowed from the scenario -> 1 + its index */
-    GHashTable *bindings;           /* see binding_index.h; NULL until a producer needs it */
+    GHashTable *bindings;           /* see binding_index.c; NULL until a producer needs it */
     struct usage *usage;            /* during load_unused() */
     bool profiled;                  /* the scenario, a variant or a combination names a profile or a client */
     bool served;                    /* the producer `program` stands for the real clients of `crashq serve` */
@@ -84,6 +84,64 @@ char *fault_name(const struct scenario_fault *fault);
 /* Reads the targets of a fault. Its kind must be set. */
 void fault_target_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault);
 extern const char *const confirm_after_passive, *const confirm_after_active; /* allowed values */
+
+/* ---- load_profile.c ---- */
+
+/* Returns a filled copy, which the caller frees, or NULL without a profile and a client. Sets scenario->profile. */
+struct tree_node *load_profile(struct loading *loading, const struct tree_node *root);
+/* Adds today's `profile-revision`, unless the tree has one. */
+void profile_revision_put(struct tree_node *root);
+/* The enum profile_scope of the mapping of a queue; 0: no real broker has its replication. */
+unsigned profile_queue_scope(const struct tree_node *queue);
+
+/* ---- load_access.c ---- */
+
+/* Completes `access` after bind_fields(). Returns the node that the clients try first, or SCENARIO_ANY_NODE. */
+uint32_t access_read(struct loading *loading, const struct tree_node *group, uint32_t queue,
+                     struct scenario_access *access);
+
+/* ---- load_in_sync.c ---- */
+
+/* After the queues, the clients and the model. Sets `confirms_early` and `remembered` of each queue. */
+void load_in_sync(struct loading *loading, const struct tree_node *root);
+
+/* ---- load_logs.c, load_log_conflicts.c ---- */
+
+/* After the queues, the clients and the model. Decides which queues are logs, and gives them the settings that every
+ * log has. */
+void load_log_conflicts(struct loading *loading, const struct tree_node *root);
+/* Before the faults, which can name them: adds the further queues of logs.h. */
+void load_logs(struct loading *loading, const struct tree_node *root);
+/* Gives them the settings that load_rules() has changed. */
+void load_log_rules(struct scenario *scenario);
+/* False for a key of logs, if entry `index` of its section has nothing to do with a log. */
+bool log_key_applies(const struct scenario *scenario, const struct key *key, uint32_t index);
+
+/* ---- load_rules.c, rules_used.c, dead_letters.c ---- */
+
+/* After queues, exchanges, clients and faults. */
+void load_rules(struct loading *loading, const struct tree_node *root);
+/* Bits of enum profile_rule. */
+unsigned rules_of_queue(const struct scenario_queue *queue);
+unsigned rules_of_cluster(const struct scenario *scenario);
+/* The name of the lowest of these rules: "dead letters". */
+const char *rule_name(unsigned rules);
+/* Sets the turns of a valid scenario, the trails of its producers, and `receives_letters` of its queues. */
+void dead_letters_trace(struct loading *loading, const struct tree_node *root);
+
+/* ---- headers.c ---- */
+
+/* `node` can be NULL. Only a binding has `x-match`, and names without a value. */
+void headers_read(struct loading *loading, const struct tree_node *node, bool of_binding, struct scenario_headers *ret);
+void headers_clear(struct scenario_headers *headers);
+bool headers_satisfy(const struct scenario_headers *of_message, const struct scenario_headers *of_binding);
+
+/* ---- binding_index.c ---- */
+
+/* Points into the bindings of the scenario. Free it with g_hash_table_unref(). */
+GHashTable *binding_index_new(const struct scenario *scenario);
+/* All bindings of the exchange that match the key, and maybe some others. The caller frees the array. */
+GPtrArray *binding_index_find(GHashTable *index, uint32_t exchange, const char *key);
 
 /* ---- overrides.c ---- */
 

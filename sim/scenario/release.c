@@ -1,7 +1,7 @@
 /* Frees a scenario. */
 #include "sim/scenario/evidence.h"
-#include "sim/scenario/headers.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/loading.h"
 #include "sim/scenario/tree.h"
 
 static void lists_free(struct scenario *scenario)

@@ -5,8 +5,6 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
-#include "sim/scenario/binding_index.h"
-#include "sim/scenario/headers.h"
 #include "sim/scenario/loading.h"
 
 bool topic_matches(const char *pattern, const char *key)

@@ -1,5 +1,5 @@
-#include "sim/scenario/rules_used.h"
-
+/* The rules of queues that a scenario asks for, beyond the defaults of its profile. */
+#include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 
 unsigned rules_of_queue(const struct scenario_queue *queue)
