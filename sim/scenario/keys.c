@@ -33,8 +33,8 @@
     {in, "kind", KEY_WORD, FIELD(detector_config, kind), .words = "heartbeat|phi|freshness|monitor" more_words,        \
      .range = "15*-|phi|freshness|monitor" more_words,                                                                 \
      .fallback = "heartbeat", .line = "how it decides that the other side failed"},                                    \
-    {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never", .fallback = timeout, \
-     .range = "-|3*<300..2000>ms",                                                                                     \
+    {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never",                      \
+     .fallback = (timeout), .range = "-|3*<300..2000>ms",                                                              \
      .kinds = 1 << DETECTOR_HEARTBEAT,                                                                                 \
      .line = "heartbeat: time between checks; failed after `misses` in a row without traffic"},                        \
     {in, "misses", KEY_COUNT, FIELD(detector_config, misses), .min = 2, .max = 100, .fallback = "2",                   \
@@ -88,7 +88,7 @@
 #define BACKOFF_KEYS(in, group, backoff_tier)                                                                          \
     {in, "backoff", KEY_RANGE, .offset = offsetof(struct group, backoff_min_ns), .bytes = 16, .min = 1,                \
      .fallback = "100ms..5s", .line = "wait before reconnecting; doubles from the first value to the second",          \
-     .range = "-|2*<5..100>ms..<200..1000>ms", .tier = backoff_tier},                                                  \
+     .range = "-|2*<5..100>ms..<200..1000>ms", .tier = (backoff_tier)},                                                \
     {in, "jitter", KEY_SHARE, FIELD(group, access.jitter_ppm), .max = 900000, .fallback = "0%", .tier = TIER_PROFILED, \
      .range = "6*-|<5..50>%", .line = "each wait is longer or shorter by a random share up to this one"},              \
     {in, "order", KEY_WORD, FIELD(group, access.order), .words = "next|first|random", .fallback = "next",              \
