@@ -1,4 +1,4 @@
-/* Limits of a scenario that an import must respect, too. docs/reference/input-files.md lists all limits. */
+/* Limits of a scenario that an import must respect, too. docs/reference/limits.md lists the main ones. */
 #ifndef CRASHQ_SCENARIO_LOAD_LIMITS_H
 #define CRASHQ_SCENARIO_LOAD_LIMITS_H
 

@@ -1,4 +1,4 @@
-/* The names that real brokers have for crashq's keys. docs/reference/brokers.md has the same table. */
+/* The names that real brokers have for crashq's keys. The manual lists them on the page of each broker. */
 #ifndef CRASHQ_SCENARIO_SETTING_NAMES_H
 #define CRASHQ_SCENARIO_SETTING_NAMES_H
 

@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 HERE = Path(__file__).resolve().parent
 STORE = HERE / "measured.csv"
-PAGE = HERE / "../../docs/reference/clients.md"
+PAGE = HERE / "README.md"
 EVERY_MS = 500
 ROLES = {"producer": "out", "consumer": "in"}
 
@@ -216,7 +216,7 @@ def table_problems(table: str, renews: bool) -> list[str]:
         PAGE.write_text(renewed)
     if count == 1 and (renews or renewed == page):
         return []
-    return ["the table in docs/reference/clients.md is out of date: tests/clients/check_libraries BUILD_DIR --update"]
+    return ["the table in tests/clients/README.md is out of date: tests/clients/check_libraries BUILD_DIR --update"]
 
 
 def case_problems(case: Case, measured: Outcomes, predicted: Outcomes) -> list[str]:

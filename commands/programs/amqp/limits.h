@@ -1,4 +1,4 @@
-/* The limits of the gateway. docs/reference/amqp.md lists them for users. */
+/* The limits of the gateway. docs/reference/limits.md lists the main ones for users. */
 #ifndef CRASHQ_AMQP_LIMITS_H
 #define CRASHQ_AMQP_LIMITS_H
 
