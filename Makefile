@@ -72,7 +72,7 @@ COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null
 PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
-PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/check
+PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/run/brokers sim/check
 OUTER := commands/supervisor commands/brokers commands/programs# behind the wall
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/study/experiment# tuned by a profile

@@ -7,7 +7,7 @@
  * which a majority elects; here the majority decides directly. After its boot, a controller gives each node a whole
  * session to connect (ClusterControlManager.java: activate).
  *
- * A host with a clock can keep the sessions itself (INPUT_SESSIONS, sim/run/sessions.c). The controllers then pass on
+ * A host with a clock can keep the sessions itself (INPUT_SESSIONS, brokers/sessions.c). The controllers then pass on
  * its verdicts, and a lost connection ends no session. A restarted node votes and follows at once, but leads only when
  * it has registered. Until then its last process keeps its leaderships, unless it is fenced.
  *

@@ -1,4 +1,6 @@
-#include "sim/run/alarms.h"
+/* The alarms that faults impose on a node. A paused node learns of them when it continues, a booting one after its
+ * recovery. */
+#include "sim/run/simulator_state.h"
 
 static uint32_t alarms_of(const struct simulator *sim, uint32_t node)
 {
@@ -11,32 +13,23 @@ static uint32_t alarms_of(const struct simulator *sim, uint32_t node)
     return alarms;
 }
 
-static void alarms_schedule(struct simulator *sim, uint32_t node)
-{
-    struct due due = {.kind = DUE_APPLY,
-                      .argument = ACTION_ALARM,
-                      .actor = (uint16_t)node,
-                      .generation = sim->host_slots[node].generation};
-    event_queue_push(&sim->queue, sim->now_ns, &due);
-}
-
 bool alarm_begin(struct simulator *sim, uint32_t fault, uint32_t node)
 {
     (void)fault;
-    alarms_schedule(sim, node);
+    apply_at(sim, sim->now_ns, node, ACTION_ALARM);
     return true;
 }
 
 void alarm_end(struct simulator *sim, uint32_t fault, uint32_t node)
 {
     (void)fault;
-    alarms_schedule(sim, node);
+    apply_at(sim, sim->now_ns, node, ACTION_ALARM);
 }
 
 void alarms_recovered(struct simulator *sim, uint32_t node)
 {
     if (alarms_of(sim, node) != 0)
-        alarms_schedule(sim, node);
+        apply_at(sim, sim->now_ns, node, ACTION_ALARM);
 }
 
 bool alarms_due(const struct simulator *sim, struct action *action)

@@ -1,6 +1,5 @@
 #include "sim/run/balancer.h"
 
-#include "models/base/bits.h"
 #include "sim/run/simulator_state.h"
 
 enum check_phase { CHECK_BEGINS, CHECK_TIMES_OUT };
@@ -35,11 +34,9 @@ static bool node_is_silent(const struct simulator *sim, uint32_t node)
     const struct host_slot *host = &sim->host_slots[node];
     if (host->silent || (host->pauses > 0 && sim->scenario->balancer.needs_answer))
         return true;
-    for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++) {
-        uint32_t connection = shape_connection_between(sim->shape, actor, node, 0);
-        if (is_behind(sim, actor) && lane_of(sim, connection, 0)->cuts == 0 && lane_of(sim, connection, 1)->cuts == 0)
+    for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++)
+        if (is_behind(sim, actor) && link_is_whole(sim, shape_connection_between(sim->shape, actor, node, 0)))
             return false;
-    }
     return true;
 }
 
@@ -83,10 +80,5 @@ uint64_t balancer_choose(struct simulator *sim, uint32_t actor)
     uint32_t nodes = sim->balancer.healthy;
     if (!is_behind(sim, actor))
         return 0;
-    if (nodes == 0)
-        return CLIENT_NO_NODE;
-    for (uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_TIMER), bits_count(nodes)); skipped > 0;
-         skipped--)
-        nodes &= nodes - 1;
-    return 1 + (uint64_t)__builtin_ctz(nodes);
+    return nodes == 0 ? CLIENT_NO_NODE : 1 + node_pick(nodes, host_slot_draw(sim, actor, DRAW_TIMER));
 }

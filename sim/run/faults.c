@@ -14,8 +14,6 @@
 #include "sim/run/clocks.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
-#include "sim/run/minority.h"
-#include "sim/run/sessions.h"
 #include "sim/run/wires.h"
 #include "sim/world/guest.h"
 
@@ -79,10 +77,8 @@ static void fault_record(struct simulator *sim, enum history_kind kind, const st
         clocks_update(sim, target->actor);
     if (clock != FAULT_CLOCK_JUMPS) /* no recovery waits for a wall clock */
         reviews_disturbed(sim);
-    if (sim->shape->keeps_sessions && !(fault_effects(&sim->scenario->faults[target->fault]) & FAULT_DELAYS))
-        sessions_link(sim, target->actor, target->other, kind == HISTORY_FAULT_BEGINS);
-    if (sim->shape->keeps_sessions)
-        sessions_disturbed(sim, kind == HISTORY_FAULT_ENDS && target->actor != target->other);
+    FOR_HOOKS(sim, fault)
+        on->fault(sim, target, kind == HISTORY_FAULT_BEGINS);
     simulator_record(sim, &(struct history_event){
                               .kind = kind, .fault = target->fault, .actor = target->actor, .value = target->other});
 }
@@ -167,11 +163,20 @@ void fault_end_of_process(struct simulator *sim, uint32_t actor)
     }
 }
 
+void fault_end_halt(struct simulator *sim, uint32_t actor)
+{
+    if (!sim->host_slots[actor].halted)
+        return;
+    sim->host_slots[actor].halted = false;
+    reviews_disturbed(sim);
+    stop_apply(sim, actor, ACTION_RESTART);
+}
+
 /* A process that is still booting can die, too. Only a node that serves can crash in the world, so it serves now. */
 static void fault_ends_boot(struct simulator *sim, uint32_t actor)
 {
     struct action serve = {.kind = ACTION_SERVE, .actor = (uint16_t)actor};
-    minority_end(sim, actor);
+    fault_end_halt(sim, actor);
     if (event_queue_cancel(&sim->queue, sim->host_slots[actor].boot))
         simulator_apply(sim, &serve);
 }
@@ -512,7 +517,7 @@ void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor)
     struct action action = {.kind = ACTION_RESTART, .actor = (uint16_t)actor};
     bool silent = sim->host_slots[actor].silent != 0 || sim->host_slots[actor].unnoticed != 0;
     if (!world_is_enabled(sim->world, &action) || another_keeps_down(sim, fault, actor) ||
-        sim->host_slots[actor].in_minority)
+        sim->host_slots[actor].halted)
         return;
     sim->host_slots[actor].silent = sim->host_slots[actor].unnoticed = 0;
     reviews_restart(sim, actor);

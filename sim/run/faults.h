@@ -33,6 +33,7 @@ void fault_crash(struct simulator *sim, uint32_t fault, uint32_t actor, bool pow
 void fault_restart(struct simulator *sim, uint32_t fault, uint32_t actor);
 void fault_draw_loss(struct simulator *sim, uint32_t fault, struct action *action); /* sets `kept` and `torn` */
 void fault_end_of_process(struct simulator *sim, uint32_t actor);
+void fault_end_halt(struct simulator *sim, uint32_t actor); /* if it is `halted`, it starts now */
 /* faults.c: ends one of the pauses or stalls of an actor, which continues after the last one. */
 void fault_release(struct simulator *sim, uint32_t actor, uint16_t *holds);
 

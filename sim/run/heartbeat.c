@@ -18,23 +18,17 @@
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
 #include "sim/run/clocks.h"
-#include "sim/run/sessions.h"
 #include "sim/run/watchers.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/suspicion.h"
 
 #define HEARTBEAT_BYTES 8                         /* an AMQP frame without a body (4.2.7) */
 #define HEARTBEAT_IDENTITY UINT64_C(0x6265617473) /* separates these random numbers from others of the lane */
-#define EMPTY_FETCH UINT64_MAX                    /* in place of the number of a heartbeat */
 
-/* An event of one detector at one end, without its kind. The stations must not take its argument for an action. */
+/* A heartbeat that arrives for one detector at one end. The stations must not take its argument for an action. */
 static struct due heartbeat_due(const struct simulator *sim, uint32_t connection, unsigned end, uint32_t detector)
 {
-    return (struct due){.connection = connection,
-                        .end = (uint8_t)end,
-                        .actor = (uint16_t)shape_actor_at(sim->shape, connection, end),
-                        .argument = ACTION_KINDS + detector,
-                        .generation = sim->generations[connection]};
+    return token_of(sim, connection, end, DUE_HEARTBEAT_ARRIVES, ACTION_KINDS + detector);
 }
 
 static uint32_t heartbeat_owner(const struct due *due)
@@ -50,6 +44,11 @@ static const struct detector_config *heartbeat_detector(const struct simulator *
 static struct watcher *heartbeat_watcher(const struct simulator *sim, const struct due *due)
 {
     return watcher_at(sim, due->connection, due->end, heartbeat_owner(due));
+}
+
+static bool heartbeat_is_first_of_nodes(const struct simulator *sim, const struct due *due)
+{
+    return shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0;
 }
 
 static int64_t heartbeat_now_ns(const struct simulator *sim, const struct due *due)
@@ -106,7 +105,7 @@ static int64_t heartbeat_silence_ns(const struct simulator *sim, const struct du
 {
     if (!shape_is_node(sim->shape, due->actor))
         return heartbeat_timers(sim, due).silence_ns;
-    return shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0 ? sim->shape->silence_ns : 0;
+    return heartbeat_is_first_of_nodes(sim, due) ? sim->shape->silence_ns : 0;
 }
 
 /* Whether each heartbeat sets the time of the next check. */
@@ -215,12 +214,11 @@ static void heartbeat_transmit(struct simulator *sim, const struct due *due, uin
     if (lane_of(sim, due->connection, to)->forgotten && !shape_is_node(sim->shape, due->actor) &&
         sim->shape->client[due->actor - sim->shape->node_count].member.surveys) {
         lane_of(sim, due->connection, to)->sent_ns = sim->now_ns;
-        return; /* librdkafka sends nothing while it waits for an answer, so it provokes no reset */
+        return; /* such a member sends nothing while it waits for an answer, so it provokes no reset */
     }
     uint64_t identity = digest_u64(lane_of(sim, due->connection, to)->identity, HEARTBEAT_IDENTITY);
     uint64_t index = lane_of(sim, due->connection & ~UINT32_C(1), to)->heartbeats++;
     struct due arrives = heartbeat_due(sim, due->connection, to, heartbeat_owner(due));
-    arrives.kind = DUE_HEARTBEAT_ARRIVES;
     arrives.value = number;
     network_transmit(sim, &arrives, identity, index, HEARTBEAT_BYTES);
     sim->totals.heartbeats++;
@@ -308,19 +306,19 @@ static void heartbeat_change_verdict(struct simulator *sim, const struct due *du
     simulator_apply(sim, &(struct action){.kind = (uint8_t)kind, .connection = due->connection, .end = due->end});
 }
 
-static bool heartbeat_is_of_session(const struct simulator *sim, const struct due *due)
+static bool heartbeat_has_patience(const struct simulator *sim, const struct due *due)
 {
-    return sim->shape->keeps_sessions && shape_joins_nodes(sim->shape, due->connection) && heartbeat_owner(due) == 0;
+    return sim->hooks->patience_ns != NULL && heartbeat_is_first_of_nodes(sim, due);
 }
 
-/* Whether a broker of Kafka keeps a silent connection for now. It then checks again. */
+/* Whether a node keeps a silent connection for now. It then checks again. */
 static bool heartbeat_postpones(struct simulator *sim, const struct due *due)
 {
     struct watcher *watcher = heartbeat_watcher(sim, due);
-    if (!heartbeat_is_of_session(sim, due) || !heartbeat_sets_check(sim, due) || watcher->watch.suspects)
+    if (!heartbeat_has_patience(sim, due) || !heartbeat_sets_check(sim, due) || watcher->watch.suspects)
         return false;
     int64_t now_ns = heartbeat_now_ns(sim, due);
-    int64_t wait_ns = sessions_patience_ns(sim, due->connection, now_ns - watcher->deadline_ns);
+    int64_t wait_ns = sim->hooks->patience_ns(sim, due->connection, now_ns - watcher->deadline_ns);
     if (wait_ns > 0)
         watcher->check = heartbeat_push(sim, DUE_HEARTBEAT_CHECK, due, ns_later(now_ns, wait_ns));
     return wait_ns > 0;
@@ -354,47 +352,24 @@ static void heartbeat_heard(struct simulator *sim, const struct due *due, uint64
     if (detector_counts_bytes(detector) || !world_end_is_open(sim->world, due->connection, due->end))
         return;
     watcher_hear(heartbeat_watcher(sim, due), detector, number, heartbeat_now_ns(sim, due));
-    if (heartbeat_is_of_session(sim, due))
-        sessions_heard(sim, due->actor, shape_actor_at(sim->shape, due->connection, 1U - due->end),
-                       clocks_due_ns(sim, due->actor, heartbeat_watcher(sim, due)->deadline_ns));
+    if (heartbeat_is_first_of_nodes(sim, due))
+        FOR_HOOKS(sim, heard)
+            on->heard(sim, due->actor, shape_actor_at(sim->shape, due->connection, 1U - due->end),
+                      clocks_due_ns(sim, due->actor, heartbeat_watcher(sim, due)->deadline_ns));
     if (heartbeat_sets_check(sim, due))
         heartbeat_await(sim, due);
 }
 
-/* Two brokers of Kafka exchange only fetches, so no heartbeat between them makes TCP back off. */
+/* Nodes that keep a silent connection send no real heartbeats on it, so none makes TCP back off. */
 static bool heartbeat_vanishes(const struct simulator *sim, const struct due *due)
 {
-    return heartbeat_is_of_session(sim, due) && lane_of(sim, due->connection, due->end)->cuts > 0 &&
-           sessions_patience_ns(sim, due->connection, 0) > 0;
-}
-
-void heartbeat_fetched(struct simulator *sim, uint32_t connection, unsigned end, int64_t time_ns)
-{
-    struct due due = heartbeat_due(sim, connection, end, 0);
-    due.kind = DUE_HEARTBEAT_ARRIVES;
-    due.value = EMPTY_FETCH;
-    event_queue_push(&sim->queue, time_ns, &due);
-}
-
-/* If the answer gets through, the next fetch follows at once. */
-static void empty_fetch_arrive(struct simulator *sim, const struct due *due)
-{
-    unsigned end = lane_of(sim, due->connection, due->end)->cuts > 0 ? due->end : 1U - due->end;
-    struct due lost = heartbeat_due(sim, due->connection, end, 0);
-    lost.kind = DUE_HEARTBEAT_ARRIVES;
-    if (lane_of(sim, due->connection, end)->cuts > 0)
-        network_holds_up(sim, &lost);
+    return heartbeat_has_patience(sim, due) && lane_of(sim, due->connection, due->end)->cuts > 0 &&
+           sim->hooks->patience_ns(sim, due->connection, 0) > 0;
 }
 
 void heartbeat_arrive(struct simulator *sim, const struct due *due)
 {
-    if (due->generation != sim->generations[due->connection])
-        return;
-    if (due->value == EMPTY_FETCH) {
-        empty_fetch_arrive(sim, due);
-        return;
-    }
-    if (heartbeat_vanishes(sim, due))
+    if (due->generation != sim->generations[due->connection] || heartbeat_vanishes(sim, due))
         return;
     if (!network_holds_up(sim, due)) {
         heartbeat_heard(sim, due, due->value);

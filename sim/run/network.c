@@ -175,17 +175,6 @@ void network_transmit(struct simulator *sim, const struct due *token, uint64_t i
     event_queue_push(&sim->queue, lane->last_due_ns, token);
 }
 
-static struct due token_of(const struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
-                           enum action_kind kind)
-{
-    return (struct due){.kind = (uint8_t)station,
-                        .argument = (uint32_t)kind,
-                        .connection = connection,
-                        .end = (uint8_t)end,
-                        .actor = (uint16_t)shape_actor_at(sim->shape, connection, end),
-                        .generation = sim->generations[connection]};
-}
-
 static void network_token(struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
                           enum action_kind kind, int64_t due_ns)
 {
@@ -327,11 +316,7 @@ static void peer_connect_now(struct simulator *sim, uint32_t peer)
     struct host_slot *host = &sim->host_slots[peer];
     if (!event_queue_cancel(&sim->queue, host->timer[BROKER_TIMER_CONNECT]))
         return;
-    struct due due = {.kind = DUE_APPLY,
-                      .argument = ACTION_TIMER,
-                      .actor = (uint16_t)peer,
-                      .connection = BROKER_TIMER_CONNECT,
-                      .generation = host->generation};
+    struct due due = token_of_timer(sim, peer, BROKER_TIMER_CONNECT);
     host->timer_ns[BROKER_TIMER_CONNECT] = clocks_now_ns(sim, peer);
     host->timer[BROKER_TIMER_CONNECT] = event_queue_push(&sim->queue, sim->now_ns, &due);
 }
@@ -352,7 +337,7 @@ void network_booted(struct simulator *sim, uint32_t node)
     }
 }
 
-/* Whether a client has sent a publish, a subscription, an acknowledgement or a request of librdkafka. */
+/* Whether a client has sent a publish, a subscription, an acknowledgement or a request to a log. */
 static bool observation_sends(const struct world_shape *shape, const struct observation *seen)
 {
     if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_ACKED)

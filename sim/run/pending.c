@@ -4,7 +4,6 @@
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
-#include "sim/run/sessions.h"
 
 /* ---- arrivals of messages, and service times of consumers ---- */
 
@@ -120,10 +119,7 @@ static void fsync_schedule(struct simulator *sim, uint32_t node, int64_t due_ns)
 {
     struct host_slot *host = &sim->host_slots[node];
     host->fsync_due_ns = due_ns;
-    host->fsync = event_queue_push(
-        &sim->queue, due_ns,
-        &(struct due){
-            .kind = DUE_APPLY, .argument = ACTION_SYNCED, .actor = (uint16_t)node, .generation = host->generation});
+    host->fsync = apply_at(sim, due_ns, node, ACTION_SYNCED);
 }
 
 static void pending_synced(struct simulator *sim, const struct pending *pending)
@@ -165,8 +161,10 @@ static int64_t timer_length(struct simulator *sim, const struct pending *pending
 {
     if (pending->min_ns >= pending->max_ns)
         return pending->min_ns > 0 ? pending->min_ns : 0;
-    if (pending->timer == BROKER_TIMER_LAG && sim->shape->keeps_sessions && shape_is_node(sim->shape, pending->actor))
-        return sessions_lag_check_ns(sim, pending->actor, pending->max_ns);
+    bool asks = sim->hooks->timer_ns != NULL && shape_is_node(sim->shape, pending->actor);
+    int64_t own_ns = asks ? sim->hooks->timer_ns(sim, pending) : 0;
+    if (own_ns != 0)
+        return own_ns;
     uint64_t bits = timer_draw(sim, pending);
     return pending->min_ns + (int64_t)draw_below(bits, (uint64_t)(pending->max_ns - pending->min_ns) + 1);
 }
@@ -203,12 +201,8 @@ static void pending_timer(struct simulator *sim, const struct pending *pending)
     if (due_ns == NS_NEVER)
         return;
     CHECK(due_ns >= sim->now_ns);
-    struct due due = {.kind = DUE_APPLY,
-                      .argument = ACTION_TIMER,
-                      .actor = pending->actor,
-                      .connection = pending->timer,
-                      .generation = host->generation,
-                      .value = value};
+    struct due due = token_of_timer(sim, pending->actor, pending->timer);
+    due.value = value;
     if (timer_is_work(sim, pending))
         work_begin(sim, &due, due_ns - sim->now_ns);
     else
@@ -224,12 +218,8 @@ void pending_timer_again(struct simulator *sim, uint32_t actor, uint16_t timer, 
 
 static void pending_continue(struct simulator *sim, const struct pending *pending)
 {
-    struct due due = {.kind = DUE_APPLY,
-                      .argument = ACTION_CONTINUE,
-                      .actor = pending->actor,
-                      .generation = sim->host_slots[pending->actor].generation};
     int64_t gap_ns = shape_is_node(sim->shape, pending->actor) ? sim->scenario->step_gap_ns : 0;
-    event_queue_push(&sim->queue, sim->now_ns + gap_ns, &due);
+    apply_at(sim, sim->now_ns + gap_ns, pending->actor, ACTION_CONTINUE);
 }
 
 /* An end learns that its connection is gone. After a process crash or a reset, the packet leaves at once. A machine
@@ -241,7 +231,7 @@ static void pending_notice(struct simulator *sim, const struct pending *pending)
     uint32_t peer = shape_actor_at(sim->shape, pending->connection, 1u - pending->end);
     uint32_t actor = shape_actor_at(sim->shape, pending->connection, pending->end);
     bool of_node = shape_is_node(sim->shape, actor);
-    bool ignores = of_node && (!sim->shape->keeps_sessions || actor == sim->sessions.keeper);
+    bool ignores = of_node && (sim->hooks->notices_kill == NULL || !sim->hooks->notices_kill(sim, actor));
     if (sim->host_slots[peer].silent && !of_node) {
         lane_of(sim, pending->connection, 1)->forgotten = 1;
         sim->half_open = true;
@@ -261,8 +251,9 @@ static void pending_down(struct simulator *sim, const struct pending *pending)
     struct host_slot *host = &sim->host_slots[pending->actor];
     host->generation++;
     station_crashed(sim, pending->actor);
-    if (sim->shape->keeps_sessions && shape_is_node(sim->shape, pending->actor))
-        sessions_crashed(sim, pending->actor);
+    if (shape_is_node(sim->shape, pending->actor))
+        FOR_HOOKS(sim, crashed)
+            on->crashed(sim, pending->actor);
     host->disk_until_ns = sim->now_ns;
     event_queue_cancel(&sim->queue, host->fsync);
     event_queue_cancel(&sim->queue, host->stop);
@@ -281,22 +272,12 @@ static void pending_serve(struct simulator *sim, const struct pending *pending)
 {
     struct host_slot *host = &sim->host_slots[pending->actor];
     int64_t takes_ns = variate_at(&sim->scenario->boot_time, host_slot_draw(sim, pending->actor, DRAW_BOOT));
-    host->boot = event_queue_push(
-        &sim->queue, ns_later(sim->now_ns, takes_ns),
-        &(struct due){.kind = DUE_APPLY,
-                      .argument = ACTION_SERVE,
-                      .actor = pending->actor,
-                      .generation = host->generation});
+    host->boot = apply_at(sim, ns_later(sim->now_ns, takes_ns), pending->actor, ACTION_SERVE);
 }
 
 static void pending_writable(struct simulator *sim, const struct pending *pending)
 {
-    struct due due = {.kind = DUE_APPLY,
-                      .argument = ACTION_WRITABLE,
-                      .connection = pending->connection,
-                      .end = pending->end,
-                      .actor = (uint16_t)shape_actor_at(sim->shape, pending->connection, pending->end),
-                      .generation = sim->generations[pending->connection]};
+    struct due due = token_of(sim, pending->connection, pending->end, DUE_APPLY, ACTION_WRITABLE);
     event_queue_push(&sim->queue, sim->now_ns, &due);
 }
 

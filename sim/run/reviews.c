@@ -5,9 +5,6 @@
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "sim/run/clocks.h"
-#include "sim/run/consumer_election.h"
-#include "sim/run/leader_call.h"
-#include "sim/run/metadata.h"
 #include "sim/world/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
@@ -34,7 +31,8 @@ void reviews_disturbed(struct simulator *sim)
 {
     sim->disturbed = true;
     sim->totals.disturbed_ns = sim->now_ns;
-    consumer_election_wake(sim);
+    FOR_HOOKS(sim, disturbed)
+        on->disturbed(sim);
 }
 
 /* ---- circumstances ---- */
@@ -131,7 +129,7 @@ static uint32_t clients_hit(const struct simulator *sim, uint32_t nodes)
 {
     uint32_t flags = 0;
     for (uint32_t client = sim->shape->node_count; client < sim->shape->actor_count; client++) {
-        bool well = actor_works(sim, client) && client_finds(sim, client, nodes) && !leader_call_blocks(sim, client);
+        bool well = actor_works(sim, client) && client_finds(sim, client, nodes) && !behaviours_delay(sim, client);
         for (uint32_t left = nodes; left != 0 && well; left &= left - 1)
             well = actors_reach(sim, client, (uint32_t)__builtin_ctz(left));
         if (!well)
@@ -256,41 +254,6 @@ void reviews_restart(struct simulator *sim, uint32_t actor)
         session_may_end(sim, sim->now_ns + 1);
 }
 
-/* The nodes whose processes run, and that no fault but this one touches. */
-static uint32_t nodes_untouched(const struct simulator *sim, uint32_t fault)
-{
-    uint32_t nodes = ((1U << sim->shape->node_count) - 1) & (~(uint32_t)sim->sessions.absent | sim->sessions.booting);
-    for (uint64_t i = 0; i < sim->targets.count; i++) {
-        const struct fault_target *target = vector_at(&sim->targets, i);
-        if (target->fault != fault && shape_is_node(sim->shape, target->actor) &&
-            shape_is_node(sim->shape, target->other))
-            nodes &= ~(1U << target->actor | 1U << target->other);
-    }
-    return nodes;
-}
-
-/* A stopping broker asks once in each millisecond. */
-void reviews_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node)
-{
-    int64_t changed_ns =
-        sim->totals.disturbed_ns > sim->controller.since_ns ? sim->totals.disturbed_ns : sim->controller.since_ns;
-    bool calm = sim->now_ns - changed_ns > NS_PER_MS;
-    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
-                                               .actor = (uint16_t)node,
-                                               .position = calm ? nodes_untouched(sim, fault) : 0,
-                                               .value = WIRE_STOP_FORCED});
-}
-
-/* `due->value` has the nodes that it reached at its boot, and `due->argument` whether a controller was then active. */
-void reviews_returned(struct simulator *sim, const struct due *due)
-{
-    simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,
-                                               .flags = (uint8_t)due->argument,
-                                               .actor = due->actor,
-                                               .position = due->value,
-                                               .value = WIRE_RETURNED});
-}
-
 /* ---- the observations ---- */
 
 /* A node that is slow, paused or apart from `nodes` counts as busy. */
@@ -339,8 +302,8 @@ static uint64_t backoff_reviews(const struct simulator *sim)
     for (uint32_t client = 0; client < sim->shape->client_count; client++) {
         const struct client_config *config = &sim->shape->client[client];
         int64_t attempt_ns = ns_later(config->backoff_max_ns, connect_overtime_ns(sim, config));
-        if (config->balanced == GUIDE_METADATA)
-            attempt_ns = ns_later(attempt_ns, metadata_slowest_ns(sim, sim->shape->node_count + client));
+        if (sim->hooks->slowest_ns != NULL)
+            attempt_ns = ns_later(attempt_ns, sim->hooks->slowest_ns(sim, sim->shape->node_count + client));
         if (config->kind == CLIENT_PRODUCER && attempt_ns > longest_ns)
             longest_ns = attempt_ns;
     }

@@ -7,15 +7,6 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/run/ack_wait.h"
-#include "sim/run/alarms.h"
-#include "sim/run/consumer_election.h"
-#include "sim/run/election_timers.h"
-#include "sim/run/leader_call.h"
-#include "sim/run/metadata.h"
-#include "sim/run/minority.h"
-#include "sim/run/send_buffer.h"
-#include "sim/run/sessions.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
 #include "sim/run/watchers.h"
@@ -36,10 +27,10 @@ enum range_array {
     RANGE_LOSSY_LANES,
     RANGE_GENERATIONS,
     RANGE_PROCESSES,
-    RANGE_LOOKUPS,
     RANGE_FAULTS,
     RANGE_ROLES,
     RANGE_ARRIVALS,
+    RANGE_BEHAVIOURS,
     RANGE_ARRAYS
 };
 
@@ -60,14 +51,6 @@ static uint64_t lossy_lanes_count(const struct world_shape *shape)
     return loss_ppm > 0 ? 2 * (uint64_t)shape->connection_count : 0;
 }
 
-static uint64_t lookups_count(const struct world_shape *shape)
-{
-    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++)
-        if (metadata_guides(shape, actor))
-            return shape->client_count;
-    return 0;
-}
-
 /* The offset of each array from the struct, in bytes; the last one is the size of the range. */
 static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[RANGE_ARRAYS + 1])
 {
@@ -77,27 +60,24 @@ static void range_offsets(const struct world_shape *shape, uint64_t ret_offset[R
         [RANGE_LOSSY_LANES] = lossy_lanes_count(shape) * sizeof(struct lossy_lane),
         [RANGE_GENERATIONS] = shape->connection_count * sizeof(uint32_t),
         [RANGE_PROCESSES] = shape->client_count * sizeof(struct process),
-        [RANGE_LOOKUPS] = lookups_count(shape) * sizeof(struct lookup),
         [RANGE_FAULTS] = shape->scenario->fault_count * sizeof(struct fault_state),
         [RANGE_ROLES] = roles_count(shape->scenario) * sizeof(struct role_seen),
         [RANGE_ARRIVALS] = watchers_bytes(shape),
+        [RANGE_BEHAVIOURS] = behaviours_bytes(shape),
     };
     ret_offset[0] = rounded(sizeof(struct simulator));
     for (unsigned i = 0; i < RANGE_ARRAYS; i++)
         ret_offset[i + 1] = ret_offset[i] + rounded(bytes[i]);
 }
 
-static void range_lay_out(struct simulator *sim)
+static void range_lay_out(struct simulator *sim, const uint64_t offset[RANGE_ARRAYS + 1])
 {
-    uint64_t offset[RANGE_ARRAYS + 1];
-    range_offsets(sim->shape, offset);
     char *base = (char *)sim;
     sim->host_slots = (void *)(base + offset[RANGE_HOST_SLOTS]);
     sim->lanes = (void *)(base + offset[RANGE_LANES]);
     sim->lossy_lanes = lossy_lanes_count(sim->shape) > 0 ? (void *)(base + offset[RANGE_LOSSY_LANES]) : NULL;
     sim->generations = (void *)(base + offset[RANGE_GENERATIONS]);
     sim->processes = (void *)(base + offset[RANGE_PROCESSES]);
-    sim->lookups = lookups_count(sim->shape) > 0 ? (void *)(base + offset[RANGE_LOOKUPS]) : NULL;
     sim->faults = (void *)(base + offset[RANGE_FAULTS]);
     sim->roles = (void *)(base + offset[RANGE_ROLES]);
     sim->arrivals = (void *)(base + offset[RANGE_ARRIVALS]);
@@ -125,14 +105,6 @@ static void host_slots_free(struct host_slot *host_slots, uint32_t actors)
     }
 }
 
-static void simulator_boot(struct simulator *sim)
-{
-    for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++) {
-        struct due boot = {.kind = DUE_APPLY, .argument = ACTION_BOOT, .actor = (uint16_t)actor};
-        event_queue_push(&sim->queue, 0, &boot);
-    }
-}
-
 struct simulator *simulator_new(const struct world_shape *shape, const struct simulator_options *options)
 {
     uint64_t offset[RANGE_ARRAYS + 1];
@@ -143,7 +115,7 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     sim->options = *options;
     for (int purpose = 0; purpose < DRAW_PURPOSES; purpose++)
         sim->keys[purpose] = draw_key(options->seed, (enum draw_purpose)purpose);
-    range_lay_out(sim);
+    range_lay_out(sim, offset);
     sim->world = world_new(shape);
     sim->tables = options->tables != NULL ? options->tables : host_reserve(sizeof *sim->tables);
     quantiles_serve(&sim->tables->latencies, &sim->scenario->latency);
@@ -155,14 +127,11 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     if (sim->scenario->verifies)
         sim->verifier = verifier_new(shape, sim->world);
     host_slots_init(sim);
-    simulator_boot(sim);
+    for (uint32_t actor = 0; actor < shape->actor_count; actor++)
+        apply_at(sim, 0, actor, ACTION_BOOT);
     network_init(sim);
     processes_init(sim);
-    if (shape->keeps_sessions)
-        sessions_init(sim);
-    ack_wait_init(sim);
-    consumer_election_init(sim);
-    election_timers_init(sim);
+    behaviours_begin(sim, (char *)sim + offset[RANGE_BEHAVIOURS]);
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);
@@ -178,8 +147,6 @@ void simulator_free(struct simulator *sim)
     if (sim == NULL)
         return;
     verifier_free(sim->verifier);
-    ack_wait_free(sim);
-    consumer_election_free(sim);
     vector_free(&sim->targets);
     host_slots_free(sim->host_slots, sim->shape->actor_count);
     event_queue_free(&sim->queue);
@@ -231,10 +198,8 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
         simulator_record(sim, &event);
         if (seen->kind == OBSERVE_RECOVERY_DONE)
             alarms_recovered(sim, seen->actor);
-        if (seen->kind == OBSERVE_RECOVERY_DONE && sim->shape->keeps_sessions)
-            sessions_recovered(sim, seen->actor);
-        if (sim->ack_waits != NULL)
-            ack_wait_observe(sim, seen);
+        FOR_HOOKS(sim, observed)
+            on->observed(sim, seen);
         if (effects->verdicts[i].breached == 0)
             continue;
         event.kind = HISTORY_BREACH;
@@ -271,9 +236,11 @@ void simulator_apply(struct simulator *sim, struct action *action)
 {
     const struct world_effects *effects;
     struct tape tape;
-    struct host_slot *stepper = &sim->host_slots[action_stepper(sim, action)];
+    uint32_t actor = action_stepper(sim, action);
+    struct host_slot *stepper = &sim->host_slots[actor];
     tape_draw_for(&tape, sim->keys[DRAW_PICK], stepper->identity, stepper->draws[DRAW_PICK]++);
-    const struct variate *refusal = sim->times_refusals ? election_refusal(sim, action) : NULL;
+    FOR_HOOKS(sim, stepping)
+        on->stepping(sim, action);
     int64_t input_ns = sim->options.untimed_inputs ? 0 : sim->now_ns;
     if (!world_apply(sim->world, action, input_ns, &tape, action, &effects)) {
         sim->status = SIMULATOR_FULL;
@@ -287,29 +254,17 @@ void simulator_apply(struct simulator *sim, struct action *action)
     if (sim->awaited != 0)
         triggers_applied(sim, action, effects);
     pending_schedule(sim, effects);
-    if (sim->ack_waits != NULL)
-        ack_wait_sent(sim, effects);
-    if (refusal != NULL)
-        election_refused(sim, action_stepper(sim, action), refusal);
-    if (action->kind == ACTION_HAND_OVER) {
-        ack_wait_stops(sim, action->actor);
-        consumer_election_hand_over(sim, action->actor);
-    }
     if (sim->wires != NULL)
         wires_applied(sim, action, effects);
-    if (sim->lookups != NULL && metadata_guides(sim->shape, action_stepper(sim, action)))
-        metadata_stepped(sim, action_stepper(sim, action), action, effects);
-    if (sim->lookups != NULL && shape_fills_socket(sim->shape, action_stepper(sim, action)))
-        send_buffer_stepped(sim, action_stepper(sim, action), effects);
+    FOR_HOOKS(sim, stepped)
+        on->stepped(sim, actor, action, effects);
     if (sim->half_open)
         network_send_dropped(sim, effects);
     if (action->kind == ACTION_ACCEPT || action->kind == ACTION_ESTABLISHED)
         heartbeat_opened(sim, action->connection, action->kind == ACTION_ACCEPT);
-    if (scenario_stops_minority(sim->scenario) && sim->shape->pair_count > 0 && action->kind != ACTION_DELIVER &&
-        shape_is_node(sim->shape, action_stepper(sim, action)))
-        minority_watch(sim, action_stepper(sim, action));
     if (action->kind == ACTION_ACCEPT)
-        leader_call_begin(sim, action->connection);
+        FOR_HOOKS(sim, connected)
+            on->connected(sim, action->connection);
     struct action serve = {.kind = ACTION_SERVE, .actor = action->actor};
     if (action->kind == ACTION_SERVE || (action->kind == ACTION_RESTART && !world_is_enabled(sim->world, &serve)))
         network_booted(sim, action->actor); /* without a boot time, it serves at its restart */
@@ -317,6 +272,14 @@ void simulator_apply(struct simulator *sim, struct action *action)
         reviews_disturbed(sim);
     if (sim->options.applied != NULL)
         sim->options.applied(sim->options.applied_context, sim->now_ns, action, sim->world, effects);
+}
+
+bool simulator_try(struct simulator *sim, struct action action)
+{
+    if (sim->status != SIMULATOR_RUNNING || !world_is_enabled(sim->world, &action))
+        return false;
+    simulator_apply(sim, &action);
+    return true;
 }
 
 /* ---- the end ---- */
@@ -328,7 +291,7 @@ static void due_count_progress(void *context, const struct due *due)
     bool timeout = due->kind == DUE_APPLY && due->argument == ACTION_TIMER &&
                    shape_timer_is_timeout(sim->shape, due->actor, due->connection);
     bool token = due->kind == DUE_APPLY || due->kind == DUE_SERVE || due->kind == DUE_ARRIVE;
-    if ((token && !timeout && !due_is_void(sim, due)) || due->kind == DUE_SEND_BUFFER)
+    if (due->kind < BEHAVIOUR_COUNT ? behaviours[due->kind]->progresses : token && !timeout && !due_is_void(sim, due))
         ++*progress;
 }
 
@@ -339,13 +302,13 @@ static bool simulator_quiet(struct simulator *sim)
     void *context[2] = {sim, &progress};
     for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++)
         if (!world_actor_up(sim->world, actor) || sim->host_slots[actor].pauses > 0 ||
-            sim->host_slots[actor].work.under_way)
+            sim->host_slots[actor].work.under_way || behaviours_delay(sim, actor))
             return false;
     for (uint32_t lane = 0; lane < 2 * sim->shape->connection_count; lane++)
-        if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting || sim->lanes[lane].call.until_ns != 0)
+        if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting)
             return false;
     event_queue_foreach(&sim->queue, due_count_progress, context);
-    return progress == 0 && sim->sessions.told == 0 && !world_has_suspicion(sim->world);
+    return progress == 0 && !world_has_suspicion(sim->world);
 }
 
 static void simulator_end(struct simulator *sim)
@@ -375,6 +338,10 @@ static void simulator_load_ends(struct simulator *sim)
 
 static void simulator_happen(struct simulator *sim, const struct due *due)
 {
+    if (due->kind < BEHAVIOUR_COUNT) {
+        behaviours[due->kind]->due(sim, due);
+        return;
+    }
     switch ((enum due_kind)due->kind) {
     case DUE_ARRIVE:
         network_arrive(sim, due);
@@ -412,30 +379,6 @@ static void simulator_happen(struct simulator *sim, const struct due *due)
         break;
     case DUE_HEALTH_CHECK:
         balancer_check(sim, due);
-        break;
-    case DUE_MINORITY:
-        minority_due(sim, due);
-        break;
-    case DUE_SESSIONS:
-        sessions_check(sim);
-        break;
-    case DUE_RETURNED:
-        reviews_returned(sim, due);
-        break;
-    case DUE_METADATA:
-        metadata_due(sim, due);
-        break;
-    case DUE_RECONNECT:
-        metadata_reconnect(sim, due);
-        break;
-    case DUE_SEND_BUFFER:
-        send_buffer_due(sim, due);
-        break;
-    case DUE_LEADER_CALL:
-        leader_call_due(sim, due);
-        break;
-    case DUE_CONSUMER_GROUP:
-        consumer_election_due(sim, due);
         break;
     case DUE_REVIEW:
         reviews_due(sim);

@@ -14,11 +14,13 @@
 #ifndef CRASHQ_SIMULATOR_STATE_H
 #define CRASHQ_SIMULATOR_STATE_H
 
+#include "models/base/bits.h"
 #include "models/base/digest.h"
 #include "models/base/draw.h"
 #include "models/base/units.h"
 #include "models/contract/node_clock.h"
 #include "sim/run/balancer.h"
+#include "sim/run/brokers/behaviour.h"
 #include "sim/run/event_queue.h"
 #include "sim/run/simulator.h"
 #include "sim/run/tcp.h"
@@ -26,7 +28,7 @@
 #include "sim/world/watch.h"
 
 enum due_kind {
-    DUE_ARRIVE,            /* something arrives at an end; argument: enum action_kind */
+    DUE_ARRIVE = BEHAVIOUR_COUNT, /* something arrives at an end; argument: enum action_kind */
     DUE_SERVE,             /* ... and was not held up by a cut */
     DUE_APPLY,             /* argument: enum action_kind */
     DUE_WORKED,            /* actor: its current work is done */
@@ -39,27 +41,10 @@ enum due_kind {
     DUE_FAULT_TURN,        /* argument: the fault, which hits its next node */
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
-    DUE_MINORITY,     /* actor: the node counts the others; value: bit per node that it has just lost */
-    DUE_SESSIONS,     /* sessions.h */
-    DUE_RETURNED,     /* reviews_returned() */
-    DUE_METADATA,     /* actor: the producer may ask for the leader again, although it connects (metadata.h) */
-    DUE_RECONNECT,    /* actor: the producer; argument: the broker to which it has planned to connect */
-    DUE_SEND_BUFFER,  /* actor, connection: its socket is full; value: until it gives up (send_buffer.h) */
-    DUE_LEADER_CALL,  /* connection: its node may have the answer of the leader (leader_call.h) */
-    DUE_CONSUMER_GROUP, /* argument: the queue whose consumers have an election (consumer_election.h) */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
     DUE_WIRE, /* wires.h */
-};
-
-struct leader_call {    /* leader_call.h */
-    int64_t until_ns;   /* 0: there is none */
-    uint64_t term;      /* of the leader */
-    uint32_t link;      /* the connection between the node and the leader */
-    uint32_t generation; /* ... of that connection */
-    uint32_t frames;    /* of the client, which wait */
-    bool lost;          /* the leader will never answer */
 };
 
 enum orphan { /* a socket that its client has closed with unsent data */
@@ -88,7 +73,6 @@ struct lane {            /* one direction of one connection */
     uint8_t probes;          /* `tcp: linux`: 1: a tail loss probe has preceded the retransmissions */
     bool answered;           /* ... the last frame of this end has followed one from the other end promptly */
     uint8_t orphan;          /* ... enum orphan, of the other end */
-    struct leader_call call; /* of the node at this end, for a client */
 };
 
 struct lossy_lane { /* the tokens of the packets in the sender's tail can still move */
@@ -107,11 +91,6 @@ struct work {           /* the CPU of a node, or a consumer */
 
 #define WRITEBACK_S 30 /* Linux writes changed data to disk after this time (vm.dirty_expire_centisecs) */
 
-struct ring_wait { /* ring.h: of a leader, for the next retransmission on a cut link */
-    int64_t until_ns;
-    uint8_t from, to, retries;
-};
-
 struct host_slot { /* the simulator's state of one actor */
     struct work work;
     int64_t disk_until_ns; /* when the disk has completed all writes and fsyncs */
@@ -129,15 +108,11 @@ struct host_slot { /* the simulator's state of one actor */
     uint16_t stalls;               /* active faults that suspend the work of a consumer */
     uint16_t silent;               /* without power: peers hear nothing until it is back */
     uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
-    uint16_t peers;                /* minority.h: bit per node that it is connected to */
-    uint16_t in_minority;          /* ... it has stopped, and waits for a majority */
-    int64_t wakes_ns[2];           /* sessions.h: it hears clients and other nodes from these times on */
-    bool granted;                  /* sessions.h: the controller has let it stop */
+    bool halted;                   /* a behaviour has stopped it, and will call fault_end_halt() */
+    bool granted;                  /* hooks.leave_ns has let it stop */
     bool restarts;                 /* ... and then restart, because its fault is over */
-    bool stopped;                  /* ... it ends in good order just now */
-    int64_t paused_ns;                 /* the begin of its last pause */
-    struct ring_wait ring;
-    bool held_back;                    /* ack_wait.h: a new delivery to this consumer waits */
+    bool stopped;                  /* it ends in good order just now */
+    int64_t paused_ns;             /* the begin of its last pause */
     uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
     uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
@@ -177,58 +152,12 @@ struct fault_target {
     int64_t ends_ns; /* at the latest; NS_NEVER: it has no end */
 };
 
-struct active_controller { /* controller.h */
-    int64_t since_ns;   /* it takes over at this time, which can lie ahead, or before the run */
-    int64_t earlier_ns; /* ... and `former` did at this one */
-    uint32_t draws;
-    uint16_t node;   /* NODES_MAX: no controller reaches a majority */
-    uint16_t former; /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
-};
-
-struct session_slot { /* of a broker */
-    int64_t ends_ns;   /* unless a heartbeat comes before */
-    int64_t asks_ns;   /* its next attempt to register */
-    int64_t booted_ns; /* 0: before the run */
-    int64_t beats_ns;  /* its first heartbeat after a cut; 0: it is sent */
-    /* by node: 1 + the time since which their link is cut; 0: it is not */
-    int64_t cut_ns[NODES_MAX];
-    bool fetched[NODES_MAX]; /* ... and it fetched from that node at this time */
-};
-
-struct sessions { /* sessions.h */
-    struct session_slot of[NODES_MAX];
-    int64_t since_ns; /* `keeper` has had them since this time */
-    event_handle review;
-    uint32_t told;   /* the last argument of ACTION_SESSIONS */
-    uint16_t keeper; /* the controller that is active, or was the last to be */
-    /* a bit per node */
-    uint16_t absent; /* its process is down, or has not recovered yet */
-    uint16_t booting; /* ... but it runs, so it takes part in the election of the active controller */
-    uint16_t fenced, unregistered;
-    uint16_t leaving; /* it is fenced, because it will stop */
-};
-
-struct reconnect { /* from a producer to one broker */
-    int64_t next_ns, backoff_ns;
-    bool under_way; /* the real client is connected, or connects */
-    bool planned;   /* ... or it will at `next_ns`, even if the broker leads no more */
-};
-
-struct lookup { /* of a producer, see metadata.h */
-    struct reconnect to[NODES_MAX];
-    int64_t asks_ns; /* for the leader, at the earliest */
-    event_handle watch;
-    uint16_t preferred;    /* bit per broker that it asks first */
-    uint8_t leader, tried; /* 1 + the leader as it knows it, and the node of its last attempt; 0: none */
-    bool connected, reset;
-    uint64_t unread_bytes; /* send_buffer.h */
-    event_handle full;
-};
-
 struct watcher_layout { /* of simulator.arrivals */
     uint64_t client_bytes, node_bytes; /* of the watchers at one end of a client's connection, and between nodes */
     uint64_t offsets[DETECTORS_MAX];   /* of each detector within them */
 };
+
+#define BEHAVIOUR_STATE(name, state, kind) struct state *name;
 
 struct simulator {
     const struct world_shape *shape;
@@ -243,9 +172,6 @@ struct simulator {
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
     bool load_over;
-    struct active_controller controller;
-    struct sessions sessions;
-    bool calls;     /* a lane had a `call` */
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
@@ -255,9 +181,6 @@ struct simulator {
     struct balancer balancer;
     struct node_clock clocks[NODES_MAX];
     struct verifier *verifier; /* NULL without scenario->verifies */
-    struct ack_waits *ack_waits;            /* NULL: no consumer `withholds` */
-    struct consumer_group *consumer_groups; /* by queue; NULL: none has `election.consumers: separate` */
-    bool times_refusals;                    /* a queue has `election.on-refusal` */
     struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
@@ -265,17 +188,19 @@ struct simulator {
     struct lossy_lane *lossy_lanes; /* the same; NULL: the scenario loses no packets */
     uint32_t *generations;        /* by connection */
     struct process *processes;    /* by client */
-    struct lookup *lookups;       /* by client; NULL: no producer asks for metadata */
     struct fault_state *faults;   /* by fault */
     struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
     unsigned char *arrivals;      /* the state of the failure detectors (watchers.h) */
+    BEHAVIOURS(BEHAVIOUR_STATE)   /* NULL: it is not active */
     struct watcher_layout watchers;
     uint64_t range_bytes;         /* of this struct and the arrays */
     struct simulator_tables *tables; /* no state of the run */
+    struct hooks hooks[BEHAVIOUR_COUNT + 1]; /* see FOR_HOOKS() */
 };
 
 /* simulator.c: applies an action now, and assigns due times to everything that it made pending */
 void simulator_apply(struct simulator *sim, struct action *action);
+bool simulator_try(struct simulator *sim, struct action action); /* false: it is not possible now */
 void simulator_judge(struct simulator *sim, const struct observation *seen); /* made outside the world */
 void simulator_record(struct simulator *sim, struct history_event *event);
 
@@ -326,8 +251,6 @@ void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end);
 void heartbeat_send(struct simulator *sim, const struct due *due);
 void heartbeat_check(struct simulator *sim, const struct due *due);
 void heartbeat_arrive(struct simulator *sim, const struct due *due);
-/* A leader of Kafka answers a fetch of this end without messages. That matters only if a cut holds it up. */
-void heartbeat_fetched(struct simulator *sim, uint32_t connection, unsigned end, int64_t time_ns);
 void heartbeat_move(struct simulator *sim, const struct due *due, event_handle event); /* its clock has a new rate */
 void heartbeat_released(struct simulator *sim, uint32_t connection, unsigned end); /* a cut no longer holds them up */
 
@@ -339,6 +262,7 @@ void station_wait(struct simulator *sim, const struct due *due); /* waits for th
 void station_resume(struct simulator *sim, uint32_t actor);      /* a pause or a stall is over */
 void station_heartbeat(struct simulator *sim, const struct due *due); /* DUE_HEARTBEAT_SEND or _CHECK */
 void station_crashed(struct simulator *sim, uint32_t actor);
+bool due_of_connection(const struct due *due);
 bool due_is_void(const struct simulator *sim, const struct due *due);
 void work_begin(struct simulator *sim, const struct due *result, int64_t length_ns);
 void work_suspend(struct simulator *sim, uint32_t actor);
@@ -349,10 +273,14 @@ void reviews_init(struct simulator *sim);
 void reviews_disturbed(struct simulator *sim); /* a fault begins or ends */
 void reviews_fault(struct simulator *sim, const struct fault_target *target); /* it has begun */
 void reviews_restart(struct simulator *sim, uint32_t actor);
-void reviews_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node);
-void reviews_returned(struct simulator *sim, const struct due *due); /* the last active controller has just booted */
 void reviews_due(struct simulator *sim);
 void reviews_end(struct simulator *sim); /* the run is over, but actions are still pending */
+
+/* alarms.c */
+bool alarm_begin(struct simulator *sim, uint32_t fault, uint32_t node); /* of the kinds of faults with an `alarm` */
+void alarm_end(struct simulator *sim, uint32_t fault, uint32_t node);
+void alarms_recovered(struct simulator *sim, uint32_t node);
+bool alarms_due(const struct simulator *sim, struct action *action); /* completes it. False: the node cannot take it */
 
 /* triggers.c: the events that faults wait for */
 void triggers_update(struct simulator *sim); /* finds them again, after a fault began or stopped to wait */
@@ -389,6 +317,67 @@ static inline int64_t host_slot_value(struct simulator *sim, uint32_t actor, enu
 static inline struct lane *lane_of(const struct simulator *sim, uint32_t connection, unsigned end)
 {
     return &sim->lanes[2 * (uint64_t)connection + end];
+}
+
+/* Whether no fault cuts either direction. */
+static inline bool link_is_whole(const struct simulator *sim, uint32_t connection)
+{
+    return lane_of(sim, connection, 0)->cuts == 0 && lane_of(sim, connection, 1)->cuts == 0;
+}
+
+/* One node of a set that is not empty, chosen by random bits. */
+static inline uint32_t node_pick(uint32_t nodes, uint64_t bits)
+{
+    for (uint64_t skipped = draw_below(bits, bits_count(nodes)); skipped > 0; skipped--)
+        nodes &= nodes - 1;
+    return (uint32_t)__builtin_ctz(nodes);
+}
+
+/* The tokens of an end of a connection, of an actor's current process, and of its timer. */
+static inline struct due token_of(const struct simulator *sim, uint32_t connection, unsigned end, unsigned station,
+                                  uint32_t argument)
+{
+    return (struct due){.kind = (uint8_t)station,
+                        .argument = argument,
+                        .connection = connection,
+                        .end = (uint8_t)end,
+                        .actor = (uint16_t)shape_actor_at(sim->shape, connection, end),
+                        .generation = sim->generations[connection]};
+}
+
+static inline struct due token_of_actor(const struct simulator *sim, uint32_t actor, enum action_kind kind)
+{
+    return (struct due){
+        .kind = DUE_APPLY, .argument = kind, .actor = (uint16_t)actor, .generation = sim->host_slots[actor].generation};
+}
+
+static inline struct due token_of_timer(const struct simulator *sim, uint32_t actor, uint32_t timer)
+{
+    struct due due = token_of_actor(sim, actor, ACTION_TIMER);
+    due.connection = timer;
+    return due;
+}
+
+static inline event_handle apply_at(struct simulator *sim, int64_t time_ns, uint32_t actor, enum action_kind kind)
+{
+    struct due due = token_of_actor(sim, actor, kind);
+    return event_queue_push(&sim->queue, time_ns, &due);
+}
+
+static inline bool any_client(const struct world_shape *shape, bool (*is)(const struct world_shape *, uint32_t actor))
+{
+    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++)
+        if (is(shape, actor))
+            return true;
+    return false;
+}
+
+static inline bool any_queue(const struct world_shape *shape, bool (*is)(const struct scenario_queue *))
+{
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (is(&shape->scenario->queues[queue]))
+            return true;
+    return false;
 }
 
 /* faults/disk_error.c. The first one needs host_slot.disk_error. */

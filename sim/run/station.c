@@ -2,13 +2,6 @@
 #include "models/base/check.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/run/ack_wait.h"
-#include "sim/run/alarms.h"
-#include "sim/run/consumer_election.h"
-#include "sim/run/leader_call.h"
-#include "sim/run/metadata.h"
-#include "sim/run/ring.h"
-#include "sim/run/sessions.h"
 #include "sim/run/wires.h"
 
 /* ---- work ----
@@ -82,7 +75,7 @@ void work_end(struct simulator *sim, uint32_t actor)
 
 /* ---- tokens ---- */
 
-static bool due_of_connection(const struct due *due)
+bool due_of_connection(const struct due *due)
 {
     switch (due->argument) {
     case ACTION_DELIVER:
@@ -158,16 +151,12 @@ static void cpu_next(struct simulator *sim, struct host_slot *host)
     work_begin(sim, &next, cpu_time_ns(sim, &next));
 }
 
-/* Postpones a token that a broker does not hear yet after its pause, or after a cut. */
-static bool station_wakes(struct simulator *sim, const struct due *due)
+static bool station_holds(struct simulator *sim, const struct due *due)
 {
-    const int64_t *wakes_ns = sim->host_slots[due->actor].wakes_ns;
-    if (wakes_ns[1] == 0 || (due->argument != ACTION_SESSIONS && !due_of_connection(due)))
-        return false;
-    int64_t due_ns = wakes_ns[due->argument == ACTION_SESSIONS || shape_joins_nodes(sim->shape, due->connection)];
-    if (due_ns > sim->now_ns)
-        event_queue_push(&sim->queue, due_ns, due);
-    return due_ns > sim->now_ns;
+    FOR_HOOKS(sim, holds)
+        if (on->holds(sim, due))
+            return true;
+    return false;
 }
 
 void station_serve(struct simulator *sim, const struct due *due)
@@ -180,7 +169,7 @@ void station_serve(struct simulator *sim, const struct due *due)
         station_wait(sim, due);
         return;
     }
-    if (station_wakes(sim, due) || (sim->calls && leader_call_holds(sim, due)))
+    if (station_holds(sim, due))
         return;
     if (cpu_is_busy(sim, due->actor)) {
         cpu_wait(sim, &next);
@@ -222,8 +211,6 @@ void station_worked(struct simulator *sim, uint32_t actor)
 {
     struct due result = sim->host_slots[actor].work.result;
     work_end(sim, actor);
-    if (result.argument == ACTION_TIMER && sim->consumer_groups != NULL && consumer_election_loses_ack(sim, actor))
-        result.value = SERVICE_LOSES_ACK;
     station_apply(sim, &result);
     struct vector *waiting = &sim->host_slots[actor].waiting;
     if (waiting->count > 0 && actor_shares_thread(sim, actor) && sim->host_slots[actor].pauses == 0) {
@@ -284,10 +271,8 @@ static void due_action(const struct simulator *sim, const struct due *due, struc
             due->argument == ACTION_ESTABLISHED || due->argument == ACTION_ACCEPT || due->argument == ACTION_REFUSE
                 ? 0
                 : due->end;
-        uint32_t node = shape_actor_at(sim->shape, due->connection, 1);
         if (due->argument == ACTION_ACCEPT &&
-            (!world_actor_up(sim->world, node) ||
-             (sessions_refuse(sim, node) && !shape_joins_nodes(sim->shape, due->connection))))
+            !world_actor_up(sim->world, shape_actor_at(sim->shape, due->connection, 1)))
             ret_action->kind = ACTION_REFUSE;
         return;
     }
@@ -307,7 +292,7 @@ static void station_too_early(struct simulator *sim, const struct due *due)
     int64_t again_ns = lane->retransmitting ? sim->now_ns + 200 * NS_PER_MS : lane->last_due_ns;
     if (due->argument != ACTION_NOTICE || world_frames_under_way(sim->world, due->connection, due->end) == 0)
         return;
-    if (station_wakes(sim, due))
+    if (station_holds(sim, due))
         return; /* behind the frames that it has postponed */
     if (again_ns <= sim->now_ns && cpu_is_busy(sim, due->actor))
         cpu_wait(sim, due);
@@ -325,10 +310,6 @@ void station_apply(struct simulator *sim, const struct due *due)
         station_wait(sim, due);
         return;
     }
-    if (due->argument == ACTION_SESSIONS && station_wakes(sim, due))
-        return;
-    if (due->argument == ACTION_SERVE && sessions_boot_waits(sim, due->actor))
-        return;
     if (due->argument == ACTION_GUEST) {
         wires_serve(sim, due);
         return;
@@ -339,17 +320,16 @@ void station_apply(struct simulator *sim, const struct due *due)
         if (!world_is_enabled(sim->world, &action))
             return; /* a time-out that the check's budget does not permit */
         host->timer[action.argument] = 0;
-        if (action.argument == TIMER_RECONNECT && metadata_guides(sim->shape, due->actor))
-            action.value = metadata_choose(sim, due->actor);
-        else if (sim->balancer.used && action.argument == TIMER_RECONNECT)
+        if (sim->balancer.used && action.argument == TIMER_RECONNECT)
             action.value = balancer_choose(sim, due->actor);
-        if (!ring_permits(sim, &action) || (sim->ack_waits != NULL && !ack_wait_permits(sim, &action)))
+    }
+    FOR_HOOKS(sim, permits)
+        if (!on->permits(sim, due, &action))
             return;
-    } else if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
+    if (due_of_connection(due) && due->argument != ACTION_DELIVER && !world_is_enabled(sim->world, &action)) {
         station_too_early(sim, due);
         return;
-    } else if ((due->argument == ACTION_ALARM && !alarms_due(sim, &action)) ||
-               (due->argument == ACTION_SESSIONS && !sessions_due(sim, &action))) {
+    } else if (due->argument == ACTION_ALARM && !alarms_due(sim, &action)) {
         return;
     } else if (due->argument == ACTION_DISK_ERROR) {
         if (host->failed_writes > 0)

@@ -78,11 +78,9 @@ void wires_step_routed(struct simulator *sim, const struct guest_input *input)
 
 struct due wires_news_token(const struct simulator *sim, uint32_t node)
 {
-    return (struct due){.kind = DUE_APPLY,
-                        .argument = ACTION_GUEST,
-                        .end = TASK_NEWS,
-                        .actor = (uint16_t)node,
-                        .generation = sim->host_slots[node].generation};
+    struct due due = token_of_actor(sim, node, ACTION_GUEST);
+    due.end = TASK_NEWS;
+    return due;
 }
 
 static void news_tell(struct simulator *sim, uint32_t node, const struct guest_input *input)

@@ -188,7 +188,7 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .replicas = scenario->replicas,
         .fsync_interval_ns = scenario->fsync_interval_ns,
         .ship_every_ns = scenario->ship_every_ns,
-        .ship_delay_ns = scenario->ship_delay_ns + (ring && scenario->ship_every_ns == 0), /* see sim/run/ring.h */
+        .ship_delay_ns = scenario->ship_delay_ns + (ring && scenario->ship_every_ns == 0), /* see brokers/ring.c */
         .ring = ring,
         .rejoins = scenario->rejoins && !scenario->catch_up,
         .first = scenario->first,

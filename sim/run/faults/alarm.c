@@ -1,6 +1,6 @@
 /* alarm: a node is short of memory, even without a backlog. A restart frees the memory. */
-#include "sim/run/alarms.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/run/simulator_state.h"
 #include "sim/scenario/keys.h"
 
 static const struct key alarm_keys[] = {

@@ -32,11 +32,8 @@ static void disk_error_end(struct simulator *sim, uint32_t fault, uint32_t node)
 void disk_error_written(struct simulator *sim, uint32_t node)
 {
     struct host_slot *host = &sim->host_slots[node];
-    if (!sim->scenario->faults[host->disk_error - 1].fails_writes || host->failed_writes++ > 0)
-        return;
-    struct due due = {
-        .kind = DUE_APPLY, .argument = ACTION_DISK_ERROR, .actor = (uint16_t)node, .generation = host->generation};
-    event_queue_push(&sim->queue, sim->now_ns, &due);
+    if (sim->scenario->faults[host->disk_error - 1].fails_writes && host->failed_writes++ == 0)
+        apply_at(sim, sim->now_ns, node, ACTION_DISK_ERROR);
 }
 
 /* The first failed write leaves a part of its record. */

@@ -1,6 +1,6 @@
 /* full-disk: other files leave less free space than the limit. The node can still write its log. */
-#include "sim/run/alarms.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/run/simulator_state.h"
 #include "sim/scenario/keys.h"
 
 static const struct key full_disk_keys[] = {

@@ -1,9 +1,7 @@
 /* pause: the process stops and later continues, as with SIGSTOP, a long garbage collection or a VM migration. Its
  * connections stay open. */
-#include "sim/run/election_timers.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/sessions.h"
 #include "sim/scenario/keys.h"
 
 static const struct key pause_keys[] = {
@@ -23,11 +21,10 @@ static bool pause_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 static void pause_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     (void)fault;
-    if (sim->shape->keeps_sessions)
-        sessions_woken(sim, actor);
     fault_release(sim, actor, &sim->host_slots[actor].pauses);
-    if (sim->host_slots[actor].pauses == 0 && shape_is_node(sim->shape, actor))
-        election_after_pause(sim, actor);
+    if (shape_is_node(sim->shape, actor))
+        FOR_HOOKS(sim, woken)
+            on->woken(sim, actor);
 }
 
 const struct fault_kind fault_pause = {

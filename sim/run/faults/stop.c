@@ -1,11 +1,10 @@
 /* stop: a graceful shutdown. A node first hands over its leadership, so that another one serves its queues within
  * milliseconds. Then it completes its fsyncs, so that it still confirms what it has written, and closes its
  * connections; frames that it has sent arrive. A consumer of a log finishes its message, commits, and leaves its
- * group. After 10 s they stop in any case. A broker of Kafka asks its controller instead (sim/run/sessions.c). */
+ * group. After 10 s they stop in any case. If a behaviour has the hook `leave_ns`, a node asks it instead. */
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/sessions.h"
 #include "sim/scenario/keys.h"
 
 #define STOP_POLL_NS NS_PER_MS
@@ -22,11 +21,7 @@ static const struct key stop_keys[] = {
 
 bool stop_apply(struct simulator *sim, uint32_t node, enum action_kind kind)
 {
-    struct action action = {.kind = (uint8_t)kind, .actor = (uint16_t)node};
-    if (sim->status != SIMULATOR_RUNNING || !world_is_enabled(sim->world, &action))
-        return false;
-    simulator_apply(sim, &action);
-    return true;
+    return simulator_try(sim, (struct action){.kind = (uint8_t)kind, .actor = (uint16_t)node});
 }
 
 /* Whether the node is still needed: it hands over a queue, or has a vote about the next leader. */
@@ -54,9 +49,9 @@ void stop_complete_work(struct simulator *sim, uint32_t actor)
                (sim->host_slots[actor].disk_error == 0 && stop_apply(sim, actor, ACTION_SYNCED));
 }
 
-static bool stop_needs_controller(const struct simulator *sim, uint32_t actor)
+static bool stop_needs_leave(const struct simulator *sim, uint32_t actor)
 {
-    return sim->shape->keeps_sessions && shape_is_node(sim->shape, actor);
+    return sim->hooks->leave_ns != NULL && shape_is_node(sim->shape, actor);
 }
 
 static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
@@ -66,8 +61,9 @@ static void stop_now(struct simulator *sim, uint32_t fault, uint32_t actor)
     bool restarts = host->restarts;
     bool forced = host->stops_by_ns != 0 && sim->now_ns >= host->stops_by_ns && !host->granted;
     sim->totals.forced_stops += forced;
-    if (forced && stop_needs_controller(sim, actor) && sim->status == SIMULATOR_RUNNING)
-        reviews_stop_forced(sim, fault, actor);
+    if (forced && stop_needs_leave(sim, actor) && sim->status == SIMULATOR_RUNNING)
+        FOR_HOOKS(sim, stop_forced)
+            on->stop_forced(sim, fault, actor);
     host->stopped = host->stops_by_ns != 0 && host->pauses == 0;
     if (sim->status == SIMULATOR_RUNNING)
         fault_crash(sim, fault, actor, false);
@@ -84,14 +80,14 @@ static int64_t stop_hand_over(struct simulator *sim, uint32_t actor)
     return sim->now_ns + (sim->now_ns < host->stops_by_ns && stop_must_wait(sim, actor) ? STOP_POLL_NS : 0);
 }
 
-static int64_t stop_ask_controller(struct simulator *sim, uint32_t node)
+static int64_t stop_ask_leave(struct simulator *sim, uint32_t node)
 {
     struct host_slot *host = &sim->host_slots[node];
     if (host->stops_by_ns == 0)
         host->stops_by_ns = ns_later(sim->now_ns, STOP_PATIENCE_NS);
     if (host->granted || sim->now_ns >= host->stops_by_ns)
         return sim->now_ns;
-    int64_t lives_ns = host->pauses > 0 ? NS_NEVER : sessions_leave(sim, node);
+    int64_t lives_ns = host->pauses > 0 ? NS_NEVER : sim->hooks->leave_ns(sim, node);
     if (lives_ns == NS_NEVER)
         return sim->now_ns + STOP_POLL_NS;
     stop_apply(sim, node, ACTION_HAND_OVER);
@@ -99,13 +95,13 @@ static int64_t stop_ask_controller(struct simulator *sim, uint32_t node)
     return ns_later(sim->now_ns, lives_ns);
 }
 
-/* Called again until the node can stop. A paused node does nothing before it stops, but a broker of Kafka is woken, as
+/* Called again until the node can stop. A paused node does nothing before it stops, but one that must ask is woken, as
  * in `crashq live`. False: another fault is stopping the node already. */
 static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     if (sim->host_slots[actor].stop != 0)
         return false;
-    int64_t due_ns = stop_needs_controller(sim, actor) ? stop_ask_controller(sim, actor) : stop_hand_over(sim, actor);
+    int64_t due_ns = stop_needs_leave(sim, actor) ? stop_ask_leave(sim, actor) : stop_hand_over(sim, actor);
     struct due again = {.kind = DUE_FAULT_AGAIN, .argument = fault, .actor = (uint16_t)actor};
     if (due_ns > sim->now_ns)
         sim->host_slots[actor].stop = event_queue_push(&sim->queue, due_ns, &again);
@@ -114,11 +110,11 @@ static bool stop_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
     return true;
 }
 
-/* The time of the restart may come before the node has stopped. A broker of Kafka then finishes its shutdown. */
+/* The time of the restart may come before the node has stopped. One that must ask then finishes its shutdown. */
 static void stop_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
     struct host_slot *host = &sim->host_slots[actor];
-    host->restarts = host->stop != 0 && stop_needs_controller(sim, actor);
+    host->restarts = host->stop != 0 && stop_needs_leave(sim, actor);
     if (!host->restarts && event_queue_cancel(&sim->queue, host->stop))
         stop_now(sim, fault, actor);
     fault_restart(sim, fault, actor);

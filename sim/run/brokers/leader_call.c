@@ -9,12 +9,38 @@
  *
  * The broker's core follows each leader at once, so the host holds the client's frames back. A check needs none of
  * this, because it delivers each frame at any time. */
-#include "sim/run/leader_call.h"
-
+#include "sim/run/simulator_state.h"
 #include "sim/world/client_setup.h"
 
 #define ASK_EVERY_NS (10 * NS_PER_MS)
 #define NO_QUEUE UINT16_MAX
+
+struct leader_call {     /* by connection of a client */
+    int64_t until_ns;    /* 0: there is none */
+    uint64_t term;       /* of the leader */
+    uint32_t opened;     /* the generation of the client's connection */
+    uint32_t link;       /* the connection between the node and the leader */
+    uint32_t generation; /* ... of that connection */
+    uint32_t frames;     /* of the client, which wait */
+    bool lost;           /* the leader will never answer */
+};
+
+static bool is_called(const struct scenario_queue *queue)
+{
+    return queue->call_timeout_ns != 0;
+}
+
+static uint64_t leader_call_bytes(const struct world_shape *shape)
+{
+    return any_queue(shape, is_called) ? shape->client_connections * sizeof(struct leader_call) : 0;
+}
+
+/* A call ends with the client's connection. */
+static bool call_is_open(const struct simulator *sim, uint32_t connection)
+{
+    return !shape_joins_nodes(sim->shape, connection) && sim->leader_call[connection].until_ns != 0 &&
+           sim->leader_call[connection].opened == sim->generations[connection];
+}
 
 /* NO_QUEUE: the client publishes to several queues, or to none. */
 static uint16_t queue_of(const struct simulator *sim, uint32_t connection)
@@ -42,18 +68,14 @@ static bool link_is_silent(const struct simulator *sim, uint32_t link)
 
 static void ask_later(struct simulator *sim, uint32_t connection)
 {
-    struct due due = {.kind = DUE_LEADER_CALL,
-                      .connection = connection,
-                      .end = 1,
-                      .actor = (uint16_t)shape_actor_at(sim->shape, connection, 1),
-                      .generation = sim->generations[connection]};
+    struct due due = token_of(sim, connection, 1, DUE_LEADER_CALL, ACTION_DELIVER);
     event_queue_push(&sim->queue, sim->now_ns + ASK_EVERY_NS, &due);
 }
 
-void leader_call_begin(struct simulator *sim, uint32_t connection)
+static void leader_call_begin(struct simulator *sim, uint32_t connection)
 {
     uint16_t queue = shape_joins_nodes(sim->shape, connection) ? NO_QUEUE : queue_of(sim, connection);
-    if (queue == NO_QUEUE || sim->scenario->queues[queue].call_timeout_ns == 0 || !sim->shape->queue[queue].forwards)
+    if (queue == NO_QUEUE || !is_called(&sim->scenario->queues[queue]) || !sim->shape->queue[queue].forwards)
         return;
     uint32_t node = shape_actor_at(sim->shape, connection, 1);
     struct queue_view view = world_queue(sim->world, node, queue);
@@ -61,12 +83,12 @@ void leader_call_begin(struct simulator *sim, uint32_t connection)
         uint32_t link = shape_connection_between(sim->shape, node, view.known_leader - 1U, turn);
         if (!link_is_open(sim, link, node) || !link_is_silent(sim, link))
             continue;
-        lane_of(sim, connection, 1)->call =
+        sim->leader_call[connection] =
             (struct leader_call){.until_ns = sim->now_ns + sim->scenario->queues[queue].call_timeout_ns,
                                  .term = view.epoch,
+                                 .opened = sim->generations[connection],
                                  .link = link,
                                  .generation = sim->generations[link]};
-        sim->calls = true;
         ask_later(sim, connection);
         return;
     }
@@ -74,10 +96,8 @@ void leader_call_begin(struct simulator *sim, uint32_t connection)
 
 static void call_end(struct simulator *sim, const struct due *due)
 {
-    struct leader_call *call = &lane_of(sim, due->connection, 1)->call;
-    struct due frame = *due;
-    frame.kind = DUE_SERVE;
-    frame.argument = ACTION_DELIVER;
+    struct leader_call *call = &sim->leader_call[due->connection];
+    struct due frame = token_of(sim, due->connection, 1, DUE_SERVE, ACTION_DELIVER);
     for (; call->frames > 0; call->frames--)
         event_queue_push(&sim->queue, sim->now_ns, &frame);
     *call = (struct leader_call){0};
@@ -89,13 +109,13 @@ static struct queue_view caller_view(const struct simulator *sim, const struct d
 }
 
 /* When the client gives up, its frames must not reach a successor. They may reach the leader that was called. */
-bool leader_call_holds(struct simulator *sim, const struct due *due)
+static bool leader_call_holds(struct simulator *sim, const struct due *due)
 {
-    if ((due->argument != ACTION_DELIVER && due->argument != ACTION_NOTICE) || due->end != 1)
+    if ((due->argument != ACTION_DELIVER && due->argument != ACTION_NOTICE) || due->end != 1 ||
+        due->kind != DUE_SERVE || !call_is_open(sim, due->connection) ||
+        !world_end_is_open(sim->world, due->connection, 1))
         return false;
-    struct leader_call *call = &lane_of(sim, due->connection, 1)->call;
-    if (call->until_ns == 0 || !world_end_is_open(sim->world, due->connection, 1))
-        return false;
+    struct leader_call *call = &sim->leader_call[due->connection];
     if (due->argument == ACTION_DELIVER) {
         call->frames++;
     } else if (!world_end_is_disconnected(sim->world, due->connection, 1)) {
@@ -117,10 +137,10 @@ static bool call_is_lost(struct simulator *sim, const struct due *due, const str
            (view.known_leader == 1 + due->actor || draw_below(host_slot_draw(sim, due->actor, DRAW_BREAK), 2) == 0);
 }
 
-void leader_call_due(struct simulator *sim, const struct due *due)
+static void leader_call_due(struct simulator *sim, const struct due *due)
 {
-    struct leader_call *call = &lane_of(sim, due->connection, 1)->call;
-    if (due->generation != sim->generations[due->connection] || call->until_ns == 0)
+    struct leader_call *call = &sim->leader_call[due->connection];
+    if (due->generation != sim->generations[due->connection] || !call_is_open(sim, due->connection))
         return;
     bool waits = sim->now_ns < call->until_ns && world_end_is_open(sim->world, due->connection, 1) &&
                  call->generation == sim->generations[call->link] && link_is_open(sim, call->link, due->actor);
@@ -132,12 +152,20 @@ void leader_call_due(struct simulator *sim, const struct due *due)
         call_end(sim, due);
 }
 
-bool leader_call_blocks(const struct simulator *sim, uint32_t client)
+static bool leader_call_blocks(const struct simulator *sim, uint32_t actor)
 {
-    for (uint32_t slot = 0; sim->calls && slot < shape_slots(sim->shape, client); slot++) {
-        uint32_t connection = shape_connection_of(sim->shape, client, slot);
-        if (connection != SHAPE_NO_CONNECTION && lane_of(sim, connection, 1)->call.until_ns != 0)
+    for (uint32_t slot = 0; !shape_is_node(sim->shape, actor) && slot < shape_slots(sim->shape, actor); slot++) {
+        uint32_t connection = shape_connection_of(sim->shape, actor, slot);
+        if (connection != SHAPE_NO_CONNECTION && call_is_open(sim, connection))
             return true;
     }
     return false;
 }
+
+const struct behaviour behaviour_leader_call = {
+    .bytes = leader_call_bytes,
+    .due = leader_call_due,
+    .on.connected = leader_call_begin,
+    .on.holds = leader_call_holds,
+    .on.delays = leader_call_blocks,
+};

@@ -1,7 +1,14 @@
-#include "sim/run/consumer_election.h"
-
+/* `election.consumers: separate`: the state of a queue's consumers has a Raft group of its own, as in NATS
+ * (processClusterCreateConsumer in jetstream_cluster.go, 2.9.10 and 2.15.3). It has the same nodes and timeouts as the
+ * queue, but its elections end at other times, and often with another leader.
+ *
+ * That leader sends the deliveries, from its own replica of the queue. An acknowledgement is a plain message to it, so
+ * it is lost if there is none, or if it arrives after the next election.
+ *
+ * The group exchanges no frames. The simulator keeps its terms, votes and timers, and lets two members hear each other
+ * whenever the connection between their nodes works. It looks at a group only from a fault until all follow again. */
 #include "models/base/bits.h"
-#include "models/base/host.h"
+#include "sim/run/brokers/nats.h"
 #include "sim/world/client_setup.h"
 
 #define LOOK_NS (20 * NS_PER_MS)
@@ -15,7 +22,7 @@ struct voter {
     uint16_t votes;      /* candidate: bit per node; 0: it is none */
 };
 
-struct consumer_group {
+struct consumer_group {                 /* by queue */
     const struct scenario_queue *queue; /* NULL: it has no such group */
     uint16_t replicas;                  /* bit per node */
     uint16_t leaders;                   /* bit per node. A leader that hears no other node stays one */
@@ -29,29 +36,30 @@ static uint32_t node_next(uint32_t nodes, uint32_t from)
     return nodes >> from == 0 ? NODES_MAX : from + (uint32_t)__builtin_ctz(nodes >> from);
 }
 
-static uint64_t groups_bytes(const struct simulator *sim)
+/* The set may change meanwhile. */
+#define FOR_NODES(node, set)                                                                                           \
+    for (uint32_t node = node_next(set, 0); (node) < NODES_MAX; (node) = node_next(set, (node) + 1))
+
+static bool has_group(const struct scenario_queue *queue)
 {
-    return sim->scenario->queue_count * sizeof(struct consumer_group);
+    return queue->consumers_elect && bits_count(queue->replicas) >= 2;
 }
 
-void consumer_election_init(struct simulator *sim)
+static uint64_t consumer_election_bytes(const struct world_shape *shape)
+{
+    return any_queue(shape, has_group) ? queues_room(shape) * sizeof(struct consumer_group) : 0;
+}
+
+static void consumer_election_begin(struct simulator *sim)
 {
     for (uint32_t number = 0; number < sim->scenario->queue_count; number++) {
         const struct scenario_queue *queue = &sim->scenario->queues[number];
-        if (!queue->consumers_elect || bits_count(queue->replicas) < 2)
+        if (!has_group(queue))
             continue;
-        if (sim->consumer_groups == NULL)
-            sim->consumer_groups = host_reserve(groups_bytes(sim));
-        sim->consumer_groups[number].queue = queue;
-        sim->consumer_groups[number].replicas = queue->replicas;
-        sim->consumer_groups[number].leaders = (uint16_t)(1U << queue->first);
+        sim->consumer_election[number].queue = queue;
+        sim->consumer_election[number].replicas = queue->replicas;
+        sim->consumer_election[number].leaders = (uint16_t)(1U << queue->first);
     }
-}
-
-void consumer_election_free(struct simulator *sim)
-{
-    if (sim->consumer_groups != NULL)
-        host_release(sim->consumer_groups, groups_bytes(sim));
 }
 
 /* ---- elections ---- */
@@ -86,7 +94,7 @@ static void lead(struct consumer_group *group, uint32_t node)
 static bool pre_vote_wins(const struct simulator *sim, const struct consumer_group *group, uint32_t node)
 {
     uint32_t votes = 0;
-    for (uint32_t peer = node_next(group->replicas, 0); peer < NODES_MAX; peer = node_next(group->replicas, peer + 1)) {
+    FOR_NODES(peer, group->replicas) {
         const struct voter *voter = &group->voters[peer];
         if (voter->timeout_ns != 0 && voter->log <= group->voters[node].log && network_joins(sim, node, peer))
             votes |= 1U << peer;
@@ -103,7 +111,7 @@ static void stand(struct simulator *sim, struct consumer_group *group, uint32_t 
     voter->voted_term = ++voter->term;
     voter->votes = (uint16_t)(1U << node);
     uint32_t peers = group->replicas & ~(1U << node);
-    for (uint32_t peer = node_next(peers, 0); peer < NODES_MAX; peer = node_next(peers, peer + 1))
+    FOR_NODES(peer, peers)
         voter->unasked |= (uint16_t)((network_connection(sim, node, peer) != SHAPE_NO_CONNECTION) << peer);
 }
 
@@ -130,8 +138,7 @@ static void vote(struct simulator *sim, struct consumer_group *group, uint32_t n
 static void candidate_ask(struct simulator *sim, struct consumer_group *group, uint32_t node)
 {
     struct voter *candidate = &group->voters[node];
-    for (uint32_t peer = node_next(candidate->unasked, 0); peer < NODES_MAX;
-         peer = node_next(candidate->unasked, peer + 1)) {
+    FOR_NODES(peer, candidate->unasked) {
         if (candidate->votes == 0 || !network_joins(sim, node, peer))
             continue;
         candidate->unasked &= (uint16_t) ~(1U << peer);
@@ -146,7 +153,7 @@ static uint32_t leader_append(const struct simulator *sim, struct consumer_group
 {
     uint32_t followers = 0;
     uint32_t peers = group->replicas & ~(1U << node);
-    for (uint32_t peer = node_next(peers, 0); peer < NODES_MAX; peer = node_next(peers, peer + 1)) {
+    FOR_NODES(peer, peers) {
         if ((group->leaders >> node & 1) == 0 || !network_joins(sim, node, peer))
             continue;
         if (group->voters[peer].term > group->voters[node].term) {
@@ -165,7 +172,7 @@ static uint32_t leader_append(const struct simulator *sim, struct consumer_group
 static uint32_t crashes_note(const struct simulator *sim, struct consumer_group *group)
 {
     uint32_t up = 0;
-    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1)) {
+    FOR_NODES(node, group->replicas) {
         struct voter *voter = &group->voters[node];
         up |= (uint32_t)world_actor_up(sim->world, node) << node;
         if (voter->generation == sim->host_slots[node].generation && (up >> node & 1) != 0)
@@ -173,8 +180,7 @@ static uint32_t crashes_note(const struct simulator *sim, struct consumer_group 
         voter->generation = sim->host_slots[node].generation;
         voter->timeout_ns = 0;
         term_enter(group, node, voter->term);
-        for (uint32_t peer = node_next(group->replicas, 0); peer < NODES_MAX;
-             peer = node_next(group->replicas, peer + 1))
+        FOR_NODES(peer, group->replicas)
             group->voters[peer].unasked &= (uint16_t) ~(1U << node);
     }
     return up;
@@ -185,16 +191,16 @@ static uint32_t crashes_note(const struct simulator *sim, struct consumer_group 
 static bool group_advance(struct simulator *sim, struct consumer_group *group)
 {
     uint32_t up = crashes_note(sim, group), following = 0;
-    for (uint32_t node = node_next(up, 0); node < NODES_MAX; node = node_next(up, node + 1)) {
+    FOR_NODES(node, up) {
         const struct voter *voter = &group->voters[node];
         if (voter->timeout_ns != 0 && voter->timeout_ns <= sim->now_ns && sim->host_slots[node].pauses == 0)
             stand(sim, group, node);
         candidate_ask(sim, group, node);
     }
-    for (uint32_t node = node_next(group->leaders, 0); node < NODES_MAX; node = node_next(group->leaders, node + 1))
+    FOR_NODES(node, group->leaders)
         following |= leader_append(sim, group, node);
     uint32_t alone = up & ~(following | group->leaders);
-    for (uint32_t node = node_next(alone, 0); node < NODES_MAX; node = node_next(alone, node + 1))
+    FOR_NODES(node, alone)
         if (group->voters[node].timeout_ns == 0)
             timer_start(sim, group, node, NULL);
     return bits_count(group->leaders) == 1 && (following | group->leaders) == up;
@@ -202,14 +208,14 @@ static bool group_advance(struct simulator *sim, struct consumer_group *group)
 
 static void look_again(struct simulator *sim, uint32_t queue, int64_t time_ns)
 {
-    sim->consumer_groups[queue].awake = true;
+    sim->consumer_election[queue].awake = true;
     event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_CONSUMER_GROUP, .argument = queue});
 }
 
-void consumer_election_wake(struct simulator *sim)
+static void consumer_election_wake(struct simulator *sim)
 {
-    for (uint32_t queue = 0; sim->consumer_groups != NULL && queue < sim->scenario->queue_count; queue++)
-        if (sim->consumer_groups[queue].queue != NULL && !sim->consumer_groups[queue].awake)
+    for (uint32_t queue = 0; queue < sim->scenario->queue_count; queue++)
+        if (sim->consumer_election[queue].queue != NULL && !sim->consumer_election[queue].awake)
             look_again(sim, queue, sim->now_ns);
 }
 
@@ -221,35 +227,33 @@ static bool nodes_are_whole(const struct simulator *sim, uint32_t leader)
     return true;
 }
 
-void consumer_election_due(struct simulator *sim, const struct due *due)
+static void consumer_election_due(struct simulator *sim, const struct due *due)
 {
-    struct consumer_group *group = &sim->consumer_groups[due->argument];
+    struct consumer_group *group = &sim->consumer_election[due->argument];
     group->awake = false;
     if (group_advance(sim, group) && nodes_are_whole(sim, (uint32_t)__builtin_ctz(group->leaders)))
         return;
     int64_t next_ns = ns_later(sim->now_ns, LOOK_NS);
-    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1))
+    FOR_NODES(node, group->replicas)
         if (group->voters[node].timeout_ns > sim->now_ns && group->voters[node].timeout_ns < next_ns)
             next_ns = group->voters[node].timeout_ns;
     look_again(sim, due->argument, next_ns);
 }
 
 /* The successor is the first of a random order (StepDown in raft.go). */
-void consumer_election_hand_over(struct simulator *sim, uint32_t actor)
+static void consumer_election_hand_over(struct simulator *sim, uint32_t actor, const struct action *action,
+                                        const struct world_effects *effects)
 {
-    for (uint32_t queue = 0; sim->consumer_groups != NULL && queue < sim->scenario->queue_count; queue++) {
-        struct consumer_group *group = &sim->consumer_groups[queue];
+    (void)effects;
+    for (uint32_t queue = 0; action->kind == ACTION_HAND_OVER && queue < sim->scenario->queue_count; queue++) {
+        struct consumer_group *group = &sim->consumer_election[queue];
         if (!shape_is_node(sim->shape, actor) || (group->leaders >> actor & 1) == 0)
             continue;
         uint32_t followers = leader_append(sim, group, actor);
         if (followers == 0)
             continue;
-        uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_TIMER), bits_count(followers));
-        for (; skipped > 0; skipped--)
-            followers &= followers - 1;
-        uint32_t successor = (uint32_t)__builtin_ctz(followers);
-        for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX;
-             node = node_next(group->replicas, node + 1))
+        uint32_t successor = node_pick(followers, host_slot_draw(sim, actor, DRAW_TIMER));
+        FOR_NODES(node, group->replicas)
             timer_start(sim, group, node, NULL);
         stand(sim, group, successor);
         group_advance(sim, group);
@@ -261,7 +265,8 @@ void consumer_election_hand_over(struct simulator *sim, uint32_t actor)
 /* NULL: the queue has no group, or all of its nodes hear its leader. */
 static struct consumer_group *group_disturbed(const struct simulator *sim, uint32_t queue)
 {
-    return sim->consumer_groups != NULL && sim->consumer_groups[queue].awake ? &sim->consumer_groups[queue] : NULL;
+    return sim->consumer_election != NULL && sim->consumer_election[queue].awake ? &sim->consumer_election[queue]
+                                                                                 : NULL;
 }
 
 static void entry_append(const struct simulator *sim, struct consumer_group *group, uint32_t leader)
@@ -277,8 +282,7 @@ bool consumer_election_serves(struct simulator *sim, uint32_t queue, uint32_t no
     if (group == NULL)
         return true;
     uint32_t primary = world_primary(sim->world, (uint16_t)queue);
-    for (uint32_t leader = node_next(group->leaders, 0); leader < NODES_MAX;
-         leader = node_next(group->leaders, leader + 1)) {
+    FOR_NODES(leader, group->leaders) {
         if (network_joins(sim, leader, primary == UINT32_MAX ? leader : primary) &&
             network_joins(sim, leader, node == NODES_MAX ? leader : node)) {
             entry_append(sim, group, leader);
@@ -306,7 +310,7 @@ static bool leader_is_doomed(const struct simulator *sim, const struct consumer_
 {
     uint32_t waiting = 0;
     int64_t first_ns = NS_NEVER;
-    for (uint32_t node = node_next(group->replicas, 0); node < NODES_MAX; node = node_next(group->replicas, node + 1)) {
+    FOR_NODES(node, group->replicas) {
         const struct voter *voter = &group->voters[node];
         if (voter->term > group->voters[leader].term && (group->leaders >> node & 1) != 0)
             return true;
@@ -320,7 +324,7 @@ static bool leader_is_doomed(const struct simulator *sim, const struct consumer_
 
 /* TCP keeps an acknowledgement for a leader that is only silent. Whether it will count follows from the times that are
  * drawn already. */
-bool consumer_election_loses_ack(struct simulator *sim, uint32_t actor)
+static bool ack_is_lost(struct simulator *sim, uint32_t actor)
 {
     const struct shape_actor *it = &sim->shape->actors[actor];
     if (it->is_node || it->kind != CLIENT_CONSUMER || actor == sim->shape->guest)
@@ -330,8 +334,7 @@ bool consumer_election_loses_ack(struct simulator *sim, uint32_t actor)
     if (group == NULL || !sim->shape->client[actor - sim->shape->node_count].withholds ||
         !consumer_may_lose_acks(sim->scenario, consumer))
         return false;
-    for (uint32_t leader = node_next(group->leaders, 0); leader < NODES_MAX;
-         leader = node_next(group->leaders, leader + 1)) {
+    FOR_NODES(leader, group->leaders) {
         if (world_actor_up(sim->world, leader) && !leader_is_doomed(sim, group, leader)) {
             if (network_joins(sim, leader, leader))
                 entry_append(sim, group, leader);
@@ -340,3 +343,19 @@ bool consumer_election_loses_ack(struct simulator *sim, uint32_t actor)
     }
     return true;
 }
+
+static bool consumer_election_permits(struct simulator *sim, const struct due *due, struct action *action)
+{
+    if (action->kind == ACTION_TIMER && action->argument == TIMER_SERVICE && ack_is_lost(sim, due->actor))
+        action->value = SERVICE_LOSES_ACK;
+    return true;
+}
+
+const struct behaviour behaviour_consumer_election = {
+    .bytes = consumer_election_bytes,
+    .begin = consumer_election_begin,
+    .due = consumer_election_due,
+    .on.stepped = consumer_election_hand_over,
+    .on.disturbed = consumer_election_wake,
+    .on.permits = consumer_election_permits,
+};

@@ -1,8 +1,27 @@
-#include "sim/run/ring.h"
-
+/* `ring: true`: RabbitMQ's mirrors form a ring in a random order (gm.erl, join_group), and each operation of the leader
+ * passes from one to the next. A channel also sends each publish to all mirrors itself, and a mirror confirms it when
+ * it has both copies (rabbit_mirror_queue_slave.erl, maybe_enqueue_message). So a cut link between two mirrors can stop
+ * all confirms, although the leader reaches both.
+ *
+ * The core sends from the leader to each follower, with a delay of 1 ns. The simulator holds that timer back while such
+ * a link is cut, until TCP's next retransmission. */
+#include "sim/run/simulator_state.h"
 #include "sim/run/tcp.h"
 
 #define LOOK_NS (100 * NS_PER_MS) /* whether the connection has ended meanwhile */
+
+struct ring_wait { /* by node: of a leader, for the next retransmission on a cut link */
+    int64_t until_ns;
+    uint8_t from, to, retries;
+};
+
+static uint64_t ring_bytes(const struct world_shape *shape)
+{
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (shape->queue[queue].ring)
+            return shape->node_count * sizeof(struct ring_wait);
+    return 0;
+}
 
 static uint64_t ring_rank(const struct simulator *sim, uint32_t queue, uint32_t node)
 {
@@ -79,11 +98,11 @@ static bool node_waits(struct simulator *sim, uint32_t node, struct ring_wait *w
     return false;
 }
 
-bool ring_permits(struct simulator *sim, const struct action *timer)
+static bool ring_permits(struct simulator *sim, const struct due *due, struct action *timer)
 {
-    if (timer->argument != BROKER_TIMER_SHIP || !shape_is_node(sim->shape, timer->actor))
+    if (timer->kind != ACTION_TIMER || timer->argument != BROKER_TIMER_SHIP || !shape_is_node(sim->shape, due->actor))
         return true;
-    struct ring_wait *wait = &sim->host_slots[timer->actor].ring;
+    struct ring_wait *wait = &sim->ring[timer->actor];
     if (!node_waits(sim, timer->actor, wait))
         return true;
     int64_t left_ns = wait->until_ns - sim->now_ns;
@@ -91,3 +110,8 @@ bool ring_permits(struct simulator *sim, const struct action *timer)
     sim->disturbed = true;
     return false;
 }
+
+const struct behaviour behaviour_ring = {
+    .bytes = ring_bytes,
+    .on.permits = ring_permits,
+};

@@ -13,17 +13,38 @@
  * after about 0, 0.2, 1.1, 4.7, 14 and 24 s, so a leader that is back can stay unused for 10 s.
  *
  * The lanes of a producer share these distances, and the times of their checks. */
-#include "sim/run/metadata.h"
-
-#include "models/base/bits.h"
-#include "sim/run/controller.h"
-#include "sim/run/sessions.h"
+#include "sim/run/brokers/kafka.h"
 
 #define FAST_QUERY_NS (250 * NS_PER_MS) /* topic.metadata.refresh.fast.interval.ms */
 
-static const struct scenario_producer *producer_of(const struct simulator *sim, uint32_t actor)
+struct reconnect { /* from a producer to one broker */
+    int64_t next_ns, backoff_ns;
+    bool under_way; /* the real client is connected, or connects */
+    bool planned;   /* ... or it will at `next_ns`, even if the broker leads no more */
+};
+
+struct lookup { /* by client */
+    struct reconnect to[NODES_MAX];
+    int64_t asks_ns; /* for the leader, at the earliest */
+    event_handle watch;
+    uint16_t preferred;    /* bit per broker that it asks first */
+    uint8_t leader, tried; /* 1 + the leader as it knows it, and the node of its last attempt; 0: none */
+    bool connected, reset;
+};
+
+static bool metadata_guides(const struct world_shape *shape, uint32_t actor)
 {
-    return &sim->scenario->producers[sim->shape->actors[actor].group];
+    return !shape_is_node(shape, actor) && shape->client[actor - shape->node_count].balanced == GUIDE_METADATA;
+}
+
+static uint64_t metadata_bytes(const struct world_shape *shape)
+{
+    return any_client(shape, metadata_guides) ? shape->client_count * sizeof(struct lookup) : 0;
+}
+
+static struct lookup *lookup_of(const struct simulator *sim, uint32_t actor)
+{
+    return &sim->metadata[actor - sim->shape->node_count];
 }
 
 static uint32_t first_lane(const struct simulator *sim, uint32_t actor)
@@ -40,8 +61,10 @@ int64_t metadata_next_check_ns(const struct simulator *sim, uint32_t actor, int6
     return ns_later(after_ns, check_ns - (after_ns + (int64_t)draw_below(bits, (uint64_t)check_ns)) % check_ns);
 }
 
-int64_t metadata_slowest_ns(const struct simulator *sim, uint32_t actor)
+static int64_t metadata_slowest_ns(const struct simulator *sim, uint32_t actor)
 {
+    if (!metadata_guides(sim->shape, actor))
+        return 0;
     return ns_later(FAST_QUERY_NS + producer_of(sim, actor)->retry_check_ns, producer_of(sim, actor)->reconnect_ns[1]);
 }
 
@@ -53,8 +76,7 @@ static uint32_t brokers_answering(const struct simulator *sim, uint32_t actor)
     for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++) {
         uint32_t connection = shape_connection_between(sim->shape, actor, node, 0);
         bool runs = world_actor_up(sim->world, node) && sim->host_slots[node].pauses == 0;
-        if (runs && !sessions_refuse(sim, node) && lane_of(sim, connection, 0)->cuts == 0 &&
-            lane_of(sim, connection, 1)->cuts == 0)
+        if (runs && !sessions_refuse(sim, node) && link_is_whole(sim, connection))
             answering |= 1U << node;
     }
     return answering;
@@ -64,9 +86,9 @@ static uint32_t brokers_answering(const struct simulator *sim, uint32_t actor)
 static uint8_t leader_named(const struct simulator *sim, uint32_t node, uint16_t queue)
 {
     uint8_t named = world_queue(sim->world, node, queue).named;
-    bool fenced = named != 0 && (sim->sessions.fenced >> (named - 1) & 1) != 0;
+    bool fenced = named != 0 && sim->sessions != NULL && (sim->sessions->fenced >> (named - 1) & 1) != 0;
     return fenced && sim->scenario->queues[queue].replication == REPLICATION_NONE &&
-                   nodes_talk(sim, node, sim->sessions.keeper)
+                   nodes_talk(sim, node, sim->sessions->keeper)
                ? 0
                : named;
 }
@@ -80,10 +102,7 @@ static void metadata_ask(struct simulator *sim, uint32_t actor)
         return;
     if ((brokers & lookup->preferred) != 0)
         brokers &= lookup->preferred;
-    for (uint64_t skipped = draw_below(host_slot_draw(sim, actor, DRAW_DETECTOR), bits_count(brokers)); skipped > 0;
-         skipped--)
-        brokers &= brokers - 1;
-    uint32_t node = (uint32_t)__builtin_ctz(brokers);
+    uint32_t node = node_pick(brokers, host_slot_draw(sim, actor, DRAW_DETECTOR));
     lookup->leader = leader_named(sim, node, sim->shape->client[actor - sim->shape->node_count].queue);
     lookup->asks_ns = metadata_next_check_ns(sim, actor, sim->now_ns);
     lookup->preferred = (uint16_t)(lookup->asks_ns > sim->now_ns && lookup->leader != 0 ? 1U << node : 0);
@@ -116,7 +135,7 @@ static bool reconnect_begin(struct simulator *sim, uint32_t actor, uint32_t node
     bool waits = !reconnect->under_way && sim->now_ns < reconnect->next_ns;
     if (waits && !reconnect->planned)
         event_queue_push(&sim->queue, reconnect->next_ns,
-                         &(struct due){.kind = DUE_RECONNECT, .actor = (uint16_t)actor, .argument = node});
+                         &(struct due){.kind = DUE_METADATA, .actor = (uint16_t)actor, .argument = 1 + node});
     if (!waits && !reconnect->under_way)
         reconnect_put_off(sim, actor, reconnect);
     reconnect->planned = waits;
@@ -133,9 +152,9 @@ static void reconnect_refused(struct simulator *sim, uint32_t actor, uint32_t no
 }
 
 /* The planned attempt needs no connection in the world: the producer follows at the end of its back-off. */
-void metadata_reconnect(struct simulator *sim, const struct due *due)
+static void metadata_reconnect(struct simulator *sim, const struct due *due)
 {
-    uint32_t node = due->argument;
+    uint32_t node = due->argument - 1;
     const struct reconnect *reconnect = reconnect_of(sim, due->actor, node);
     if (!reconnect->planned || sim->now_ns < reconnect->next_ns)
         return;
@@ -152,7 +171,8 @@ static void metadata_watch(struct simulator *sim, uint32_t actor)
                                      &(struct due){.kind = DUE_METADATA, .actor = (uint16_t)actor});
 }
 
-uint64_t metadata_choose(struct simulator *sim, uint32_t actor)
+/* The value of its TIMER_RECONNECT. */
+static uint64_t metadata_choose(struct simulator *sim, uint32_t actor)
 {
     struct lookup *lookup = lookup_of(sim, actor);
     if (lookup->connected)
@@ -171,10 +191,11 @@ uint64_t metadata_choose(struct simulator *sim, uint32_t actor)
 }
 
 /* The real client keeps its attempt, and connects to the new leader as well. */
-void metadata_due(struct simulator *sim, const struct due *due)
+static void metadata_ask_again(struct simulator *sim, const struct due *due)
 {
     struct host_slot *host = &sim->host_slots[due->actor];
     const struct lookup *lookup = lookup_of(sim, due->actor);
+    struct due timeout = token_of_timer(sim, due->actor, TIMER_CONNECT);
     if (host->timer[TIMER_CONNECT] == 0)
         return;
     if (host->pauses == 0)
@@ -182,11 +203,23 @@ void metadata_due(struct simulator *sim, const struct due *due)
     if (host->pauses > 0 || lookup->leader == lookup->tried)
         metadata_watch(sim, due->actor);
     else if (event_queue_cancel(&sim->queue, host->timer[TIMER_CONNECT]))
-        station_apply(sim, &(struct due){.kind = DUE_APPLY,
-                                         .argument = ACTION_TIMER,
-                                         .actor = due->actor,
-                                         .connection = TIMER_CONNECT,
-                                         .generation = host->generation});
+        station_apply(sim, &timeout);
+}
+
+static bool metadata_permits(struct simulator *sim, const struct due *due, struct action *action)
+{
+    if (action->kind == ACTION_TIMER && action->argument == TIMER_RECONNECT && metadata_guides(sim->shape, due->actor))
+        action->value = metadata_choose(sim, due->actor);
+    return true;
+}
+
+/* argument: 1 + the broker to which the producer has planned to connect; 0: it may ask again, although it connects. */
+static void metadata_due(struct simulator *sim, const struct due *due)
+{
+    if (due->argument != 0)
+        metadata_reconnect(sim, due);
+    else
+        metadata_ask_again(sim, due);
 }
 
 /* A node that stops leading closes the connections of its producers. A real broker answers with errors instead, unless
@@ -211,9 +244,11 @@ static void connection_ended(struct simulator *sim, uint32_t actor, uint32_t nod
     reconnect_of(sim, actor, node)->under_way = redirected;
 }
 
-void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
-                      const struct world_effects *effects)
+static void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
+                             const struct world_effects *effects)
 {
+    if (!metadata_guides(sim->shape, actor))
+        return;
     struct lookup *lookup = lookup_of(sim, actor);
     if (action->kind == ACTION_CRASH)
         *lookup = (struct lookup){0};
@@ -227,3 +262,11 @@ void metadata_stepped(struct simulator *sim, uint32_t actor, const struct action
             connection_ended(sim, actor, seen->connection / 2U, (enum action_kind)action->kind);
     }
 }
+
+const struct behaviour behaviour_metadata = {
+    .bytes = metadata_bytes,
+    .due = metadata_due,
+    .on.stepped = metadata_stepped,
+    .on.permits = metadata_permits,
+    .on.slowest_ns = metadata_slowest_ns,
+};

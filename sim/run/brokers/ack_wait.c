@@ -1,8 +1,18 @@
-#include "sim/run/ack_wait.h"
-
-#include "models/base/host.h"
+/* The deliveries of NATS (trackPending, getNextMsg and checkPending in consumer.go, 2.9.10 and 2.15.3).
+ *
+ * `lost-prefetch: pending`: a delivery belongs to no connection. It is pending from the moment when it is sent until
+ * its acknowledgement arrives or its consumer timeout (ack_wait) is over, whether or not it has reached a consumer. It
+ * is not repeated meanwhile, and counts against the sum of all prefetches (max_ack_pending).
+ *
+ * The broker's core instead delivers the messages of a lost connection again at once. So such a consumer `withholds`
+ * each delivery, unseen and unacknowledged, until the simulator releases it with TIMER_RELEASE:
+ *
+ *   a pending message                    when its time is over
+ *   any other message                    when fewer than the limit are pending, and the leader of consumer_election.c
+ *                                        can send it
+ *   a repetition of a settled message    never. The core's own timeout has begun earlier, and has sent it again */
 #include "models/base/omap.h"
-#include "sim/run/consumer_election.h"
+#include "sim/run/brokers/nats.h"
 #include "sim/world/client_setup.h"
 
 #define LEADER_POLL_NS (10 * NS_PER_MS)
@@ -29,12 +39,12 @@ struct dispatches {
     int64_t expiry_ns;  /* no dispatch is over before this time */
     int64_t written_ns; /* the last write of its ack buffer */
     uint64_t limit, pending;
-    uint32_t held_back; /* consumers with host_slot.held_back. Later messages must not overtake theirs */
+    uint32_t held_back; /* consumers that are held back. Later messages must not overtake theirs */
 };
 
 struct ack_waits {
     struct arena arena;
-    uint64_t bytes;
+    bool *held_back;        /* by actor, after the arena: a new delivery to this consumer waits */
     struct dispatches of[]; /* by queue and node */
 };
 
@@ -43,15 +53,18 @@ struct ack_waits {
 static struct dispatches *dispatches_of(const struct simulator *sim, uint32_t queue, uint32_t node)
 {
     bool active = sim->scenario->queues[queue].replication == REPLICATION_ACTIVE;
-    return &sim->ack_waits->of[(uint64_t)queue * sim->shape->node_count + (active ? node : 0)];
+    return &sim->ack_wait->of[(uint64_t)queue * sim->shape->node_count + (active ? node : 0)];
+}
+
+static bool withholds(const struct world_shape *shape, uint32_t actor)
+{
+    return !shape_is_node(shape, actor) && shape->client[actor - shape->node_count].withholds;
 }
 
 /* NULL: the actor is no consumer that withholds. */
 static const struct client_config *withholder(const struct simulator *sim, uint32_t actor)
 {
-    if (shape_is_node(sim->shape, actor) || !sim->shape->client[actor - sim->shape->node_count].withholds)
-        return NULL;
-    return &sim->shape->client[actor - sim->shape->node_count];
+    return withholds(sim->shape, actor) ? &sim->shape->client[actor - sim->shape->node_count] : NULL;
 }
 
 static void consumer_add(const struct simulator *sim, const struct client_config *config)
@@ -64,28 +77,28 @@ static void consumer_add(const struct simulator *sim, const struct client_config
     }
 }
 
-void ack_wait_init(struct simulator *sim)
+static uint64_t fixed_bytes(const struct world_shape *shape)
 {
-    const struct world_shape *shape = sim->shape;
-    uint64_t fixed_bytes =
-        sizeof(struct ack_waits) + (uint64_t)sim->scenario->queue_count * shape->node_count * sizeof(struct dispatches);
-    uint64_t bytes = fixed_bytes + 2 * shape->actors[0].messages_max * DISPATCH_UNITS * UNIT_BYTES;
-    for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
-        if (withholder(sim, actor) == NULL)
-            continue;
-        if (sim->ack_waits == NULL) {
-            sim->ack_waits = host_reserve(bytes);
-            sim->ack_waits->bytes = bytes;
-            arena_init(&sim->ack_waits->arena, fixed_bytes, bytes);
-        }
-        consumer_add(sim, withholder(sim, actor));
-    }
+    return sizeof(struct ack_waits) + queues_room(shape) * shape->node_count * sizeof(struct dispatches);
 }
 
-void ack_wait_free(struct simulator *sim)
+static uint64_t arena_bytes_max(const struct world_shape *shape)
 {
-    if (sim->ack_waits != NULL)
-        host_release(sim->ack_waits, sim->ack_waits->bytes);
+    return fixed_bytes(shape) + 2 * shape->actors[0].messages_max * DISPATCH_UNITS * UNIT_BYTES;
+}
+
+static uint64_t ack_wait_bytes(const struct world_shape *shape)
+{
+    return any_client(shape, withholds) ? arena_bytes_max(shape) + shape->actor_count * sizeof(bool) : 0;
+}
+
+static void ack_wait_begin(struct simulator *sim)
+{
+    arena_init(&sim->ack_wait->arena, fixed_bytes(sim->shape), arena_bytes_max(sim->shape));
+    sim->ack_wait->held_back = (bool *)((char *)sim->ack_wait + arena_bytes_max(sim->shape));
+    for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++)
+        if (withholds(sim->shape, actor))
+            consumer_add(sim, withholder(sim, actor));
 }
 
 /* ---- dispatches ---- */
@@ -97,8 +110,8 @@ static uint64_t key_of(const struct message *message)
 
 static struct dispatch *dispatch_find(const struct simulator *sim, const struct dispatches *all, uint64_t key)
 {
-    uint32_t at = omap_get(&sim->ack_waits->arena, &all->by_message, key);
-    return at == 0 ? NULL : arena_at(&sim->ack_waits->arena, at);
+    uint32_t at = omap_get(&sim->ack_wait->arena, &all->by_message, key);
+    return at == 0 ? NULL : arena_at(&sim->ack_wait->arena, at);
 }
 
 static void dispatch_set(struct dispatches *all, struct dispatch *dispatch, enum dispatch_state state)
@@ -111,13 +124,13 @@ static void dispatch_set(struct dispatches *all, struct dispatch *dispatch, enum
 static void dispatch_forget(const struct simulator *sim, struct dispatches *all, uint64_t key)
 {
     dispatch_set(all, dispatch_find(sim, all, key), DISPATCH_SETTLED);
-    arena_give(&sim->ack_waits->arena, omap_remove(&sim->ack_waits->arena, &all->by_message, key), 1);
+    arena_give(&sim->ack_wait->arena, omap_remove(&sim->ack_wait->arena, &all->by_message, key), 1);
 }
 
 /* The arena has room for twice the messages of a node. A further one is never pending. */
 static void dispatch_begin(const struct simulator *sim, struct dispatches *all, uint64_t key, enum dispatch_state state)
 {
-    struct arena *arena = &sim->ack_waits->arena;
+    struct arena *arena = &sim->ack_wait->arena;
     if (dispatch_find(sim, all, key) != NULL)
         dispatch_forget(sim, all, key);
     uint32_t at = all->wait_ns == 0 ? 0 : arena_take(arena, 1);
@@ -135,8 +148,8 @@ static void dispatches_expire(const struct simulator *sim, struct dispatches *al
         return;
     int64_t oldest_ns = sim->now_ns;
     uint32_t at;
-    for (uint64_t key = 0; omap_ceiling(&sim->ack_waits->arena, &all->by_message, key, &key, &at) && ++key != 0;) {
-        int64_t sent_ns = ((const struct dispatch *)arena_at(&sim->ack_waits->arena, at))->sent_ns;
+    for (uint64_t key = 0; omap_ceiling(&sim->ack_wait->arena, &all->by_message, key, &key, &at) && ++key != 0;) {
+        int64_t sent_ns = ((const struct dispatch *)arena_at(&sim->ack_wait->arena, at))->sent_ns;
         if (ns_later(sent_ns, all->wait_ns) <= sim->now_ns)
             dispatch_forget(sim, all, key - 1);
         else if (sent_ns < oldest_ns)
@@ -168,21 +181,14 @@ static void delivery_sent(struct simulator *sim, uint32_t node, const struct fra
         dispatch_begin(sim, all, key, DISPATCH_TRAVELS);
 }
 
-void ack_wait_sent(struct simulator *sim, const struct world_effects *effects)
-{
-    for (const struct pending *it = effects->pending; it < effects->pending + effects->pending_count; it++)
-        if ((it->kind == PENDING_FRAME || it->kind == PENDING_UNDELIVERED) && it->frame->kind == FRAME_DELIVER)
-            delivery_sent(sim, shape_actor_at(sim->shape, it->connection, 1U - it->end), it->frame);
-}
-
 /* ---- releases ---- */
 
 static void held_back_set(struct simulator *sim, uint32_t actor, bool held_back)
 {
     const struct client_config *config = withholder(sim, actor);
     for (uint32_t node = 0; node < (config->replicas != 0 ? sim->shape->node_count : 1); node++)
-        dispatches_of(sim, config->queue, node)->held_back += (uint32_t)(held_back - sim->host_slots[actor].held_back);
-    sim->host_slots[actor].held_back = held_back;
+        dispatches_of(sim, config->queue, node)->held_back += (uint32_t)(held_back - sim->ack_wait->held_back[actor]);
+    sim->ack_wait->held_back[actor] = held_back;
 }
 
 struct decision {
@@ -215,13 +221,13 @@ static struct decision withheld_decide(struct simulator *sim, uint16_t queue, co
     return (struct decision){.until_ns = sim->now_ns};
 }
 
-/* On a single link, nothing overtakes a message that is held back. A consumer stays held back until its last message
- * is released. */
-bool ack_wait_permits(struct simulator *sim, struct action *timer)
+/* Sets the value of a TIMER_RELEASE, or makes it due again. On a single link, nothing overtakes a message that is held
+ * back. A consumer stays held back until its last message is released. */
+static bool ack_wait_permits(struct simulator *sim, const struct due *due, struct action *timer)
 {
-    const struct client_config *config = withholder(sim, timer->actor);
-    if (config == NULL || timer->argument != TIMER_RELEASE)
+    if (timer->kind != ACTION_TIMER || timer->argument != TIMER_RELEASE || !withholds(sim->shape, due->actor))
         return true;
+    const struct client_config *config = withholder(sim, timer->actor);
     const struct client *client = world_client(sim->world, timer->actor);
     struct withheld withheld = {0};
     int64_t until_ns = NS_NEVER;
@@ -282,8 +288,8 @@ static void dispatches_recover(const struct simulator *sim, struct dispatches *a
 {
     int64_t written_ns = sim->now_ns - interval_ns > all->written_ns ? sim->now_ns - interval_ns : all->written_ns;
     uint32_t at;
-    for (uint64_t key = 0; omap_ceiling(&sim->ack_waits->arena, &all->by_message, key, &key, &at) && ++key != 0;) {
-        struct dispatch *dispatch = arena_at(&sim->ack_waits->arena, at);
+    for (uint64_t key = 0; omap_ceiling(&sim->ack_wait->arena, &all->by_message, key, &key, &at) && ++key != 0;) {
+        struct dispatch *dispatch = arena_at(&sim->ack_wait->arena, at);
         if (dispatch->sent_ns > written_ns)
             dispatch_forget(sim, all, key - 1);
         else if (dispatch->state == DISPATCH_UNWRITTEN)
@@ -296,9 +302,14 @@ static bool node_buffers(const struct simulator *sim, uint32_t actor, uint32_t q
     return sim->shape->queue[queue].ack_buffer.size != 0 && sim->scenario->queues[queue].first == actor;
 }
 
-void ack_wait_stops(struct simulator *sim, uint32_t actor)
+/* A node that stops in good order writes its ack buffers. */
+static void ack_wait_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
+                             const struct world_effects *effects)
 {
-    for (uint32_t queue = 0; sim->ack_waits != NULL && queue < sim->scenario->queue_count; queue++)
+    for (const struct pending *it = effects->pending; it < effects->pending + effects->pending_count; it++)
+        if ((it->kind == PENDING_FRAME || it->kind == PENDING_UNDELIVERED) && it->frame->kind == FRAME_DELIVER)
+            delivery_sent(sim, shape_actor_at(sim->shape, it->connection, 1U - it->end), it->frame);
+    for (uint32_t queue = 0; action->kind == ACTION_HAND_OVER && queue < sim->scenario->queue_count; queue++)
         if (node_buffers(sim, actor, queue))
             dispatches_of(sim, queue, actor)->written_ns = sim->now_ns;
 }
@@ -312,7 +323,7 @@ static void actor_crashed(struct simulator *sim, uint32_t actor)
             dispatches_recover(sim, dispatches_of(sim, queue, actor), sim->scenario->queues[queue].ack_interval_ns);
 }
 
-void ack_wait_observe(struct simulator *sim, const struct observation *seen)
+static void ack_wait_observed(struct simulator *sim, const struct observation *seen)
 {
     const uint8_t back = FRAME_NEGATIVE | FRAME_REQUEUE;
     bool leaves = seen->kind == OBSERVE_SETTLED || seen->kind == OBSERVE_FLUSHED || seen->kind == OBSERVE_DROPPED ||
@@ -324,3 +335,11 @@ void ack_wait_observe(struct simulator *sim, const struct observation *seen)
     else if (seen->kind == OBSERVE_ACKED && (seen->flags & back) == back && withholder(sim, seen->actor) != NULL)
         dispatch_end(sim, seen, seen->connection / 2U, true);
 }
+
+const struct behaviour behaviour_ack_wait = {
+    .bytes = ack_wait_bytes,
+    .begin = ack_wait_begin,
+    .on.observed = ack_wait_observed,
+    .on.stepped = ack_wait_stepped,
+    .on.permits = ack_wait_permits,
+};

@@ -2,18 +2,21 @@
  * next request then waits in the client, and times out like any other (rdkafka_broker.c: rd_kafka_broker_timeout_scan,
  * in librdkafka 2.0.2). The socket fills while TCP gets no acknowledgements. The machine of a paused node still sends
  * them, until its own buffer is full, too. */
-#include "sim/run/send_buffer.h"
-
-#include "sim/run/metadata.h"
+#include "sim/run/brokers/kafka.h"
 
 #define REQUEST_BYTES 113          /* the headers of a produce request and of its batch */
 #define RECORD_BYTES 9             /* ... and of each record */
 #define RECEIVE_BYTES (2 * 102400) /* socket.receive.buffer.bytes, which Linux doubles */
 #define LOOK_AGAIN_NS (20 * NS_PER_MS)
 
-static const struct scenario_producer *producer_of(const struct simulator *sim, uint32_t actor)
+struct send_buffer { /* by actor */
+    uint64_t unread_bytes;
+    event_handle full;
+};
+
+static uint64_t send_buffer_bytes(const struct world_shape *shape)
 {
-    return &sim->scenario->producers[sim->shape->actors[actor].group];
+    return any_client(shape, shape_fills_socket) ? shape->actor_count * sizeof(struct send_buffer) : 0;
 }
 
 /* The bytes that the connection takes before it stands still; 0: it does not. */
@@ -37,15 +40,20 @@ static int64_t times_out_ns(const struct simulator *sim, uint32_t actor)
     return metadata_next_check_ns(sim, actor, ns_later(sim->now_ns, ns));
 }
 
-void send_buffer_stepped(struct simulator *sim, uint32_t actor, const struct world_effects *effects)
+static void send_buffer_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
+                                const struct world_effects *effects)
 {
-    struct lookup *lookup = lookup_of(sim, actor);
+    struct send_buffer *buffer = &sim->send_buffer[actor];
+    if (!shape_fills_socket(sim->shape, actor))
+        return;
+    if (action->kind == ACTION_CRASH)
+        *buffer = (struct send_buffer){0};
     uint32_t connection = SHAPE_NO_CONNECTION;
     uint64_t bytes = REQUEST_BYTES;
     for (uint32_t i = 0; i < effects->observation_count; i++) {
         const struct observation *seen = &effects->observations[i];
         if (seen->kind == OBSERVE_OPENED)
-            lookup->unread_bytes = 0;
+            buffer->unread_bytes = 0;
         if (seen->kind != OBSERVE_SENT)
             continue;
         connection = shape_connection_of(sim->shape, actor, seen->connection);
@@ -54,16 +62,13 @@ void send_buffer_stepped(struct simulator *sim, uint32_t actor, const struct wor
     if (connection == SHAPE_NO_CONNECTION)
         return;
     uint64_t room = room_bytes(sim, connection);
-    lookup->unread_bytes = room == 0 ? 0 : lookup->unread_bytes + bytes;
-    if (room == 0 || lookup->unread_bytes < room)
+    buffer->unread_bytes = room == 0 ? 0 : buffer->unread_bytes + bytes;
+    if (room == 0 || buffer->unread_bytes < room)
         return;
-    event_queue_cancel(&sim->queue, lookup->full);
-    lookup->full = event_queue_push(&sim->queue, sim->now_ns,
-                                    &(struct due){.kind = DUE_SEND_BUFFER,
-                                                  .actor = (uint16_t)actor,
-                                                  .connection = connection,
-                                                  .generation = sim->generations[connection],
-                                                  .value = (uint64_t)times_out_ns(sim, actor)});
+    event_queue_cancel(&sim->queue, buffer->full);
+    struct due due = token_of(sim, connection, 0, DUE_SEND_BUFFER, 0);
+    due.value = (uint64_t)times_out_ns(sim, actor);
+    buffer->full = event_queue_push(&sim->queue, sim->now_ns, &due);
 }
 
 static void socket_tell(struct simulator *sim, const struct due *due)
@@ -78,7 +83,8 @@ static bool socket_is_open(const struct simulator *sim, const struct due *due)
     return due->generation == sim->generations[due->connection] && world_end_is_open(sim->world, due->connection, 0);
 }
 
-void send_buffer_due(struct simulator *sim, const struct due *due)
+/* The socket is full. `due->value` is the time at which the producer gives up. */
+static void send_buffer_due(struct simulator *sim, const struct due *due)
 {
     if (!socket_is_open(sim, due))
         return;
@@ -89,7 +95,7 @@ void send_buffer_due(struct simulator *sim, const struct due *due)
     else if (sim->now_ns >= (int64_t)due->value)
         action.kind = ACTION_GIVE_UP;
     if (!runs || action.kind == ACTION_BLOCK)
-        lookup_of(sim, due->actor)->full = event_queue_push(&sim->queue, sim->now_ns + LOOK_AGAIN_NS, due);
+        sim->send_buffer[due->actor].full = event_queue_push(&sim->queue, sim->now_ns + LOOK_AGAIN_NS, due);
     if (runs && world_is_enabled(sim->world, &action)) {
         if (action.kind == ACTION_BLOCK)
             socket_tell(sim, due);
@@ -102,3 +108,10 @@ void send_buffer_due(struct simulator *sim, const struct due *due)
                                                    .position = (uint64_t)sim->now_ns,
                                                    .value = WIRE_SOCKET_FULL});
 }
+
+const struct behaviour behaviour_send_buffer = {
+    .bytes = send_buffer_bytes,
+    .due = send_buffer_due,
+    .progresses = true,
+    .on.stepped = send_buffer_stepped,
+};

@@ -1,12 +1,20 @@
 /* The pause_minority of RabbitMQ 3 (handle_dead_node/2 in rabbit_node_monitor.erl, 3.13.7). When the connection to a
  * node ends, the node counts the others that it is connected to, or that answer a ping. Without a majority, it stops
  * the broker in good order. Its Erlang machine keeps running, answers pings, and counts again each second. */
-#include "sim/run/minority.h"
-
 #include "models/base/bits.h"
 #include "sim/run/faults.h"
 
 #define PING_NS NS_PER_S /* RABBIT_DOWN_PING_INTERVAL */
+
+struct peers_seen {     /* by node */
+    uint16_t connected; /* bit per node */
+};
+
+static uint64_t minority_bytes(const struct world_shape *shape)
+{
+    bool active = scenario_stops_minority(shape->scenario) && shape->pair_count > 0;
+    return active ? shape->node_count * sizeof(struct peers_seen) : 0;
+}
 
 static uint16_t peers_connected(const struct simulator *sim, uint32_t node)
 {
@@ -25,8 +33,8 @@ static bool peer_answers(const struct simulator *sim, uint32_t node, uint32_t pe
     const struct host_slot *host = &sim->host_slots[peer];
     uint32_t connection = shape_connection_between(sim->shape, node, peer, 0);
     bool boots = world_is_enabled(sim->world, &(struct action){.kind = ACTION_SERVE, .actor = (uint16_t)peer});
-    return (world_actor_up(sim->world, peer) || boots || host->in_minority) && host->pauses == 0 &&
-           lane_of(sim, connection, 0)->cuts == 0 && lane_of(sim, connection, 1)->cuts == 0;
+    return (world_actor_up(sim->world, peer) || boots || host->halted) && host->pauses == 0 &&
+           link_is_whole(sim, connection);
 }
 
 /* `lost`: bit per node that does not count. */
@@ -46,13 +54,18 @@ static void count_schedule(struct simulator *sim, uint32_t node, int64_t time_ns
     event_queue_push(&sim->queue, time_ns, &due);
 }
 
-void minority_watch(struct simulator *sim, uint32_t node)
+/* Any step but a delivery can open or close a connection. */
+static void minority_watch(struct simulator *sim, uint32_t node, const struct action *action,
+                           const struct world_effects *effects)
 {
-    struct host_slot *host = &sim->host_slots[node];
-    uint32_t before = host->peers;
-    host->peers = peers_connected(sim, node);
-    if ((before & ~(uint32_t)host->peers) != 0 && world_actor_up(sim->world, node))
-        count_schedule(sim, node, sim->now_ns, before & ~(uint32_t)host->peers);
+    (void)effects;
+    if (action->kind == ACTION_DELIVER || !shape_is_node(sim->shape, node))
+        return;
+    uint32_t before = sim->minority[node].connected;
+    sim->minority[node].connected = peers_connected(sim, node);
+    uint32_t lost = before & ~(uint32_t)sim->minority[node].connected;
+    if (lost != 0 && world_actor_up(sim->world, node))
+        count_schedule(sim, node, sim->now_ns, lost);
 }
 
 static void node_stop(struct simulator *sim, uint32_t node)
@@ -62,32 +75,29 @@ static void node_stop(struct simulator *sim, uint32_t node)
     if (sim->status != SIMULATOR_RUNNING)
         return;
     simulator_apply(sim, &(struct action){.kind = ACTION_CRASH, .actor = (uint16_t)node});
-    sim->host_slots[node].in_minority = 1;
+    sim->host_slots[node].halted = true;
     reviews_disturbed(sim);
     fault_end_of_process(sim, node);
     count_schedule(sim, node, sim->now_ns + PING_NS, 0);
 }
 
-void minority_end(struct simulator *sim, uint32_t node)
-{
-    if (!sim->host_slots[node].in_minority)
-        return;
-    sim->host_slots[node].in_minority = 0;
-    reviews_disturbed(sim);
-    stop_apply(sim, node, ACTION_RESTART);
-}
-
 /* A node that a fault is stopping already must stay down until that fault ends. */
-void minority_due(struct simulator *sim, const struct due *due)
+static void minority_due(struct simulator *sim, const struct due *due)
 {
     const struct host_slot *host = &sim->host_slots[due->actor];
     if (due->generation != host->generation || host->stop != 0 || host->pauses > 0)
         return;
     bool majority = majority_is_there(sim, due->actor, due->value);
-    if (host->in_minority && majority)
-        minority_end(sim, due->actor);
-    else if (host->in_minority)
+    if (host->halted && majority)
+        fault_end_halt(sim, due->actor);
+    else if (host->halted)
         count_schedule(sim, due->actor, sim->now_ns + PING_NS, 0);
     else if (!majority && due->value != 0)
         node_stop(sim, due->actor);
 }
+
+const struct behaviour behaviour_minority = {
+    .bytes = minority_bytes,
+    .due = minority_due,
+    .on.stepped = minority_watch,
+};

@@ -16,10 +16,7 @@
  * (BrokerHeartbeatManager.java: calculateNextBrokerState).
  *
  * A check needs none of this: there a connection stands for a session, and can end at any time. */
-#include "sim/run/sessions.h"
-
-#include "sim/run/controller.h"
-#include "sim/run/empty_fetches.h"
+#include "sim/run/brokers/kafka.h"
 #include "sim/run/tcp.h"
 #include "sim/world/suspicion.h"
 
@@ -27,6 +24,8 @@
 #define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
 #define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
 #define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
+
+static void sessions_check(struct simulator *sim);
 
 static uint16_t node_bit(uint32_t node)
 {
@@ -41,23 +40,27 @@ static int64_t session_from(const struct simulator *sim, int64_t heard_ns)
 /* Whether no connection carries the heartbeats of this broker. */
 static bool is_heard_directly(const struct simulator *sim, uint32_t node)
 {
-    return node == sim->sessions.keeper || sim->shape->pair_count == 0;
+    return node == sim->sessions->keeper || sim->shape->pair_count == 0;
 }
 
 static void review_at(struct simulator *sim, int64_t time_ns)
 {
-    event_queue_cancel(&sim->queue, sim->sessions.review);
-    sim->sessions.review =
+    event_queue_cancel(&sim->queue, sim->sessions->review);
+    sim->sessions->review =
         time_ns == NS_NEVER ? 0 : event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_SESSIONS});
 }
 
-void sessions_init(struct simulator *sim)
+static uint64_t sessions_bytes(const struct world_shape *shape)
 {
-    controller_init(sim);
-    sim->sessions.keeper = sim->controller.node;
-    sim->sessions.since_ns = sim->controller.since_ns;
+    return shape->keeps_sessions ? sizeof(struct sessions) : 0;
+}
+
+static void sessions_begin(struct simulator *sim)
+{
+    sim->sessions->keeper = sim->controller->node;
+    sim->sessions->since_ns = sim->controller->since_ns;
     for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
-        sim->sessions.of[node].ends_ns = session_from(sim, 0);
+        sim->sessions->of[node].ends_ns = session_from(sim, 0);
     review_at(sim, session_from(sim, 0));
 }
 
@@ -70,38 +73,26 @@ static uint32_t verdicts(const struct sessions *sessions)
 
 static void verdicts_send(struct simulator *sim, uint32_t controllers)
 {
-    for (uint32_t left = controllers & controllers_all(sim); left != 0; left &= left - 1) {
-        uint16_t node = (uint16_t)__builtin_ctz(left);
-        event_queue_push(&sim->queue, sim->now_ns,
-                         &(struct due){.kind = DUE_APPLY,
-                                       .argument = ACTION_SESSIONS,
-                                       .actor = node,
-                                       .generation = sim->host_slots[node].generation});
-    }
+    for (uint32_t left = controllers & controllers_all(sim); left != 0; left &= left - 1)
+        apply_at(sim, sim->now_ns, (uint32_t)__builtin_ctz(left), ACTION_SESSIONS);
 }
 
 static void keeper_record(struct simulator *sim, enum event_kind kind, uint32_t broker)
 {
-    struct event event = event_new(kind, sim->sessions.keeper);
+    struct event event = event_new(kind, sim->sessions->keeper);
     event.peer = broker;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
 }
 
 static void sessions_tell(struct simulator *sim)
 {
-    for (uint32_t left = (uint16_t)sim->sessions.told ^ sim->sessions.fenced; left != 0; left &= left - 1) {
+    for (uint32_t left = (uint16_t)sim->sessions->told ^ sim->sessions->fenced; left != 0; left &= left - 1) {
         uint32_t node = (uint32_t)__builtin_ctz(left);
-        keeper_record(sim, sim->sessions.fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, node);
+        keeper_record(sim, sim->sessions->fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, node);
     }
-    if (sim->sessions.told != verdicts(&sim->sessions))
-        verdicts_send(sim, ~(uint32_t)sim->sessions.absent);
-    sim->sessions.told = verdicts(&sim->sessions);
-}
-
-bool sessions_due(const struct simulator *sim, struct action *action)
-{
-    action->argument = verdicts(&sim->sessions);
-    return world_is_enabled(sim->world, action);
+    if (sim->sessions->told != verdicts(sim->sessions))
+        verdicts_send(sim, ~(uint32_t)sim->sessions->absent);
+    sim->sessions->told = verdicts(sim->sessions);
 }
 
 /* ---- boots ----
@@ -115,20 +106,12 @@ static bool boot_may_end(const struct simulator *sim, uint32_t node)
     return active != NODES_MAX && processes_talk(sim, node, active);
 }
 
-static void boot_ends_at(struct simulator *sim, uint32_t node, int64_t time_ns)
-{
-    struct host_slot *host = &sim->host_slots[node];
-    struct due serve = {
-        .kind = DUE_APPLY, .argument = ACTION_SERVE, .actor = (uint16_t)node, .generation = host->generation};
-    host->boot = event_queue_push(&sim->queue, time_ns, &serve);
-}
-
 static void boots_review(struct simulator *sim)
 {
-    for (uint32_t left = sim->sessions.booting; left != 0; left &= left - 1) {
+    for (uint32_t left = sim->sessions->booting; left != 0; left &= left - 1) {
         uint32_t node = (uint32_t)__builtin_ctz(left);
         if (boot_may_end(sim, node) && event_queue_cancel(&sim->queue, sim->host_slots[node].boot))
-            boot_ends_at(sim, node, sim->now_ns);
+            sim->host_slots[node].boot = apply_at(sim, sim->now_ns, node, ACTION_SERVE);
     }
 }
 
@@ -136,7 +119,7 @@ static void boots_review(struct simulator *sim)
 static void process_booted(struct simulator *sim, uint32_t node)
 {
     struct due report = {.kind = DUE_RETURNED, .actor = (uint16_t)node};
-    bool was_active = node == sim->sessions.keeper;
+    bool was_active = node == sim->sessions->keeper;
     controller_booted(sim, node);
     sessions_check(sim);
     report.argument = controller_active(sim) != NODES_MAX;
@@ -146,17 +129,18 @@ static void process_booted(struct simulator *sim, uint32_t node)
         event_queue_push(&sim->queue, sim->now_ns, &report);
 }
 
-bool sessions_boot_waits(struct simulator *sim, uint32_t node)
+/* A broker has booted. True: it reaches no active controller, and its ACTION_SERVE is due again when it does. */
+static bool sessions_boot_waits(struct simulator *sim, uint32_t node)
 {
     if (!shape_needs_controller(sim->shape, node))
         return false;
-    sim->sessions.booting |= node_bit(node);
+    sim->sessions->booting |= node_bit(node);
     process_booted(sim, node);
     if (boot_may_end(sim, node))
         return false;
     struct event event = event_new(EVENT_BOOT_WAITS, node);
     simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
-    boot_ends_at(sim, node, NS_NEVER);
+    sim->host_slots[node].boot = apply_at(sim, NS_NEVER, node, ACTION_SERVE);
     return true;
 }
 
@@ -164,9 +148,9 @@ bool sessions_boot_waits(struct simulator *sim, uint32_t node)
 
 static void sessions_begin_anew(struct simulator *sim, uint32_t active)
 {
-    struct sessions *sessions = &sim->sessions;
+    struct sessions *sessions = sim->sessions;
     sessions->keeper = (uint16_t)active;
-    sessions->since_ns = sim->controller.since_ns;
+    sessions->since_ns = sim->controller->since_ns;
     keeper_record(sim, EVENT_CONTROLS, UINT32_MAX);
     for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
         sessions->of[node].ends_ns = sessions->fenced >> node & 1 ? 0 : session_from(sim, sim->now_ns);
@@ -175,7 +159,7 @@ static void sessions_begin_anew(struct simulator *sim, uint32_t active)
 /* QuorumController.java: maybeFenceStaleBroker */
 static int64_t noticed_ns(const struct simulator *sim, int64_t ends_ns)
 {
-    int64_t since_ns = sim->sessions.since_ns, check_ns = suspicion_check_ns(sim->scenario);
+    int64_t since_ns = sim->sessions->since_ns, check_ns = suspicion_check_ns(sim->scenario);
     if (check_ns == 0 || ends_ns <= since_ns || ends_ns == NS_NEVER)
         return ends_ns;
     return ns_later(ends_ns, check_ns - 1 - (ends_ns - since_ns - 1) % check_ns);
@@ -184,20 +168,20 @@ static int64_t noticed_ns(const struct simulator *sim, int64_t ends_ns)
 /* An attempt that cannot reach the controller waits for it. */
 static void session_register(struct simulator *sim, uint32_t node)
 {
-    struct session_slot *session = &sim->sessions.of[node];
-    if (session->asks_ns > sim->now_ns || !nodes_talk(sim, node, sim->sessions.keeper))
+    struct session_slot *session = &sim->sessions->of[node];
+    if (session->asks_ns > sim->now_ns || !nodes_talk(sim, node, sim->sessions->keeper))
         return;
     session->asks_ns = ns_later(sim->now_ns, sim->scenario->detector.interval_ns);
     if (session->ends_ns > sim->now_ns)
         return;
-    sim->sessions.unregistered &= (uint16_t)~node_bit(node);
+    sim->sessions->unregistered &= (uint16_t)~node_bit(node);
     session->ends_ns = session_from(sim, sim->now_ns);
 }
 
 /* Returns when it is due again. */
 static int64_t session_review(struct simulator *sim, uint32_t node)
 {
-    struct sessions *sessions = &sim->sessions;
+    struct sessions *sessions = sim->sessions;
     struct session_slot *session = &sessions->of[node];
     bool beats = session->beats_ns != 0 && session->beats_ns <= sim->now_ns;
     session->beats_ns = beats ? 0 : session->beats_ns;
@@ -216,12 +200,13 @@ static int64_t session_review(struct simulator *sim, uint32_t node)
     return asks && session->asks_ns < due_ns ? session->asks_ns : due_ns;
 }
 
-void sessions_check(struct simulator *sim)
+static void sessions_check(struct simulator *sim)
 {
     controller_review(sim);
     uint32_t active = controller_active(sim);
-    int64_t due_ns = sim->controller.since_ns > sim->now_ns ? sim->controller.since_ns : NS_NEVER;
-    if (active != NODES_MAX && (active != sim->sessions.keeper || sim->controller.since_ns != sim->sessions.since_ns))
+    int64_t due_ns = sim->controller->since_ns > sim->now_ns ? sim->controller->since_ns : NS_NEVER;
+    if (active != NODES_MAX &&
+        (active != sim->sessions->keeper || sim->controller->since_ns != sim->sessions->since_ns))
         sessions_begin_anew(sim, active);
     for (uint32_t node = 0; active != NODES_MAX && node < scenario_brokers(sim->scenario); node++) {
         int64_t own_ns = session_review(sim, node);
@@ -232,19 +217,13 @@ void sessions_check(struct simulator *sim)
     sessions_tell(sim);
 }
 
-/* ---- events ---- */
-
-/* Requests to a controller time out after 2 s, and the next connection waits for a retransmission of its SYN. All links
- * that heal together draw the same time. */
-void sessions_disturbed(struct simulator *sim, bool link_heals)
+static void sessions_due(struct simulator *sim, const struct due *due)
 {
-    uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, OWN_IDENTITY, (uint64_t)sim->now_ns);
-    if (link_heals)
-        event_queue_push(&sim->queue, sim->now_ns + (int64_t)draw_below(bits, SYN_NS),
-                         &(struct due){.kind = DUE_SESSIONS});
-    else
-        sessions_check(sim);
+    (void)due;
+    sessions_check(sim);
 }
+
+/* ---- events ---- */
 
 /* The first SYN to the controller after now. A broker gives up its fetch of the metadata after one or two request
  * timeouts of 2 s, and opens a connection. It opens the next one after the setup timeout, which doubles, and varies
@@ -265,7 +244,7 @@ static int64_t next_opening_ns(struct simulator *sim, int64_t cut_ns)
 /* What it has postponed must stay in order, so an earlier wait is never cut short. */
 static void wakes_at(struct simulator *sim, uint32_t node, bool for_nodes, int64_t time_ns)
 {
-    int64_t *wakes_ns = &sim->host_slots[node].wakes_ns[for_nodes];
+    int64_t *wakes_ns = &sim->sessions->of[node].wakes_ns[for_nodes];
     *wakes_ns = time_ns > *wakes_ns ? time_ns : *wakes_ns;
 }
 
@@ -274,44 +253,53 @@ static void wakes_at(struct simulator *sim, uint32_t node, bool for_nodes, int64
  * (NodeToControllerChannelManager.scala). */
 static void link_healed(struct simulator *sim, uint32_t node, int64_t cut_ns)
 {
-    if (sim->sessions.fenced >> node & 1)
+    if (sim->sessions->fenced >> node & 1)
         wakes_at(sim, node, true, next_opening_ns(sim, cut_ns));
     if (node >= scenario_brokers(sim->scenario))
         return;
-    sim->sessions.of[node].beats_ns = next_opening_ns(sim, cut_ns);
+    sim->sessions->of[node].beats_ns = next_opening_ns(sim, cut_ns);
     review_at(sim, sim->now_ns);
 }
 
-void sessions_link(struct simulator *sim, uint32_t one, uint32_t other, bool is_cut)
+bool sessions_see_cut(const struct simulator *sim, const struct fault_target *target)
 {
-    const uint32_t ends[] = {one, other};
-    if (one == other || one >= sim->scenario->node_count || other >= sim->scenario->node_count)
-        return;
-    for (unsigned end = 0; end < 2; end++) {
-        uint32_t node = ends[end], peer = ends[1 - end];
-        int64_t *cut_ns = &sim->sessions.of[node].cut_ns[peer];
-        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions.keeper)
-            link_healed(sim, node, *cut_ns - 1);
-        if (is_cut && *cut_ns == 0 && sim->scenario->linux_tcp)
-            empty_fetches_cut(sim, node, peer);
-        if (!is_cut && *cut_ns != 0 && sim->scenario->linux_tcp)
-            empty_fetches_healed(sim, node, peer, *cut_ns - 1);
-        *cut_ns = !is_cut ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
-    }
+    return target->actor != target->other && shape_is_node(sim->shape, target->actor) &&
+           shape_is_node(sim->shape, target->other) &&
+           !(fault_effects(&sim->scenario->faults[target->fault]) & FAULT_DELAYS);
 }
 
-void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns)
+/* Requests to a controller time out after 2 s, and the next connection waits for a retransmission of its SYN. All links
+ * that heal together draw the same time. */
+static void sessions_fault(struct simulator *sim, const struct fault_target *target, bool begins)
 {
-    if (node != sim->sessions.keeper || peer >= scenario_brokers(sim->scenario) || sessions_refuse(sim, peer))
+    const uint32_t ends[] = {target->actor, target->other};
+    for (unsigned end = 0; end < 2 && sessions_see_cut(sim, target); end++) {
+        uint32_t node = ends[end], peer = ends[1 - end];
+        int64_t *cut_ns = &sim->sessions->of[node].cut_ns[peer];
+        if (!begins && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions->keeper)
+            link_healed(sim, node, *cut_ns - 1);
+        *cut_ns = !begins ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
+    }
+    uint64_t bits = draw_keyed(sim->options.seed, DRAW_DETECTOR, OWN_IDENTITY, (uint64_t)sim->now_ns);
+    if (!begins && target->actor != target->other)
+        event_queue_push(&sim->queue, sim->now_ns + (int64_t)draw_below(bits, SYN_NS),
+                         &(struct due){.kind = DUE_SESSIONS});
+    else
+        sessions_check(sim);
+}
+
+static void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns)
+{
+    if (node != sim->sessions->keeper || peer >= scenario_brokers(sim->scenario) || sessions_refuse(sim, peer))
         return;
-    sim->sessions.of[peer].ends_ns = deadline_ns;
-    if (sim->sessions.fenced >> peer & 1)
+    sim->sessions->of[peer].ends_ns = deadline_ns;
+    if (sim->sessions->fenced >> peer & 1)
         review_at(sim, sim->now_ns);
 }
 
-void sessions_crashed(struct simulator *sim, uint32_t node)
+static void sessions_crashed(struct simulator *sim, uint32_t node)
 {
-    struct sessions *sessions = &sim->sessions;
+    struct sessions *sessions = sim->sessions;
     struct session_slot *session = &sessions->of[node];
     bool in_order = sim->host_slots[node].stopped;
     if (in_order && (sessions->leaving >> node & 1))
@@ -328,13 +316,14 @@ void sessions_crashed(struct simulator *sim, uint32_t node)
     sessions_check(sim);
 }
 
-void sessions_recovered(struct simulator *sim, uint32_t node)
+static void sessions_observed(struct simulator *sim, const struct observation *seen)
 {
-    if (!(sim->sessions.absent >> node & 1))
+    uint32_t node = seen->actor;
+    if (seen->kind != OBSERVE_RECOVERY_DONE || !(sim->sessions->absent >> node & 1))
         return;
-    sim->sessions.absent &= (uint16_t)~node_bit(node);
-    sim->sessions.booting &= (uint16_t)~node_bit(node);
-    sim->sessions.of[node].asks_ns = sim->sessions.of[node].booted_ns = sim->now_ns;
+    sim->sessions->absent &= (uint16_t)~node_bit(node);
+    sim->sessions->booting &= (uint16_t)~node_bit(node);
+    sim->sessions->of[node].asks_ns = sim->sessions->of[node].booted_ns = sim->now_ns;
     verdicts_send(sim, node_bit(node));
     process_booted(sim, node);
 }
@@ -349,7 +338,7 @@ static bool node_leads(const struct simulator *sim, uint32_t node)
 
 /* Each broker applies a decision of the controller at its own pace, and the one that stops is mostly the slowest.
  * So it hears nothing of other nodes for `handover-lag`, and confirms to `acks: 1` meanwhile. */
-int64_t sessions_leave(struct simulator *sim, uint32_t node)
+static int64_t sessions_leave(struct simulator *sim, uint32_t node)
 {
     if (node >= scenario_brokers(sim->scenario) || sessions_refuse(sim, node))
         return 0;
@@ -361,45 +350,105 @@ int64_t sessions_leave(struct simulator *sim, uint32_t node)
         if (connection != SHAPE_NO_CONNECTION && shape_joins_nodes(sim->shape, connection))
             network_delay(sim, connection, shape_end_of(sim->shape, connection, node), lag_ns);
     }
-    bool waits = sim->shape->pair_count > 0 && !(sim->sessions.fenced >> node & 1) && node_leads(sim, node);
-    sim->sessions.leaving |= node_bit(node);
-    sim->sessions.fenced |= node_bit(node);
+    bool waits = sim->shape->pair_count > 0 && !(sim->sessions->fenced >> node & 1) && node_leads(sim, node);
+    sim->sessions->leaving |= node_bit(node);
+    sim->sessions->fenced |= node_bit(node);
     sessions_tell(sim);
     return ns_later(lag_ns, waits ? sim->scenario->detector.interval_ns : 0);
 }
 
 /* A broker that wakes must fetch and apply the decisions that it has missed. Its clients race with that, and may be
  * served by a deposed leader. */
-void sessions_woken(struct simulator *sim, uint32_t node)
+static void sessions_woken(struct simulator *sim, uint32_t node)
 {
     const int64_t *lag_ns = sim->scenario->handover_lag_ns;
-    if (node >= scenario_brokers(sim->scenario) || !(sim->sessions.fenced >> node & 1))
+    if (node >= scenario_brokers(sim->scenario) || !(sim->sessions->fenced >> node & 1))
         return;
     wakes_at(sim, node, false, sim->now_ns + controller_draw_ns(sim, (const int64_t[]){0, lag_ns[1]}));
     wakes_at(sim, node, true, sim->now_ns + controller_draw_ns(sim, lag_ns));
 }
 
+/* ---- tokens ---- */
+
+/* Postpones a token that a broker does not hear yet after its pause, or after a cut. */
+static bool sessions_hold(struct simulator *sim, const struct due *due)
+{
+    if (!shape_is_node(sim->shape, due->actor))
+        return false;
+    const int64_t *wakes_ns = sim->sessions->of[due->actor].wakes_ns;
+    if (wakes_ns[1] == 0 || (due->argument != ACTION_SESSIONS && !due_of_connection(due)))
+        return false;
+    int64_t due_ns = wakes_ns[due->argument == ACTION_SESSIONS || shape_joins_nodes(sim->shape, due->connection)];
+    if (due_ns > sim->now_ns)
+        event_queue_push(&sim->queue, due_ns, due);
+    return due_ns > sim->now_ns;
+}
+
+static bool sessions_permit(struct simulator *sim, const struct due *due, struct action *action)
+{
+    if (action->kind == ACTION_ACCEPT && !shape_joins_nodes(sim->shape, due->connection) &&
+        sessions_refuse(sim, shape_actor_at(sim->shape, due->connection, 1)))
+        action->kind = ACTION_REFUSE;
+    if (action->kind != ACTION_SESSIONS)
+        return action->kind != ACTION_SERVE || !sessions_boot_waits(sim, due->actor);
+    action->argument = verdicts(sim->sessions);
+    return !sessions_hold(sim, due) && world_is_enabled(sim->world, action);
+}
+
+/* A broker that is fenced or not registered will still be admitted. */
+static bool sessions_delay(const struct simulator *sim, uint32_t actor)
+{
+    return shape_is_node(sim->shape, actor) && sim->sessions->told != 0;
+}
+
+/* A closed connection does not end a session, but the other brokers notice it. */
+static bool sessions_notice_kill(const struct simulator *sim, uint32_t node)
+{
+    return node != sim->sessions->keeper;
+}
+
 /* ---- timers of the brokers ---- */
 
 /* A follower keeps a silent connection until its fetch times out. The requests to the controller time out sooner. */
-int64_t sessions_patience_ns(const struct simulator *sim, uint32_t connection, int64_t overdue_ns)
+static int64_t sessions_patience_ns(const struct simulator *sim, uint32_t connection, int64_t overdue_ns)
 {
     const struct detector_config *detector = &sim->scenario->detector;
     for (unsigned end = 0; end < 2; end++) {
         uint32_t node = shape_actor_at(sim->shape, connection, end);
-        if (node == sim->controller.node || node >= scenario_brokers(sim->scenario))
+        if (node == sim->controller->node || node >= scenario_brokers(sim->scenario))
             return 0;
     }
     int64_t left_ns = sim->scenario->replica_timeout_ns - detector->alpha_ns - overdue_ns;
     return left_ns < detector->interval_ns ? left_ns : detector->interval_ns;
 }
 
-/* The checks begin with the boot (ReplicaManager.scala: startup), so brokers that started together check together. */
-int64_t sessions_lag_check_ns(const struct simulator *sim, uint32_t node, int64_t every_ns)
+/* A leader looks for followers that lag. The checks begin with the boot (ReplicaManager.scala: startup), so brokers
+ * that started together check together. */
+static int64_t sessions_lag_check_ns(const struct simulator *sim, const struct pending *timer)
 {
-    int64_t from_ns = sim->sessions.of[node].booted_ns;
+    if (timer->timer != BROKER_TIMER_LAG)
+        return 0;
+    int64_t from_ns = sim->sessions->of[timer->actor].booted_ns, every_ns = timer->max_ns;
     if (from_ns == 0)
         from_ns =
             -(int64_t)draw_below(draw_keyed(sim->options.seed, DRAW_DETECTOR, OWN_IDENTITY, 0), (uint64_t)every_ns);
     return every_ns - (sim->now_ns - from_ns) % every_ns;
 }
+
+const struct behaviour behaviour_sessions = {
+    .bytes = sessions_bytes,
+    .begin = sessions_begin,
+    .due = sessions_due,
+    .on.observed = sessions_observed,
+    .on.crashed = sessions_crashed,
+    .on.woken = sessions_woken,
+    .on.fault = sessions_fault,
+    .on.heard = sessions_heard,
+    .on.holds = sessions_hold,
+    .on.permits = sessions_permit,
+    .on.delays = sessions_delay,
+    .on.timer_ns = sessions_lag_check_ns,
+    .on.patience_ns = sessions_patience_ns,
+    .on.leave_ns = sessions_leave,
+    .on.notices_kill = sessions_notice_kill,
+};

@@ -1,0 +1,67 @@
+/* The state and the functions that the behaviours of Kafka share. Private to this folder. */
+#ifndef CRASHQ_RUN_KAFKA_H
+#define CRASHQ_RUN_KAFKA_H
+
+#include "sim/run/simulator_state.h"
+
+struct active_controller {
+    int64_t since_ns;   /* it takes over at this time, which can lie ahead, or before the run */
+    int64_t earlier_ns; /* ... and `former` did at this one */
+    uint32_t draws;
+    uint16_t node;   /* NODES_MAX: no controller reaches a majority */
+    uint16_t former; /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
+};
+
+struct session_slot {  /* of a broker */
+    int64_t ends_ns;   /* unless a heartbeat comes before */
+    int64_t asks_ns;   /* its next attempt to register */
+    int64_t booted_ns; /* 0: before the run */
+    int64_t beats_ns;  /* its first heartbeat after a cut; 0: it is sent */
+    /* by node: 1 + the time since which their link is cut; 0: it is not */
+    int64_t cut_ns[NODES_MAX];
+    int64_t wakes_ns[2]; /* it hears clients and other nodes from these times on */
+};
+
+struct sessions {
+    struct session_slot of[NODES_MAX];
+    int64_t since_ns; /* `keeper` has had them since this time */
+    event_handle review;
+    uint32_t told;   /* the last argument of ACTION_SESSIONS */
+    uint16_t keeper; /* the controller that is active, or was the last to be */
+    /* a bit per node */
+    uint16_t absent;  /* its process is down, or has not recovered yet */
+    uint16_t booting; /* ... but it runs, so it takes part in the election of the active controller */
+    uint16_t fenced, unregistered;
+    uint16_t leaving; /* it is fenced, because it will stop */
+};
+
+/* controller.c */
+uint32_t controllers_all(const struct simulator *sim);
+/* Whether both nodes run, and packets pass between them. */
+bool processes_talk(const struct simulator *sim, uint32_t one, uint32_t other);
+bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other); /* ... and both have recovered */
+uint64_t controller_draw(struct simulator *sim, uint64_t below);
+int64_t controller_draw_ns(struct simulator *sim, const int64_t range_ns[2]);
+void controller_review(struct simulator *sim); /* a fault has begun or ended, or a node has booted */
+void controller_crashed(struct simulator *sim, uint32_t node, bool resigns); /* any node, which is `absent` by now */
+void controller_booted(struct simulator *sim, uint32_t node);                /* any node */
+uint32_t controller_active(const struct simulator *sim);                     /* NODES_MAX: none is now */
+
+/* sessions.c: whether a fault cuts the link between two nodes, and `cut_ns` follows it. */
+bool sessions_see_cut(const struct simulator *sim, const struct fault_target *target);
+
+/* A broker opens its port for clients only when it has registered (BrokerServer.scala: startup). */
+static inline bool sessions_refuse(const struct simulator *sim, uint32_t node)
+{
+    return sim->sessions != NULL && (sim->sessions->unregistered >> node & 1) != 0;
+}
+
+/* metadata.c: see `retry.check` */
+int64_t metadata_next_check_ns(const struct simulator *sim, uint32_t actor, int64_t after_ns);
+
+static inline const struct scenario_producer *producer_of(const struct simulator *sim, uint32_t actor)
+{
+    return &sim->scenario->producers[sim->shape->actors[actor].group];
+}
+
+#endif
