@@ -356,7 +356,7 @@ void chapter_of_check(struct subject *subject)
     chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
                      left_out != NULL ? left_out : "");
     bounds_add(subject);
-    properties_add(subject);
+    property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
     bool is_main = trace_leading(result) == (field_is(result, "verdict", "violated") ? last : trace_at(result, 0));
     if (last != NULL)

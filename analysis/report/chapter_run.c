@@ -77,7 +77,7 @@ void chapter_of_run(struct subject *subject)
     }
     chapter_add(subject->chapter, BLOCK_SECTION, "Expectations and properties");
     findings_add(subject);
-    properties_add(subject);
+    property_results_add(subject);
     expectations_add(subject);
     repeat_add(subject, run_command(subject, live));
     if (live != NULL)

@@ -254,7 +254,7 @@ static char *property_mismatch(struct json_object *result, const char *name)
     bool of_run = field(result, "broken") != NULL;
     struct json_object *item;
     for (guint i = 0; (item = field_item(result, of_run ? "broken" : "traces", i)) != NULL; i++)
-        if (field_is(item, "property", name) && field_is(item, "violation", "true"))
+        if (property_name_covers(name, field_text(item, "property")) && field_is(item, "violation", "true"))
             return mismatch_words(of_run ? item : field(item, "story"));
     return g_strdup("");
 }
@@ -265,13 +265,14 @@ static bool property_is_violated(struct json_object *result, struct json_object 
     const char *list = field(result, "broken") != NULL ? "broken" : "traces";
     struct json_object *item;
     for (guint i = 0; (item = field_item(result, list, i)) != NULL; i++)
-        if (field_is(item, "property", field_text(property, "name")) && field_is(item, "violation", "true"))
+        if (property_name_covers(field_text(property, "name"), field_text(item, "property")) &&
+            field_is(item, "violation", "true"))
             return true;
     return field(result, list) == NULL && field_is(result, "verdict", "violated") &&
            field_is(property, "promised", "true") && field_is(property, "broken", "true");
 }
 
-void properties_add(const struct subject *subject)
+void property_results_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *property;
     bool of_one = field_is(result, "summary.lists_of_one_run", "true");

@@ -22,7 +22,7 @@ void findings_add(const struct subject *subject);
 /* The test cases of the expectations, and a table of those that did not fail. */
 void expectations_add(const struct subject *subject);
 /* The test cases of the properties of a run or a check, and those that held or were not tested. */
-void properties_add(const struct subject *subject);
+void property_results_add(const struct subject *subject);
 const char *property_meaning(const char *name);
 
 #endif

@@ -5,11 +5,15 @@
 
 enum { KEPT_MAX = 200000, WITHOUT_SUBJECT_EVENTS = 18, REPEATS_MAX = 3 };
 
-#define BIT(property) (UINT32_C(1) << PROPERTY_##property)
-#define OF_RAFT (BIT(LOG_MATCHING) | BIT(LEADER_COMPLETENESS) | BIT(STATE_MACHINE))
-#define OF_LOGS (OF_RAFT | BIT(DURABILITY) | BIT(REPLICAS_AGREE) | BIT(REDUNDANCY_RETURNS))
-#define OF_ELECTIONS (OF_RAFT | BIT(DURABILITY) | BIT(SINGLE_LEADER) | BIT(LEADER_RETURNS))
-#define OF_PUBLISHES (BIT(ANSWERED) | BIT(SERVES) | BIT(ENQUEUED_ONCE) | BIT(ONE_ANSWER) | BIT(FIFO))
+/* Lists of properties, for is_about(). */
+#define OF_RAFT PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE
+#define OF_COPIES PROPERTY_DURABILITY, PROPERTY_REPLICAS_AGREE, PROPERTY_REDUNDANCY_RETURNS
+#define OF_LOGS OF_RAFT, OF_COPIES
+#define OF_ELECTIONS OF_RAFT, PROPERTY_DURABILITY, PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS
+#define OF_ANSWERS PROPERTY_ANSWERED, PROPERTY_SERVES
+#define OF_PUBLISHES OF_ANSWERS, PROPERTY_ENQUEUED_ONCE, PROPERTY_ONE_ANSWER, PROPERTY_FIFO
+
+#define is_about(explanation, ...) properties_has(PROPERTIES(__VA_ARGS__), (explanation)->property)
 
 /* If there are too many events, the lightest and oldest ones are left out. */
 enum weight { OMITTED, BACKGROUND, CIRCUMSTANCE, DECISIVE };
@@ -28,11 +32,6 @@ struct explanation {
 static const struct event *event_at(const struct explanation *explanation, guint i)
 {
     return &g_array_index(explanation->events, struct event, i);
-}
-
-static bool is_about(const struct explanation *explanation, uint32_t properties)
-{
-    return (properties >> explanation->property & 1) != 0;
 }
 
 static bool is_of_subject(const struct explanation *explanation, const struct event *event)
@@ -100,10 +99,15 @@ static void events_thin(struct explanation *explanation)
     g_array_remove_range(explanation->events, 0, kept);
 }
 
+static bool is_sought(const struct explanation *explanation, enum property property)
+{
+    return properties_has(property_covers(explanation->property), property);
+}
+
 void explanation_mismatch(void *context, const struct mismatch *mismatch)
 {
     struct explanation *explanation = context;
-    if (!explanation->ended && mismatch->property == explanation->property)
+    if (!explanation->ended && is_sought(explanation, mismatch->property))
         explanation->mismatch = *mismatch;
 }
 
@@ -119,9 +123,9 @@ void explanation_event(void *context, const struct event *event)
         return;
     }
     if (event->kind == EVENT_BROKEN || event->kind == EVENT_LOST) {
-        uint64_t property = event->kind == EVENT_LOST ? PROPERTY_DURABILITY : event->value;
+        enum property property = event->kind == EVENT_LOST ? PROPERTY_DURABILITY : (enum property)event->value;
         bool named = (uint32_t)explanation->concern.messages[0] != 0;
-        explanation->ended = property == explanation->property && event->time_ns >= explanation->from_ns &&
+        explanation->ended = is_sought(explanation, property) && event->time_ns >= explanation->from_ns &&
                              (!named || is_of_subject(explanation, event));
         if (!explanation->ended)
             return;
@@ -158,9 +162,9 @@ static uint64_t waiting_find(const struct explanation *explanation, bool for_ans
 static void concern_complete(struct explanation *explanation)
 {
     struct concern *concern = &explanation->concern;
-    if (concern->messages[0] == 0 && is_about(explanation, BIT(ANSWERED) | BIT(SERVES) | BIT(DELIVERED)))
+    if (concern->messages[0] == 0 && is_about(explanation, OF_ANSWERS, PROPERTY_DELIVERED))
         concern->messages[0] = waiting_find(explanation, explanation->property != PROPERTY_DELIVERED);
-    bool of_entry = concern->index == 0 && is_about(explanation, OF_LOGS | BIT(ANSWERED) | BIT(SERVES));
+    bool of_entry = concern->index == 0 && is_about(explanation, OF_LOGS, OF_ANSWERS);
     for (guint i = 0; i < explanation->events->len; i++) {
         const struct event *event = event_at(explanation, i);
         if (of_entry && event_is_step(event, STEP_SENDS) && is_of_subject(explanation, event))
@@ -224,7 +228,8 @@ static enum weight step_weight(const struct explanation *explanation, const stru
         return is_about(explanation, OF_ELECTIONS) && event->details.term == explanation->election ? CIRCUMSTANCE
                                                                                                    : OMITTED;
     case STEP_KNOWS_TERM:
-        return is_about(explanation, BIT(SINGLE_LEADER) | BIT(LEADER_RETURNS)) && of_nodes ? CIRCUMSTANCE : OMITTED;
+        return is_about(explanation, PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS) && of_nodes ? CIRCUMSTANCE
+                                                                                                  : OMITTED;
     case STEP_HAS_LOG:
         if (event->details.before == 0)
             return of_logs && of_nodes ? BACKGROUND : OMITTED;
@@ -243,9 +248,7 @@ static enum weight step_weight(const struct explanation *explanation, const stru
     case STEP_SENDS:
         if (of_raft)
             return (uint32_t)event->details.position == explanation->concern.index ? DECISIVE : OMITTED;
-        return is_of_subject(explanation, event) && is_about(explanation, OF_LOGS | BIT(ANSWERED) | BIT(SERVES))
-                   ? CIRCUMSTANCE
-                   : OMITTED;
+        return is_of_subject(explanation, event) && is_about(explanation, OF_LOGS, OF_ANSWERS) ? CIRCUMSTANCE : OMITTED;
     case STEP_STORES:
         return of_raft && step_reaches_entry(explanation, event, event->details.before) ? DECISIVE : OMITTED;
     case STEP_COMMITS:
@@ -263,8 +266,8 @@ static enum weight message_weight(const struct explanation *explanation, const s
     if (!is_of_subject(explanation, event) || is_about(explanation, OF_RAFT))
         return OMITTED;
     bool of_copies = event->kind == EVENT_WRITTEN || event->kind == EVENT_REPLICATED;
-    uint32_t stored = OF_LOGS | BIT(RECOVERY) | BIT(SETTLED_STAYS_SETTLED) | BIT(ANSWERED) | BIT(SERVES);
-    return !of_copies || is_about(explanation, stored | BIT(ENQUEUED_ONCE)) ? DECISIVE : OMITTED;
+    bool stored = is_about(explanation, OF_LOGS, OF_ANSWERS, PROPERTY_RECOVERY, PROPERTY_SETTLED_STAYS_SETTLED);
+    return !of_copies || stored || is_about(explanation, PROPERTY_ENQUEUED_ONCE) ? DECISIVE : OMITTED;
 }
 
 /* Whether a partition or a group is the one of the breach, or its counterpart in the same log. */
@@ -278,15 +281,17 @@ static bool topic_matters(const struct explanation *explanation, uint32_t queue)
 
 static enum weight topic_weight(const struct explanation *explanation, const struct event *event)
 {
-    uint32_t of_members = PROPERTIES_OF_OFFSETS | BIT(DELIVERED) | BIT(CONSUMER_TIMEOUT);
+    struct property_set of_members =
+        properties_or(PROPERTIES_OF_OFFSETS, PROPERTIES(PROPERTY_DELIVERED, PROPERTY_CONSUMER_TIMEOUT));
     if (explanation->mismatch.kind == MISMATCH_TRUNCATION_MISSED)
-        of_members |= BIT(LOG_MATCHING);
+        properties_add(&of_members, PROPERTY_LOG_MATCHING);
     if (!topic_matters(explanation, event->queue))
         return OMITTED;
     if (event->kind == EVENT_TRIMMED)
-        return is_about(explanation, BIT(TTL) | BIT(MAX_LENGTH) | BIT(DURABILITY) | BIT(DELIVERED)) ? BACKGROUND
-                                                                                                    : OMITTED;
-    if (!is_about(explanation, of_members) && !is_of_skip(explanation))
+        return is_about(explanation, PROPERTY_TTL, PROPERTY_MAX_LENGTH, PROPERTY_DURABILITY, PROPERTY_DELIVERED)
+                   ? BACKGROUND
+                   : OMITTED;
+    if (!properties_has(of_members, explanation->property) && !is_of_skip(explanation))
         return OMITTED;
     bool of_offsets = event->kind == EVENT_ASSIGNED || event->kind == EVENT_OFFSET_RESET ||
                       event->kind == EVENT_REVOKED || event->kind == EVENT_COMMITTED;
@@ -333,7 +338,7 @@ static enum weight event_weight(const struct explanation *explanation, const str
     case EVENT_CATCH_UP_STARTED:
         if (explanation->mismatch.kind >= MISMATCH_LAGS_BRIEFLY)
             return event->queue == explanation->mismatch.queue ? CIRCUMSTANCE : OMITTED;
-        return is_about(explanation, (OF_LOGS & ~OF_RAFT) | BIT(ANSWERED) | BIT(SERVES)) ? CIRCUMSTANCE : OMITTED;
+        return is_about(explanation, OF_COPIES, OF_ANSWERS) ? CIRCUMSTANCE : OMITTED;
     case EVENT_LAGGING:
     case EVENT_DOUBTED:
     case EVENT_COMPLETE:
@@ -343,8 +348,8 @@ static enum weight event_weight(const struct explanation *explanation, const str
     case EVENT_SUSPECTED:
         if (of_client)
             return CIRCUMSTANCE;
-        return of_nodes && !is_about(explanation, OF_RAFT | BIT(SINGLE_LEADER)) &&
-                       (event->kind != EVENT_CONNECTED || is_about(explanation, PROPERTIES_OF_LIVENESS))
+        return of_nodes && !is_about(explanation, OF_RAFT, PROPERTY_SINGLE_LEADER) &&
+                       (event->kind != EVENT_CONNECTED || properties_has(PROPERTIES_OF_LIVENESS, explanation->property))
                    ? BACKGROUND
                    : OMITTED;
     case EVENT_LEADERLESS:

@@ -194,19 +194,20 @@ static void tell_observation(struct story *story, const struct observation *seen
         tell_synced(story, seen);
 }
 
-static void tell_breaches(struct story *story, const struct observation *seen, uint32_t broken, uint32_t breaches,
-                          const struct message *subject, struct mismatch loss)
+static void tell_breaches(struct story *story, const struct observation *seen, struct property_set broken,
+                          uint32_t breaches, const struct message *subject, struct mismatch loss)
 {
-    uint32_t told = story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : UINT32_MAX;
-    for (uint32_t properties = broken & told; properties != 0; properties &= properties - 1) {
-        uint32_t property = (uint32_t)__builtin_ctz(properties);
+    struct property_set told =
+        story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : PROPERTIES_ALL;
+    for (struct property_set left = properties_and(broken, told); properties_any(left);) {
+        enum property property = properties_take(&left);
         bool anywhere = seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET;
         struct event event =
             event_new(property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, anywhere ? UINT32_MAX : seen->actor);
         event.message = *subject;
         event.queue = subject->route;
         event.value = event.kind == EVENT_BROKEN ? property : loss.kind == MISMATCH_SKIPPED ? LOST_SKIPPED : 0;
-        event.lost = (broken & (broken - 1)) == 0 ? breaches : 1;
+        event.lost = properties_count(broken) == 1 ? breaches : 1;
         tell(story, event);
     }
 }
@@ -214,15 +215,16 @@ static void tell_breaches(struct story *story, const struct observation *seen, u
 /* One crash can break a promise in one queue, and the same property in another queue that does not promise it. */
 static void tell_verdict(struct story *story, const struct observation *seen, const struct verdict *verdict)
 {
-    uint32_t found = verdict->breached & ~verdict->violated;
+    struct property_set found = properties_without(verdict->breached, verdict->violated);
     for (uint64_t i = 0; story->mismatch_listener != NULL && i < verdict->mismatch_count; i++)
-        if (verdict->mismatches[i].violated || (verdict->violated >> verdict->mismatches[i].property & 1) == 0)
+        if (verdict->mismatches[i].violated || !properties_has(verdict->violated, verdict->mismatches[i].property))
             story->mismatch_listener(story->mismatch_context, &verdict->mismatches[i]);
     tell_breaches(story, seen, verdict->violated, verdict->violations, &verdict->violation,
                   verdict_mismatch(verdict, PROPERTY_DURABILITY, true));
     if (verdict->breaches > verdict->violations)
-        tell_breaches(story, seen, found != 0 ? found : verdict->breached, verdict->breaches - verdict->violations,
-                      &verdict->message, verdict_mismatch(verdict, PROPERTY_DURABILITY, false));
+        tell_breaches(story, seen, properties_any(found) ? found : verdict->breached,
+                      verdict->breaches - verdict->violations, &verdict->message,
+                      verdict_mismatch(verdict, PROPERTY_DURABILITY, false));
 }
 
 /* ---- frames and fsyncs ---- */

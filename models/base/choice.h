@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "models/base/limits.h"
+#include "models/base/marks.h"
 
 enum choice_purpose {
     CHOICE_DISPATCH = 1, /* the consumer that receives a message */
@@ -27,7 +28,10 @@ struct tape {
     uint8_t ran_off;          /* the list was too short */
     uint32_t ran_off_n;       /* number of alternatives of the first missing pick */
     uint32_t picks[PICKS_MAX];
-    uint64_t marks;           /* bits of enum mark (marks.h): rare situations that the steps with this tape reached */
+    union {
+        struct marks reached; /* rare situations that the steps with this tape reached */
+        uint64_t marks;       /* its first word, for a model that collects its marks in a uint64_t */
+    };
     uint64_t identity, count; /* see tape_draw_for(); count 0: `key` is complete */
 };
 

@@ -1,6 +1,6 @@
 /* Marks: names for rare situations of a model, so that a hunt can say which ones it never reached.
  *
- * A step collects its marks as bits, and adds them to the tape of its input before it returns (choice.h). Marks are
+ * A step collects its marks in a set, and adds them to the tape of its input before it returns (choice.h). Marks are
  * neither outputs nor state, so they change no fingerprint and no state of a check. No decision of a model may depend
  * on them. A model need not set any. */
 #ifndef CRASHQ_BASE_MARKS_H
@@ -10,7 +10,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* marks.c describes each one. */
+#include "models/base/bits.h"
+
+/* marks.c describes each one. Journals of hunts store their numbers, so a new mark follows those of its source. */
 enum mark {
     MARK_LOG_TRIMMED,
     MARK_RECORD_MOVED,
@@ -75,7 +77,7 @@ enum mark {
     MARK_JOURNAL_TORN_RECORD_CUT,
     MARK_JOURNAL_CONFIRM_WAITS,
     MARKS_OF_STEPS,
-    /* Only the oracle sets these, in a word of its own. */
+    /* Only the oracle sets these, in a set of its own. */
     MARK_EXPIRED = MARKS_OF_STEPS,
     MARK_EXPIRED_AFTER_RETURN,
     MARK_EXPIRED_AT_SUCCESSOR,
@@ -116,17 +118,52 @@ enum mark {
     MARK_BATCH_REPEATED,
     MARK_COUNT
 };
-static_assert(MARKS_OF_STEPS <= 64 && MARK_COUNT - MARKS_OF_STEPS <= 64, "each source of marks has one word");
+
+#define MARKS_OF_RULES (MARK_COUNT - MARKS_OF_STEPS)
+#define MARK_WORDS BITS_WORDS(MARKS_OF_STEPS > MARKS_OF_RULES ? MARKS_OF_STEPS : MARKS_OF_RULES)
+
+/* The marks of one source: either of steps, or of the oracle. {0} is the empty set. */
+struct marks {
+    uint64_t words[MARK_WORDS];
+};
 
 struct mark_set {
-    uint64_t of_steps;
-    uint64_t of_rules; /* bit 0 is MARKS_OF_STEPS */
+    struct marks of_steps, of_rules;
 };
+
+static inline unsigned mark_place(unsigned mark)
+{
+    return mark < MARKS_OF_STEPS ? mark : mark - MARKS_OF_STEPS;
+}
 
 static inline bool mark_set_has(struct mark_set set, unsigned mark)
 {
-    return (mark < MARKS_OF_STEPS ? set.of_steps >> mark : set.of_rules >> (mark - MARKS_OF_STEPS)) & 1;
+    return bits_has(mark < MARKS_OF_STEPS ? set.of_steps.words : set.of_rules.words, MARK_WORDS, mark_place(mark));
 }
+
+static inline void marks_join(struct marks *marks, struct marks other)
+{
+    for (unsigned i = 0; i < MARK_WORDS; i++)
+        marks->words[i] |= other.words[i];
+}
+
+static inline void marks_add_if(struct marks *marks, enum mark mark, bool reached)
+{
+    if (reached)
+        bits_add(marks->words, MARK_WORDS, mark_place(mark));
+}
+
+/* A model may also collect its marks in one uint64_t, which has room for the first 64. */
+static inline void marks_word_add_if(uint64_t *word, enum mark mark, bool reached)
+{
+    if (reached && mark_place(mark) < 64)
+        bits_add(word, 1, mark_place(mark));
+}
+static_assert(MARK_JOURNAL_CONFIRM_WAITS == 61, "the marks of released models stay in the first word");
+
+#define mark_if(marks, mark, reached)                                                                                  \
+    _Generic(marks, uint64_t * : marks_word_add_if, default : marks_add_if)(marks, mark, reached)
+#define mark_hit(marks, mark) mark_if(marks, mark, true)
 
 /* The model that can reach a mark. Quorum queues reach most marks of Raft, too. */
 enum mark_area { MARK_AREA_BROKER, MARK_AREA_JOURNAL };
@@ -137,16 +174,5 @@ struct mark_row {
     const char *help;
 };
 extern const struct mark_row mark_rows[MARK_COUNT];
-
-static inline void mark_if(uint64_t *marks, enum mark mark, bool reached)
-{
-    if (reached)
-        *marks |= UINT64_C(1) << (mark < MARKS_OF_STEPS ? mark : mark - MARKS_OF_STEPS);
-}
-
-static inline void mark_hit(uint64_t *marks, enum mark mark)
-{
-    mark_if(marks, mark, true);
-}
 
 #endif

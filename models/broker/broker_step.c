@@ -275,7 +275,7 @@ int broker_step(struct node *node, const struct broker_input *in, struct broker_
     }
     step_end(&step);
     if (in->tape != NULL)
-        in->tape->marks |= node->marks;
-    node->marks = 0;
+        marks_join(&in->tape->reached, node->marks);
+    node->marks = (struct marks){0};
     return (int)step.out.count;
 }

@@ -289,9 +289,9 @@ struct observation *journal_observe(struct step *step, enum observation_kind kin
 static void marks_report(struct step *step)
 {
     for (uint16_t queue = 0; queue < step->node->queues; queue++)
-        step->marks |= raft_take_marks(group_raft(step->node, group_at(step->node, queue)));
+        raft_move_marks(group_raft(step->node, group_at(step->node, queue)), &step->marks);
     if (step->in->tape != NULL)
-        step->in->tape->marks |= step->marks;
+        marks_join(&step->in->tape->reached, step->marks);
 }
 
 int journal_step(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)

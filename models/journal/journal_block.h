@@ -131,7 +131,7 @@ struct step {
     struct node *node;
     const struct broker_input *in;
     struct outputs out;
-    uint64_t marks;
+    struct marks marks;
     bool more; /* work remains for the next step */
 };
 

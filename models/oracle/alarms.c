@@ -177,7 +177,7 @@ void alarms_step(struct judgement *judgement)
     struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
     struct rules *rules = rules_state(oracle);
-    if (oracle->config.promised >> PROPERTY_ALARM & 1)
+    if (properties_has(oracle->config.promised, PROPERTY_ALARM))
         alarms_judge(judgement);
     if (oracle->config.reviews && rules->alarmed != 0)
         oracle->excuses |= REVIEW_PRODUCERS;

@@ -172,7 +172,7 @@ static inline struct claim *live_claim(const struct oracle *oracle, struct live 
 static inline bool audit_judges(const struct oracle *oracle, uint16_t queue, enum property property)
 {
     return queue < oracle->config.queues && queue_state(oracle, queue)->config.replication != REPLICATION_ACTIVE &&
-           (queue_state(oracle, queue)->config.promised >> property & 1) != 0;
+           properties_has(queue_state(oracle, queue)->config.promised, property);
 }
 
 /* Whether a replica of a passive queue that forwards follows no leader. It can have entered the term of a leader that

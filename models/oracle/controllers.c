@@ -1,4 +1,4 @@
-/* detection, for the changes that need no time-out while the controllers work. A stopped broker hands its partitions
+/* hand-over, for the changes that need no time-out while the controllers work. A stopped broker hands its partitions
  * over, even if it was paused. A controller that was active at its crash resigns at its boot. */
 #include "models/oracle/timing.h"
 
@@ -7,7 +7,7 @@ static void cluster_judge(struct judgement *judgement, bool holds, const struct 
     for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
         if (!queue_state(judgement->oracle, queue)->config.fences)
             continue;
-        timing_judge(judgement, queue, holds, mismatch);
+        timing_judge(judgement, PROPERTY_HAND_OVER, queue, holds, mismatch);
         return;
     }
 }

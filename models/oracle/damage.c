@@ -15,9 +15,8 @@
 #include "models/oracle/audit.h"
 
 #define PROMISES_OF_HISTORY                                                                                            \
-    (1U << PROPERTY_SINGLE_LEADER | 1U << PROPERTY_LOG_MATCHING | 1U << PROPERTY_REPLICAS_AGREE |                      \
-     1U << PROPERTY_LEADER_COMPLETENESS | 1U << PROPERTY_STATE_MACHINE | 1U << PROPERTY_ENQUEUED_ONCE |                \
-     1U << PROPERTY_REDELIVERY_CAUSE)
+    PROPERTIES(PROPERTY_SINGLE_LEADER, PROPERTY_LOG_MATCHING, PROPERTY_REPLICAS_AGREE, PROPERTY_LEADER_COMPLETENESS,   \
+               PROPERTY_STATE_MACHINE, PROPERTY_ENQUEUED_ONCE, PROPERTY_REDELIVERY_CAUSE)
 
 static bool is_replicated(const struct queue_state *state)
 {
@@ -76,9 +75,11 @@ static void queue_struck(const struct oracle *oracle, uint16_t queue, uint16_t n
         return;
     damage->exposed = 1;
     /* A node with a new disk cannot know that it had an old one. */
-    damage->must_report = is_replicated(state) && (state->config.promised >> PROPERTY_DURABILITY & 1) != 0 &&
+    damage->must_report = is_replicated(state) && properties_has(state->config.promised, PROPERTY_DURABILITY) &&
                           damage->awaited == damage->unsound;
-    state->config.promised &= ~(1U << PROPERTY_DURABILITY | (is_replicated(state) ? PROMISES_OF_HISTORY : 0));
+    properties_remove(&state->config.promised, PROPERTY_DURABILITY);
+    if (is_replicated(state))
+        properties_drop(&state->config.promised, PROMISES_OF_HISTORY);
 }
 
 void damage_crashed(struct judgement *judgement)
@@ -219,7 +220,8 @@ static void queue_review(struct judgement *judgement, uint16_t queue, bool calm)
     struct queue_state *state = queue_state(judgement->oracle, queue);
     struct damage_view *damage = &state->damage;
     uint32_t repairable = state->config.catch_up || queue_is_quorum(state) ? damage->awaited : 0;
-    bool open = (loss_is_silent(damage) || repairable != 0) && (state->config.promised >> PROPERTY_LEADER_RETURNS & 1);
+    bool open =
+        (loss_is_silent(damage) || repairable != 0) && properties_has(state->config.promised, PROPERTY_LEADER_RETURNS);
     bool review = judgement->seen->kind == OBSERVE_REVIEW;
     if (!open || !calm || (review && state->progress != 0)) {
         damage->overdue = 0;

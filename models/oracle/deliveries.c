@@ -219,7 +219,7 @@ void fifo_delivered(struct judgement *judgement)
 static uint32_t failures_least(const struct queue_state *queue, const struct live *live)
 {
     bool durable = queue->config.confirm_after == CONFIRM_AFTER_MAJORITY &&
-                   (queue->config.promised >> PROPERTY_DURABILITY & 1) != 0;
+                   properties_has(queue->config.promised, PROPERTY_DURABILITY);
     if ((live->flags & LIVE_UNSURE) == 0)
         return live->failures + 1u;
     return durable && !queue->config.counts_lost_nodes ? live->failures : 1;
@@ -259,7 +259,7 @@ void delivery_limit_failed(struct judgement *judgement)
                                                  : MISMATCH(KEPT_BEYOND_LIMIT, limit, counted));
     /* If the histories of the replicas may differ, as after an unclean election, the one with more can return. */
     if (counted < live->failures && queue->config.replication == REPLICATION_PASSIVE &&
-        (queue->config.promised >> PROPERTY_REPLICAS_AGREE & 1) == 0)
+        !properties_has(queue->config.promised, PROPERTY_REPLICAS_AGREE))
         live->flags |= LIVE_DEPOSED;
     live->failures = (uint8_t)counted;
     live->flags &= (uint8_t)~LIVE_UNSURE;

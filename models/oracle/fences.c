@@ -1,4 +1,4 @@
-/* detection, for the sessions of brokers. The judge takes their times from the faults, and not from heartbeats.
+/* fencing, for the sessions of brokers. The judge takes their times from the faults, and not from heartbeats.
  *
  * Not early: a silent fault needs a session to take effect. Until then no election begins, and a follower leaves the
  * in-sync set only if it lags or has restarted. Without a lag time-out, a leader also removes a follower that only it
@@ -22,11 +22,11 @@ static void fencing_judge(struct judgement *judgement, uint32_t broker)
     int64_t now_ns = judgement->circumstances->now_ns;
     if (!(judgement->oracle->config.timing & TIMING_SESSIONS))
         return;
-    timing_judge(judgement, judgement->seen->queue, timing->spared_ns != 0 && now_ns + 1 >= timing->spared_ns,
-                 timing->spared_ns == 0
-                     ? MISMATCH(FENCED_IN_VAIN, broker)
-                     : MISMATCH(FENCED_EARLY, broker, (uint64_t)(timing->spared_ns - timing->fault_ns),
-                                (uint64_t)(now_ns - timing->fault_ns)));
+    timing_judge(
+        judgement, PROPERTY_FENCING, judgement->seen->queue, timing->spared_ns != 0 && now_ns + 1 >= timing->spared_ns,
+        timing->spared_ns == 0 ? MISMATCH(FENCED_IN_VAIN, broker)
+                               : MISMATCH(FENCED_EARLY, broker, (uint64_t)(timing->spared_ns - timing->fault_ns),
+                                          (uint64_t)(now_ns - timing->fault_ns)));
 }
 
 void fences_removed(struct judgement *judgement, uint32_t followers)
@@ -71,7 +71,7 @@ void fences_elected(struct judgement *judgement)
         return;
     for (uint32_t node = broker->queue[seen->queue].first; node != seen->actor; node = (node + 1) % NODES_MAX)
         if (rivals >> node & 1)
-            timing_judge(judgement, seen->queue, false, MISMATCH(PASSED_OVER, node));
+            timing_judge(judgement, PROPERTY_FENCING, seen->queue, false, MISMATCH(PASSED_OVER, node));
 }
 
 void fences_review(struct judgement *judgement, uint16_t queue)
@@ -86,7 +86,7 @@ void fences_review(struct judgement *judgement, uint16_t queue)
     for (uint32_t node = 0; node < oracle->config.nodes; node++) {
         bool open = (due >> node & 1) != 0 && (node == set->leader ? replaceable : led);
         if (rules_overdue(judgement, &follower_view(oracle, queue, node)->lost_reviews, open))
-            timing_judge(judgement, queue, false, MISMATCH(NOT_FENCED, node, node == set->leader));
+            timing_judge(judgement, PROPERTY_FENCING, queue, false, MISMATCH(NOT_FENCED, node, node == set->leader));
     }
 }
 

@@ -1,4 +1,4 @@
-/* detection, for the fetches by which a leader knows its followers.
+/* fetching, for the fetches by which a leader knows its followers.
  *
  * A follower has one fetch open. The answer has at most the operations that the leader had when it began, and the next
  * one waits for their acknowledgement. Otherwise a paused follower would have more messages than in Kafka.
@@ -19,7 +19,7 @@ void fetches_shipped(struct judgement *judgement)
     if (follower->answered == 0)
         follower->answered = (uint32_t)set->operation;
     if (follower->fetches && follower->shipped > follower->answered)
-        timing_judge(judgement, seen->queue, false,
+        timing_judge(judgement, PROPERTY_FETCHING, seen->queue, false,
                      MISMATCH(NOT_FETCHED, seen->position, follower->answered, follower->shipped));
 }
 
@@ -43,5 +43,6 @@ void fetches_healed(struct judgement *judgement)
     if (seen->tag <= IDLE_NS_MAX)
         return;
     timing_mark(judgement, MARK_FETCH_CUT, true);
-    timing_judge(judgement, seen->queue, seen->flags != 0, MISMATCH(LINK_IDLE, seen->position, IDLE_NS_MAX, seen->tag));
+    timing_judge(judgement, PROPERTY_FETCHING, seen->queue, seen->flags != 0,
+                 MISMATCH(LINK_IDLE, seen->position, IDLE_NS_MAX, seen->tag));
 }

@@ -1,4 +1,4 @@
-/* detection, for the lag of followers. A leader removes a follower as lagging only if it has waited the whole lag
+/* lag-timeout, for the lag of followers. A leader removes a follower as lagging only if it has waited the whole lag
  * time-out for an acknowledgement. It looks every half of that time, so after one and a half of it, the follower must
  * leave the in-sync set.
  *
@@ -81,7 +81,7 @@ void laggards_reported(struct judgement *judgement)
     timing_mark(judgement, MARK_FOLLOWER_LAGS, true);
     for (uint64_t left = judgement->seen->value; left != 0; left &= left - 1) {
         uint32_t node = (uint32_t)__builtin_ctzll(left);
-        timing_judge(judgement, queue, lag_is_over(judgement, node),
+        timing_judge(judgement, PROPERTY_LAG_TIMEOUT, queue, lag_is_over(judgement, node),
                      MISMATCH(LAGS_BRIEFLY, (uint64_t)judged_lag_ns(judgement, queue),
                               (uint64_t)lag_at_most_ns(judgement, node), node));
     }
@@ -99,7 +99,7 @@ void laggards_review(struct judgement *judgement, uint16_t queue)
         int64_t lags_ns = follower->owed == 0 || node == set->leader ? 0 : now_ns - follower->owed_ns;
         bool open = must_act && (set->members >> node & 1) != 0 && lags_ns > lag_ns + lag_ns / 2;
         if (rules_overdue(judgement, &follower->lag_reviews, open))
-            timing_judge(judgement, queue, false,
+            timing_judge(judgement, PROPERTY_LAG_TIMEOUT, queue, false,
                          MISMATCH(LAGS_LONG, (uint64_t)lag_ns, (uint64_t)lags_ns, node, set->leader));
     }
 }

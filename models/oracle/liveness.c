@@ -77,7 +77,8 @@ static bool producer_is_held_up(const struct oracle *oracle, const struct client
         uint16_t queue = client_view(oracle, view_of_queue(oracle, producer, i))->config.queue;
         const struct queue_state *state = queue_state(oracle, queue);
         if (!queue_works(oracle, state, nodes) || !queue_confirms(state, nodes) ||
-            !(state->config.promised >> PROPERTY_SERVES & 1) || (time_outs && !queue_is_whole(oracle, queue, nodes)))
+            !properties_has(state->config.promised, PROPERTY_SERVES) ||
+            (time_outs && !queue_is_whole(oracle, queue, nodes)))
             return true;
     }
     return false;
@@ -363,7 +364,7 @@ static void obligation_review(struct judgement *judgement, uint16_t queue, enum 
         after = before + patience.points;
     *overdue = (uint8_t)after;
     if (after < patience.enough)
-        judgement->verdict->pending |= 1u << property;
+        properties_add(&judgement->verdict->pending, property);
     else if (before < patience.enough)
         judge_breach(judgement, property, &message,
                      kind == OVERDUE_LEADER       ? MISMATCH(NO_LEADER, nodes, state->epoch)
@@ -453,7 +454,7 @@ static bool queue_ends_idle(const struct judgement *judgement, uint16_t queue, u
         return true;
     return state->stirred == 0 && (judgement->seen->flags & REVIEW_PARTIAL) == 0 &&
            liveness_leader(oracle, queue, nodes) == state->primary &&
-           (state->config.promised >> PROPERTY_REPLICAS_AGREE & 1) != 0;
+           properties_has(state->config.promised, PROPERTY_REPLICAS_AGREE);
 }
 
 /* Then its working replicas must have the same messages, also if a minority is down. */
@@ -490,13 +491,13 @@ static bool queue_is_quiet(const struct queue_state *state)
 static void queue_review_anew(struct judgement *judgement, uint16_t queue, uint32_t nodes)
 {
     struct queue_state *state = queue_state(judgement->oracle, queue);
-    uint32_t exercised = judgement->verdict->exercised;
-    judgement->verdict->exercised = 0;
+    struct property_set exercised = judgement->verdict->exercised;
+    judgement->verdict->exercised = PROPERTIES_NONE;
     queue_review(judgement, queue, nodes);
     state->calm = judgement->seen->flags == 0 && queue_is_quiet(state);
     if (state->calm)
-        judgement->oracle->calm |= judgement->verdict->exercised;
-    judgement->verdict->exercised |= exercised;
+        properties_join(&judgement->oracle->calm, judgement->verdict->exercised);
+    properties_join(&judgement->verdict->exercised, exercised);
 }
 
 /* Whether the queues that were calm in the last review still are, unless they made progress. */
@@ -510,7 +511,7 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
 {
     struct oracle *oracle = judgement->oracle;
     bool lasts = calm_lasts(judgement, nodes);
-    oracle->calm = lasts ? oracle->calm : 0;
+    oracle->calm = lasts ? oracle->calm : PROPERTIES_NONE;
     oracle->reviewed = judgement->seen->flags == 0 ? (uint16_t)nodes : 0;
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++) {
         struct queue_state *state = queue_state(oracle, queue);
@@ -526,7 +527,7 @@ static void queues_review(struct judgement *judgement, uint32_t nodes)
             state->stirred--;
         state->idle = state->progress = state->waits = 0;
     }
-    judgement->verdict->exercised |= oracle->calm;
+    properties_join(&judgement->verdict->exercised, oracle->calm);
 }
 
 static void review_judge(struct judgement *judgement)

@@ -319,10 +319,10 @@ static void share_review(struct judgement *judgement, uint16_t queue, uint16_t n
     share->idle_ns = !idle ? 0 : share->idle_ns != 0 ? share->idle_ns : now_ns;
     if (!idle)
         return;
-    if (judgement->seen->kind == OBSERVE_REVIEW && now_ns - share->idle_ns <= group->patience_ns)
-        judgement->verdict->pending |= (uint32_t)(now_ns - share->idle_ns > group->patience_ns / 2)
-                                       << PROPERTY_DELIVERED;
-    else
+    bool patient = judgement->seen->kind == OBSERVE_REVIEW && now_ns - share->idle_ns <= group->patience_ns;
+    if (patient && now_ns - share->idle_ns > group->patience_ns / 2)
+        properties_add(&judgement->verdict->pending, PROPERTY_DELIVERED);
+    if (!patient)
         topic_judge(judgement, queue, 0, PROPERTY_DELIVERED, false,
                     MISMATCH(UNREAD, number, share->reached, topic_view(judgement->oracle, queue)->end));
 }

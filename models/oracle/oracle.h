@@ -10,56 +10,10 @@
 #include <stddef.h>
 
 #include "models/base/arena.h"
+#include "models/base/marks.h"
 #include "models/contract/contract.h"
 #include "models/oracle/mismatch.h"
-
-/* property_description() explains each of them in one line. */
-enum property {
-    /* safety: judged at each observation that could break it */
-    PROPERTY_DURABILITY,
-    PROPERTY_NO_PHANTOM,
-    PROPERTY_FIFO,
-    PROPERTY_ONE_ANSWER,
-    PROPERTY_ROUTING,
-    PROPERTY_PREFETCH,
-    PROPERTY_SINGLE_LEADER,
-    PROPERTY_NO_DUPLICATE,
-    PROPERTY_REDELIVERED,
-    PROPERTY_SETTLED_STAYS_SETTLED,
-    PROPERTY_REPLICAS_AGREE,
-    PROPERTY_LOG_MATCHING,
-    PROPERTY_LEADER_COMPLETENESS,
-    PROPERTY_STATE_MACHINE,
-    PROPERTY_RECOVERY,
-    PROPERTY_BOUNDED_DISK,
-    PROPERTY_DETECTION,
-    PROPERTY_DELIVERY_LIMIT,
-    /* liveness: judged when some time has passed without a new fault, or when only faults and time-outs can still
-     * happen */
-    PROPERTY_DELIVERED,
-    PROPERTY_ANSWERED,
-    PROPERTY_LEADER_RETURNS,
-    PROPERTY_SERVES,
-    PROPERTY_REDUNDANCY_RETURNS,
-    /* safety, judged by the audit of a run (audit.h). Results list the properties in this order, so new ones follow */
-    PROPERTY_REDELIVERY_CAUSE,
-    PROPERTY_ENQUEUED_ONCE,
-    /* the rules of queues and nodes (rules.h) */
-    PROPERTY_TTL,
-    PROPERTY_MAX_LENGTH,
-    PROPERTY_DEAD_LETTER,
-    PROPERTY_CONSUMER_TIMEOUT,
-    PROPERTY_PRIORITY,
-    PROPERTY_SINGLE_ACTIVE_CONSUMER,
-    PROPERTY_ALARM,
-    PROPERTY_COUNT,
-};
-#define PROPERTIES_OF_RULES (UINT32_MAX << PROPERTY_TTL)
-#define PROPERTIES_ALL (UINT32_MAX >> (32 - PROPERTY_COUNT))
-/* In a topic, these need a history of the partition and of its groups that no fault cuts short. */
-#define PROPERTIES_OF_OFFSETS                                                                                          \
-    (1u << PROPERTY_REDELIVERY_CAUSE | 1u << PROPERTY_SINGLE_ACTIVE_CONSUMER | 1u << PROPERTY_FIFO)
-#define PROPERTIES_OF_LIVENESS ((2u << PROPERTY_REDUNDANCY_RETURNS) - (1u << PROPERTY_DELIVERED))
+#include "models/oracle/properties.h"
 
 /* See timing.h. */
 enum timing_subject {
@@ -75,7 +29,7 @@ struct oracle_config {
     uint16_t actors;    /* nodes and clients */
     uint8_t tracks_log; /* a crash can cut off log records, so the host reports synced positions (OBSERVE_SYNCED) */
     uint8_t reviews;    /* the host reports the passage of time (OBSERVE_REVIEW) */
-    uint32_t promised;  /* bits of enum property: promised by the nodes, for all queues */
+    struct property_set promised; /* by the nodes, for all queues */
     uint32_t log_slack_bytes; /* dead bytes that a node keeps in its log before it trims the log
                                  (broker_log_slack_bytes()) */
     /* A verdict about several messages names this one if it is among them; sequence 0: always the first */
@@ -94,12 +48,12 @@ struct oracle_config {
     uint8_t timing;      /* enum timing_subject. Unless it is 0, the host also calls oracle_step_timing() */
     uint8_t reserved;
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
-    uint64_t followed_sequence;
+    uint32_t followed_sequence;
 };
 
 /* The configuration of one queue. */
 struct oracle_queue {
-    uint32_t promised;      /* bits of enum property: promised for this queue (oracle_promises()) */
+    struct property_set promised; /* for this queue (oracle_promises()) */
     uint16_t replicas;      /* bit per node that holds the queue */
     uint8_t replication;    /* enum replication */
     uint8_t confirm_after;  /* enum confirm_after */
@@ -131,6 +85,8 @@ struct oracle_queue {
     uint8_t keeps : 1;    /* with `forwards`: a leader that is cut off keeps its clients */
     uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
+    uint8_t guest_uses;   /* bits of enum guest_use, from which shape_promise() derives the promises */
+    uint8_t reserved2[3];
 };
 
 /* The kind of a client. A guest stands for all real programs, which publish to any queue and consume from any. Its host
@@ -236,12 +192,11 @@ struct oracle; /* begins with a struct arena */
 
 #define VERDICT_MISMATCHES 6
 
-/* Bits of enum property. */
 struct verdict {
-    uint32_t exercised; /* properties that this observation tested */
-    uint32_t breached;  /* properties that it breaks */
-    uint32_t violated;  /* ... and that are promised there */
-    uint32_t pending;   /* liveness: an obligation is open, but its time is not over yet */
+    struct property_set exercised; /* properties that this observation tested */
+    struct property_set breached;  /* properties that it breaks */
+    struct property_set violated;  /* ... and that are promised there */
+    struct property_set pending;   /* liveness: an obligation is open, but its time is not over yet */
     uint32_t breaches;  /* number of breaches (7 when a crash loses seven confirmed messages) */
     uint32_t violations; /* ... of promises among them */
     /* The subject of a breach is a message, or with sequence 0 the client `producer` (0: none). `route` is its queue.
@@ -256,13 +211,14 @@ struct verdict {
 /* Member by member, because gcc clears the whole struct with an instruction that is slow to start. */
 static inline void verdict_clear(struct verdict *verdict)
 {
-    verdict->exercised = verdict->breached = verdict->violated = verdict->pending = 0;
+    verdict->exercised = verdict->breached = verdict->violated = verdict->pending = PROPERTIES_NONE;
     verdict->breaches = verdict->violations = 0;
     verdict->message = (struct message){0};
     verdict->violation = (struct message){0};
     verdict->mismatch_count = 0;
 }
-static_assert(offsetof(struct verdict, mismatches) == 96, "verdict_clear() knows all members");
+static_assert(offsetof(struct verdict, mismatches) == 4 * sizeof(struct property_set) + 80,
+              "verdict_clear() knows all members");
 
 /* Its kind is MISMATCH_NONE if the verdict has none. */
 struct mismatch verdict_mismatch(const struct verdict *verdict, uint32_t property, bool violated);
@@ -303,8 +259,8 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
 void oracle_step_timing(struct oracle *oracle, const struct circumstances *circumstances,
                         const struct observation *seen, struct verdict *verdict);
 
-/* The marks that the judge has seen, as in mark_set.of_rules. */
-uint64_t oracle_marks(const struct oracle *oracle);
+/* The marks that the judge has seen. */
+struct marks oracle_marks(const struct oracle *oracle);
 
 int oracle_anchors(const struct oracle *oracle, struct anchor ret_anchors[ANCHORS_MAX]);
 void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors, int count, struct oracle *ret_oracle,
@@ -353,12 +309,9 @@ struct promise_question {
                           node would keep their messages. They send all of them again, and this can go on for ever */
 };
 /* The properties that the queue promises under these faults, and that the run or check can test. */
-uint32_t oracle_promises(const struct promise_question *question);
+struct property_set oracle_promises(const struct promise_question *question);
 
 /* The same for the rules that the ledgers of a run judge. `dead-letter` and `alarm` are promised by the nodes. */
-uint32_t oracle_rule_promises(const struct queue_rules *rules);
-
-const char *property_name(enum property property);        /* "durability" */
-const char *property_description(enum property property); /* one line, for `crashq list properties` */
+struct property_set oracle_rule_promises(const struct queue_rules *rules);
 
 #endif

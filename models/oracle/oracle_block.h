@@ -123,7 +123,6 @@ struct queue_state {
     uint16_t eligible, proposed_eligible; /* beside `in_sync` and `proposed` */
     uint16_t doubted;                     /* it has crashed, and not reported since that it is complete */
     uint16_t exposure;                    /* no set, but an enum exposure */
-    uint16_t reserved3[4];
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -209,21 +208,20 @@ struct client_view {
 struct oracle {
     struct arena arena;
     struct oracle_config config;
+    struct property_set calm; /* tested on calm queues */
     uint32_t node_table, client_table, queue_table;
-    uint32_t clients;
     uint8_t frozen;         /* 1 + the first promised property that was broken; 0: none */
     uint8_t full;           /* there was no memory left */
     uint16_t reviewed;      /* the working nodes of the last review; 0: the next one must look at calm queues, too */
     uint32_t views;         /* of clients, one for each further queue of a producer, and the spare ones in use */
     uint32_t log_table;     /* 0: no queue has a Raft group */
     uint32_t history_table; /* 0: no queue is replicated passively */
-    uint32_t calm;          /* bit per property that was tested on calm queues */
     uint32_t audit_table;   /* 0: there is no audit (audit.h) */
     uint16_t worked;        /* bit per node that has added or removed a message since the last review */
     uint16_t excuses;       /* enum review_flag: for the next review */
     uint32_t rules_table;   /* 0: there are neither rules nor a guest (rules.h) */
     uint16_t damaged;       /* bit per node that has not found the damage of its log yet */
-    uint16_t reserved;
+    uint16_t clients;
     uint32_t timing_table; /* 0: config.timing is 0 (timing.h) */
     uint32_t topics_table; /* 0: there is no topic (topics.h) */
     uint32_t free_lives; /* the first freed struct live, if that is too large for the free lists of the arena */
@@ -231,12 +229,12 @@ struct oracle {
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
 static_assert(sizeof(struct log_event) == 32 && sizeof(struct unacked_delivery) == 16, "no padding in stored structs");
-static_assert(sizeof(struct queue_state) == 80 && sizeof(struct link_view) == 48, "no padding in stored structs");
-static_assert(sizeof(struct node_view) == 32, "no padding in stored structs");
+static_assert(sizeof(struct queue_state) == sizeof(struct property_set) + 72, "no padding in stored structs");
+static_assert(sizeof(struct node_view) == 32 && sizeof(struct link_view) == 48, "no padding in stored structs");
 static_assert(sizeof(struct log_entry) == 32 && sizeof(struct log_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct oracle_client) == 16 && sizeof(struct client_view) == 96, "no padding in stored structs");
 static_assert(QUEUES_MAX < 1 << 14, "further_count counts queues");
-static_assert(sizeof(struct oracle) == 48 + sizeof(struct oracle_config) + 64, "no padding in stored structs");
+static_assert(sizeof(struct oracle) == 2 * sizeof(struct property_set) + 144, "no padding in stored structs");
 
 /* The observation that is being judged. */
 struct judgement {

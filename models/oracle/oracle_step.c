@@ -78,7 +78,7 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
 {
     arena_init(&oracle->arena, sizeof *oracle, block_bytes);
     oracle->config = *config;
-    oracle->clients = clients;
+    oracle->clients = (uint16_t)clients;
     oracle->views = clients + config->further;
     oracle->node_table = arena_reserve(&oracle->arena, units_of(config->nodes * sizeof(struct node_view)));
     oracle->queue_table =

@@ -1,4 +1,6 @@
 /* The descriptions of the properties, and the rules that decide which of them a configuration promises. */
+#include <string.h>
+
 #include "models/oracle/oracle.h"
 
 static const struct {
@@ -29,7 +31,8 @@ static const struct {
                            "a restart accepts exactly the records that survived the crash, and reports damage"},
     [PROPERTY_BOUNDED_DISK] = {"bounded-disk", "a node's log shrinks when its messages are gone"},
     [PROPERTY_DETECTION] = {"detection", "an idle connection carries heartbeats; a silent peer is suspected at the "
-                                         "time that the kind of its detector defines; lag and sessions end in time"},
+                                         "time that the kind of its detector defines. The name also covers "
+                                         "lag-timeout, fencing, fetching, hand-over and socket-timeout"},
     [PROPERTY_DELIVERY_LIMIT] = {"delivery-limit", "a message is removed when its delivery has failed more often than "
                                                    "the limit of its queue, and not before"},
     [PROPERTY_DELIVERED] = {"delivered", "every confirmed message reaches a consumer, and each consumer gets its turn "
@@ -54,6 +57,14 @@ static const struct {
     [PROPERTY_SINGLE_ACTIVE_CONSUMER] = {"single-active-consumer",
                                          "only the oldest consumer gets messages, until it is gone"},
     [PROPERTY_ALARM] = {"alarm", "publishers are blocked exactly while a node lacks memory or disk space"},
+    [PROPERTY_LAG_TIMEOUT] = {"lag-timeout",
+                              "a follower that lags leaves the in-sync set after the lag time-out, and not before"},
+    [PROPERTY_FENCING] = {"fencing", "a silent broker is fenced when its session ends, and not before"},
+    [PROPERTY_FETCHING] = {"fetching", "a follower gets only the messages that it fetches, and it always fetches"},
+    [PROPERTY_HAND_OVER] = {"hand-over", "a stopped broker and a restarted controller give up their roles without "
+                                         "a time-out while most controllers work"},
+    [PROPERTY_SOCKET_TIMEOUT] = {"socket-timeout", "a producer without confirms leaves a full socket after its "
+                                                   "time-out, and not before"},
 };
 
 const char *property_name(enum property property)
@@ -64,6 +75,28 @@ const char *property_name(enum property property)
 const char *property_description(enum property property)
 {
     return properties[property].description;
+}
+
+struct property_set property_covers(enum property property)
+{
+    return properties_or(PROPERTIES(property), property == PROPERTY_DETECTION ? PROPERTIES_OF_TIMING : PROPERTIES_NONE);
+}
+
+struct property_set properties_named(const char *name)
+{
+    for (enum property property = 0; name != NULL && property < PROPERTY_COUNT; property++)
+        if (strcmp(name, properties[property].name) == 0)
+            return property_covers(property);
+    return PROPERTIES_NONE;
+}
+
+bool property_name_covers(const char *name, const char *other)
+{
+    if (name == NULL || other == NULL)
+        return name == other;
+    struct property_set part = properties_named(other);
+    return properties_any(part) ? properties_has(properties_named(name), properties_first(part))
+                                : strcmp(name, other) == 0;
 }
 
 /* Faults that can interrupt the connection of a node to its peers or clients. */
@@ -129,96 +162,106 @@ static bool keeps_answering(const struct promise_question *question)
     return question->replication != REPLICATION_PASSIVE || (!waits && !question->wipe);
 }
 
-static uint32_t promises_to_producers(const struct promise_question *question)
+static struct property_set promises_to_producers(const struct promise_question *question)
 {
-    uint32_t promised = 0;
+    struct property_set promised = {0};
     if (!question->producers || !question->confirms)
-        return 0;
-    promised |= 1u << PROPERTY_ONE_ANSWER;
+        return PROPERTIES_NONE;
+    properties_add(&promised, PROPERTY_ONE_ANSWER);
     if (keeps_answering(question))
-        promised |= 1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES;
+        properties_join(&promised, PROPERTIES(PROPERTY_ANSWERED, PROPERTY_SERVES));
     if (keeps_messages(question))
-        promised |= 1u << PROPERTY_DURABILITY;
+        properties_add(&promised, PROPERTY_DURABILITY);
     return promised;
 }
 
-static uint32_t promises_to_consumers(const struct promise_question *question)
+static struct property_set promises_to_consumers(const struct promise_question *question)
 {
-    uint32_t promised = 0;
+    struct property_set promised = {0};
     if (!question->producers || question->consumers == 0)
-        return 0;
-    promised |= 1u << PROPERTY_NO_PHANTOM | 1u << PROPERTY_REDELIVERED;
+        return PROPERTIES_NONE;
+    properties_join(&promised, PROPERTIES(PROPERTY_NO_PHANTOM, PROPERTY_REDELIVERED));
     if (question->delivery_limit > 0 && !question->auto_ack)
-        promised |= 1u << PROPERTY_DELIVERY_LIMIT;
+        properties_add(&promised, PROPERTY_DELIVERY_LIMIT);
     if (question->prefetch && !question->retakes)
-        promised |= 1u << PROPERTY_PREFETCH;
+        properties_add(&promised, PROPERTY_PREFETCH);
     if (keeps_order(question))
-        promised |= 1u << PROPERTY_FIFO;
+        properties_add(&promised, PROPERTY_FIFO);
     if (question->dedupe && !question->consumer_crash && !question->dedupe_short)
-        promised |= 1u << PROPERTY_NO_DUPLICATE;
+        properties_add(&promised, PROPERTY_NO_DUPLICATE);
     if (question->confirms && keeps_messages(question) && keeps_answering(question))
-        promised |= 1u << PROPERTY_DELIVERED;
+        properties_add(&promised, PROPERTY_DELIVERED);
     return promised;
 }
 
 /* After a crash that loses messages, a replica does not know which ones it lacks. */
-static uint32_t promises_of_replicas(const struct promise_question *question)
+static struct property_set promises_of_replicas(const struct promise_question *question)
 {
     bool crashes = question->crash || question->power_loss;
     bool remembers = !crashes || (question->durable && question->persistent &&
                                   (!question->power_loss || fsync_before_confirm(question->fsync)));
     bool elected = question->partition_handling == PARTITION_PAUSE_MINORITY;
-    uint32_t promised = 0;
+    struct property_set promised = {0};
     if (question->replication != REPLICATION_PASSIVE || question->wipe)
-        return (uint32_t)question->elects_empty << PROPERTY_LEADER_RETURNS;
+        return question->elects_empty ? PROPERTIES(PROPERTY_LEADER_RETURNS) : PROPERTIES_NONE;
     if (elected)
-        promised |= 1u << PROPERTY_SINGLE_LEADER | 1u << PROPERTY_LEADER_RETURNS | 1u << PROPERTY_LOG_MATCHING;
+        properties_join(&promised, PROPERTIES(PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS, PROPERTY_LOG_MATCHING));
     if (elected && remembers && !question->unclean && !drops_messages(question))
-        promised |= 1u << PROPERTY_REPLICAS_AGREE;
-    if (question->idempotent && (promised >> PROPERTY_REPLICAS_AGREE & 1) != 0)
-        promised |= 1u << PROPERTY_ENQUEUED_ONCE;
+        properties_add(&promised, PROPERTY_REPLICAS_AGREE);
+    if (question->idempotent && properties_has(promised, PROPERTY_REPLICAS_AGREE))
+        properties_add(&promised, PROPERTY_ENQUEUED_ONCE);
     if (question->logs)
-        promised |= 1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;
+        properties_join(&promised,
+                        PROPERTIES(PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE));
     if (question->catch_up && question->confirm_after != CONFIRM_AFTER_MAJORITY)
-        promised |= 1u << PROPERTY_REDUNDANCY_RETURNS;
+        properties_add(&promised, PROPERTY_REDUNDANCY_RETURNS);
     return promised;
 }
 
 /* The audit needs no confirms. It follows a message from leader to leader only if their histories agree. */
-static uint32_t promises_of_audit(const struct promise_question *question)
+static struct property_set promises_of_audit(const struct promise_question *question)
 {
     struct promise_question keeping = *question;
     keeping.drops = 0;
     bool agree = question->replication == REPLICATION_NONE ||
-                 (promises_of_replicas(&keeping) >> PROPERTY_REPLICAS_AGREE & 1) != 0;
-    uint32_t promised = 0, consumed = question->consumers > 0;
+                 properties_has(promises_of_replicas(&keeping), PROPERTY_REPLICAS_AGREE);
+    struct property_set promised = {0};
     if (!question->audits || !question->producers || question->replication == REPLICATION_ACTIVE)
-        return 0;
+        return PROPERTIES_NONE;
     if (question->times_out)
-        promised |= consumed << PROPERTY_CONSUMER_TIMEOUT;
+        properties_add(&promised, PROPERTY_CONSUMER_TIMEOUT);
     if (agree)
-        promised |= 1u << PROPERTY_ENQUEUED_ONCE | consumed << PROPERTY_REDELIVERY_CAUSE;
+        properties_join(&promised, PROPERTIES(PROPERTY_ENQUEUED_ONCE, PROPERTY_REDELIVERY_CAUSE));
     if (keeps_answering(question) && (agree || question->confirm_after != CONFIRM_AFTER_MAJORITY))
-        promised |= 1u << PROPERTY_SERVES | consumed << PROPERTY_DELIVERED;
+        properties_join(&promised, PROPERTIES(PROPERTY_SERVES, PROPERTY_DELIVERED));
     if (agree && question->replication == REPLICATION_PASSIVE && question->confirm_after == CONFIRM_AFTER_MAJORITY)
-        promised |= 1u << PROPERTY_REDUNDANCY_RETURNS;
+        properties_add(&promised, PROPERTY_REDUNDANCY_RETURNS);
+    if (question->consumers == 0)
+        properties_drop(&promised,
+                        PROPERTIES(PROPERTY_CONSUMER_TIMEOUT, PROPERTY_REDELIVERY_CAUSE, PROPERTY_DELIVERED));
     return promised;
 }
 
-uint32_t oracle_rule_promises(const struct queue_rules *rules)
+struct property_set oracle_rule_promises(const struct queue_rules *rules)
 {
-    uint32_t expires = rules->has_ttl || rules->message_ttls, limited = rules->has_max_length || rules->has_max_bytes;
-    uint32_t ranks = rules->max_priority != 0 || rules->fair_priorities || rules->consumer_priorities;
-    return expires << PROPERTY_TTL | limited << PROPERTY_MAX_LENGTH | ranks << PROPERTY_PRIORITY |
-           (uint32_t)rules->single_active << PROPERTY_SINGLE_ACTIVE_CONSUMER;
+    struct property_set promised = {0};
+    if (rules->has_ttl || rules->message_ttls)
+        properties_add(&promised, PROPERTY_TTL);
+    if (rules->has_max_length || rules->has_max_bytes)
+        properties_add(&promised, PROPERTY_MAX_LENGTH);
+    if (rules->max_priority != 0 || rules->fair_priorities || rules->consumer_priorities)
+        properties_add(&promised, PROPERTY_PRIORITY);
+    if (rules->single_active)
+        properties_add(&promised, PROPERTY_SINGLE_ACTIVE_CONSUMER);
+    return promised;
 }
 
-uint32_t oracle_promises(const struct promise_question *question)
+struct property_set oracle_promises(const struct promise_question *question)
 {
-    uint32_t promised = promises_to_producers(question) | promises_to_consumers(question) |
-                        promises_of_replicas(question) | promises_of_audit(question);
+    struct property_set promised = properties_or(promises_to_producers(question), promises_to_consumers(question));
+    properties_join(&promised, properties_or(promises_of_replicas(question), promises_of_audit(question)));
     bool stores = question->durable && question->persistent && question->producers;
     if ((question->crash || question->power_loss) && stores && question->consumers > 0)
-        promised |= 1u << PROPERTY_SETTLED_STAYS_SETTLED;
+        properties_add(&promised, PROPERTY_SETTLED_STAYS_SETTLED);
     return promised;
 }

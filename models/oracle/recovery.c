@@ -89,7 +89,7 @@ void bounded_disk_log(struct judgement *judgement)
 {
     const struct oracle_config *config = &judgement->oracle->config;
     struct node_view *node = node_view(judgement->oracle, judgement->seen->actor);
-    if (config->log_slack_bytes == UINT32_MAX && (config->promised >> PROPERTY_BOUNDED_DISK & 1) == 0)
+    if (config->log_slack_bytes == UINT32_MAX && !properties_has(config->promised, PROPERTY_BOUNDED_DISK))
         return; /* the model states no limit */
     uint64_t views = (uint64_t)config->queues * LOG_VIEWS_PER_QUEUE * RECORD_MESSAGE_BYTES;
     uint64_t most = node->written * LOG_BYTES_PER_LIVE + LOG_SLACKS * (uint64_t)config->log_slack_bytes + views;

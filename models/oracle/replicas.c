@@ -133,7 +133,8 @@ void replicas_agree_answered(struct judgement *judgement, struct live *live, con
     if (message_producer(judgement->oracle, message)->config.early)
         return;
     uint32_t members = (state->in_sync | state->eligible) & ~(uint32_t)state->damage.unsound;
-    if (!(state->config.promised >> PROPERTY_REPLICAS_AGREE & 1)) /* so a crash may take messages, and all know it */
+    /* Without this promise, a crash may take messages, and all know it. */
+    if (!properties_has(state->config.promised, PROPERTY_REPLICAS_AGREE))
         members &= ~(uint32_t)state->doubted;
     judge_exercise(judgement, PROPERTY_REPLICAS_AGREE);
     for (uint32_t node = 0; node < judgement->oracle->config.nodes; node++) {
@@ -153,7 +154,7 @@ void replicas_agree_delivered(struct judgement *judgement)
     const struct queue_state *state =
         queue_is_there(oracle, message->route) ? queue_state(oracle, message->route) : NULL;
     if (state == NULL || !state->config.fences || !state->config.hides || state->exposure != EXPOSURE_NONE ||
-        !queue_confirms_everywhere(state) || !(state->config.promised >> PROPERTY_REPLICAS_AGREE & 1) ||
+        !queue_confirms_everywhere(state) || !properties_has(state->config.promised, PROPERTY_REPLICAS_AGREE) ||
         oracle->config.damages)
         return;
     const struct live *live = message_live(oracle, message);

@@ -9,10 +9,12 @@ uint64_t rules_bytes(const struct oracle_config *config)
            config->ledgers * (config->nodes * sizeof(struct rules_node) + config->queues * queue);
 }
 
-uint64_t oracle_marks(const struct oracle *oracle)
+struct marks oracle_marks(const struct oracle *oracle)
 {
-    return (oracle->rules_table == 0 ? 0 : rules_state(oracle)->marks) |
-           (oracle->timing_table == 0 ? 0 : timing_of(oracle)->marks);
+    struct marks marks = oracle->rules_table == 0 ? (struct marks){0} : rules_state(oracle)->marks;
+    if (oracle->timing_table != 0)
+        marks_join(&marks, timing_of(oracle)->marks);
+    return marks;
 }
 
 void rules_judge(struct judgement *judgement, enum property property, bool holds, const struct mismatch *mismatch)
@@ -81,11 +83,11 @@ uint32_t review_leader(const struct judgement *judgement, uint16_t queue)
 static void promises_exercise(struct judgement *judgement)
 {
     const struct oracle *oracle = judgement->oracle;
-    uint32_t promised = oracle->config.promised;
+    struct property_set promised = oracle->config.promised;
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++)
-        promised |= queue_state(oracle, queue)->config.promised;
-    for (promised &= PROPERTIES_OF_RULES; promised != 0; promised &= promised - 1)
-        judge_exercise(judgement, (enum property)__builtin_ctz(promised));
+        properties_join(&promised, queue_state(oracle, queue)->config.promised);
+    for (promised = properties_and(promised, PROPERTIES_OF_RULES); properties_any(promised);)
+        judge_exercise(judgement, properties_take(&promised));
 }
 
 /* ---- removals ---- */

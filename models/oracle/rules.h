@@ -28,7 +28,7 @@ struct rules {
     /* only with config.ledgers */
     uint8_t unrest; /* calm reviews that must pass before each dead letter has to arrive */
     uint32_t reserved;
-    uint64_t marks;
+    struct marks marks;
     int64_t calm_ns;        /* of the last review if it was calm; otherwise 0 */
     struct omap deliveries; /* see timeouts.c */
     struct omap barred;     /* see alarms.c */
@@ -41,7 +41,8 @@ struct rules_node {
     uint8_t overdue;            /* reviews in a row in which `known` was wrong */
     uint32_t reserved;
 };
-static_assert(sizeof(struct rules) == 48 && sizeof(struct rules_node) == 32, "no padding in stored structs");
+static_assert(sizeof(struct rules) == sizeof(struct marks) + 40 && sizeof(struct rules_node) == 32,
+              "no padding in stored structs");
 
 static inline struct rules *rules_state(const struct oracle *oracle)
 {

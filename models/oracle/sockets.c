@@ -1,5 +1,5 @@
-/* detection, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a request time-out after its
- * last publish. */
+/* socket-timeout, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a request time-out after
+ * its last publish. */
 #include "models/oracle/timing.h"
 
 void sockets_observed(struct judgement *judgement)
@@ -14,7 +14,7 @@ void sockets_observed(struct judgement *judgement)
     int64_t waited_ns = (int64_t)seen->position - view->due_ns;
     bool left = seen->flags != 0;
     timing_mark(judgement, MARK_SOCKET_TIMES_OUT, left);
-    timing_judge(judgement, observer_view(judgement)->config.queue,
+    timing_judge(judgement, PROPERTY_SOCKET_TIMEOUT, observer_view(judgement)->config.queue,
                  left ? waited_ns >= range_ns[0] : waited_ns <= range_ns[1],
                  MISMATCH(SOCKET_WAIT, (uint64_t)range_ns[0], left, (uint64_t)waited_ns));
 }

@@ -33,7 +33,7 @@ static bool obligation_judge(const struct review *review, uint32_t reviews, enum
     if (reviews >= REVIEWS)
         judge_breach(review->judgement, property, &subject, mismatch);
     else if (reviews > 1)
-        review->judgement->verdict->pending |= 1U << property;
+        properties_add(&review->judgement->verdict->pending, property);
     return reviews >= REVIEWS;
 }
 
@@ -306,7 +306,8 @@ void starvation_review(struct judgement *judgement, uint32_t nodes)
     const struct oracle *oracle = judgement->oracle;
     struct review review = {.judgement = judgement, .oracle = oracle, .nodes = nodes, .flags = judgement->seen->flags};
     for (uint16_t queue = 0; queue < oracle->config.queues; queue++)
-        if (queue_state(oracle, queue)->config.promised & (1U << PROPERTY_SERVES | 1U << PROPERTY_DELIVERED))
+        if (properties_has(queue_state(oracle, queue)->config.promised, PROPERTY_SERVES) ||
+            properties_has(queue_state(oracle, queue)->config.promised, PROPERTY_DELIVERED))
             queue_review(&review, queue);
     for (uint32_t view = 0; view < oracle->clients; view++)
         if (client_view(oracle, view)->config.kind == ORACLE_CONSUMER)

@@ -1,11 +1,13 @@
 /* See timing.h. */
 #include "models/oracle/timing.h"
 
-void timing_judge(struct judgement *judgement, uint16_t queue, bool holds, const struct mismatch *mismatch)
+void timing_judge(struct judgement *judgement, enum property property, uint16_t queue, bool holds,
+                  const struct mismatch *mismatch)
 {
     judge_exercise(judgement, PROPERTY_DETECTION);
+    judge_exercise(judgement, property);
     if (!holds)
-        judge_breach(judgement, PROPERTY_DETECTION, &(struct message){.route = queue}, mismatch);
+        judge_breach(judgement, property, &(struct message){.route = queue}, mismatch);
 }
 
 /* A node that has lost its log records no set until all nodes are back. */

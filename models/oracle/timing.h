@@ -3,11 +3,11 @@
  *
  *   timing.c       the step, and the marks of producers, in-sync sets and topics
  *   retries.c      one-answer: a producer repeats a publish until its deadline
- *   laggards.c     detection: a follower leaves the in-sync set after the lag time-out, and not before
- *   fences.c       detection: a broker is fenced after its session, and not before
- *   fetches.c      detection: a follower gets only the operations that it fetches, and it always fetches
- *   controllers.c  detection: a stop, and the restart of the active controller, wait for no time-out
- *   sockets.c      detection: a producer without confirms leaves a full socket after its time-out
+ *   laggards.c     lag-timeout: a follower leaves the in-sync set after the lag time-out, and not before
+ *   fences.c       fencing: a broker is fenced after its session, and not before
+ *   fetches.c      fetching: a follower gets only the operations that it fetches, and it always fetches
+ *   controllers.c  hand-over: a stop, and the restart of the active controller, wait for no time-out
+ *   sockets.c      socket-timeout: a producer without confirms leaves a full socket after its time-out
  *   boots.c        recovery: a restarted broker needs the controllers before it follows a leader
  *
  * A check has no clock, so it has only the judgement of boots, and those of retries that need none. */
@@ -18,7 +18,7 @@
 
 /* With TIMING_RETRIES, a retry_view for each client follows it. With TIMING_SETS, the sets and their followers do. */
 struct timing {
-    uint64_t marks;
+    struct marks marks;
     /* since the cluster was last calm for a recovery time: */
     int64_t fault_ns;   /* the fault after which a session can end first */
     int64_t spared_ns;  /* ... at this time; 0: there was none */
@@ -63,8 +63,8 @@ struct follower_view {
     uint32_t shipped;  /* the index of the last operation that was sent to it; 0: none */
     uint32_t answered; /* ... that the leader had when its answer began; 0: the follower waits for one */
 };
-static_assert(sizeof(struct timing) == 80 && sizeof(struct retry_view) == 48 && sizeof(struct set_view) == 16 &&
-                  sizeof(struct follower_view) == 32,
+static_assert(sizeof(struct timing) == sizeof(struct marks) + 72 && sizeof(struct retry_view) == 48 &&
+                  sizeof(struct set_view) == 16 && sizeof(struct follower_view) == 32,
               "no padding in stored structs");
 
 static inline uint64_t retries_bytes(const struct oracle_config *config)
@@ -116,8 +116,9 @@ static inline void timing_mark(const struct judgement *judgement, enum mark mark
     mark_if(&timing_of(judgement->oracle)->marks, mark, reached && judgement->oracle->config.reviews);
 }
 
-/* Tests `detection` in a queue. */
-void timing_judge(struct judgement *judgement, uint16_t queue, bool holds, const struct mismatch *mismatch);
+/* Tests one of PROPERTIES_OF_TIMING in a queue. The test also counts for `detection`, which covers them. */
+void timing_judge(struct judgement *judgement, enum property property, uint16_t queue, bool holds,
+                  const struct mismatch *mismatch);
 /* Whether this review may demand that the queue changes its in-sync set or its leader. */
 bool set_must_change(const struct judgement *judgement, uint16_t queue);
 

@@ -114,16 +114,16 @@ static void retention_review(struct judgement *judgement, uint16_t queue)
 /* A rule that never had to act has held, too. */
 static void topics_review(struct judgement *judgement)
 {
-    uint32_t promised = 0;
+    struct property_set promised = {0};
     for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
         if (judged_topic(judgement, queue)->role == TOPIC_NONE)
             continue;
-        promised |= queue_state(judgement->oracle, queue)->config.promised;
+        properties_join(&promised, queue_state(judgement->oracle, queue)->config.promised);
         if (judged_topic(judgement, queue)->retention.check_ns != 0 && judgement->seen->kind == OBSERVE_REVIEW)
             retention_review(judgement, queue);
     }
-    for (promised &= PROPERTIES_OF_RULES; promised != 0; promised &= promised - 1)
-        judge_exercise(judgement, (enum property)__builtin_ctz(promised));
+    for (promised = properties_and(promised, PROPERTIES_OF_RULES); properties_any(promised);)
+        judge_exercise(judgement, properties_take(&promised));
     members_review(judgement);
 }
 
@@ -218,7 +218,7 @@ static void exposure_review(const struct judgement *judgement)
 {
     struct queue_state *state = queue_state(judgement->oracle, judgement->seen->queue);
     if (state->exposure == EXPOSURE_OUTLIVED && judged_topic(judgement, judgement->seen->queue)->role != TOPIC_NONE)
-        state->config.promised &= ~PROPERTIES_OF_OFFSETS;
+        properties_drop(&state->config.promised, PROPERTIES_OF_OFFSETS);
 }
 
 bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circumstances,

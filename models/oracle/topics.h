@@ -97,7 +97,7 @@ static inline const struct topic_config *judged_topic(const struct judgement *ju
 
 static inline bool topic_promises(const struct judgement *judgement, uint32_t queue, enum property property)
 {
-    return (queue_state(judgement->oracle, (uint16_t)queue)->config.promised >> property & 1) != 0;
+    return properties_has(queue_state(judgement->oracle, (uint16_t)queue)->config.promised, property);
 }
 
 /* Tests a property where the queue promises it. The subject is the observed record, or else the client `actor`. */

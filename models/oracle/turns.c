@@ -36,8 +36,8 @@ static struct taker *taker_of(const struct oracle *oracle, uint32_t client)
 
 static bool policy_is_judged(const struct oracle_queue *queue)
 {
-    return queue->consumers > 1 && (queue->promised >> PROPERTY_DELIVERED & 1) && !queue->single && !queue->prefers &&
-           !queue->retakes;
+    return queue->consumers > 1 && properties_has(queue->promised, PROPERTY_DELIVERED) && !queue->single &&
+           !queue->prefers && !queue->retakes;
 }
 
 void turns_init(struct oracle *oracle)

@@ -9,16 +9,16 @@ static bool judged(const struct oracle *oracle, enum property property)
 void judge_exercise(struct judgement *judgement, enum property property)
 {
     if (judged(judgement->oracle, property))
-        judgement->verdict->exercised |= 1u << property;
+        properties_add(&judgement->verdict->exercised, property);
 }
 
 static bool is_promised(const struct judgement *judgement, enum property property, uint16_t queue)
 {
     const struct oracle *oracle = judgement->oracle;
-    uint32_t promised = oracle->config.promised;
+    struct property_set promised = oracle->config.promised;
     if (queue < oracle->config.queues)
-        promised |= queue_state(oracle, queue)->config.promised;
-    return (promised >> property & 1) != 0 && !judgement->permitted;
+        properties_join(&promised, queue_state(oracle, queue)->config.promised);
+    return properties_has(promised, property) && !judgement->permitted;
 }
 
 static bool is_followed(const struct oracle *oracle, const struct message *message)
@@ -31,7 +31,7 @@ static bool is_followed(const struct oracle *oracle, const struct message *messa
 static bool review_is_decided(const struct judgement *judgement, enum property property)
 {
     bool review = judgement->seen->kind == OBSERVE_REVIEW || judgement->seen->kind == OBSERVE_QUIET;
-    return review && (judgement->verdict->violated & ~(1u << property)) != 0;
+    return review && properties_any(properties_without(judgement->verdict->violated, PROPERTIES(property)));
 }
 
 static uint64_t mismatch_index(const struct verdict *verdict, uint32_t property, bool violated)
@@ -75,8 +75,8 @@ void judge_breach(struct judgement *judgement, enum property property, const str
     mismatch_note(judgement, property, message, *mismatch);
     bool followed = is_followed(oracle, message);
     bool no_finding = verdict->breaches++ == verdict->violations;
-    verdict->breached |= 1u << property;
-    verdict->exercised |= 1u << property;
+    properties_add(&verdict->breached, property);
+    properties_add(&verdict->exercised, property);
     if (!is_promised(judgement, property, message->route)) {
         if (no_finding || followed)
             verdict->message = *message;
@@ -86,7 +86,7 @@ void judge_breach(struct judgement *judgement, enum property property, const str
         verdict->violation = *message;
     if (no_finding)
         verdict->message = verdict->violation;
-    verdict->violated |= 1u << property;
+    properties_add(&verdict->violated, property);
     oracle->frozen = (uint8_t)(1 + property);
 }
 

@@ -288,11 +288,17 @@ bool raft_reaches_majority(const struct raft *raft)
     return raft_is_majority(raft, raft_reached(raft));
 }
 
+void raft_move_marks(struct raft *raft, struct marks *marks)
+{
+    marks_join(marks, raft->marks);
+    raft->marks = (struct marks){0};
+}
+
 uint64_t raft_take_marks(struct raft *raft)
 {
-    uint64_t marks = raft->marks;
-    raft->marks = 0;
-    return marks;
+    struct marks marks = {0};
+    raft_move_marks(raft, &marks);
+    return marks.words[0];
 }
 
 void raft_canonical(const struct raft *raft, const struct arena *block, struct raft *ret_raft, struct arena *ret_block)
@@ -302,7 +308,7 @@ void raft_canonical(const struct raft *raft, const struct arena *block, struct r
     memcpy(ret_raft, raft, sizeof *raft + raft->nodes * sizeof raft->peers[0]);
     ret_raft->log.entries = entries;
     ret_raft->log.doublings = doublings & 0x7fu;
-    ret_raft->marks = 0;
+    ret_raft->marks = (struct marks){0};
     for (uint32_t i = 0; i < raft->log.entries.count; i++) {
         raft_log_grow(&ret_raft->log, ret_block);
         struct raft_entry *copy = ring_push(ret_block, &ret_raft->log.entries);
@@ -312,6 +318,6 @@ void raft_canonical(const struct raft *raft, const struct arena *block, struct r
 
 void raft_move(struct mover *mover, struct raft *raft)
 {
-    raft->marks = 0;
+    raft->marks = (struct marks){0};
     mover_ring(mover, &raft->log.entries);
 }

@@ -29,6 +29,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "models/base/marks.h"
 #include "models/base/mover.h"
 
 /* ---- entries ---- */
@@ -262,8 +263,9 @@ struct raft_view {
     uint8_t voided;  /* its state matches no entry until a copy is complete */
 };
 struct raft_view raft_view(const struct raft *raft, const struct arena *block);
-/* The rare situations since the last call (models/base/marks.h). A host need not ask. */
-uint64_t raft_take_marks(struct raft *raft);
+/* Adds the rare situations since the last call to `marks`. A host need not ask. */
+void raft_move_marks(struct raft *raft, struct marks *marks);
+uint64_t raft_take_marks(struct raft *raft); /* the same for a model that collects them in a uint64_t */
 
 /* Copies a group into zeroed memory of another block, which raft_init() has laid out, so that equivalent states are
  * equal bytes. */

@@ -190,12 +190,12 @@ struct raft {
     uint8_t doubts; /* follower: it has refused a pre-vote since the last message of its leader */
     uint16_t heard; /* lost: nodes that have answered the roll call */
     uint16_t blank; /* lost, in term 0: nodes that have reported term 0 since the newest connection */
-    uint64_t marks; /* since raft_take_marks() */
+    struct marks marks;               /* since raft_move_marks() */
     uint64_t floor_index, floor_term; /* lost: the newest entry in the answers to the roll call */
     struct raft_log log;
     struct raft_peer peers[];
 };
-static_assert(sizeof(struct raft) == 272, "no padding in stored structs");
+static_assert(sizeof(struct raft) == sizeof(struct marks) + 264, "no padding in stored structs");
 
 static inline uint16_t raft_bit(uint16_t node)
 {

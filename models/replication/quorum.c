@@ -244,7 +244,7 @@ static void quorum_review(struct step *step, uint16_t queue)
     timer_review(node, queue, &view);
     if (quorum->damage.stage != DAMAGE_NONE)
         quorum_damage_review(step, queue);
-    node->marks |= raft_take_marks(raft);
+    raft_move_marks(raft, &node->marks);
     peers_send(node, queue);
 }
 
@@ -345,7 +345,7 @@ static bool quorum_send(struct step *step, uint16_t queue, uint16_t peer)
     struct raft *raft = quorum_raft(node, quorum_at(node, queue));
     struct quorum_message message;
     if (!raft_next_message(raft, &node->pool.arena, peer, &message.raft)) {
-        node->marks |= raft_take_marks(raft);
+        raft_move_marks(raft, &node->marks);
         return quorum_copy_send(step, queue, peer);
     }
     if (message.raft.kind == RAFT_TERM && quorum_at(node, queue)->damage.stage != DAMAGE_NONE)

@@ -43,7 +43,7 @@ struct node {
     struct log log;
     int64_t ship_armed_ns;      /* the time for which BROKER_TIMER_SHIP is armed; 0: not armed */
     int64_t fall_back_armed_ns; /* the same for BROKER_TIMER_FALL_BACK */
-    uint64_t marks;             /* of the running step; 0 between steps */
+    struct marks marks;         /* of the running step; 0 between steps */
     uint32_t queues;
     uint32_t queue_table, leadership_table, work_table;
     uint32_t pin_table, peer_table; /* 0 unless `clustered` */
@@ -62,7 +62,7 @@ struct node {
     uint8_t election_anew; /* ... and must start again */
     uint8_t suspicion;     /* BROKER_TIMER_SUSPICION is armed */
 };
-static_assert(sizeof(struct node) == 256, "no padding in stored structs");
+static_assert(sizeof(struct node) == sizeof(struct marks) + 248, "no padding in stored structs");
 static_assert(offsetof(struct node, pool.arena) == 0, "a block begins with its arena");
 
 static inline void *node_table(const struct node *node, uint32_t table)

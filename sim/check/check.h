@@ -11,7 +11,7 @@
 struct check_trace {
     uint32_t property; /* enum property; PROPERTY_COUNT: a CHECK failed in the last action */
     uint32_t differs;  /* the action, from 1, at which a replay of the trace differs from the search; 0: none */
-    uint32_t broken;   /* bits of all properties that the last action breaks */
+    struct property_set broken; /* all properties that the last action breaks */
     bool stops;        /* the property is promised, or expected by the scenario */
     struct action *actions;
     struct digest
@@ -38,11 +38,11 @@ struct check_options {
     /* Compare the canonical forms whenever two fingerprints are equal, and count collisions. */
     bool exact;
     uint8_t fingerprint_bits; /* 0: all 128. Tests set fewer to provoke collisions */
-    /* Bits of enum property that count as promised, even if the configuration does not promise them. */
-    uint32_t expected;
+    /* Properties that count as promised, even if the configuration does not promise them. */
+    struct property_set expected;
     /* The same, but only in schedules without faults. Most promises allow for faults, so a bug that needs none could
      * otherwise pass for a consequence of faults. */
-    uint32_t expected_without_faults;
+    struct property_set expected_without_faults;
     bool rounds_only;     /* do not try to explore the whole world first */
     bool stop_at_finding; /* every broken property ends the search, not only a promised one */
 
@@ -78,7 +78,7 @@ struct check_result {
     /* The probability that two states had equal fingerprints, so that one was not explored: n^2 / 2^129. */
     double omission_probability;
     uint64_t exercised[PROPERTY_COUNT]; /* transitions that tested the property */
-    uint32_t found;                     /* bits of the checked properties that were broken in some state */
+    struct property_set found;          /* the checked properties that were broken in some state */
     struct check_round *rounds;         /* owned; in the order in which they were covered */
     uint32_t round_count;
     struct check_round unfinished;               /* the last round that was begun; valid if the check was truncated */

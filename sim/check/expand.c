@@ -99,10 +99,10 @@ void worker_look_up(struct worker *worker)
     chunk->looked_up = chunk->candidate_count = kept;
 }
 
-static void chunk_note_tested(struct worker *worker, uint32_t properties)
+static void chunk_note_tested(struct worker *worker, struct property_set properties)
 {
     struct chunk *chunk = worker->chunk;
-    if (chunk->tested_count > 0 && chunk->tested[chunk->tested_count - 1].properties == properties) {
+    if (chunk->tested_count > 0 && properties_equal(chunk->tested[chunk->tested_count - 1].properties, properties)) {
         chunk->tested[chunk->tested_count - 1].times++;
         return;
     }
@@ -117,18 +117,18 @@ static void chunk_note_end(struct worker *worker, struct trace_end end)
     chunk->ends =
         chunk_room(&worker->explorer->memory, chunk->ends, chunk->end_count, &chunk->end_room, sizeof *chunk->ends);
     chunk->ends[chunk->end_count++] = end;
-    chunk->stop |= end.stopping != 0 || end.failure != NULL;
+    chunk->stop |= properties_any(end.stopping) || end.failure != NULL;
 }
 
 static void note_breach(struct worker *worker, const struct successor *successor, uint32_t state, uint32_t action)
 {
     const struct explorer *explorer = worker->explorer;
-    uint32_t breached = successor->breached & explorer->checked;
-    uint32_t promised = successor->violated | explorer->expected;
+    struct property_set breached = properties_and(successor->breached, explorer->checked);
+    struct property_set promised = properties_or(successor->violated, explorer->expected);
     if (explorer->faultless)
-        promised |= explorer->options->expected_without_faults;
-    uint32_t stopping = explorer->options->stop_at_finding ? breached : breached & promised;
-    if (breached != 0)
+        properties_join(&promised, explorer->options->expected_without_faults);
+    struct property_set stopping = explorer->options->stop_at_finding ? breached : properties_and(breached, promised);
+    if (properties_any(breached))
         chunk_note_end(
             worker, (struct trace_end){.state = state, .action = action, .breached = breached, .stopping = stopping});
 }
@@ -161,7 +161,7 @@ static void note_transition(struct worker *worker, const struct successor *succe
         return; /* no fault can follow: the other mode has this state */
     chunk->transitions++;
     chunk_note_tested(worker, successor->exercised);
-    if (__builtin_expect(successor->breached != 0, 0))
+    if (__builtin_expect(properties_any(successor->breached), 0))
         note_breach(worker, successor, state, action);
     struct candidate *candidate = &chunk->candidates[chunk->candidate_count];
     candidate->link.parent = state;
@@ -588,7 +588,7 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
         memcpy(ret_tuple, expansion.tuple, explorer->states.width * sizeof *ret_tuple);
         successor_apply(&successor, &worker->stepper, action);
     } while (successor.kind == SUCCESSOR_NEEDS_PICK);
-    if (successor.kind != SUCCESSOR_DONE || successor.breached != 0)
+    if (successor.kind != SUCCESSOR_DONE || properties_any(successor.breached))
         return false; /* the search begins here, and reports the failed CHECK, the limit or the broken property */
     *ret_link = (struct state_link){
         .parent = state,

@@ -77,9 +77,9 @@ static double omission_probability(uint64_t states, unsigned bits)
 static void explorer_sum_exercised(const struct explorer *explorer, struct check_result *result)
 {
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        for (uint32_t mask = 0; mask < 1u << EXERCISED_BITS; mask++)
-            if ((mask >> property % EXERCISED_BITS & 1) != 0)
-                result->exercised[property] += explorer->exercised_by_mask[property / EXERCISED_BITS][mask];
+        for (uint32_t octet = 0; octet <= UINT8_MAX; octet++)
+            if ((octet & properties_octet(PROPERTIES(property), property / 8)) != 0)
+                result->exercised[property] += explorer->exercised_by_octet[property / 8][octet];
 }
 
 static void explorer_conclude(struct explorer *explorer, bool complete, struct check_result *result)

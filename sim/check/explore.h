@@ -44,8 +44,8 @@ struct search_rules {
 struct trace_end {
     uint32_t state;    /* before the transition */
     uint32_t action;   /* 0: no transition; the state itself is quiet and breaks a liveness property */
-    uint32_t breached; /* bits of enum property */
-    uint32_t stopping; /* those of them that end the search */
+    struct property_set breached;
+    struct property_set stopping; /* those of them that end the search */
     const struct host_failure *failure;
 };
 
@@ -57,7 +57,8 @@ struct candidate {
 
 /* Transitions that tested the same properties, one after the other. */
 struct tested {
-    uint32_t properties, times;
+    struct property_set properties;
+    uint32_t times;
 };
 
 /* The successors of some states of a wave. One thread computes them, and they are added in the order of the chunks. So
@@ -89,10 +90,6 @@ struct worker { /* a thread */
     uint64_t *lowest;                                  /* one for each counter space */
 };
 
-/* Transitions are counted by groups of this many properties, with one addition for each group. */
-#define EXERCISED_BITS 10
-#define EXERCISED_MASKS ((PROPERTY_COUNT + EXERCISED_BITS - 1) / EXERCISED_BITS)
-
 struct explorer {
     const struct world_shape *shape;
     const struct check_options *options;
@@ -100,7 +97,7 @@ struct explorer {
     struct catalogue catalogue;
     struct contents contents;
     struct memo memo;
-    uint32_t checked, expected; /* bits of enum property */
+    struct property_set checked, expected;
     struct check_result *result;
 
     /* the current search */
@@ -119,8 +116,8 @@ struct explorer {
 
     struct worker *workers;
     uint32_t worker_count;
-    /* Transitions, by the bits of one group of properties. */
-    uint64_t exercised_by_mask[EXERCISED_MASKS][1u << EXERCISED_BITS];
+    /* Transitions are counted by groups of properties, with one addition for each group. */
+    uint64_t exercised_by_octet[PROPERTY_OCTETS][UINT8_MAX + 1];
 };
 
 /* A wave whose successors by transitions of this cost belong to the next wave. */

@@ -53,6 +53,7 @@ struct partial_query {
 static uint64_t step_units(const struct memo_step *step)
 {
     size_t more = step->kind == STEP_FAILED ? sizeof(struct host_failure) : step->effect_count * sizeof *step->effects;
+    more += step->breaks ? sizeof(struct memo_breach) : 0;
     return (sizeof *step + more + STEP_UNIT_BYTES - 1) / STEP_UNIT_BYTES;
 }
 
@@ -77,12 +78,16 @@ static void draft_effects(struct stepper *stepper, uint32_t part, const struct p
         .kind = STEP_DONE,
         .truncated = (uint8_t)effects->truncated,
         .outputs = (uint8_t)effects->outputs,
-        .breached = effects->verdict.breached,
-        .violated = effects->verdict.violated,
+        .breaks = properties_any(effects->verdict.breached),
         .exercised = effects->verdict.exercised,
         .effect_count = effects->truncated ? 0 : effects->input_count,
     };
     struct memo_step *step = draft_begin(stepper, &head);
+    if (head.breaks) {
+        const struct memo_breach breach = {effects->verdict.breached, effects->verdict.violated};
+        CHECK(head.effect_count == 0);
+        memcpy(step->effects, &breach, sizeof breach);
+    }
     if (effects->truncated)
         return;
     struct catalogue *catalogue = stepper->memo->catalogue;
@@ -130,19 +135,20 @@ struct trial {
     uint32_t part;
 };
 
-/* The verdict has the bits of all its steps. */
+/* The verdict has the properties of all its steps. */
 static void bundle_step(const struct trial *trial, const struct bundle *bundle)
 {
     struct stepper *stepper = trial->stepper;
     struct part_effects *effects = stepper->effects;
-    uint32_t breached = 0, violated = 0, exercised = 0, done = 0;
+    struct property_set breached = {0}, violated = {0}, exercised = {0};
+    uint32_t done = 0;
     do {
         const struct part_input *input = catalogue_input_at(stepper->memo->catalogue, bundle->inputs[done]);
         part_step(trial->context, stepper->block, input, effects);
         CHECK(effects->input_count == 0);
-        breached |= effects->verdict.breached;
-        violated |= effects->verdict.violated;
-        exercised |= effects->verdict.exercised;
+        properties_join(&breached, effects->verdict.breached);
+        properties_join(&violated, effects->verdict.violated);
+        properties_join(&exercised, effects->verdict.exercised);
     } while (++done < bundle->count && !effects->truncated);
     effects->verdict.breached = breached;
     effects->verdict.violated = violated;
@@ -219,8 +225,9 @@ static void step_check_equal(const struct memo_step *known, const struct memo_st
     CHECK(known->kind == again->kind && known->truncated == again->truncated);
     CHECK(known->kind != STEP_NEEDS_PICK || known->u.ways == again->u.ways);
     CHECK(known->content == again->content && known->outputs == again->outputs);
-    CHECK(known->breached == again->breached && known->violated == again->violated);
-    CHECK(known->exercised == again->exercised);
+    CHECK(properties_equal(memo_breach_of(known).breached, memo_breach_of(again).breached));
+    CHECK(properties_equal(memo_breach_of(known).violated, memo_breach_of(again).violated));
+    CHECK(properties_equal(known->exercised, again->exercised));
     CHECK(known->effect_count == again->effect_count);
     for (uint32_t i = 0; i < known->effect_count; i++)
         CHECK(known->effects[i].input == again->effects[i].input);
@@ -242,8 +249,8 @@ static uint64_t content_put_edge(struct content *content, uint64_t edge)
 /* The steps of actors have cuts, so they are always stored. */
 static bool step_is_plain(const struct memo *memo, const struct memo_step *step, uint32_t input)
 {
-    return step->kind == STEP_DONE && !step->truncated && step->effect_count == 0 &&
-           (step->breached | step->violated | step->exercised) == 0 && !memo->always_execute &&
+    return step->kind == STEP_DONE && !step->truncated && step->effect_count == 0 && !step->breaks &&
+           !properties_any(step->exercised) && !memo->always_execute &&
            catalogue_input_at(memo->catalogue, input)->part >= memo->contents->shape->actor_count;
 }
 

@@ -14,6 +14,8 @@
 #ifndef CRASHQ_CHECK_MEMO_H
 #define CRASHQ_CHECK_MEMO_H
 
+#include <string.h>
+
 #include "models/base/host.h"
 #include "sim/check/contents.h"
 
@@ -31,8 +33,9 @@ struct memo_step {
     uint8_t kind;                           /* enum step_kind */
     uint8_t truncated;                      /* DONE: enum part_bound; if not 0, the other results are invalid */
     uint8_t outputs;                        /* DONE: number of outputs of the whole step, for actors */
-    uint32_t breached, violated, exercised; /* DONE, of the monitor: bits of enum property */
+    uint8_t breaks;                         /* DONE, of the monitor: a struct memo_breach follows instead of effects */
     uint32_t effect_count;
+    struct property_set exercised; /* DONE, of the monitor */
     union {
         _Atomic uint64_t cuts;              /* DONE: memo_cuts() + 1; 0: not computed yet */
         uint32_t ways;                      /* NEEDS_PICK: number of options */
@@ -40,6 +43,19 @@ struct memo_step {
     } u;
     struct known_input effects[]; /* DONE: inputs of other parts, in depth-first order */
 };
+
+/* Few steps break a property, so the others have no room for these sets. */
+struct memo_breach {
+    struct property_set breached, violated;
+};
+
+static inline struct memo_breach memo_breach_of(const struct memo_step *step)
+{
+    struct memo_breach breach = {0};
+    if (step->breaks)
+        memcpy(&breach, step->effects, sizeof breach);
+    return breach;
+}
 
 struct memo_query {
     uint32_t content, input;

@@ -87,9 +87,11 @@ static bool successor_follow(struct successor *successor, struct stepper *steppe
         return false;
     }
     successor_move(successor, stepper->memo, first.part, step->content);
-    successor->breached |= step->breached;
-    successor->violated |= step->violated;
-    successor->exercised |= step->exercised;
+    if (step->breaks) {
+        properties_join(&successor->breached, memo_breach_of(step).breached);
+        properties_join(&successor->violated, memo_breach_of(step).violated);
+    }
+    properties_join(&successor->exercised, step->exercised);
     const struct known_input *effects = step->effects;
     for (uint32_t i = 0, count = step->effect_count; i < count; i++)
         if (!successor_step(successor, stepper, effects[i], depth + 1))
@@ -110,7 +112,7 @@ void successor_apply(struct successor *successor, struct stepper *stepper, uint3
 {
     successor->picks_used = 0;
     successor->stepped = 0;
-    successor->breached = successor->violated = successor->exercised = 0;
+    successor->breached = successor->violated = successor->exercised = PROPERTIES_NONE;
     successor->actor = catalogue_at(stepper->memo->catalogue, action)->actor;
     successor->acting_step = 0;
     successor_run(successor, stepper, action);

@@ -23,7 +23,7 @@ struct successor {
     uint32_t ways;
     uint32_t bound;
     const struct host_failure *failure;
-    uint32_t breached, violated, exercised; /* bits of enum property */
+    struct property_set breached, violated, exercised;
     uint64_t stepped;                       /* bit (part % 64) for each part that has made a step */
     uint32_t acting_step;                   /* 0 until the actor has made its step */
     uint32_t acting_content, acting_input, acting_disk;

@@ -51,15 +51,15 @@ static void tuple_apply(struct explorer *explorer, uint32_t *tuple, const struct
     CHECK(successor.kind == SUCCESSOR_DONE && successor.picks_used == successor.pick_count);
 }
 
-static uint32_t breached_by(const struct world_effects *effects)
+static struct property_set breached_by(const struct world_effects *effects)
 {
-    uint32_t breached = 0;
+    struct property_set breached = {0};
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        breached |= effects->verdicts[i].breached;
+        properties_join(&breached, effects->verdicts[i].breached);
     return breached;
 }
 
-static uint32_t world_apply_again(struct world *world, const struct action *action)
+static struct property_set world_apply_again(struct world *world, const struct action *action)
 {
     const struct world_effects *effects;
     CHECK(world_is_enabled(world, action));
@@ -88,7 +88,7 @@ static void proof_run(void *context)
     struct proof *proof = context;
     struct check_trace *trace = proof->trace;
     const struct world_effects *effects;
-    uint32_t breached = 0;
+    struct property_set breached = {0};
     for (; proof->applied < trace->length; proof->applied++) {
         breached = world_apply_again(proof->world, &trace->actions[proof->applied]);
         if (!digest_equal(world_fingerprint(proof->world), trace->fingerprints[proof->applied]))
@@ -98,7 +98,7 @@ static void proof_run(void *context)
         world_judge_quiet(proof->world, &effects);
         breached = breached_by(effects);
     }
-    CHECK(proof->end->failure != NULL || (breached >> trace->property & 1) != 0);
+    CHECK(proof->end->failure != NULL || properties_has(breached, trace->property));
     CHECK(trace->differs == 0 || trace->stops);
 }
 
@@ -132,11 +132,11 @@ void trace_rebuild(struct explorer *explorer, const struct trace_end *end, struc
 {
     const struct host_failure *failure = end->failure;
     uint32_t length = trace_length(&explorer->states, end);
-    uint32_t reported = end->stopping != 0 ? end->stopping : end->breached;
+    struct property_set reported = properties_any(end->stopping) ? end->stopping : end->breached;
     *ret_trace = (struct check_trace){
-        .property = failure != NULL ? PROPERTY_COUNT : (uint32_t)__builtin_ctz(reported),
+        .property = failure != NULL ? PROPERTY_COUNT : properties_first(reported),
         .broken = end->breached,
-        .stops = end->stopping != 0 || failure != NULL,
+        .stops = properties_any(end->stopping) || failure != NULL,
         .length = length,
         .actions = calloc(length + 1, sizeof *ret_trace->actions),
         .fingerprints = calloc(length + 1, sizeof *ret_trace->fingerprints),

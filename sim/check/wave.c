@@ -179,18 +179,17 @@ void explorer_add(struct explorer *explorer, const struct candidate *candidate, 
 
 static void count_exercised(struct explorer *explorer, const struct tested *tested)
 {
-    uint32_t properties = tested->properties;
-    for (uint32_t part = 0; part < EXERCISED_MASKS; part++, properties >>= EXERCISED_BITS)
-        explorer->exercised_by_mask[part][properties & ((1u << EXERCISED_BITS) - 1)] += tested->times;
+#pragma GCC unroll 8
+    for (unsigned i = 0; i < PROPERTY_OCTETS; i++)
+        explorer->exercised_by_octet[i][properties_octet(tested->properties, i)] += tested->times;
 }
 
 /* Keeps the first end for each property, and for a failed CHECK. */
 static void end_add(struct explorer *explorer, const struct trace_end *end)
 {
-    uint32_t news = end->breached & ~explorer->result->found;
-    uint32_t stopping = end->stopping;
-    explorer->result->found |= end->breached;
-    if (news == 0 && stopping == 0 && end->failure == NULL)
+    bool news = properties_any(properties_without(end->breached, explorer->result->found));
+    properties_join(&explorer->result->found, end->breached);
+    if (!news && !properties_any(end->stopping) && end->failure == NULL)
         return;
     CHECK(explorer->end_count < CHECK_TRACES_MAX);
     explorer->ends[explorer->end_count++] = *end;

@@ -318,7 +318,7 @@ static void review(struct simulator *sim, uint32_t flags)
     flags |= nodes_are_touched(sim, nodes) ? REVIEW_PARTIAL : 0;
     flags |= is_overloaded(sim) || window_is_busy(sim, nodes) ? REVIEW_BUSY : 0;
     sim->disturbed = false;
-    sim->totals.pending = 0;
+    sim->totals.pending = PROPERTIES_NONE;
     review_backlogs(sim, nodes);
     if (sim->shape->oracle.timing & TIMING_SETS)
         simulator_judge(sim, &(struct observation){.kind = OBSERVE_WIRE,

@@ -172,12 +172,12 @@ void simulator_record(struct simulator *sim, struct history_event *event)
 
 static void simulator_count_verdict(struct simulator *sim, const struct verdict *verdict)
 {
-    for (uint32_t bits = verdict->exercised; bits != 0; bits &= bits - 1)
-        sim->totals.exercised[__builtin_ctz(bits)]++;
-    sim->totals.pending |= verdict->pending;
-    sim->totals.violated |= verdict->violated;
-    for (uint32_t bits = verdict->breached; bits != 0; bits &= bits - 1)
-        sim->totals.breaches[__builtin_ctz(bits)] += verdict->breaches;
+    for (struct property_set left = verdict->exercised; properties_any(left);)
+        sim->totals.exercised[properties_take(&left)]++;
+    properties_join(&sim->totals.pending, verdict->pending);
+    properties_join(&sim->totals.violated, verdict->violated);
+    for (struct property_set left = verdict->breached; properties_any(left);)
+        sim->totals.breaches[properties_take(&left)] += verdict->breaches;
 }
 
 /* The delay of a message that came due while its producer was paused. */
@@ -200,7 +200,7 @@ static void simulator_observe(struct simulator *sim, const struct world_effects 
             alarms_recovered(sim, seen->actor);
         FOR_HOOKS(sim, observed)
             on->observed(sim, seen);
-        if (effects->verdicts[i].breached == 0)
+        if (!properties_any(effects->verdicts[i].breached))
             continue;
         event.kind = HISTORY_BREACH;
         event.verdict = &effects->verdicts[i];
@@ -248,7 +248,7 @@ void simulator_apply(struct simulator *sim, struct action *action)
         return;
     }
     sim->totals.events++;
-    sim->totals.marks |= tape.marks;
+    marks_join(&sim->totals.marks.of_steps, tape.reached);
     sim->totals.fingerprint = history_fold(sim->totals.fingerprint, sim->now_ns, action, effects->digest);
     simulator_observe(sim, effects);
     if (sim->awaited != 0)
@@ -315,14 +315,14 @@ static void simulator_end(struct simulator *sim)
 {
     const struct world_effects *effects;
     if (simulator_quiet(sim)) {
-        sim->totals.pending = 0;
+        sim->totals.pending = PROPERTIES_NONE;
         world_judge_quiet(sim->world, &effects);
         simulator_observe(sim, effects);
     } else {
         reviews_end(sim);
     }
     uint64_t bytes;
-    sim->totals.rule_marks = oracle_marks(world_part(sim->world, shape_part_monitor(sim->shape), &bytes));
+    sim->totals.marks.of_rules = oracle_marks(world_part(sim->world, shape_part_monitor(sim->shape), &bytes));
     sim->totals.simulated_ns = sim->now_ns;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_END});
     sim->status = SIMULATOR_DONE;

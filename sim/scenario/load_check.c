@@ -7,22 +7,17 @@
 #include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
-static_assert(PROPERTY_COUNT <= 32, "each property needs a bit");
-
-static void property_read(struct loading *loading, const struct tree_node *node, uint32_t *properties)
+static void property_read(struct loading *loading, const struct tree_node *node, struct property_set *properties)
 {
     const char *text = bind_text(loading, node, "properties");
     if (!text)
         return;
+    properties_join(properties, properties_named(text));
+    if (properties_any(properties_named(text)))
+        return;
     struct nearest nearest = {.text = text};
-    for (unsigned property = 0; property < PROPERTY_COUNT; property++) {
-        const char *name = property_name((enum property)property);
-        if (g_str_equal(name, text)) {
-            *properties |= UINT32_C(1) << property;
-            return;
-        }
-        nearest_offer(&nearest, name);
-    }
+    for (enum property property = 0; property < PROPERTY_COUNT; property++)
+        nearest_offer(&nearest, property_name(property));
     g_autofree char *shown = problem_shown(text);
     if (nearest.best)
         problem_add(&loading->problems, node->at, "there is no property '%s', did you mean '%s'?", shown, nearest.best);
@@ -35,7 +30,7 @@ static void properties_read(struct loading *loading, const struct tree_node *nod
     bool all = node->kind == TREE_TEXT && g_str_equal(node->text, "all");
     if (all)
         return;
-    check->properties = 0;
+    check->properties = PROPERTIES_NONE;
     if (node->kind == TREE_LIST && node->items->len == 0)
         problem_add(&loading->problems, node->at, "'properties' must be 'all' or a list of properties");
     if (node->kind != TREE_LIST)

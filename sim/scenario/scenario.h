@@ -11,6 +11,7 @@
 #include "models/base/variate.h"
 #include "models/contract/contract.h"
 #include "models/detector/detector.h"
+#include "models/oracle/properties.h"
 
 enum model_kind { MODEL_BROKER, MODEL_JOURNAL }; /* the first rows of sim/world/models.c; further ones need no name */
 
@@ -464,7 +465,7 @@ struct scenario_check {
         ticks;                    /* per schedule */
     uint32_t disk_errors, corruptions;
     uint32_t faults, reorderings; /* per schedule, or CHECK_IN_ROUNDS */
-    uint32_t properties;          /* bits of enum property; all by default */
+    struct property_set properties; /* all by default */
     uint64_t states_max;
     bool reduced; /* fewer orders after the last fault */
     int64_t for_ns;

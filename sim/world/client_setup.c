@@ -239,7 +239,7 @@ void clients_limit_promises(struct world_shape *shape)
 {
     for (uint32_t client = 0; client < shape->client_count; client++)
         if (client_may_stay_away(shape, &shape->client[client]))
-            shape->oracle_queue[shape->client[client].queue].promised &= ~(1u << PROPERTY_DELIVERED);
+            properties_remove(&shape->oracle_queue[shape->client[client].queue].promised, PROPERTY_DELIVERED);
 }
 
 uint32_t clients_max_size(const struct scenario *scenario)

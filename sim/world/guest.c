@@ -29,19 +29,18 @@ uint32_t producer_filed_queue(const struct scenario *scenario, uint32_t group)
     return filed->count > 0 ? filed->queues[0] : SCENARIO_UNROUTABLE;
 }
 
-/* shape_promise() expects bits of enum guest_use in place of the promises. */
 static void uses_note(const struct world_shape *shape)
 {
     const struct guest *guest = shape->scenario->guest;
     struct guest_input input;
     for (uint32_t at = 0; at < guest->input_bytes;) {
         at += guest_input_read(guest->inputs + at, guest->input_bytes - at, &input);
-        uint32_t transient = (input.frame.message.flags & MESSAGE_PERSISTENT) == 0 ? GUEST_TRANSIENT : 0;
-        uint32_t auto_ack = (input.frame.flags & FRAME_AUTO_ACK) != 0 ? GUEST_AUTO_ACK : 0;
+        uint8_t transient = (input.frame.message.flags & MESSAGE_PERSISTENT) == 0 ? GUEST_TRANSIENT : 0;
+        uint8_t auto_ack = (input.frame.flags & FRAME_AUTO_ACK) != 0 ? GUEST_AUTO_ACK : 0;
         for (uint32_t i = 0; i < input.queue_count; i++)
-            shape->oracle_queue[input.queues[i]].promised |= GUEST_PUBLISHES | transient;
+            shape->oracle_queue[input.queues[i]].guest_uses |= GUEST_PUBLISHES | transient;
         if (input.kind == GUEST_CONSUME || input.kind == GUEST_GET)
-            shape->oracle_queue[input.frame.queue].promised |= GUEST_CONSUMES | auto_ack;
+            shape->oracle_queue[input.frame.queue].guest_uses |= GUEST_CONSUMES | auto_ack;
     }
 }
 

@@ -59,11 +59,10 @@ struct history_totals { /* kept by the scheduler */
     uint64_t heartbeats;
     uint64_t forced_stops;
     uint64_t exercised[PROPERTY_COUNT], breaches[PROPERTY_COUNT];
-    uint32_t violated; /* bits of enum property: broken where they are promised */
-    uint32_t pending;  /* ... obligations still open at the end of the run, too recent to judge */
+    struct property_set violated; /* broken where they are promised */
+    struct property_set pending;  /* obligations still open at the end of the run, too recent to judge */
     int64_t disturbed_ns; /* time at which the last fault began or ended */
-    uint64_t marks;           /* bits of enum mark (models/base/marks.h): rare situations that the run reached */
-    uint64_t rule_marks;      /* see oracle_marks() */
+    struct mark_set marks; /* rare situations that the run reached */
     struct digest fingerprint;
     int64_t simulated_ns;
 };

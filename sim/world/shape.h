@@ -82,7 +82,7 @@ struct world_shape {
     struct dead_routes dead_routes;
     uint16_t *producer_trail; /* the table of dead_routes, by actor; NULL: there are no dead letters */
     struct routes *routes; /* NULL: the scenario has neither exchanges nor dead letters */
-    uint32_t promised;   /* bits of enum property: promised for the nodes or for at least one queue */
+    struct property_set promised; /* for the nodes or for at least one queue */
     int64_t silence_ns;  /* scenario_silence_ns() */
     int64_t drift_tolerance_ppm; /* see shape_clocks.h */
     bool fails_disks;            /* a write or an fsync can fail */

@@ -198,16 +198,20 @@ static void in_sync_promise(struct world_shape *shape, uint32_t number, struct p
     queue->unclean = queue->fences && config->unclean;
     queue->hides = config->delivers_committed && config->confirm_after == CONFIRM_AFTER_ALL && !question.power_loss;
     question.early = 1;
-    queue->risks_early =
-        shape->scenario->queues[number].confirms_early && (oracle_promises(&question) & 1u << PROPERTY_DURABILITY) == 0;
+    queue->risks_early = shape->scenario->queues[number].confirms_early &&
+                         !properties_has(oracle_promises(&question), PROPERTY_DURABILITY);
     if (shape->oracle.audits && (queue->fences || config->lag_ns != 0)) {
         shape->oracle.timing |= TIMING_SETS | (shape_spared_ns(shape) > 0 ? TIMING_SESSIONS : 0);
-        queue->promised |= 1u << PROPERTY_DETECTION;
+        properties_join(&queue->promised, PROPERTIES(PROPERTY_DETECTION, PROPERTY_FETCHING));
+        if (config->lag_ns != 0)
+            properties_add(&queue->promised, PROPERTY_LAG_TIMEOUT);
+        if (queue->fences)
+            properties_join(&queue->promised, PROPERTIES(PROPERTY_FENCING, PROPERTY_HAND_OVER));
     }
     if (queue->fences && shape_may_restart(shape))
         shape->oracle.timing |= TIMING_BOOTS;
     if (shape_may_lag(shape, &shape->scenario->queues[number]))
-        queue->promised &= ~PROPERTIES_OF_LIVENESS;
+        properties_drop(&queue->promised, PROPERTIES_OF_LIVENESS);
 }
 
 static bool may_report_logs(const struct model *model)
@@ -235,8 +239,7 @@ static void topics_ask(const struct scenario *scenario, struct asked *asked)
     }
 }
 
-/* Fills in the question of each queue. The guest is the last group of producers, and its host has put its use of each
- * queue in the place of the promises. */
+/* Fills in the question of each queue. The guest is the last group of producers. */
 static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
 {
     const struct scenario *scenario = shape->scenario;
@@ -260,7 +263,7 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
         timeouts_ask(shape, &shape->queue[queue].rules, &ret_asked[queue].question);
         in_sync_ask(shape, queue, &ret_asked[queue].question);
         if (shape->oracle.guests)
-            asked_add_guest(&ret_asked[queue], shape->oracle_queue[queue].promised);
+            asked_add_guest(&ret_asked[queue], shape->oracle_queue[queue].guest_uses);
     }
     for (uint32_t i = 0; i + shape->oracle.guests < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
@@ -321,11 +324,11 @@ static bool elections_are_too_slow(const struct world_shape *shape)
 static struct oracle_queue queue_promise(const struct scenario_queue *scenario, const struct promise_question *question,
                                          bool restarts, bool slow_elections)
 {
-    uint32_t promised = oracle_promises(question);
+    struct property_set promised = oracle_promises(question);
     if (!restarts)
-        promised &= ~(1u << PROPERTY_SETTLED_STAYS_SETTLED);
+        properties_remove(&promised, PROPERTY_SETTLED_STAYS_SETTLED);
     if (elections_may_not_end(scenario) || (slow_elections && scenario->replication == REPLICATION_PASSIVE))
-        promised &= ~PROPERTIES_OF_LIVENESS;
+        properties_drop(&promised, PROPERTIES_OF_LIVENESS);
     return (struct oracle_queue){
         .promised = promised,
         .replicas = (uint16_t)(scenario->replication == REPLICATION_NONE ? 1u << scenario->first : scenario->replicas),
@@ -360,7 +363,7 @@ static bool answers_may_lapse(const struct scenario *scenario, uint32_t number, 
 
 static void queue_promise_rules(struct world_shape *shape, uint32_t number, const struct asked *asked)
 {
-    const uint32_t of_publishes = 1u << PROPERTY_FIFO | 1u << PROPERTY_ONE_ANSWER | 1u << PROPERTY_ANSWERED;
+    const struct property_set of_publishes = PROPERTIES(PROPERTY_FIFO, PROPERTY_ONE_ANSWER, PROPERTY_ANSWERED);
     const struct queue_rules *rules = &shape->queue[number].rules;
     struct oracle_queue *queue = &shape->oracle_queue[number];
     bool bounded = rules->has_max_length || rules->has_max_bytes;
@@ -371,22 +374,22 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
     queue->passes_on = rules->dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && (!bounded || queue->limited);
     queue->counts = (shape->oracle.audits ? rules->counted_requeues : 0) & 3u;
     if (answers_may_lapse(shape->scenario, number, &asked->question))
-        queue->promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
+        properties_drop(&queue->promised, PROPERTIES(PROPERTY_ANSWERED, PROPERTY_SERVES));
     if (asked->second_hand)
-        queue->promised &= ~of_publishes;
+        properties_drop(&queue->promised, of_publishes);
     bool lags = asked->question.crash && shape_checks(shape); /* a replica can reconnect only after the election */
     if (shape->queue[number].repeats_missed && (asked->question.suspicion || asked->question.power_loss || lags))
-        queue->promised &= ~(1u << PROPERTY_PREFETCH);
+        properties_remove(&queue->promised, PROPERTY_PREFETCH);
     if (shape->purpose == SHAPE_RUN)
-        queue->promised |= oracle_rule_promises(rules);
+        properties_join(&queue->promised, oracle_rule_promises(rules));
     bool loses_leader = asked->question.suspicion || asked->question.crash || asked->question.power_loss;
     if (shape->queue[number].continues && loses_leader)
-        queue->promised &= ~(1u << PROPERTY_PREFETCH | 1u << PROPERTY_CONSUMER_TIMEOUT | 1u << PROPERTY_ENQUEUED_ONCE |
-                             1u << PROPERTY_REDELIVERY_CAUSE);
+        properties_drop(&queue->promised, PROPERTIES(PROPERTY_PREFETCH, PROPERTY_CONSUMER_TIMEOUT,
+                                                     PROPERTY_ENQUEUED_ONCE, PROPERTY_REDELIVERY_CAUSE));
     if (shape->oracle.guests)
-        queue->promised &= ~PROPERTIES_OF_LIVENESS;
+        properties_drop(&queue->promised, PROPERTIES_OF_LIVENESS);
     if (rules->dead_letters != DEAD_LETTERS_NONE)
-        shape->oracle.promised |= 1u << PROPERTY_DEAD_LETTER;
+        properties_add(&shape->oracle.promised, PROPERTY_DEAD_LETTER);
     shape->oracle.rules |= rules_are_observed(rules) || asked->question.times_out || queue->falls_back;
 }
 
@@ -399,7 +402,7 @@ static void nodes_promise_rules(struct world_shape *shape)
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         shape->oracle.spare += shape->oracle.guests + (scenario->queues[queue].receives_letters ? producers : 0);
     if (scenario->has_alarms && shape->oracle.audits)
-        shape->oracle.promised |= 1u << PROPERTY_ALARM;
+        properties_add(&shape->oracle.promised, PROPERTY_ALARM);
     shape->oracle.rules |= scenario->has_alarms || shape->oracle.guests;
     shape->oracle.ledgers = shape->oracle.rules && shape->purpose == SHAPE_RUN;
 }
@@ -432,14 +435,15 @@ static bool client_lingers(const struct world_shape *shape, const struct client_
 }
 
 /* A model need not report logs. If it does, the oracle holds it to their properties all the same. */
-static uint32_t promises_to_test(const struct world_shape *shape)
+static struct property_set promises_to_test(const struct world_shape *shape)
 {
-    const uint32_t of_logs =
-        1u << PROPERTY_LOG_MATCHING | 1u << PROPERTY_LEADER_COMPLETENESS | 1u << PROPERTY_STATE_MACHINE;
-    uint32_t promised = shape->oracle.promised;
+    const struct property_set of_logs =
+        PROPERTIES(PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE);
+    struct property_set promised = shape->oracle.promised;
     for (uint32_t queue = 0; queue < scenario_queue_total(shape->scenario); queue++)
-        promised |= shape->oracle_queue[queue].promised;
-    return shape->model->facts.raft_logs || shape->model->facts.histories ? promised : promised & ~of_logs;
+        properties_join(&promised, shape->oracle_queue[queue].promised);
+    return shape->model->facts.raft_logs || shape->model->facts.histories ? promised
+                                                                          : properties_without(promised, of_logs);
 }
 
 void shape_promise(struct world_shape *shape)
@@ -461,7 +465,7 @@ void shape_promise(struct world_shape *shape)
         shape->oracle_queue[queue].forwards = shape->oracle.audits && scenario_forwards(scenario, queue);
         shape->oracle_queue[queue].keeps = scenario->keeps_clients;
         if (asked[queue].hasty)
-            shape->oracle_queue[queue].promised &= ~(1u << PROPERTY_ANSWERED | 1u << PROPERTY_SERVES);
+            properties_drop(&shape->oracle_queue[queue].promised, PROPERTIES(PROPERTY_ANSWERED, PROPERTY_SERVES));
         queue_promise_rules(shape, queue, &asked[queue]);
         in_sync_promise(shape, queue, *question);
         if (scenario_role(scenario, queue) != TOPIC_NONE)
@@ -474,21 +478,23 @@ void shape_promise(struct world_shape *shape)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         confirms |= scenario->producers[i].confirms;
     if (confirms)
-        shape->oracle.promised |= 1u << PROPERTY_ROUTING;
+        properties_add(&shape->oracle.promised, PROPERTY_ROUTING);
     shape->oracle.damages = shape_disks_may(shape, FAULT_DAMAGES_DISK);
     shape->fails_disks = shape_disks_may(shape, FAULT_FAILS_DISK);
     if (restarts)
-        shape->oracle.promised |= 1u << PROPERTY_RECOVERY;
+        properties_add(&shape->oracle.promised, PROPERTY_RECOVERY);
     if (stored && shape->model->log_slack_bytes != NULL)
-        shape->oracle.promised |= 1u << PROPERTY_BOUNDED_DISK;
+        properties_add(&shape->oracle.promised, PROPERTY_BOUNDED_DISK);
     if (detectors_are_judged(shape, true))
-        shape->oracle.promised |= 1u << PROPERTY_DETECTION;
+        properties_add(&shape->oracle.promised, PROPERTY_DETECTION);
     shape->oracle.tracks_log = shape_may_crash(shape, true) || shape->oracle.damages;
     shape->recovery_ns = simulated ? shape_drifted_recovery_ns(shape, shape_recovery_ns(shape)) : NS_NEVER;
     for (uint32_t client = 0; client < shape->client_count; client++) {
         if (client_lingers(shape, &shape->client[client]))
             shape->oracle_client[client].lingers = 1;
         bool fills = simulated && shape_fills_socket(shape, shape->node_count + client);
+        if (fills)
+            properties_add(&shape->oracle.promised, PROPERTY_SOCKET_TIMEOUT);
         if ((fills || client_repeats_errors(&shape->client[client])) && !shape->oracle.guests)
             shape->oracle.timing |= TIMING_RETRIES;
     }

@@ -12,8 +12,6 @@
 #define GROUP_DELAYS_NS (9 * NS_PER_S) /* an empty group waits for further members */
 #define HEARTBEAT_STEPS 4              /* two frames, and a step at each end */
 
-#define BIT(name) (1U << PROPERTY_##name)
-
 /* ---- configurations ---- */
 
 static int64_t run_end_ns(const struct scenario *scenario)
@@ -159,7 +157,8 @@ static bool history_is_stable(const struct world_shape *shape, uint32_t queue, s
     bool passive = question.replication == REPLICATION_PASSIVE;
     question.producers = question.confirms = question.persistent = 1;
     question.auto_ack = question.early = question.outvotes = 0;
-    return (oracle_promises(&question) & BIT(DURABILITY)) != 0 && !shape_disks_may(shape, FAULT_DAMAGES_DISK) &&
+    return properties_has(oracle_promises(&question), PROPERTY_DURABILITY) &&
+           !shape_disks_may(shape, FAULT_DAMAGES_DISK) &&
            (passive ? shape->oracle_queue[queue].hides || !fails_over : !question.power_loss);
 }
 
@@ -169,29 +168,32 @@ void topic_promise(struct world_shape *shape, uint32_t number, const struct prom
     struct oracle_queue *queue = &shape->oracle_queue[number];
     bool faults = question->crash || question->power_loss || question->suspicion || question->disconnect;
     bool timed = shape->purpose == SHAPE_RUN && !clocks_fail(shape->scenario);
-    queue->promised &= ~(BIT(REDELIVERED) | BIT(PREFETCH) | PROPERTIES_OF_OFFSETS);
+    properties_drop(&queue->promised,
+                    properties_or(PROPERTIES(PROPERTY_REDELIVERED, PROPERTY_PREFETCH), PROPERTIES_OF_OFFSETS));
     queue->consumers = queue->auto_ack = 0;
     if (history_is_stable(shape, number, *question))
-        queue->promised |= PROPERTIES_OF_OFFSETS;
+        properties_join(&queue->promised, PROPERTIES_OF_OFFSETS);
     if (topic->role == TOPIC_GROUP) {
-        queue->promised |= timed ? BIT(CONSUMER_TIMEOUT) : 0;
+        if (timed)
+            properties_add(&queue->promised, PROPERTY_CONSUMER_TIMEOUT);
         return;
     }
     if (!question->producers || question->consumers == 0)
-        queue->promised &= ~PROPERTIES_OF_OFFSETS;
+        properties_drop(&queue->promised, PROPERTIES_OF_OFFSETS);
     else
-        queue->promised |= BIT(PREFETCH);
+        properties_add(&queue->promised, PROPERTY_PREFETCH);
     if (question->replication == REPLICATION_NONE && (question->crash || question->power_loss) &&
         !history_is_stable(shape, number, *question)) {
         shape->counts_crashes = true;
-        queue->promised |= BIT(LOG_MATCHING);
+        properties_add(&queue->promised, PROPERTY_LOG_MATCHING);
     }
     queue->risks_repeated = faults && question->reorders;
     if ((queue->risks_repeated && !question->idempotent) || topic->retention.check_ns != 0)
-        queue->promised &= ~BIT(FIFO);
-    if (timed && question->producers)
-        queue->promised |=
-            (topic->retention.time_ns != 0 ? BIT(TTL) : 0) | (topic->retention.bytes != 0 ? BIT(MAX_LENGTH) : 0);
+        properties_remove(&queue->promised, PROPERTY_FIFO);
+    if (timed && question->producers && topic->retention.time_ns != 0)
+        properties_add(&queue->promised, PROPERTY_TTL);
+    if (timed && question->producers && topic->retention.bytes != 0)
+        properties_add(&queue->promised, PROPERTY_MAX_LENGTH);
 }
 
 /* A member whose heartbeats or polls take too long without a fault can keep its group rebalancing for ever. */
@@ -215,20 +217,25 @@ static int64_t member_patience_ns(const struct world_shape *shape, const struct 
     return ns;
 }
 
-static uint32_t member_denies(struct world_shape *shape, uint32_t client, uint32_t of_group)
+static struct property_set member_denies(struct world_shape *shape, uint32_t client, struct property_set of_group)
 {
     const struct client_config *config = &shape->client[client];
-    bool stable = (shape->oracle_queue[config->queue].promised & of_group & BIT(REDELIVERY_CAUSE)) != 0;
-    uint32_t denied = stable ? 0 : PROPERTIES_OF_OFFSETS;
-    if (member_is_hasty(shape, &config->member) || !(of_group & BIT(SERVES)))
-        denied |= BIT(DELIVERED);
+    bool stable = properties_has(shape->oracle_queue[config->queue].promised, PROPERTY_REDELIVERY_CAUSE) &&
+                  properties_has(of_group, PROPERTY_REDELIVERY_CAUSE);
+    struct property_set denied = stable ? PROPERTIES_NONE : PROPERTIES_OF_OFFSETS;
+    if (member_is_hasty(shape, &config->member) || !properties_has(of_group, PROPERTY_SERVES))
+        properties_add(&denied, PROPERTY_DELIVERED);
     if (config->member.begins_at_end && shape->queue[config->queue].topic.groups > 1)
-        denied |= BIT(FIFO); /* it can skip ahead of the others */
+        properties_add(&denied, PROPERTY_FIFO); /* it can skip ahead of the others */
     return denied;
 }
 
 void topics_finish_promises(struct world_shape *shape)
 {
+    const struct property_set of_replicas =
+        properties_or(property_covers(PROPERTY_DETECTION),
+                      PROPERTIES(PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS, PROPERTY_LOG_MATCHING,
+                                 PROPERTY_REPLICAS_AGREE, PROPERTY_REDUNDANCY_RETURNS, PROPERTY_CONSUMER_TIMEOUT));
     const struct scenario *scenario = shape->scenario;
     for (uint32_t client = 0; client < shape->client_count; client++) {
         const struct client_config *config = &shape->client[client];
@@ -236,11 +243,12 @@ void topics_finish_promises(struct world_shape *shape)
             continue;
         uint16_t group = topic_group_queue(&shape->queue[config->queue].topic, config->member.group);
         int64_t *patience_ns = &shape->queue[group].topic.patience_ns;
-        uint32_t denied = member_denies(shape, client, shape->oracle_queue[group].promised);
+        struct property_set denied = member_denies(shape, client, shape->oracle_queue[group].promised);
         if (member_patience_ns(shape, config) > *patience_ns)
             *patience_ns = member_patience_ns(shape, config);
-        for (uint32_t partition = 0; denied != 0 && partition < config->member.partitions; partition++)
-            shape->oracle_queue[scenario_partition(scenario, config->queue, partition)].promised &= ~denied;
+        for (uint32_t partition = 0; properties_any(denied) && partition < config->member.partitions; partition++)
+            properties_drop(&shape->oracle_queue[scenario_partition(scenario, config->queue, partition)].promised,
+                            denied);
     }
     for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
         struct topic_config *topic = &shape->queue[queue].topic;
@@ -251,8 +259,6 @@ void topics_finish_promises(struct world_shape *shape)
         if (topic->role == TOPIC_PARTITION)
             topic->patience_ns = shape->recovery_ns;
         if (topic->role == TOPIC_GROUP) /* it has neither producers nor messages */
-            shape->oracle_queue[queue].promised &= BIT(SINGLE_LEADER) | BIT(LEADER_RETURNS) | BIT(LOG_MATCHING) |
-                                                   BIT(REPLICAS_AGREE) | BIT(REDUNDANCY_RETURNS) |
-                                                   BIT(CONSUMER_TIMEOUT) | BIT(DETECTION);
+            shape->oracle_queue[queue].promised = properties_and(shape->oracle_queue[queue].promised, of_replicas);
     }
 }

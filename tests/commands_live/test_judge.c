@@ -8,6 +8,7 @@
 #include "commands/brokers/live/broker.h"
 #include "commands/brokers/live/judge.h"
 #include "commands/brokers/live/tally.h"
+#include "tests/support/assert_properties.h"
 
 enum { NODE, PRODUCER, CONSUMER };
 
@@ -63,12 +64,12 @@ static void consumed(uint64_t sequence, uint64_t tag, uint8_t flags)
 }
 
 /* Ends the run with the first `kept` messages in the queue. */
-static uint32_t violated(uint64_t kept)
+static struct property_set violated(uint64_t kept)
 {
     live_log_add(history, &(struct history_event){.time_ns = NS_PER_S, .kind = HISTORY_PHASE, .value = PHASE_END});
     for (uint64_t sequence = 1; sequence <= kept; sequence++)
         sees(NODE, OBSERVE_RECOVERED, sequence, 0, 0);
-    judged = live_judge(shape, history, 0);
+    judged = live_judge(shape, history, (bool[PROPERTY_COUNT]){0});
     return judged.totals.violated;
 }
 
@@ -83,7 +84,7 @@ static void a_correct_broker_is_judged_only_from_outside(G_GNUC_UNUSED void **st
     history->count++; /* a killed writer */
     for (uint64_t i = 1; i <= 3; i++)
         consumed(i, i, 0);
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_int_equal(judged.totals.exercised[PROPERTY_DURABILITY], 3);
     assert_int_equal(judged.totals.exercised[PROPERTY_DELIVERED], 1);
     assert_int_equal(judged.totals.exercised[PROPERTY_RECOVERY], 0);
@@ -94,7 +95,7 @@ static void a_correct_broker_is_judged_only_from_outside(G_GNUC_UNUSED void **st
 static void a_message_is_lost_only_if_the_queue_has_not_kept_it(G_GNUC_UNUSED void **state)
 {
     confirmed(3);
-    assert_int_equal(violated(2), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(2), PROPERTIES(PROPERTY_DURABILITY));
     assert_true(measure("messages.lost") == 1 && measure("messages.kept") == 2);
     assert_int_equal(judged.totals.exercised[PROPERTY_DELIVERED], 0);
 }
@@ -103,7 +104,7 @@ static void losses_are_unknown_if_the_queue_could_not_be_read(G_GNUC_UNUSED void
 {
     confirmed(3);
     history->uncounted = true;
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_true(isnan(measure("messages.lost")) && judged.measures->lost_from[0] == 0);
 }
 
@@ -133,7 +134,7 @@ static bool doubtful(bool shaken)
 static void a_message_that_the_witness_lacks_is_lost_or_after_a_fault_unknown(G_GNUC_UNUSED void **state)
 {
     one_expires("ttl: 1ms");
-    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_DURABILITY));
     assert_true(measure("messages.expired") == 1 && measure("messages.lost") == 1);
     assert_true(doubtful(true) && !doubtful(false));
 }
@@ -150,8 +151,8 @@ static void a_removed_message_waits_only_until_a_later_one_is_delivered(G_GNUC_U
     live_log_add(history, &(struct history_event){.time_ns = 20 * NS_PER_S, .kind = HISTORY_PHASE, .value = PHASE_END});
     sees(NODE, OBSERVE_DIED, 2, 0, REMOVAL_OVERFLOW);
     sees(NODE, OBSERVE_DIED, 1, 0, REMOVAL_OVERFLOW);
-    judged = live_judge(shape, history, 0);
-    assert_int_equal(judged.totals.violated, 0);
+    judged = live_judge(shape, history, (bool[PROPERTY_COUNT]){0});
+    assert_no_properties(judged.totals.violated);
     assert_true(measure("messages.expired") == 2 && measure("outage.delivery.total") == 0);
 }
 
@@ -159,7 +160,7 @@ static void a_dead_letter_that_its_target_lacks_is_lost(G_GNUC_UNUSED void **sta
 {
     one_expires("ttl: 1ms, dead-letter: {queue: other, strategy: at-least-once}");
     sees(NODE, OBSERVE_RECOVERED, 2, 0, 0);
-    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_DURABILITY));
     assert_true(measure("messages.dead_letters_lost") == 1 && !doubtful(true));
 }
 
@@ -168,7 +169,7 @@ static void a_requeued_message_must_return(G_GNUC_UNUSED void **state)
     confirmed(1);
     sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
     sees(CONSUMER, OBSERVE_ACKED, 1, 1, FRAME_NEGATIVE | FRAME_REQUEUE);
-    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_DURABILITY));
 }
 
 static void refused_and_exhausted_messages_are_not_lost(G_GNUC_UNUSED void **state)
@@ -178,7 +179,7 @@ static void refused_and_exhausted_messages_are_not_lost(G_GNUC_UNUSED void **sta
     sees(CONSUMER, OBSERVE_ACKED, 1, 1, FRAME_NEGATIVE);
     sees(CONSUMER, OBSERVE_DELIVERED, 2, 2, 0);
     sees(CONSUMER, OBSERVE_DELIVERED, 2, 3, FRAME_REDELIVERED);
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_true(measure("messages.exhausted") == 1 && judged.measures->lost_from[0] == 0);
 }
 
@@ -186,7 +187,7 @@ static void a_first_delivery_with_the_flag_proves_an_unseen_one(G_GNUC_UNUSED vo
 {
     confirmed(1);
     sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, FRAME_REDELIVERED);
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_true(measure("messages.exhausted") == 1 && judged.undecided == 0);
 }
 
@@ -202,7 +203,7 @@ static void two_incidents(uint64_t missing)
 static void messages_that_unseen_deliveries_can_exhaust_are_undecided(G_GNUC_UNUSED void **state)
 {
     two_incidents(2);
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_int_equal(judged.undecided, 2);
     assert_int_equal(judged.totals.exercised[PROPERTY_DURABILITY], 0);
     assert_true(measure("messages.lost") == 0 && judged.measures->lost_from[0] == 0);
@@ -211,7 +212,7 @@ static void messages_that_unseen_deliveries_can_exhaust_are_undecided(G_GNUC_UNU
 static void unseen_deliveries_explain_no_more_than_the_prefetch(G_GNUC_UNUSED void **state)
 {
     two_incidents(3);
-    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_DURABILITY));
     assert_int_equal(judged.undecided, 0);
 }
 
@@ -220,14 +221,14 @@ static void one_incident_fails_a_message_only_once(G_GNUC_UNUSED void **state)
     confirmed(1);
     sees(CONSUMER, OBSERVE_LOST, 0, 0, 0);
     sees(PRODUCER, OBSERVE_LOST, 0, 0, 0);
-    assert_int_equal(violated(0), 1u << PROPERTY_DURABILITY);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_DURABILITY));
 }
 
 static void the_end_of_the_run_fails_the_deliveries_of_a_busy_consumer(G_GNUC_UNUSED void **state)
 {
     confirmed(1);
     sees(CONSUMER, OBSERVE_DELIVERED, 1, 1, 0);
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_int_equal(judged.undecided, 1);
 }
 
@@ -238,7 +239,7 @@ static void a_poison_message_is_exhausted_although_a_stream_lists_it(G_GNUC_UNUS
         sees(CONSUMER, OBSERVE_DELIVERED, 1, tag, FRAME_REDELIVERED);
         sees(CONSUMER, OBSERVE_ACKED, 1, tag, FRAME_NEGATIVE | FRAME_REQUEUE);
     }
-    assert_int_equal(violated(1), 0);
+    assert_no_properties(violated(1));
     assert_true(measure("messages.exhausted") == 1);
 }
 
@@ -246,7 +247,7 @@ static void a_message_that_was_never_published_is_a_phantom(G_GNUC_UNUSED void *
 {
     confirmed(1);
     consumed(2, 1, 0);
-    assert_int_equal(violated(1), 1u << PROPERTY_NO_PHANTOM);
+    assert_properties(violated(1), PROPERTIES(PROPERTY_NO_PHANTOM));
 }
 
 static void overtaking_breaks_the_order(G_GNUC_UNUSED void **state)
@@ -254,14 +255,14 @@ static void overtaking_breaks_the_order(G_GNUC_UNUSED void **state)
     confirmed(2);
     consumed(2, 1, 0);
     consumed(1, 2, 0);
-    assert_int_equal(violated(0), 1u << PROPERTY_FIFO);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_FIFO));
 }
 
 static void a_second_answer_is_one_too_many(G_GNUC_UNUSED void **state)
 {
     confirmed(1);
     sees(PRODUCER, OBSERVE_ANSWER, 0, 1, 0);
-    assert_int_equal(violated(1), 1u << PROPERTY_ONE_ANSWER);
+    assert_properties(violated(1), PROPERTIES(PROPERTY_ONE_ANSWER));
 }
 
 static void the_third_held_message_exceeds_the_prefetch(G_GNUC_UNUSED void **state)
@@ -269,7 +270,7 @@ static void the_third_held_message_exceeds_the_prefetch(G_GNUC_UNUSED void **sta
     confirmed(3);
     for (uint64_t i = 1; i <= 3; i++)
         sees(CONSUMER, OBSERVE_DELIVERED, i, i, 0);
-    assert_int_equal(violated(3), 1u << PROPERTY_PREFETCH);
+    assert_properties(violated(3), PROPERTIES(PROPERTY_PREFETCH));
     assert_int_equal(judged.totals.breaches[PROPERTY_PREFETCH], 1);
 }
 
@@ -279,7 +280,7 @@ static void each_publish_permits_one_delivery_without_the_flag(G_GNUC_UNUSED voi
     sees(PRODUCER, OBSERVE_SENT, 1, 2, 0);
     for (uint64_t tag = 1; tag <= 3; tag++)
         consumed(1, tag, 0);
-    assert_int_equal(violated(0), 1u << PROPERTY_REDELIVERED);
+    assert_properties(violated(0), PROPERTIES(PROPERTY_REDELIVERED));
     assert_int_equal(judged.totals.breaches[PROPERTY_NO_DUPLICATE], 2);
     assert_int_equal(judged.totals.breaches[PROPERTY_REDELIVERED], 1);
 }
@@ -308,7 +309,7 @@ static void each_link_of_an_active_queue_has_its_own_tags(G_GNUC_UNUSED void **s
         seen.connection = (uint16_t)(2 * (i % NODES));
         live_log_add(history, &(struct history_event){.observation = &seen});
     }
-    assert_int_equal(violated(0), 0);
+    assert_no_properties(violated(0));
     assert_int_equal(judged.totals.exercised[PROPERTY_ONE_ANSWER], NODES);
     assert_int_equal(judged.totals.breaches[PROPERTY_ONE_ANSWER], 0);
 }

@@ -29,7 +29,7 @@ static void only_the_step_that_reaches_the_forwarding_limit_has_its_mark(void **
     cluster_open(cluster, 1, 0);
     assert_int_equal(marks_of_publish(cluster, 1), 0);
     assert_int_equal(marks_of_publish(cluster, 2), UINT64_C(1) << MARK_PUBLISHER_STOPPED);
-    assert_int_equal(cluster->node[1].node->marks, 0);
+    assert_int_equal(cluster->node[1].node->marks.words[0], 0);
     assert_int_equal(marks_of_publish(cluster, 3), 0);
     cluster_free(cluster);
 }

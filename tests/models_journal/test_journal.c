@@ -1,5 +1,6 @@
 /* A replicated journal in a small world: which lines its nodes have, and when a line is confirmed. */
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 enum { N1, N2, N3 };
 
@@ -58,7 +59,7 @@ static void expect_lines(const struct small_world *small, uint64_t lines)
 {
     for (uint32_t node = 0; node < small->shape->node_count; node++)
         assert_int_equal(lines_on(small, node), lines);
-    assert_int_equal(small->breached, 0);
+    assert_no_properties(small->breached);
 }
 
 static void one_node_leads_itself(void **state)

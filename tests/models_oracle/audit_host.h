@@ -38,9 +38,9 @@ static inline struct oracle_host *audit_prepare(void)
     struct oracle_host *host = cluster_prepare(CONFIRM_AFTER_MAJORITY);
     host->config.groups = 0;
     host->config.histories = host->config.audits = 1;
-    host->queues[ORDERS].promised = PROPERTIES_OF_LIVENESS | BIT(PROPERTY_REDELIVERY_CAUSE) |
-                                    BIT(PROPERTY_ENQUEUED_ONCE) | BIT(PROPERTY_SINGLE_LEADER) |
-                                    BIT(PROPERTY_REPLICAS_AGREE);
+    host->queues[ORDERS].promised =
+        properties_or(PROPERTIES_OF_LIVENESS, PROPERTIES(PROPERTY_REDELIVERY_CAUSE, PROPERTY_ENQUEUED_ONCE,
+                                                         PROPERTY_SINGLE_LEADER, PROPERTY_REPLICAS_AGREE));
     return host;
 }
 

@@ -16,7 +16,7 @@ static inline uint16_t node_set(const int *nodes, size_t count)
 
 static inline struct oracle_host *cluster_prepare(enum confirm_after confirm_after)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->config.groups = confirm_after == CONFIRM_AFTER_MAJORITY;
     host->queues[ORDERS] = (struct oracle_queue){
         .replicas = SET(N1, N2, N3),

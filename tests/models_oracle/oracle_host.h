@@ -16,11 +16,11 @@
 
 #include "models/base/host.h"
 #include "models/oracle/oracle.h"
+#include "tests/support/assert_properties.h"
 
 enum { N1, N2, N3, WEB, APP, WORKER, HELPER, STRAY, ACTORS, NODES = WEB };
 enum { KIND_PRODUCER, KIND_CONSUMER };
 enum { ORDERS, LOGS, QUEUES };
-#define BIT(property) (1u << (property))
 
 struct oracle_host {
     struct oracle_config config;
@@ -29,7 +29,7 @@ struct oracle_host {
     uint64_t block_bytes;
     struct oracle *oracle;
     struct verdict verdict;              /* of the last observation */
-    uint32_t breached_before, exercised; /* bits of enum property: broken before the last observation; tested so far */
+    struct property_set breached_before, exercised; /* broken before the last observation; tested so far */
     bool full;
     /* with config.rules */
     struct queue_config settings[QUEUES];
@@ -50,7 +50,7 @@ static inline struct oracle_client *host_client(struct oracle_host *host, unsign
 }
 
 /* For tests that change the configuration before the first observation. `promised` applies to all queues and nodes. */
-static inline struct oracle_host *host_prepare(uint32_t promised)
+static inline struct oracle_host *host_prepare(struct property_set promised)
 {
     struct oracle_host *host = calloc(1, sizeof *host);
     host->config = (struct oracle_config){
@@ -81,7 +81,7 @@ static inline void host_bind(struct oracle_host *host)
 
 static inline struct oracle_host *host_new(void)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_open_session(host, 1000);
     return host;
 }
@@ -94,12 +94,12 @@ static inline void host_free(struct oracle_host *host)
 
 static inline void host_observe(struct oracle_host *host, struct observation seen)
 {
-    host->breached_before |= host->verdict.breached;
+    properties_join(&host->breached_before, host->verdict.breached);
     host->full = host->config.rules ? !oracle_step_ruled(host->oracle, &host->circumstances, &seen, &host->verdict)
                                     : !oracle_step(host->oracle, &seen, &host->verdict);
     if (host->config.timing)
         oracle_step_timing(host->oracle, &host->circumstances, &seen, &host->verdict);
-    host->exercised |= host->verdict.exercised;
+    properties_join(&host->exercised, host->verdict.exercised);
 }
 
 static inline struct message host_message(uint32_t producer, uint64_t sequence)
@@ -253,20 +253,20 @@ static inline void see_quiet(struct oracle_host *host)
 
 static inline void expect_no_breach(const struct oracle_host *host)
 {
-    assert_int_equal(host->breached_before | host->verdict.breached, 0);
+    assert_no_properties(properties_or(host->breached_before, host->verdict.breached));
 }
 
 /* No property is broken, and this one was tested. */
 static inline void expect_held(const struct oracle_host *host, enum property property)
 {
     expect_no_breach(host);
-    assert_true(host->exercised >> property & 1);
+    assert_true(properties_has(host->exercised, property));
 }
 
 static inline void expect_untested(const struct oracle_host *host, enum property property)
 {
     expect_no_breach(host);
-    assert_false(host->exercised >> property & 1);
+    assert_false(properties_has(host->exercised, property));
 }
 
 /* The last observation broke this property `breaches` times, first with the message with this sequence number (0: no
@@ -274,9 +274,9 @@ static inline void expect_untested(const struct oracle_host *host, enum property
 static inline void expect_breach(const struct oracle_host *host, enum property property, uint32_t breaches,
                                  uint64_t sequence)
 {
-    assert_int_equal(host->breached_before, 0);
-    assert_int_equal(host->verdict.breached, BIT(property));
-    assert_true(host->verdict.exercised >> property & 1);
+    assert_no_properties(host->breached_before);
+    assert_properties(host->verdict.breached, PROPERTIES(property));
+    assert_true(properties_has(host->verdict.exercised, property));
     assert_int_equal(host->verdict.breaches, breaches);
     assert_int_equal(host->verdict.message.sequence, sequence);
 }

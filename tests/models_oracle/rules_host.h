@@ -10,10 +10,11 @@ static inline struct oracle_host *rules_prepare(struct queue_rules rules)
 {
     static const struct dead_turn turns[] = {{1, ORDERS, 0, 0, LOGS, 2}, {1, ORDERS, 1, 0, ORDERS, 1}};
     static const uint16_t trails[ACTORS] = {[WEB] = 1};
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_ALARM));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_ALARM));
     host->config.rules = host->config.ledgers = host->config.audits = 1;
     host->config.spare = 4;
-    host->queues[ORDERS].promised = host->queues[LOGS].promised = BIT(PROPERTY_SERVES) | PROPERTIES_OF_RULES;
+    host->queues[ORDERS].promised = host->queues[LOGS].promised =
+        properties_or(PROPERTIES(PROPERTY_SERVES), PROPERTIES_OF_RULES);
     host->queues[ORDERS].passes_on = rules.dead_letters == DEAD_LETTERS_AT_LEAST_ONCE;
     host->queues[ORDERS].consumers = 0;
     host->settings[ORDERS].rules = rules;
@@ -38,7 +39,7 @@ static inline void time_passes(struct oracle_host *host, int64_t ms)
 /* One review each second, until one finds a breach. */
 static inline void see_seconds(struct oracle_host *host, unsigned count)
 {
-    for (unsigned i = 0; i < count && host->verdict.breached == 0; i++) {
+    for (unsigned i = 0; i < count && !properties_any(host->verdict.breached); i++) {
         time_passes(host, 1000);
         host_observe(host, (struct observation){.kind = OBSERVE_REVIEW, .position = ALL});
     }

@@ -151,7 +151,7 @@ static void publishes_on_a_lost_connection_need_no_answer(void **state)
 static void a_publish_without_a_queue_must_be_answered_once_all_nodes_work(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->queue = QUEUES;
     host_open_session(host, 10);
     see_opened(host, WEB, 0);
@@ -168,7 +168,7 @@ static void a_publish_without_a_queue_must_be_answered_once_all_nodes_work(void 
 static void a_producer_without_confirms_needs_no_answers(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->confirms = 0;
     host_open_session(host, 10);
     see_opened(host, WEB, 0);
@@ -300,7 +300,7 @@ static void an_unconfirmed_message_need_not_be_delivered(void **state)
 static void a_queue_without_consumers_delivers_nothing(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->queues[ORDERS].consumers = 0;
     host_open_session(host, 10);
     see_confirmed(host, 1, 64);
@@ -324,11 +324,11 @@ static void a_queue_whose_node_is_down_or_refuses_need_not_work(void **state)
     see_recovered(host, 1, 64);
     see_recovery_done(host, 64, REFUSE_CORRUPT); /* which breaks `recovery` */
     see_quiet(host);
-    assert_int_equal(host->verdict.exercised, 0);
+    assert_no_properties(host->verdict.exercised);
     see_crashed(host, 64);
     see_started(host);
     see_quiet(host);
-    assert_int_equal(host->verdict.breached, 1u << PROPERTY_DELIVERED | 1u << PROPERTY_ANSWERED);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_DELIVERED, PROPERTY_ANSWERED));
     host_free(host);
 }
 

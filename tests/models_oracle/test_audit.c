@@ -67,14 +67,14 @@ static void n3_elected(struct oracle_host *host)
 
 typedef void (*happening)(struct oracle_host *host);
 
-static uint32_t broken_by_a_redelivery_after(happening first, happening second)
+static struct property_set broken_by_a_redelivery_after(happening first, happening second)
 {
     struct oracle_host *host = worker_holds_a_message(audit_prepare());
     first(host);
     second(host);
     expect_held(host, PROPERTY_REDELIVERY_CAUSE);
     see_handed(host, HELPER, 1);
-    uint32_t broken = host->verdict.breached;
+    struct property_set broken = host->verdict.breached;
     host_free(host);
     return broken;
 }
@@ -82,28 +82,29 @@ static uint32_t broken_by_a_redelivery_after(happening first, happening second)
 static void each_permitted_cause_allows_a_redelivery(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_redelivery_after(requeued, nothing), 0);
-    assert_int_equal(broken_by_a_redelivery_after(disconnected, nothing), 0);
-    assert_int_equal(broken_by_a_redelivery_after(acknowledged, node_crashed), 0);
-    assert_int_equal(broken_by_a_redelivery_after(node_cut_off, nothing), 0);
-    assert_int_equal(broken_by_a_redelivery_after(published_again, nothing), 0);
+    assert_no_properties(broken_by_a_redelivery_after(requeued, nothing));
+    assert_no_properties(broken_by_a_redelivery_after(disconnected, nothing));
+    assert_no_properties(broken_by_a_redelivery_after(acknowledged, node_crashed));
+    assert_no_properties(broken_by_a_redelivery_after(node_cut_off, nothing));
+    assert_no_properties(broken_by_a_redelivery_after(published_again, nothing));
 }
 
 static void a_held_or_settled_message_is_not_delivered_again(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_redelivery_after(nothing, nothing), BIT(PROPERTY_REDELIVERY_CAUSE));
-    assert_int_equal(broken_by_a_redelivery_after(rejected, nothing), BIT(PROPERTY_REDELIVERY_CAUSE));
-    assert_int_equal(broken_by_a_redelivery_after(acknowledged, disconnected), BIT(PROPERTY_REDELIVERY_CAUSE));
-    assert_int_equal(broken_by_a_redelivery_after(settled_without_n3, nothing), BIT(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(nothing, nothing), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(rejected, nothing), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(acknowledged, disconnected), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(settled_without_n3, nothing), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
 }
 
 static void an_election_alone_is_no_cause(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_redelivery_after(nothing, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
-    assert_int_equal(broken_by_a_redelivery_after(acknowledged, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
-    assert_int_equal(broken_by_a_redelivery_after(settled_without_n3, n3_elected), BIT(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(nothing, n3_elected), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(acknowledged, n3_elected), PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
+    assert_properties(broken_by_a_redelivery_after(settled_without_n3, n3_elected),
+                      PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
 }
 
 static void a_cause_allows_one_redelivery(void **state)
@@ -117,13 +118,13 @@ static void a_cause_allows_one_redelivery(void **state)
     host_free(host);
 }
 
-static uint32_t broken_by_a_count_after(happening cause, uint32_t failures)
+static struct property_set broken_by_a_count_after(happening cause, uint32_t failures)
 {
     struct oracle_host *host = audit_prepare();
-    host->queues[ORDERS].promised |= BIT(PROPERTY_DELIVERY_LIMIT);
+    properties_join(&host->queues[ORDERS].promised, PROPERTIES(PROPERTY_DELIVERY_LIMIT));
     cause(worker_holds_a_message(host));
     see_handed_failed(host, HELPER, 1, failures);
-    uint32_t broken = host->verdict.breached;
+    struct property_set broken = host->verdict.breached;
     host_free(host);
     return broken;
 }
@@ -131,11 +132,11 @@ static uint32_t broken_by_a_count_after(happening cause, uint32_t failures)
 static void exactly_the_failed_deliveries_count_towards_the_limit(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_count_after(requeued, 1), 0);
-    assert_int_equal(broken_by_a_count_after(requeued, 0), BIT(PROPERTY_DELIVERY_LIMIT));
-    assert_int_equal(broken_by_a_count_after(disconnected, 0), BIT(PROPERTY_DELIVERY_LIMIT));
-    assert_int_equal(broken_by_a_count_after(node_cut_off, 0), 0);
-    assert_int_equal(broken_by_a_count_after(node_cut_off, 1), BIT(PROPERTY_DELIVERY_LIMIT));
+    assert_no_properties(broken_by_a_count_after(requeued, 1));
+    assert_properties(broken_by_a_count_after(requeued, 0), PROPERTIES(PROPERTY_DELIVERY_LIMIT));
+    assert_properties(broken_by_a_count_after(disconnected, 0), PROPERTIES(PROPERTY_DELIVERY_LIMIT));
+    assert_no_properties(broken_by_a_count_after(node_cut_off, 0));
+    assert_properties(broken_by_a_count_after(node_cut_off, 1), PROPERTIES(PROPERTY_DELIVERY_LIMIT));
 }
 
 static void consumer_of_the_leader_lost(struct oracle_host *host)
@@ -148,7 +149,7 @@ static void consumer_of_the_leader_lost(struct oracle_host *host)
 static void a_delivery_can_fail_while_it_waits_for_its_commit(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_count_after(consumer_of_the_leader_lost, 1), 0);
+    assert_no_properties(broken_by_a_count_after(consumer_of_the_leader_lost, 1));
 }
 
 static void only_a_repeated_publish_enters_twice(void **state)
@@ -247,9 +248,9 @@ static void a_torn_end_that_stays_in_the_log_breaks_recovery(void **state)
 static void a_verdict_tells_a_violation_from_a_permitted_loss(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_bind(host);
-    host->queues[LOGS].promised = BIT(PROPERTY_DURABILITY);
+    host->queues[LOGS].promised = PROPERTIES(PROPERTY_DURABILITY);
     host_open_session(host, 10);
     struct observation logged = {.kind = OBSERVE_APPENDED, .queue = LOGS, .message = host_message(WEB, 1)};
     logged.message.route = LOGS;
@@ -274,7 +275,7 @@ static void a_node_cancels_a_consumer_only_when_it_has_lost_the_leader(void **st
         see_wire(host, lost ? N2 : N3, N1, WIRE_LOST, 0);
         see_primary(host, N1, 1, lost ? SET(N1, N3) : SET(N1, N2));
         see_wire(host, N2, WORKER, WIRE_CANCEL, 0);
-        assert_int_equal(host->verdict.breached, lost ? 0 : BIT(PROPERTY_REDELIVERY_CAUSE));
+        assert_properties(host->verdict.breached, lost ? PROPERTIES_NONE : PROPERTIES(PROPERTY_REDELIVERY_CAUSE));
         host_free(host);
     }
 }
@@ -315,7 +316,7 @@ static void a_node_may_cancel_a_consumer_that_came_before_it_followed_the_new_le
         struct oracle_host *host = worker_connects_to(follows ? ROLE_BACKUP : ROLE_SEEKING);
         see_role(host, N2, ROLE_BACKUP, 2, ALL);
         see_wire(host, N2, WORKER, WIRE_CANCEL, 0);
-        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_REDELIVERY_CAUSE) : 0);
+        assert_properties(host->verdict.breached, follows ? PROPERTIES(PROPERTY_REDELIVERY_CAUSE) : PROPERTIES_NONE);
         host_free(host);
     }
 }
@@ -327,7 +328,7 @@ static void a_node_may_pass_on_old_deliveries_until_it_follows_the_new_leader(vo
         struct oracle_host *host = worker_connects_to(follows ? ROLE_BACKUP : ROLE_SEEKING);
         see_handed(host, WORKER, 1);
         see_handed(host, HELPER, 1);
-        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_REDELIVERY_CAUSE) : 0);
+        assert_properties(host->verdict.breached, follows ? PROPERTIES(PROPERTY_REDELIVERY_CAUSE) : PROPERTIES_NONE);
         host_free(host);
     }
 }
@@ -337,7 +338,7 @@ static void a_reject_need_not_count_if_its_node_did_not_follow_the_new_leader_ye
     (void)state;
     for (int follows = 0; follows < 2; follows++) {
         struct oracle_host *host = audit_prepare();
-        host->queues[ORDERS].promised |= BIT(PROPERTY_DELIVERY_LIMIT);
+        properties_join(&host->queues[ORDERS].promised, PROPERTIES(PROPERTY_DELIVERY_LIMIT));
         see_enqueued(audit_open(host), 1);
         see_role(host, N2, follows ? ROLE_BACKUP : ROLE_SEEKING, 2, ALL);
         see_primary(host, N3, 2, ALL);
@@ -345,7 +346,7 @@ static void a_reject_need_not_count_if_its_node_did_not_follow_the_new_leader_ye
         requeued(host);
         see_role(host, N2, ROLE_BACKUP, 2, ALL);
         see_handed(host, HELPER, 1);
-        assert_int_equal(host->verdict.breached, follows ? BIT(PROPERTY_DELIVERY_LIMIT) : 0);
+        assert_properties(host->verdict.breached, follows ? PROPERTIES(PROPERTY_DELIVERY_LIMIT) : PROPERTIES_NONE);
         host_free(host);
     }
 }

@@ -7,7 +7,7 @@ enum { SLOT = 2 * N1 };
 /* The helper acknowledges on delivery; its first connection leads to N1. */
 static struct oracle_host *host_with_auto_ack(void)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, HELPER)->auto_ack = 1;
     host_open_session(host, 10);
     see_opened(host, HELPER, SLOT);
@@ -33,7 +33,7 @@ static void see_dispatched(struct oracle_host *host, uint64_t tag, uint64_t sequ
 static void see_arrived(struct oracle_host *host, uint64_t tag, uint64_t sequence)
 {
     see_delivered(host, HELPER, tag, sequence);
-    if (host->verdict.breached == 0)
+    if (!properties_any(host->verdict.breached))
         see_acked(host, HELPER, tag, sequence, 0);
 }
 

@@ -22,8 +22,8 @@ static struct canonical_bench *bench_new(uint64_t seed)
     struct canonical_bench *bench = calloc(1, sizeof *bench);
     bench->host = seed % 3 == 1   ? cluster_prepare(CONFIRM_AFTER_ALL)
                   : seed % 6 == 2 ? cluster_prepare(CONFIRM_AFTER_MAJORITY)
-                                  : host_prepare(0);
-    bench->host->config.promised = seed % 4 == 0 ? PROPERTIES_ALL : 0;
+                                  : host_prepare(PROPERTIES_NONE);
+    bench->host->config.promised = seed % 4 == 0 ? PROPERTIES_ALL : PROPERTIES_NONE;
     bench->host->config.tracks_log = seed % 7 != 0;
     host_client(bench->host, HELPER)->auto_ack = seed % 2 == 0;
     host_client(bench->host, WORKER)->once = 1;
@@ -375,7 +375,7 @@ static void delivery_tags_of_automatic_acknowledgements_make_no_difference(void 
     (void)state;
     struct oracle_host *hosts[2];
     for (unsigned i = 0; i < 2; i++) {
-        hosts[i] = host_prepare(0);
+        hosts[i] = host_prepare(PROPERTIES_NONE);
         host_client(hosts[i], HELPER)->auto_ack = 1;
         host_open_session(hosts[i], 10);
         see_opened(hosts[i], HELPER, 2 * N1);
@@ -398,7 +398,7 @@ static void publish_numbers_make_no_difference_on_any_connection(void **state)
     (void)state;
     struct oracle_host *hosts[2];
     for (unsigned i = 0; i < 2; i++) {
-        hosts[i] = host_prepare(0);
+        hosts[i] = host_prepare(PROPERTIES_NONE);
         host_client(hosts[i], WEB)->links = NODES;
         host_open_session(hosts[i], 10);
         for (uint16_t slot = 0; slot < 2 * NODES; slot += 2) {
@@ -437,7 +437,7 @@ static void the_number_of_requeues_makes_no_difference(void **state)
     (void)state;
     struct oracle_host *hosts[3];
     for (uint64_t i = 0; i < 3; i++) {
-        hosts[i] = host_prepare(0);
+        hosts[i] = host_prepare(PROPERTIES_NONE);
         hosts[i]->queues[ORDERS].consumers = 1;
         host_open_session(hosts[i], 10);
         see_attempted(hosts[i], WEB, 1);
@@ -460,7 +460,7 @@ static void the_number_of_deliveries_after_a_requeue_makes_no_difference(void **
     (void)state;
     struct oracle_host *hosts[2];
     for (uint64_t i = 0; i < 2; i++) {
-        hosts[i] = host_prepare(0);
+        hosts[i] = host_prepare(PROPERTIES_NONE);
         hosts[i]->queues[ORDERS].consumers = 1;
         host_open_session(hosts[i], 10);
         see_attempted(hosts[i], WEB, 2);

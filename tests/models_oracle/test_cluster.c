@@ -174,9 +174,9 @@ static void a_lost_message_is_reported_once(void **state)
     see_primary(host, N2, 2, SET(N2, N3));
     expect_breach(host, PROPERTY_DURABILITY, 1, 1);
     see_primary(host, N2, 2, SET(N2));
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     see_copy_discarded(host, N1, 1);
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     host_free(host);
 }
 

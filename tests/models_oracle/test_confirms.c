@@ -17,7 +17,7 @@ static void see_link(struct oracle_host *host, enum observation_kind kind, uint1
 /* The messages 1 to 3 are in flight on each connection, with the tags 11 to 13. */
 static struct oracle_host *three_in_flight(uint8_t needed)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->queues[ORDERS] =
         (struct oracle_queue){.replicas = SET(N1, N2, N3), .replication = REPLICATION_ACTIVE, .min_in_sync = needed};
     host_client(host, WEB)->links = NODES;
@@ -106,7 +106,7 @@ static void a_producer_with_enough_confirms_finishes_the_message_before_it_sends
         if (finished)
             see_answered(host, 1, 0);
         see_link(host, OBSERVE_SENT, N1, 14, 0, 4);
-        assert_int_equal(host->verdict.breached, finished ? 0 : BIT(PROPERTY_ANSWERED));
+        assert_properties(host->verdict.breached, finished ? PROPERTIES_NONE : PROPERTIES(PROPERTY_ANSWERED));
         host_free(host);
     }
 }
@@ -118,7 +118,7 @@ static void it_does_so_within_the_recovery_time(void **state)
     see_confirms(host, SET(N1, N2), 3, FRAME_MULTIPLE);
     for (int review = 0; review <= 4; review++) {
         host_observe(host, (struct observation){.kind = OBSERVE_REVIEW, .position = SET(N1, N2)});
-        assert_int_equal(host->verdict.breached, review < 4 ? 0 : BIT(PROPERTY_ANSWERED));
+        assert_properties(host->verdict.breached, review < 4 ? PROPERTIES_NONE : PROPERTIES(PROPERTY_ANSWERED));
     }
     host_free(host);
 }

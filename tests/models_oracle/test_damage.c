@@ -9,8 +9,8 @@ static struct oracle_host *replicas_new(enum confirm_after confirm_after, uint16
     host->config.tracks_log = 0;
     host->config.queues = 1;
     host_client(host, STRAY)->queue = ORDERS;
-    host->config.promised = BIT(PROPERTY_RECOVERY);
-    host->queues[ORDERS].promised = BIT(PROPERTY_DURABILITY) | BIT(PROPERTY_LEADER_RETURNS);
+    host->config.promised = PROPERTIES(PROPERTY_RECOVERY);
+    host->queues[ORDERS].promised = PROPERTIES(PROPERTY_DURABILITY, PROPERTY_LEADER_RETURNS);
     host_open_session(host, 100);
     see_primary(host, N1, 1, in_sync);
     see_confirmed_on(host, 1, SET(N1, N2));
@@ -36,15 +36,15 @@ static void see_discarded(struct oracle_host *host, uint16_t node)
 
 static void expect_violation(struct oracle_host *host, enum property property, enum mismatch_kind kind)
 {
-    assert_int_equal(host->verdict.violated, BIT(property));
+    assert_properties(host->verdict.violated, PROPERTIES(property));
     assert_int_equal(verdict_mismatch(&host->verdict, property, true).kind, kind);
     host_free(host);
 }
 
 static void expect_permitted_loss(const struct oracle_host *host)
 {
-    assert_int_equal(host->verdict.breached, BIT(PROPERTY_DURABILITY));
-    assert_int_equal(host->verdict.violated, 0);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_DURABILITY));
+    assert_no_properties(host->verdict.violated);
 }
 
 static void one_damaged_disk_excuses_no_loss_of_a_quorum_queue(void **state)
@@ -83,7 +83,7 @@ static void a_majority_of_damaged_disks_permits_a_loss_only_with_a_report(void *
         if (reports)
             see(host, N2, OBSERVE_LOSS);
         see(host, N2, OBSERVE_REPAIRED);
-        assert_int_equal(host->verdict.violated, reports ? 0 : BIT(PROPERTY_RECOVERY));
+        assert_properties(host->verdict.violated, reports ? PROPERTIES_NONE : PROPERTIES(PROPERTY_RECOVERY));
         host_free(host);
     }
 }
@@ -145,7 +145,7 @@ static void a_node_reports_exactly_the_logs_that_are_damaged(void **state)
 static void each_unreplicated_queue_of_a_damaged_log_reports_its_loss(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_RECOVERY));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_RECOVERY));
     host->config.damages = 1;
     host_open_session(host, 100);
     see_damaged(host, N1);

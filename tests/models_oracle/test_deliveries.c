@@ -36,7 +36,7 @@ static void a_message_from_an_actor_that_does_not_publish_is_a_phantom(void **st
         see_message_delivered(host, WORKER, 1, message);
         expect_breach(host, PROPERTY_NO_PHANTOM, 1, 1);
         host_observe(host, (struct observation){.kind = OBSERVE_ACKED, .actor = WORKER, .tag = 1, .message = message});
-        assert_int_equal(host->verdict.breached, 0);
+        assert_no_properties(host->verdict.breached);
         host_free(host);
     }
 }
@@ -106,7 +106,7 @@ static void a_repeated_delivery_may_come_later(void **state)
     see_delivered(host, WORKER, 2, 2);
     see_delivered(host, HELPER, 1, 1);
     expect_held(host, PROPERTY_FIFO);
-    assert_false(host->verdict.exercised >> PROPERTY_FIFO & 1);
+    assert_false(properties_has(host->verdict.exercised, PROPERTY_FIFO));
     host_free(host);
 }
 
@@ -129,9 +129,9 @@ static void after_a_breach_the_latest_delivery_still_counts(void **state)
     see_attempted(host, WEB, 9);
     see_delivered(host, WORKER, 1, 5);
     see_delivered(host, HELPER, 1, 1);
-    assert_int_equal(host->verdict.breached, 1u << PROPERTY_FIFO);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_FIFO));
     see_delivered(host, HELPER, 2, 4);
-    assert_int_equal(host->verdict.breached, 1u << PROPERTY_FIFO);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_FIFO));
     host_free(host);
 }
 
@@ -192,7 +192,7 @@ static void a_rejection_makes_room_for_one_message(void **state)
 static void a_multiple_ack_makes_room_for_every_message_up_to_its_tag(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WORKER)->prefetch = 3;
     host_open_session(host, 100);
     see_attempted(host, WEB, 9);
@@ -227,7 +227,7 @@ static void a_multiple_ack_must_not_cover_a_message_that_was_never_processed(voi
 {
     (void)state;
     for (uint64_t processed = 1; processed <= 2; processed++) {
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host_client(host, WORKER)->once = 1;
         host_open_session(host, 100);
         see_attempted(host, WEB, 2);
@@ -266,7 +266,7 @@ static void a_lost_connection_makes_room_for_its_own_messages(void **state)
 static void without_a_prefetch_or_with_automatic_acknowledgements_there_is_no_limit(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WORKER)->prefetch = 0;
     host_client(host, HELPER)->auto_ack = 1;
     host_open_session(host, 100);
@@ -284,7 +284,7 @@ static void acknowledged_and_requeued_deliveries_take_no_memory(void **state)
     (void)state;
     const uint8_t flags[] = {0, FRAME_NEGATIVE | FRAME_REQUEUE};
     for (unsigned i = 0; i < 2; i++) {
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host->queues[ORDERS].consumers = 1; /* so that a requeued message must come first */
         host_open_session(host, 10);
         see_attempted(host, WEB, 1);
@@ -300,7 +300,7 @@ static void acknowledged_and_requeued_deliveries_take_no_memory(void **state)
 static void a_repeated_delivery_tag_takes_no_memory(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_open_session(host, 10);
     see_attempted(host, WEB, 1);
     for (unsigned i = 0; i < 1000; i++) {

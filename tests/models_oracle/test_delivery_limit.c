@@ -2,7 +2,7 @@
 #include "cluster.h"
 
 /* N1 leads the queue, and a consumer has received message 1. */
-static struct oracle_host *limit_new(uint32_t promised)
+static struct oracle_host *limit_new(struct property_set promised)
 {
     struct oracle_host *host = cluster_prepare(CONFIRM_AFTER_MAJORITY);
     host->config.groups = 0;
@@ -32,15 +32,15 @@ static void see_exhausted(struct oracle_host *host, uint16_t node, uint32_t fail
 
 static void expect_limit_breached(struct oracle_host *host)
 {
-    assert_int_equal(host->breached_before & BIT(PROPERTY_DELIVERY_LIMIT), 0);
-    assert_int_equal(host->verdict.breached, BIT(PROPERTY_DELIVERY_LIMIT));
+    assert_false(properties_has(host->breached_before, PROPERTY_DELIVERY_LIMIT));
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_DELIVERY_LIMIT));
     host_free(host);
 }
 
 static void a_message_is_removed_after_its_third_failure(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(0);
+    struct oracle_host *host = limit_new(PROPERTIES_NONE);
     see_failed(host, N1, 1);
     see_failed(host, N1, 2);
     see_exhausted(host, N1, 2);
@@ -54,7 +54,7 @@ static void a_message_is_removed_after_its_third_failure(void **state)
 static void an_early_removal_is_a_breach(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(0);
+    struct oracle_host *host = limit_new(PROPERTIES_NONE);
     see_failed(host, N1, 1);
     see_exhausted(host, N1, 1);
     expect_limit_breached(host);
@@ -63,7 +63,7 @@ static void an_early_removal_is_a_breach(void **state)
 static void a_return_beyond_the_limit_is_a_breach(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(0);
+    struct oracle_host *host = limit_new(PROPERTIES_NONE);
     see_failed(host, N1, 1);
     see_failed(host, N1, 2);
     see_failed(host, N1, 3);
@@ -73,7 +73,7 @@ static void a_return_beyond_the_limit_is_a_breach(void **state)
 static void a_failure_that_is_not_counted_is_a_breach(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(0);
+    struct oracle_host *host = limit_new(PROPERTIES_NONE);
     see_failed(host, N1, 1);
     see_failed(host, N1, 1);
     expect_limit_breached(host);
@@ -82,7 +82,7 @@ static void a_failure_that_is_not_counted_is_a_breach(void **state)
 static void a_new_leader_may_lack_the_last_failure(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(BIT(PROPERTY_DURABILITY));
+    struct oracle_host *host = limit_new(PROPERTIES(PROPERTY_DURABILITY));
     see_failed(host, N1, 1);
     see_failed(host, N1, 2);
     see_primary(host, N2, 2, SET(N1, N2, N3));
@@ -97,7 +97,7 @@ static void a_new_leader_may_lack_the_last_failure(void **state)
 static void a_new_leader_that_has_forgotten_all_failures_is_a_breach(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(BIT(PROPERTY_DURABILITY));
+    struct oracle_host *host = limit_new(PROPERTIES(PROPERTY_DURABILITY));
     see_failed(host, N1, 1);
     see_failed(host, N1, 2);
     see_primary(host, N2, 2, SET(N1, N2, N3));
@@ -108,7 +108,7 @@ static void a_new_leader_that_has_forgotten_all_failures_is_a_breach(void **stat
 static void a_queue_that_may_lose_messages_may_forget_failures(void **state)
 {
     (void)state;
-    struct oracle_host *host = limit_new(0);
+    struct oracle_host *host = limit_new(PROPERTIES_NONE);
     see_failed(host, N1, 1);
     see_failed(host, N1, 2);
     see_primary(host, N2, 2, SET(N1, N2, N3));
@@ -121,7 +121,7 @@ static void a_queue_that_may_lose_messages_may_forget_failures(void **state)
 static void later_messages_do_not_wait_for_a_removed_one(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->queues[ORDERS].consumers = 1;
     host->queues[ORDERS].delivery_limit = 1;
     host_open_session(host, 100);
@@ -141,14 +141,14 @@ static void only_a_power_loss_lets_a_single_node_forget_failures(void **state)
 {
     (void)state;
     for (uint64_t power = 0; power < 2; power++) {
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host->queues[ORDERS].delivery_limit = 2;
         host_open_session(host, 100);
         see_confirmed(host, 1, 64);
         see_failed(host, N1, 1);
         host_observe(host, (struct observation){.kind = OBSERVE_CRASHED, .position = 128, .value = power});
         see_failed(host, N1, 1);
-        assert_int_equal(host->verdict.breached, power ? 0 : BIT(PROPERTY_DELIVERY_LIMIT));
+        assert_properties(host->verdict.breached, power ? PROPERTIES_NONE : PROPERTIES(PROPERTY_DELIVERY_LIMIT));
         host_free(host);
     }
 }

@@ -64,12 +64,12 @@ static void a_heartbeat_on_a_busy_connection_is_no_breach(void **state)
     host_free(host);
 }
 
-static uint32_t broken_by_a_time(enum check_subject subject, uint64_t right_ns, uint64_t ns)
+static struct property_set broken_by_a_time(enum check_subject subject, uint64_t right_ns, uint64_t ns)
 {
     struct oracle_host *host = host_new();
     host_observe(host,
                  (struct observation){.kind = OBSERVE_CHECK, .flags = (uint8_t)subject, .tag = right_ns, .value = ns});
-    uint32_t broken = host->verdict.breached;
+    struct property_set broken = host->verdict.breached;
     host_free(host);
     return broken;
 }
@@ -77,11 +77,11 @@ static uint32_t broken_by_a_time(enum check_subject subject, uint64_t right_ns, 
 static void a_detector_keeps_the_times_of_its_definition_but_for_rounding(void **state)
 {
     (void)state;
-    assert_int_equal(broken_by_a_time(CHECKED_SILENCE, 300000000, 300000050), 0);
-    assert_int_equal(broken_by_a_time(CHECKED_SILENCE, 300000000, 300001000), BIT(PROPERTY_DETECTION));
-    assert_int_equal(broken_by_a_time(CHECKED_SILENCE, 300000000, 299999000), BIT(PROPERTY_DETECTION));
-    assert_int_equal(broken_by_a_time(CHECKED_SEND_PERIOD, 100, 100), 0);
-    assert_int_equal(broken_by_a_time(CHECKED_CHECK_PERIOD, 100, 101), BIT(PROPERTY_DETECTION));
+    assert_no_properties(broken_by_a_time(CHECKED_SILENCE, 300000000, 300000050));
+    assert_properties(broken_by_a_time(CHECKED_SILENCE, 300000000, 300001000), PROPERTIES(PROPERTY_DETECTION));
+    assert_properties(broken_by_a_time(CHECKED_SILENCE, 300000000, 299999000), PROPERTIES(PROPERTY_DETECTION));
+    assert_no_properties(broken_by_a_time(CHECKED_SEND_PERIOD, 100, 100));
+    assert_properties(broken_by_a_time(CHECKED_CHECK_PERIOD, 100, 101), PROPERTIES(PROPERTY_DETECTION));
 }
 
 int main(void)

@@ -156,7 +156,7 @@ static void a_crash_that_keeps_the_whole_record_loses_nothing(void **state)
     see_confirmed(host, 1, 64);
     see_crashed(host, 64);
     expect_held(host, PROPERTY_DURABILITY);
-    assert_true(host->verdict.exercised >> PROPERTY_DURABILITY & 1); /* by the crash itself */
+    assert_true(properties_has(host->verdict.exercised, PROPERTY_DURABILITY)); /* by the crash itself */
     host_free(host);
 }
 
@@ -217,7 +217,7 @@ static void a_crash_loses_a_message_only_once(void **state)
     see_crashed(host, 0);
     expect_breach(host, PROPERTY_DURABILITY, 1, 1);
     see_crashed(host, 0);
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     host_free(host);
 }
 
@@ -252,7 +252,7 @@ static void a_message_taken_again_after_a_crash_must_not_be_dropped(void **state
 static void unconfirmed_messages_lost_in_many_crashes_take_no_room(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_open_session(host, 10);
     for (uint64_t i = 1; i <= 1000; i++) {
         see_attempted(host, WEB, i);
@@ -268,7 +268,7 @@ static void unconfirmed_messages_lost_in_many_crashes_take_no_room(void **state)
 static void confirmed_messages_lost_in_many_crashes_take_no_room(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_open_session(host, 10);
     for (uint64_t i = 1; i <= 1000; i++) {
         see_confirmed(host, i, 0);

@@ -6,7 +6,8 @@ static struct oracle_host *guest_new(void)
 {
     struct oracle_host *host = rules_prepare((struct queue_rules){0});
     host->config.guests = 1;
-    host->config.promised = host->config.audits = 0;
+    host->config.promised = PROPERTIES_NONE;
+    host->config.audits = 0;
     host->queues[ORDERS].consumers = UINT8_MAX;
     *host_client(host, WEB) = (struct oracle_client){.kind = ORACLE_GUEST, .links = 1, .queue = UINT16_MAX};
     host_open_session(host, 100);

@@ -47,9 +47,9 @@ static void a_different_operation_shows_when_both_have_performed_the_next_one(vo
     see_operation(host, N1, OBSERVE_APPENDED, 2, 1);
     see_operation(host, N1, OBSERVE_APPENDED, 3, 2);
     see_operation(host, N2, OBSERVE_APPENDED, 2, 7);
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     see_operation(host, N2, OBSERVE_APPENDED, 3, 2);
-    assert_int_equal(host->verdict.breached, 1u << PROPERTY_LOG_MATCHING);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_LOG_MATCHING));
     host_free(host);
 }
 
@@ -66,7 +66,7 @@ static void a_replica_agrees_again_after_a_copy(void **state)
     expect_held(host, PROPERTY_LOG_MATCHING);
     see_operation(host, N1, OBSERVE_SETTLED, 5, 2);
     see_operation(host, N2, OBSERVE_SETTLED, 5, 1);
-    assert_int_equal(host->verdict.breached, 1u << PROPERTY_LOG_MATCHING);
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_LOG_MATCHING));
     host_free(host);
 }
 
@@ -79,7 +79,7 @@ static void a_gap_is_no_history(void **state)
     see_operation(host, N1, OBSERVE_APPENDED, 2, 1);
     see_operation(host, N1, OBSERVE_APPENDED, 3, 2);
     see_operation(host, N2, OBSERVE_APPENDED, 3, 2);
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     host_free(host);
 }
 

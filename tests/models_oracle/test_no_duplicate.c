@@ -3,7 +3,7 @@
 
 static struct oracle_host *dedupe_new(void)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WORKER)->once = 1;
     host_open_session(host, 100);
     return host;
@@ -58,7 +58,7 @@ static void a_rejected_message_need_not_be_processed(void **state)
 static void an_automatic_acknowledgement_comes_before_the_processing(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WORKER)->once = 1;
     host_client(host, WORKER)->auto_ack = 1;
     host_open_session(host, 10);

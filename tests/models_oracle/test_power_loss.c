@@ -110,7 +110,7 @@ static void a_settlement_on_the_disk_stays_settled(void **state)
         expect_breach(host, PROPERTY_SETTLED_STAYS_SETTLED, 1, 1);
         see_crashed(host, 96);
         see_recovered(host, 1, 96); /* the log has it now */
-        assert_int_equal(host->verdict.breached, 0);
+        assert_no_properties(host->verdict.breached);
         host_free(host);
     }
 }
@@ -189,7 +189,7 @@ static void records_before_the_last_fsync_take_no_room(void **state)
 {
     (void)state;
     for (uint8_t tracks_log = 0; tracks_log < 2; tracks_log++) { /* without power losses no record does */
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host->config.tracks_log = tracks_log;
         host_open_session(host, 10);
         for (uint64_t i = 1; i <= 1000; i++) {
@@ -226,7 +226,7 @@ static void a_lost_disk_loses_every_message(void **state)
 {
     (void)state;
     for (uint8_t tracks_log = 0; tracks_log < 2; tracks_log++) {
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host->config.tracks_log = tracks_log;
         host_open_session(host, 10);
         see_confirmed(host, 1, 64);

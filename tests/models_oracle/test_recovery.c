@@ -101,7 +101,7 @@ static void a_boot_after_a_crash_puts_settlements_to_the_test(void **state)
 
 static struct oracle_host *host_with_a_bound(void)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->config.log_slack_bytes = SLACK_BYTES;
     host_open_session(host, 100);
     return host;
@@ -184,7 +184,7 @@ static void a_node_at_work_may_write_more_until_its_log_is_trimmed(void **state)
 static void in_a_run_a_log_keeps_the_size_of_its_backlog_for_four_reviews(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->config.log_slack_bytes = SLACK_BYTES;
     host->config.reviews = 1;
     host_open_session(host, 100);

@@ -93,7 +93,7 @@ static void a_message_lost_before_its_confirm_may_be_published_again(void **stat
     see_appended(host, 2, 0);
     see_delivered(host, WORKER, 1, 2);
     see_delivered(host, HELPER, 1, 2); /* the producer may have sent it any number of times */
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     see_appended(host, 3, 0);
     see_delivered(host, WORKER, 2, 3);
     see_delivered(host, HELPER, 2, 3);
@@ -118,7 +118,7 @@ static void a_settled_message_excuses_no_earlier_one(void **state)
 static void a_message_published_to_every_replica_has_several_copies(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->links = NODES;
     host_open_session(host, 10);
     see_attempted(host, WEB, 1);

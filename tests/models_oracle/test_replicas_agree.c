@@ -22,7 +22,7 @@ static void a_member_that_lacks_a_confirmed_message_is_a_breach(void **state)
     see_confirmed_on(host, 1, SET(N1, N2));
     expect_breach(host, PROPERTY_REPLICAS_AGREE, 1, 1);
     see_primary(host, N1, 1, SET(N1, N2, N3)); /* it is reported once */
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     host_free(host);
 }
 
@@ -145,7 +145,7 @@ static void a_member_that_holds_more_or_less_than_its_primary_at_rest_is_a_breac
         see_rest(host);
         expect_breach(host, PROPERTY_REPLICAS_AGREE, 1, 1);
         see_rest(host); /* it is reported once */
-        assert_int_equal(host->verdict.breached, 0);
+        assert_no_properties(host->verdict.breached);
         host_free(host);
     }
 }
@@ -200,7 +200,7 @@ static void at_the_end_of_a_run_the_members_of_a_quiet_queue_are_equal(void **st
                                                     .flags = last ? REVIEW_LAST : 0,
                                                     .position = SET(N1, N2, N3)});
         }
-        assert_int_equal((host->verdict.breached >> PROPERTY_REPLICAS_AGREE & 1) != 0, quiet);
+        assert_int_equal(properties_has(host->verdict.breached, PROPERTY_REPLICAS_AGREE), quiet);
         host_free(host);
     }
 }

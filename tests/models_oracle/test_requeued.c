@@ -7,7 +7,7 @@
 /* Only the worker consumes, with a prefetch of 2; its delivery tags count from 1. */
 static struct oracle_host *host_with_consumers(uint8_t consumers)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->queues[ORDERS].consumers = consumers;
     host_open_session(host, 100);
     see_attempted(host, WEB, 4);
@@ -111,7 +111,7 @@ static void another_consumer_may_have_the_requeued_message(void **state)
 static void without_a_prefetch_any_delivery_may_have_been_under_way(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host->queues[ORDERS].consumers = 1;
     host_client(host, WORKER)->prefetch = 0;
     host_open_session(host, 100);

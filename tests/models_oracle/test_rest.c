@@ -162,10 +162,11 @@ static void with_confirms_after_one_backup_all_members_but_one_must_take_part(vo
         see_primary(&host, N1, 1, 31);
         see_crashed(&host, 64);
         see_quiet(&host);
-        assert_int_equal(host.verdict.breached, BIT(PROPERTY_LEADER_RETURNS));
+        assert_properties(host.verdict.breached, PROPERTIES(PROPERTY_LEADER_RETURNS));
         see_node_crashed(&host, N2, 64);
         see_quiet(&host);
-        assert_int_equal(host.verdict.breached, after == CONFIRM_AFTER_ONE ? 0 : BIT(PROPERTY_LEADER_RETURNS));
+        assert_properties(host.verdict.breached,
+                          after == CONFIRM_AFTER_ONE ? PROPERTIES_NONE : PROPERTIES(PROPERTY_LEADER_RETURNS));
         host_release(host.oracle, host.block_bytes);
     }
 }

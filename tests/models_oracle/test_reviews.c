@@ -82,14 +82,14 @@ static void an_obligation_that_four_reviews_find_open_is_a_breach(void **state)
         struct oracle_host *host = obligations[i].prepare();
         for (unsigned review = 1; review <= 3; review++) {
             see_review(host, 0);
-            assert_int_equal(host->verdict.pending, BIT(obligations[i].property));
+            assert_properties(host->verdict.pending, PROPERTIES(obligations[i].property));
         }
         see_review(host, 0);
         expect_breach(host, obligations[i].property, 1, 0);
-        assert_int_equal(host->verdict.pending, 0);
+        assert_no_properties(host->verdict.pending);
         for (unsigned review = 5; review <= 300; review++) {
             see_review(host, 0); /* it is reported once */
-            assert_int_equal(host->verdict.breached | host->verdict.pending, 0);
+            assert_no_properties(properties_or(host->verdict.breached, host->verdict.pending));
         }
         host_free(host);
     }
@@ -117,7 +117,7 @@ static void the_end_of_a_run_adds_no_review(void **state)
         see_three_reviews(host);
         see_review(host, REVIEW_LAST);
         expect_no_breach(host);
-        assert_int_equal(host->verdict.pending, BIT(obligations[i].property));
+        assert_properties(host->verdict.pending, PROPERTIES(obligations[i].property));
         host_free(host);
     }
 }
@@ -130,7 +130,7 @@ static void the_end_of_a_run_repeats_no_breach(void **state)
     see_review(host, 0);
     expect_breach(host, PROPERTY_REDUNDANCY_RETURNS, 1, 0);
     see_review(host, REVIEW_LAST);
-    assert_int_equal(host->verdict.breached, 0);
+    assert_no_properties(host->verdict.breached);
     host_free(host);
 }
 
@@ -234,10 +234,10 @@ static void each_review_tests_the_queues_that_rest(void **state)
     (void)state;
     struct oracle_host *host = cluster_with_a_leader();
     see_review(host, 0);
-    uint32_t tested = host->verdict.exercised;
-    assert_int_not_equal(tested, 0);
+    struct property_set tested = host->verdict.exercised;
+    assert_true(properties_any(tested));
     see_review(host, 0);
-    assert_int_equal(host->verdict.exercised, tested);
+    assert_properties(host->verdict.exercised, tested);
     host_free(host);
 }
 
@@ -248,7 +248,7 @@ static void publishes_must_be_answered_while_a_replica_is_away(void **state)
     for (unsigned i = 0; i < 4; i++)
         see_review_of(host, SET(N1, N2), 0);
     expect_breach(host, PROPERTY_SERVES, 1, 0);
-    assert_false(host->exercised >> PROPERTY_REDUNDANCY_RETURNS & 1);
+    assert_false(properties_has(host->exercised, PROPERTY_REDUNDANCY_RETURNS));
     host_free(host);
 }
 
@@ -285,7 +285,7 @@ static void without_a_leader_only_the_leader_is_missing(void **state)
     struct oracle_host *host = cluster_with_an_unanswered_publish();
     see_role(host, N1, ROLE_SEEKING, 1, 0);
     see_three_reviews(host);
-    assert_int_equal(host->verdict.pending, BIT(PROPERTY_LEADER_RETURNS));
+    assert_properties(host->verdict.pending, PROPERTIES(PROPERTY_LEADER_RETURNS));
     see_review(host, 0);
     expect_breach(host, PROPERTY_LEADER_RETURNS, 1, 0);
     host_free(host);

@@ -73,9 +73,9 @@ static void no_other_message_is_returned(void **state)
             message.flags = 0; /* it is not mandatory */
         see_about(host, OBSERVE_SENT, message);
         see_about(host, OBSERVE_ANSWERED, message);
-        assert_int_equal(host->verdict.breached & 1u << PROPERTY_ROUTING, 0);
+        assert_false(properties_has(host->verdict.breached, PROPERTY_ROUTING));
         see_about(host, OBSERVE_RETURNED, message);
-        assert_int_equal(host->verdict.breached, 1u << PROPERTY_ROUTING);
+        assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_ROUTING));
         host_free(host);
     }
 }
@@ -84,7 +84,7 @@ static void no_other_message_is_returned(void **state)
 
 static struct oracle_host *bound_new(void)
 {
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_bind(host);
     host_open_session(host, 100);
     return host;
@@ -130,7 +130,7 @@ static void a_message_enters_each_of_its_queues_before_its_confirm(void **state)
 static void a_message_enters_no_other_queue(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->bound = 1;
     host_open_session(host, 100);
     see_web(host, OBSERVE_SENT, 1);
@@ -161,7 +161,7 @@ static void a_message_enters_a_queue_once_for_each_publish(void **state)
 static void a_message_for_an_exchange_is_returned_if_the_bindings_lead_nowhere(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->bound = 1;
     host_client(host, WEB)->queue = QUEUES;
     host_open_session(host, 100);

@@ -31,7 +31,7 @@ static unsigned reviews_until_a_breach(struct oracle_host *host, struct traffic 
         expect_no_breach(host);
         host_observe(host,
                      (struct observation){.kind = OBSERVE_REVIEW, .flags = traffic.flags, .position = traffic.nodes});
-        if (host->verdict.breached != 0)
+        if (properties_any(host->verdict.breached))
             return review;
     }
     return 0;

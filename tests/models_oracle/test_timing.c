@@ -8,7 +8,7 @@ enum { DEADLINE_MS = 1000, LAG_MS = 2000, SPARED_MS = 700 };
 
 static struct oracle_host *producer_new(uint32_t attempts_max)
 {
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_ONE_ANSWER));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_ONE_ANSWER));
     host->config.timing = TIMING_RETRIES;
     host->circumstances = (struct circumstances){
         .now_ns = NS_PER_S, .retries = true, .attempts_max = attempts_max, .deadline_ns = DEADLINE_MS * NS_PER_MS};
@@ -72,7 +72,7 @@ static struct oracle_host *set_new(int64_t lag_ms)
     host->config.timing = TIMING_SETS | TIMING_SESSIONS;
     host->queues[ORDERS].confirm_after = CONFIRM_AFTER_ALL;
     host->queues[ORDERS].fences = 1;
-    host->queues[ORDERS].promised = BIT(PROPERTY_DETECTION) | BIT(PROPERTY_LEADER_RETURNS);
+    host->queues[ORDERS].promised = properties_or(PROPERTIES_OF_TIMING, PROPERTIES(PROPERTY_LEADER_RETURNS));
     host->settings[ORDERS] = (struct queue_config){.lag_ns = lag_ms * NS_PER_MS, .session_ns = NS_PER_S};
     host->broker = (struct broker_config){.queues = QUEUES, .queue = host->settings};
     host->circumstances = (struct circumstances){.broker = &host->broker, .now_ns = 10 * NS_PER_S};
@@ -92,7 +92,7 @@ static struct oracle_host *lags(struct oracle_host *host, int64_t ms, unsigned n
 /* Reviews each second, until one finds a breach. */
 static struct oracle_host *reviewed(struct oracle_host *host, struct control control)
 {
-    for (unsigned i = 0; i < 20 && (host->verdict.breached & BIT(PROPERTY_DETECTION)) == 0; i++) {
+    for (unsigned i = 0; i < 20 && !properties_any(properties_and(host->verdict.breached, PROPERTIES_OF_TIMING)); i++) {
         time_passes(host, 1000);
         see_host(host, WIRE_CONTROL, control_word(control), 0);
         host_observe(host, (struct observation){.kind = OBSERVE_REVIEW, .flags = REVIEW_PARTIAL, .position = ALL});
@@ -100,26 +100,30 @@ static struct oracle_host *reviewed(struct oracle_host *host, struct control con
     return host;
 }
 
-static void end_with(struct oracle_host *host, enum mismatch_kind kind)
+/* The last observation has violated this property by this mismatch, or nothing of timing.h is broken. */
+static void end_with(struct oracle_host *host, enum property property, enum mismatch_kind kind)
 {
-    assert_int_equal(host->breached_before & BIT(PROPERTY_DETECTION), 0);
-    assert_int_equal(verdict_mismatch(&host->verdict, PROPERTY_DETECTION, true).kind, kind);
+    assert_no_properties(properties_and(host->breached_before, PROPERTIES_OF_TIMING));
+    assert_properties(properties_and(host->verdict.breached, property_covers(PROPERTY_DETECTION)),
+                      kind == MISMATCH_NONE ? PROPERTIES_NONE : PROPERTIES(property));
+    assert_int_equal(verdict_mismatch(&host->verdict, property, true).kind, kind);
     host_free(host);
 }
 
 static void a_follower_lags_only_after_the_time_out(void **state)
 {
     (void)state;
-    end_with(lags(set_new(LAG_MS), LAG_MS, N3), MISMATCH_NONE);
-    end_with(lags(set_new(LAG_MS), LAG_MS - 10, N3), MISMATCH_LAGS_BRIEFLY);
-    end_with(lags(set_new(LAG_MS), LAG_MS, N2), MISMATCH_LAGS_BRIEFLY);
+    end_with(lags(set_new(LAG_MS), LAG_MS, N3), PROPERTY_LAG_TIMEOUT, MISMATCH_NONE);
+    end_with(lags(set_new(LAG_MS), LAG_MS - 10, N3), PROPERTY_LAG_TIMEOUT, MISMATCH_LAGS_BRIEFLY);
+    end_with(lags(set_new(LAG_MS), LAG_MS, N2), PROPERTY_LAG_TIMEOUT, MISMATCH_LAGS_BRIEFLY);
 }
 
 static void a_leader_that_reaches_the_controllers_removes_a_lagging_follower(void **state)
 {
     (void)state;
-    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N1, N2)}), MISMATCH_LAGS_LONG);
-    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N2, N3)}), MISMATCH_NONE);
+    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N1, N2)}), PROPERTY_LAG_TIMEOUT,
+             MISMATCH_LAGS_LONG);
+    end_with(reviewed(set_new(LAG_MS), (struct control){.able = SET(N2, N3)}), PROPERTY_LAG_TIMEOUT, MISMATCH_NONE);
 }
 
 static struct oracle_host *after_fault(struct oracle_host *host, int64_t ms)
@@ -145,21 +149,22 @@ static struct oracle_host *contested(struct oracle_host *host)
 static void a_broker_is_fenced_only_a_session_after_a_fault(void **state)
 {
     (void)state;
-    end_with(without_n2(set_new(LAG_MS)), MISMATCH_FENCED_IN_VAIN);
-    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS - 1)), MISMATCH_FENCED_EARLY);
-    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS)), MISMATCH_NONE);
-    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS - 1)), MISMATCH_FENCED_EARLY);
-    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS)), MISMATCH_NONE);
+    end_with(without_n2(set_new(LAG_MS)), PROPERTY_FENCING, MISMATCH_FENCED_IN_VAIN);
+    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS - 1)), PROPERTY_FENCING, MISMATCH_FENCED_EARLY);
+    end_with(without_n2(after_fault(set_new(LAG_MS), SPARED_MS)), PROPERTY_FENCING, MISMATCH_NONE);
+    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS - 1)), PROPERTY_FENCING, MISMATCH_FENCED_EARLY);
+    end_with(contested(after_fault(set_new(LAG_MS), SPARED_MS)), PROPERTY_FENCING, MISMATCH_NONE);
 }
 
 static void a_broker_that_no_controller_reaches_is_fenced(void **state)
 {
     (void)state;
     const struct control follower = {.heard = SET(N1, N3), .lost = 1U << N2};
-    end_with(reviewed(set_new(0), follower), MISMATCH_NOT_FENCED);
-    end_with(reviewed(without_n2(set_new(0)), follower), MISMATCH_NONE);
-    end_with(reviewed(set_new(0), (struct control){.heard = SET(N2, N3), .lost = 1U << N1}), MISMATCH_NOT_FENCED);
-    end_with(reviewed(set_new(0), (struct control){.lost = 1U << N1}), MISMATCH_NONE);
+    end_with(reviewed(set_new(0), follower), PROPERTY_FENCING, MISMATCH_NOT_FENCED);
+    end_with(reviewed(without_n2(set_new(0)), follower), PROPERTY_FENCING, MISMATCH_NONE);
+    end_with(reviewed(set_new(0), (struct control){.heard = SET(N2, N3), .lost = 1U << N1}), PROPERTY_FENCING,
+             MISMATCH_NOT_FENCED);
+    end_with(reviewed(set_new(0), (struct control){.lost = 1U << N1}), PROPERTY_FENCING, MISMATCH_NONE);
 }
 
 static struct oracle_host *elected(struct oracle_host *host, uint16_t node, unsigned fenced)
@@ -173,9 +178,9 @@ static struct oracle_host *elected(struct oracle_host *host, uint16_t node, unsi
 static void an_election_passes_over_only_fenced_replicas(void **state)
 {
     (void)state;
-    end_with(elected(set_new(LAG_MS), N2, 1U << N1), MISMATCH_NONE);
-    end_with(elected(set_new(LAG_MS), N3, 1U << N1), MISMATCH_PASSED_OVER);
-    end_with(elected(set_new(LAG_MS), N3, SET(N1, N2)), MISMATCH_NONE);
+    end_with(elected(set_new(LAG_MS), N2, 1U << N1), PROPERTY_FENCING, MISMATCH_NONE);
+    end_with(elected(set_new(LAG_MS), N3, 1U << N1), PROPERTY_FENCING, MISMATCH_PASSED_OVER);
+    end_with(elected(set_new(LAG_MS), N3, SET(N1, N2)), PROPERTY_FENCING, MISMATCH_NONE);
 }
 
 static struct oracle_host *shipped(struct oracle_host *host, uint64_t index, bool acknowledged)
@@ -190,8 +195,9 @@ static struct oracle_host *shipped(struct oracle_host *host, uint64_t index, boo
 static void a_new_operation_waits_for_the_next_fetch(void **state)
 {
     (void)state;
-    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, true), 4, false), MISMATCH_NONE);
-    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, false), 4, false), MISMATCH_NOT_FETCHED);
+    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, true), 4, false), PROPERTY_FETCHING, MISMATCH_NONE);
+    end_with(shipped(shipped(shipped(set_new(LAG_MS), 2, true), 3, false), 4, false), PROPERTY_FETCHING,
+             MISMATCH_NOT_FETCHED);
 }
 
 static struct oracle_host *healed(struct oracle_host *host, uint64_t cut_ms, bool retransmits)
@@ -206,9 +212,9 @@ static struct oracle_host *healed(struct oracle_host *host, uint64_t cut_ms, boo
 static void a_cut_that_outlasts_a_fetch_holds_up_a_packet(void **state)
 {
     (void)state;
-    end_with(healed(set_new(LAG_MS), 500, false), MISMATCH_NONE);
-    end_with(healed(set_new(LAG_MS), 501, false), MISMATCH_LINK_IDLE);
-    end_with(healed(set_new(LAG_MS), 501, true), MISMATCH_NONE);
+    end_with(healed(set_new(LAG_MS), 500, false), PROPERTY_FETCHING, MISMATCH_NONE);
+    end_with(healed(set_new(LAG_MS), 501, false), PROPERTY_FETCHING, MISMATCH_LINK_IDLE);
+    end_with(healed(set_new(LAG_MS), 501, true), PROPERTY_FETCHING, MISMATCH_NONE);
 }
 
 static struct oracle_host *told(enum wire_event event, unsigned nodes, bool active)
@@ -221,24 +227,24 @@ static struct oracle_host *told(enum wire_event event, unsigned nodes, bool acti
 static void only_a_broker_without_controllers_is_killed_in_its_stop(void **state)
 {
     (void)state;
-    end_with(told(WIRE_STOP_FORCED, SET(N1, N2), false), MISMATCH_STOP_FORCED);
-    end_with(told(WIRE_STOP_FORCED, SET(N2, N3), false), MISMATCH_NONE);
-    end_with(told(WIRE_STOP_FORCED, 1U << N1, false), MISMATCH_NONE);
+    end_with(told(WIRE_STOP_FORCED, SET(N1, N2), false), PROPERTY_HAND_OVER, MISMATCH_STOP_FORCED);
+    end_with(told(WIRE_STOP_FORCED, SET(N2, N3), false), PROPERTY_HAND_OVER, MISMATCH_NONE);
+    end_with(told(WIRE_STOP_FORCED, 1U << N1, false), PROPERTY_HAND_OVER, MISMATCH_NONE);
 }
 
 static void a_controller_that_returns_to_a_majority_ends_the_failover(void **state)
 {
     (void)state;
-    end_with(told(WIRE_RETURNED, SET(N1, N2), false), MISMATCH_NOT_RESIGNED);
-    end_with(told(WIRE_RETURNED, SET(N1, N2), true), MISMATCH_NONE);
-    end_with(told(WIRE_RETURNED, 1U << N1, false), MISMATCH_NONE);
+    end_with(told(WIRE_RETURNED, SET(N1, N2), false), PROPERTY_HAND_OVER, MISMATCH_NOT_RESIGNED);
+    end_with(told(WIRE_RETURNED, SET(N1, N2), true), PROPERTY_HAND_OVER, MISMATCH_NONE);
+    end_with(told(WIRE_RETURNED, 1U << N1, false), PROPERTY_HAND_OVER, MISMATCH_NONE);
 }
 
 /* ---- sockets and batches ---- */
 
 static struct oracle_host *socket_full(int64_t ms, bool left)
 {
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_DETECTION));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_SOCKET_TIMEOUT));
     host->config.timing = TIMING_RETRIES;
     host->circumstances = (struct circumstances){.now_ns = NS_PER_S};
     host_open_session(host, 100);
@@ -257,10 +263,10 @@ static struct oracle_host *socket_full(int64_t ms, bool left)
 static void a_producer_leaves_a_full_socket_after_its_time_out(void **state)
 {
     (void)state;
-    end_with(socket_full(1999, true), MISMATCH_SOCKET_WAIT);
-    end_with(socket_full(2000, true), MISMATCH_NONE);
-    end_with(socket_full(3000, false), MISMATCH_NONE);
-    end_with(socket_full(3001, false), MISMATCH_SOCKET_WAIT);
+    end_with(socket_full(1999, true), PROPERTY_SOCKET_TIMEOUT, MISMATCH_SOCKET_WAIT);
+    end_with(socket_full(2000, true), PROPERTY_SOCKET_TIMEOUT, MISMATCH_NONE);
+    end_with(socket_full(3000, false), PROPERTY_SOCKET_TIMEOUT, MISMATCH_NONE);
+    end_with(socket_full(3001, false), PROPERTY_SOCKET_TIMEOUT, MISMATCH_SOCKET_WAIT);
 }
 
 /* `publishes` has the sequence of each one, after a '+' if it continues a batch. */

@@ -39,9 +39,9 @@ static void tale_tell(struct tale *tale, char letter)
  * Returns the first mismatch. */
 static uint64_t mismatch_of(enum dispatch_policy policy, uint32_t helper_prefetch, const char *story)
 {
-    struct tale tale = {.host = host_prepare(0)};
+    struct tale tale = {.host = host_prepare(PROPERTIES_NONE)};
     tale.host->config.audits = 1;
-    tale.host->queues[ORDERS].promised = BIT(PROPERTY_DELIVERED);
+    tale.host->queues[ORDERS].promised = PROPERTIES(PROPERTY_DELIVERED);
     tale.host->queues[ORDERS].dispatch = policy & 7U;
     *host_client(tale.host, WORKER) = (struct oracle_client){.kind = KIND_CONSUMER, .links = 1, .weight = 3};
     *host_client(tale.host, HELPER) =
@@ -51,7 +51,7 @@ static uint64_t mismatch_of(enum dispatch_policy policy, uint32_t helper_prefetc
     see_connected(tale.host, HELPER, N1);
     for (const char *at = "whW."; *at != '\0'; at++)
         tale_tell(&tale, *at);
-    for (; *story != '\0' && tale.host->verdict.breached == 0; story++)
+    for (; *story != '\0' && !properties_any(tale.host->verdict.breached); story++)
         tale_tell(&tale, *story);
     uint64_t kind = verdict_mismatch(&tale.host->verdict, PROPERTY_DELIVERED, true).kind;
     host_free(tale.host);

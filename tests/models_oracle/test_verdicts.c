@@ -20,13 +20,14 @@ static void a_promise_of_one_queue_does_not_hold_for_another(void **state)
     const uint16_t producers[QUEUES] = {WEB, APP}, consumers[QUEUES] = {WORKER, STRAY};
     for (uint16_t promising = 0; promising < QUEUES; promising++)
         for (uint16_t queue = 0; queue < QUEUES; queue++) {
-            struct oracle_host *host = host_prepare(0);
+            struct oracle_host *host = host_prepare(PROPERTIES_NONE);
             host_client(host, APP)->queue = LOGS;
-            host->queues[promising].promised = BIT(PROPERTY_REDELIVERED);
+            host->queues[promising].promised = PROPERTIES(PROPERTY_REDELIVERED);
             host_open_session(host, 10);
             see_second_plain_delivery(host, producers[queue], consumers[queue]);
             expect_breach(host, PROPERTY_REDELIVERED, 1, 1);
-            assert_int_equal(host->verdict.violated, queue == promising ? BIT(PROPERTY_REDELIVERED) : 0);
+            assert_properties(host->verdict.violated,
+                              queue == promising ? PROPERTIES(PROPERTY_REDELIVERED) : PROPERTIES_NONE);
             host_free(host);
         }
 }
@@ -34,34 +35,34 @@ static void a_promise_of_one_queue_does_not_hold_for_another(void **state)
 static void a_second_answer_violates_the_promise_of_its_producers_queue(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, APP)->queue = LOGS;
-    host->queues[LOGS].promised = BIT(PROPERTY_ONE_ANSWER);
+    host->queues[LOGS].promised = PROPERTIES(PROPERTY_ONE_ANSWER);
     host_open_session(host, 10);
     see_answer(host, APP, 1, 0);
-    assert_int_equal(host->verdict.violated, BIT(PROPERTY_ONE_ANSWER));
+    assert_properties(host->verdict.violated, PROPERTIES(PROPERTY_ONE_ANSWER));
     host_free(host);
 }
 
 static void a_phantom_violates_the_promise_of_its_consumers_queue(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
-    host->queues[LOGS].promised = BIT(PROPERTY_NO_PHANTOM);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
+    host->queues[LOGS].promised = PROPERTIES(PROPERTY_NO_PHANTOM);
     host_open_session(host, 10);
     see_attempted(host, WEB, 1);
     see_delivered(host, STRAY, 1, 1); /* published to the other queue */
-    assert_int_equal(host->verdict.violated, BIT(PROPERTY_NO_PHANTOM));
+    assert_properties(host->verdict.violated, PROPERTIES(PROPERTY_NO_PHANTOM));
     host_free(host);
 }
 
 static void a_promise_of_the_nodes_holds_for_every_queue(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_REDELIVERED));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_REDELIVERED));
     host_open_session(host, 10);
     see_second_plain_delivery(host, WEB, WORKER);
-    assert_int_equal(host->verdict.violated, BIT(PROPERTY_REDELIVERED));
+    assert_properties(host->verdict.violated, PROPERTIES(PROPERTY_REDELIVERED));
     host_free(host);
 }
 
@@ -69,12 +70,12 @@ static void a_queue_does_not_promise_for_its_nodes(void **state)
 {
     (void)state;
     for (unsigned nodes = 0; nodes < 2; nodes++) {
-        struct oracle_host *host = host_prepare(nodes ? BIT(PROPERTY_RECOVERY) : 0);
-        host->queues[ORDERS].promised = BIT(PROPERTY_RECOVERY);
+        struct oracle_host *host = host_prepare(nodes ? PROPERTIES(PROPERTY_RECOVERY) : PROPERTIES_NONE);
+        host->queues[ORDERS].promised = PROPERTIES(PROPERTY_RECOVERY);
         host_open_session(host, 10);
         see_recovery_done(host, 64, REFUSE_NOTHING);
         expect_breach(host, PROPERTY_RECOVERY, 1, 0);
-        assert_int_equal(host->verdict.violated, nodes ? BIT(PROPERTY_RECOVERY) : 0);
+        assert_properties(host->verdict.violated, nodes ? PROPERTIES(PROPERTY_RECOVERY) : PROPERTIES_NONE);
         host_free(host);
     }
 }
@@ -86,51 +87,51 @@ static void break_fifo(struct oracle_host *host)
     see_attempted(host, WEB, 9);
     see_delivered(host, WORKER, 1, 5);
     see_delivered(host, HELPER, 1, 1);
-    assert_int_equal(host->verdict.breached, BIT(PROPERTY_FIFO));
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_FIFO));
 }
 
 static void after_a_violation_only_that_property_is_judged(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_FIFO));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_FIFO));
     host_open_session(host, 100);
     break_fifo(host);
-    assert_int_equal(host->verdict.violated, BIT(PROPERTY_FIFO));
+    assert_properties(host->verdict.violated, PROPERTIES(PROPERTY_FIFO));
     see_delivered(host, HELPER, 2, 77); /* a phantom */
-    assert_int_equal(host->verdict.breached, 0);
-    assert_int_equal(host->verdict.exercised, BIT(PROPERTY_FIFO));
+    assert_no_properties(host->verdict.breached);
+    assert_properties(host->verdict.exercised, PROPERTIES(PROPERTY_FIFO));
     see_delivered(host, HELPER, 3, 2); /* too many */
-    assert_int_equal(host->verdict.breached, BIT(PROPERTY_FIFO));
-    assert_int_equal(host->verdict.exercised, BIT(PROPERTY_FIFO));
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_FIFO));
+    assert_properties(host->verdict.exercised, PROPERTIES(PROPERTY_FIFO));
     assert_int_equal(host->verdict.breaches, 1);
     see_answered(host, 9, 0); /* no node took it */
-    assert_int_equal(host->verdict.breached | host->verdict.exercised, 0);
+    assert_no_properties(properties_or(host->verdict.breached, host->verdict.exercised));
     host_free(host);
 }
 
 static void every_property_can_be_judged_after_a_violation(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(BIT(PROPERTY_FIFO));
+    struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_FIFO));
     host->config.continues = 1;
     host_open_session(host, 100);
     break_fifo(host);
     see_delivered(host, HELPER, 2, 77); /* a phantom */
-    assert_int_equal(host->verdict.breached, BIT(PROPERTY_NO_PHANTOM));
+    assert_properties(host->verdict.breached, PROPERTIES(PROPERTY_NO_PHANTOM));
     host_free(host);
 }
 
 static void after_a_finding_every_property_is_judged(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(PROPERTIES_ALL - BIT(PROPERTY_FIFO));
+    struct oracle_host *host = host_prepare(properties_without(PROPERTIES_ALL, PROPERTIES(PROPERTY_FIFO)));
     host_open_session(host, 100);
     break_fifo(host);
-    assert_int_equal(host->verdict.violated, 0);
+    assert_no_properties(host->verdict.violated);
     see_delivered(host, HELPER, 2, 77);
-    assert_int_equal(host->verdict.violated, BIT(PROPERTY_NO_PHANTOM));
+    assert_properties(host->verdict.violated, PROPERTIES(PROPERTY_NO_PHANTOM));
     see_answered(host, 9, 0);
-    assert_int_equal(host->verdict.breached | host->verdict.exercised, 0);
+    assert_no_properties(properties_or(host->verdict.breached, host->verdict.exercised));
     host_free(host);
 }
 
@@ -174,7 +175,7 @@ static void see_worst(struct oracle_host *host, uint64_t sequence)
 static void a_block_for_fifty_messages_holds_fifty_of_the_largest_kind(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_prepare(0);
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
     host_client(host, WEB)->links = host_client(host, WORKER)->links = NODES;
     host_open_session(host, 50);
     for (uint64_t i = 1; i <= 50; i++) { /* with gaps between them */
@@ -243,7 +244,7 @@ static void a_full_block_is_reported_from_then_on(void **state)
     const burden burdens[] = {burden_appended,  burden_recovered,  burden_sent,     burden_acked, burden_delivered,
                               burden_with_gaps, burden_dispatched, burden_unsynced, burden_held};
     for (unsigned i = 0; i < sizeof burdens / sizeof burdens[0]; i++) {
-        struct oracle_host *host = host_prepare(0);
+        struct oracle_host *host = host_prepare(PROPERTIES_NONE);
         host_open_session(host, 3);
         see_opened(host, HELPER, 2 * N1);
         uint64_t sequence = 0;

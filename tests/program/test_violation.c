@@ -73,7 +73,7 @@ static char *report_of(const char *text, void (*spoil)(struct world_shape *shape
 
 static void second_queue_promises_durability(struct world_shape *shape)
 {
-    shape->oracle_queue[1].promised |= 1U << PROPERTY_DURABILITY;
+    properties_add(&shape->oracle_queue[1].promised, PROPERTY_DURABILITY);
 }
 
 #define TWO_QUEUES                                                                                                     \

@@ -8,12 +8,15 @@
 #include "tests/sim_check/toy_world.h"
 
 /* Everything in any order. toy.crashes limits the faults. */
-static const struct scenario_check complete = {.properties = PROPERTIES_ALL,
-                                               .kills = CHECK_UNLIMITED,
-                                               .faults = CHECK_UNLIMITED,
-                                               .reorderings = CHECK_UNLIMITED,
-                                               .states_max = UINT64_MAX,
-                                               .from = CHECK_FROM_BOOT};
+static struct scenario_check complete(void)
+{
+    return (struct scenario_check){.properties = PROPERTIES_ALL,
+                                   .kills = CHECK_UNLIMITED,
+                                   .faults = CHECK_UNLIMITED,
+                                   .reorderings = CHECK_UNLIMITED,
+                                   .states_max = UINT64_MAX,
+                                   .from = CHECK_FROM_BOOT};
+}
 
 static struct check_result toy_bounded(struct toy rules, struct scenario_check bounds, struct check_options options)
 {
@@ -28,7 +31,7 @@ static struct check_result toy_bounded(struct toy rules, struct scenario_check b
 
 static struct check_result toy_checked(struct toy rules, struct check_options options)
 {
-    return toy_bounded(rules, complete, options);
+    return toy_bounded(rules, complete(), options);
 }
 
 /* The trace to the violation. */
@@ -165,7 +168,7 @@ static void a_full_block_truncates_and_the_rest_is_explored(void **state)
 static void a_budget_of_states_stops_only_what_exceeds_it(void **state)
 {
     (void)state;
-    struct scenario_check bounds = complete;
+    struct scenario_check bounds = complete();
     bounds.states_max = 3;
     struct check_result whole = toy_bounded((struct toy){.work = 2}, bounds, PLAIN);
     bounds.states_max = 2;
@@ -210,7 +213,7 @@ static void a_failed_check_in_the_node_ends_the_search_with_its_trace(void **sta
         toy_checked((struct toy){.work = 5, .chooses = true, .crashes = 1, .fails_at = 3}, PLAIN);
     const struct check_trace *trace = violation_of(&result);
     assert_int_equal(trace->property, PROPERTY_COUNT);
-    assert_int_equal(trace->broken, 0);
+    assert_false(properties_any(trace->broken));
     assert_non_null(strstr(trace->file, "toy_world.h"));
     assert_true(trace->line > 0);
     assert_string_equal(trace->fact, "node->work != toy.fails_at");
@@ -247,7 +250,7 @@ static void a_check_can_fail_when_all_is_quiet(void **state)
 
 static struct check_result toy_in_rounds(struct toy rules, uint32_t faults, uint32_t reorderings)
 {
-    struct scenario_check bounds = complete;
+    struct scenario_check bounds = complete();
     bounds.kills = rules.crashes;
     bounds.faults = faults;
     bounds.reorderings = reorderings;
@@ -348,7 +351,7 @@ static void limited_reorderings_are_counted_in_the_states_if_faults_come_in_roun
 static void with_limited_reorderings_other_orders_are_never_explored(void **state)
 {
     (void)state;
-    struct scenario_check bounds = complete;
+    struct scenario_check bounds = complete();
     bounds.faults = CHECK_IN_ROUNDS;
     bounds.reorderings = 0;
     bounds.kills = 0;
@@ -378,7 +381,7 @@ static void timers_take_turns(void **state)
 static void a_small_world_is_explored_at_once(void **state)
 {
     (void)state;
-    struct scenario_check bounds = complete;
+    struct scenario_check bounds = complete();
     bounds.faults = bounds.reorderings = CHECK_IN_ROUNDS;
     struct check_result result = toy_bounded((struct toy){.work = 1, .grows = 1, .crashes = 1}, bounds, PLAIN);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
@@ -393,7 +396,7 @@ static void a_small_world_is_explored_at_once(void **state)
 static void a_large_world_is_explored_in_rounds_and_first_with_slow_disks(void **state)
 {
     (void)state;
-    struct scenario_check bounds = complete;
+    struct scenario_check bounds = complete();
     bounds.faults = 0;
     bounds.reorderings = CHECK_IN_ROUNDS;
     bounds.states_max = 102001; /* of all searches together */

@@ -5,6 +5,7 @@
 #include "sim/check/check.h"
 #include "tests/sim_check/state_list.h"
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 #define STEP "deliver web.1 -> n1"
 #define OUTPUTS 4u
@@ -99,7 +100,7 @@ static void the_checker_visits_every_one_of_them(void **state)
 static void recover(struct small_world *small, void *context)
 {
     uint32_t *whole = context;
-    small->exercised = 0;
+    small->exercised = PROPERTIES_NONE;
     happens(small, "restart n1");
     while (may_happen(small, "continue n1"))
         happens(small, "continue n1");
@@ -109,9 +110,9 @@ static void recover(struct small_world *small, void *context)
     settles(small);
     world_judge_quiet(small->world, &small->effects);
     small_world_note(small);
-    assert_int_equal(small->breached, 0);
-    uint32_t tested = 1u << PROPERTY_RECOVERY | 1u << PROPERTY_DURABILITY;
-    assert_int_equal(small->exercised & tested, tested);
+    assert_no_properties(small->breached);
+    struct property_set tested = PROPERTIES(PROPERTY_RECOVERY, PROPERTY_DURABILITY);
+    assert_no_properties(properties_without(tested, small->exercised));
     assert_int_equal(small->counted[OBSERVE_ANSWERED], 1);
     small->counted[OBSERVE_ANSWERED] = 0;
 }

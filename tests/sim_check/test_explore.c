@@ -5,10 +5,10 @@
 #include <cmocka.h>
 
 #include "tests/sim_check/checked.h"
+#include "tests/support/assert_properties.h"
 
 static const struct check_options plain;
 
-#define BIT(property) (1u << (property))
 
 static void a_world_without_faults_is_explored_to_its_end(void **state)
 {
@@ -18,7 +18,7 @@ static void a_world_without_faults_is_explored_to_its_end(void **state)
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
     assert_null(result.truncated_by);
-    assert_int_equal(result.found, 0);
+    assert_no_properties(result.found);
     assert_int_equal(result.trace_count, 0);
     assert_true(result.depth > 10); /* connect twice, consume, publish, fsync, confirm, deliver, work, ack */
     assert_true(result.transitions > result.states - 1);
@@ -123,7 +123,7 @@ static void crashes_and_power_losses_break_no_promise(void **state)
     small_scenario_with(&small, (struct scenario_check){.messages = 2, .kills = 1, .restarts = 1, .power_offs = 1});
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    assert_int_equal(result.found, 0);
+    assert_no_properties(result.found);
     assert_true(result.exercised[PROPERTY_DURABILITY] > 0);
     assert_true(result.exercised[PROPERTY_RECOVERY] > 0);
     check_result_clear(&result);
@@ -136,10 +136,10 @@ static void a_broken_connection_can_turn_the_order_which_is_not_promised_then(vo
     (void)state;
     struct small_scenario small;
     small_scenario_with(&small, (struct scenario_check){.messages = 2, .disconnects = 1});
-    small.scenario.check.properties = BIT(PROPERTY_FIFO);
+    small.scenario.check.properties = PROPERTIES(PROPERTY_FIFO);
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    assert_int_equal(result.found, BIT(PROPERTY_FIFO));
+    assert_properties(result.found, PROPERTIES(PROPERTY_FIFO));
     check_result_clear(&result);
 }
 
@@ -150,7 +150,7 @@ static void a_broken_connection_breaks_no_promise(void **state)
     small_scenario_with(&small, (struct scenario_check){.messages = 2, .disconnects = 1});
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    assert_int_equal(result.found & ~BIT(PROPERTY_FIFO), 0);
+    assert_no_properties(properties_without(result.found, PROPERTIES(PROPERTY_FIFO)));
     check_result_clear(&result);
 }
 
@@ -165,13 +165,12 @@ static void every_property_is_put_to_the_test(void **state)
     small.producers[1].queue = SCENARIO_UNROUTABLE;
     small.producers[1].mandatory = true;
     struct check_result result = checked(&small, &plain);
-    const uint32_t of_clusters = BIT(PROPERTY_SINGLE_LEADER) | BIT(PROPERTY_DETECTION) | BIT(PROPERTY_REPLICAS_AGREE) |
-                                 BIT(PROPERTY_LEADER_RETURNS) | BIT(PROPERTY_REDUNDANCY_RETURNS) |
-                                 BIT(PROPERTY_LOG_MATCHING) | BIT(PROPERTY_LEADER_COMPLETENESS) |
-                                 BIT(PROPERTY_STATE_MACHINE);
+    const struct property_set of_clusters = PROPERTIES(
+        PROPERTY_SINGLE_LEADER, PROPERTY_DETECTION, PROPERTY_REPLICAS_AGREE, PROPERTY_LEADER_RETURNS,
+        PROPERTY_REDUNDANCY_RETURNS, PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE);
     /* Only runs judge the later properties. */
     for (int property = 0; property < PROPERTY_REDELIVERY_CAUSE; property++)
-        assert_true(result.exercised[property] > 0 || (of_clusters >> property & 1) != 0);
+        assert_true(result.exercised[property] > 0 || properties_has(of_clusters, property));
     check_result_clear(&result);
 }
 
@@ -205,7 +204,7 @@ static void what_a_bound_keeps_from_happening_is_no_end_to_be_judged(void **stat
     small.scenario.consumer_count = 0;
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    assert_int_equal(result.found, 0);
+    assert_no_properties(result.found);
     check_result_clear(&result);
 }
 
@@ -225,14 +224,14 @@ static void a_breach_of_what_was_not_promised_is_a_finding(void **state)
     lose_confirmed_messages(&small);
     struct check_result result = checked(&small, &plain);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    assert_true(result.found & BIT(PROPERTY_DURABILITY));
-    uint32_t shown = 0;
+    assert_true(properties_has(result.found, PROPERTY_DURABILITY));
+    struct property_set shown = {0};
     for (uint32_t i = 0; i < result.trace_count; i++) {
         assert_false(result.traces[i].stops);
         assert_true(result.traces[i].length > 0);
-        shown |= result.traces[i].broken;
+        properties_join(&shown, result.traces[i].broken);
     }
-    assert_int_equal(shown, result.found);
+    assert_properties(shown, result.found);
     check_result_clear(&result);
 }
 
@@ -243,7 +242,7 @@ static void a_trace_to_a_finding_ends_with_what_broke_it(void **state)
     (void)state;
     struct small_scenario small;
     lose_confirmed_messages(&small);
-    small.scenario.check.properties = BIT(PROPERTY_DURABILITY);
+    small.scenario.check.properties = PROPERTIES(PROPERTY_DURABILITY);
     struct check_result result = checked(&small, &(struct check_options){.stop_at_finding = true});
     assert_int_equal(result.verdict, CHECK_VIOLATION);
     assert_int_equal(result.trace_count, 1);
@@ -263,7 +262,7 @@ static void what_the_scenario_expects_counts_as_promised(void **state)
     (void)state;
     struct small_scenario small;
     lose_confirmed_messages(&small);
-    struct check_result result = checked(&small, &(struct check_options){.expected = BIT(PROPERTY_DURABILITY)});
+    struct check_result result = checked(&small, &(struct check_options){.expected = PROPERTIES(PROPERTY_DURABILITY)});
     assert_int_equal(result.verdict, CHECK_VIOLATION);
     const struct check_trace *violation = &result.traces[result.trace_count - 1];
     assert_int_equal(violation->property, PROPERTY_DURABILITY);
@@ -278,9 +277,10 @@ static void a_promise_without_faults_ends_with_the_first_fault(void **state)
     struct small_scenario small;
     lose_confirmed_messages(&small);
     small.scenario.check.faults = small.scenario.check.reorderings = CHECK_IN_ROUNDS;
-    struct check_result result = checked(
-        &small, &(struct check_options){.expected_without_faults = BIT(PROPERTY_DURABILITY), .rounds_only = true});
-    assert_true(result.found & BIT(PROPERTY_DURABILITY));
+    struct check_result result =
+        checked(&small, &(struct check_options){.expected_without_faults = PROPERTIES(PROPERTY_DURABILITY),
+                                                .rounds_only = true});
+    assert_true(properties_has(result.found, PROPERTY_DURABILITY));
     assert_int_not_equal(result.verdict, CHECK_VIOLATION);
     check_result_clear(&result);
 }
@@ -290,9 +290,9 @@ static void a_property_that_is_not_checked_is_not_found(void **state)
     (void)state;
     struct small_scenario small;
     lose_confirmed_messages(&small);
-    small.scenario.check.properties = BIT(PROPERTY_FIFO);
+    small.scenario.check.properties = PROPERTIES(PROPERTY_FIFO);
     struct check_result result = checked(&small, &plain);
-    assert_int_equal(result.found & ~BIT(PROPERTY_FIFO), 0);
+    assert_no_properties(properties_without(result.found, PROPERTIES(PROPERTY_FIFO)));
     check_result_clear(&result);
 }
 

@@ -12,7 +12,7 @@
 static void assert_traces_equal(const struct check_trace *one, const struct check_trace *other)
 {
     assert_int_equal(one->property, other->property);
-    assert_int_equal(one->broken, other->broken);
+    assert_true(properties_equal(one->broken, other->broken));
     assert_int_equal(one->stops, other->stops);
     assert_int_equal(one->length, other->length);
     assert_int_equal(one->settled, other->settled);
@@ -29,7 +29,7 @@ static void assert_results_equal(const struct check_result *one, const struct ch
     assert_int_equal(one->states, other->states);
     assert_int_equal(one->transitions, other->transitions);
     assert_int_equal(one->depth, other->depth);
-    assert_int_equal(one->found, other->found);
+    assert_true(properties_equal(one->found, other->found));
     assert_memory_equal(one->exercised, other->exercised, sizeof one->exercised);
     assert_int_equal(one->round_count, other->round_count);
     for (uint32_t i = 0; i < one->round_count; i++) {
@@ -110,7 +110,8 @@ static void a_violation_ends_the_search_at_the_same_place(void **state)
     struct small_scenario small;
     turn_the_order(&small);
     small.consumers[0].count = 2;
-    struct check_result result = same_with_any_jobs(&small, (struct check_options){.expected = 1u << PROPERTY_FIFO});
+    struct check_result result =
+        same_with_any_jobs(&small, (struct check_options){.expected = PROPERTIES(PROPERTY_FIFO)});
     assert_int_equal(result.verdict, CHECK_VIOLATION);
     check_result_clear(&result);
 }

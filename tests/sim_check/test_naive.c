@@ -13,6 +13,7 @@
 #include "sim/world/part.h"
 #include "tests/sim_check/checked.h"
 #include "tests/sim_check/state_list.h"
+#include "tests/support/assert_properties.h"
 
 #define ACTIONS_MAX 256
 #define RECORDS_MAX 3 /* unsynced records at any time in these worlds */
@@ -24,7 +25,7 @@ struct naive {
     struct world_snapshot **queue; /* in order of discovery */
     size_t found, transitions;
     size_t cuts; /* transitions with a crash in the middle of a step */
-    uint32_t breached;
+    struct property_set breached;
     uint64_t exercised[PROPERTY_COUNT];
 };
 
@@ -48,13 +49,13 @@ static uint32_t naive_apply(struct naive *naive, const struct world_snapshot *st
     if (action->cut != 0 && !world_is_enabled(naive->world, action))
         return 0;
     assert_true(world_apply(naive->world, action, 0, NULL, NULL, &effects));
-    uint32_t exercised = 0;
+    struct property_set exercised = {0};
     for (uint32_t i = 0; i < effects->observation_count; i++) {
-        naive->breached |= effects->verdicts[i].breached;
-        exercised |= effects->verdicts[i].exercised;
+        properties_join(&naive->breached, effects->verdicts[i].breached);
+        properties_join(&exercised, effects->verdicts[i].exercised);
     }
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        naive->exercised[property] += exercised >> property & 1;
+        naive->exercised[property] += properties_has(exercised, property);
     uint32_t outputs = effects->outputs;
     naive->transitions++;
     naive->cuts += action->cut != 0;
@@ -118,7 +119,8 @@ static size_t searches_agree(const struct small_scenario *small)
     struct state_list list;
     struct check_result result = state_list_make(&list, shape);
     assert_int_equal(result.verdict, CHECK_COMPLETE);
-    const uint32_t liveness = 1u << PROPERTY_DELIVERED | 1u << PROPERTY_ANSWERED; /* checked in quiet states */
+    const struct property_set liveness =
+        PROPERTIES(PROPERTY_DELIVERED, PROPERTY_ANSWERED); /* checked in quiet states */
     struct naive naive = {.list = &list, .world = world_new(shape)};
     naive.seen = calloc(list.count, sizeof *naive.seen);
     naive.queue = calloc(list.count, sizeof *naive.queue);
@@ -129,9 +131,9 @@ static size_t searches_agree(const struct small_scenario *small)
     }
     assert_int_equal(naive.found, result.states);
     assert_true(naive.cuts > 0 ? naive.transitions > result.transitions : naive.transitions == result.transitions);
-    assert_int_equal(naive.breached, result.found & ~liveness);
+    assert_properties(naive.breached, properties_without(result.found, liveness));
     for (uint32_t property = 0; property < PROPERTY_COUNT && naive.cuts == 0; property++)
-        if (naive.exercised[property] > 0 && (liveness >> property & 1) == 0)
+        if (naive.exercised[property] > 0 && !properties_has(liveness, property))
             assert_int_equal(naive.exercised[property], result.exercised[property]);
     free(naive.queue);
     free(naive.seen);

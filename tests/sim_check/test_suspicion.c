@@ -2,6 +2,7 @@
 #include "models/base/check.h"
 #include "sim/check/check.h"
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 static struct model listener;
 static struct broker_input last;
@@ -93,7 +94,7 @@ static struct check_result checked_with(struct small_world *small, uint32_t faul
 static void a_check_explores_both_events(void **state)
 {
     struct check_result result = checked_with(*state, 1, 0);
-    assert_int_equal(result.found, 0);
+    assert_no_properties(result.found);
     assert_true(suspected > 0 && trusted > 0 && lost > 0);
     check_result_clear(&result);
 }

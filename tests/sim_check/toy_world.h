@@ -119,13 +119,14 @@ static void monitor_step(struct block *monitor, const struct part_input *in, str
         return;
     if (in->u.observation.kind == OBSERVE_QUIET) {
         CHECK(!toy.fails_when_quiet);
-        verdict->exercised = 1u << PROPERTY_DELIVERED;
-        verdict->breached = verdict->violated = monitor->up < toy.quiet_breaks ? 1u << PROPERTY_DELIVERED : 0;
+        verdict->exercised = PROPERTIES(PROPERTY_DELIVERED);
+        verdict->breached = verdict->violated =
+            monitor->up < toy.quiet_breaks ? PROPERTIES(PROPERTY_DELIVERED) : PROPERTIES_NONE;
         return;
     }
     monitor->up++;
-    verdict->exercised = 1u << PROPERTY_FIFO;
-    verdict->breached = verdict->violated = monitor->up == toy.broken_at ? 1u << PROPERTY_FIFO : 0;
+    verdict->exercised = PROPERTIES(PROPERTY_FIFO);
+    verdict->breached = verdict->violated = monitor->up == toy.broken_at ? PROPERTIES(PROPERTY_FIFO) : PROPERTIES_NONE;
 }
 
 void part_step(const struct part_context *context, void *at, const struct part_input *in, struct part_effects *effects)

@@ -10,6 +10,7 @@
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
+#include "tests/support/assert_properties.h"
 
 #define MS NS_PER_MS
 #define S NS_PER_S
@@ -30,7 +31,7 @@
 struct times {
     int64_t expired_ns, timed_out_ns, synced_ns, gave_up_ns;
     uint32_t giver, given_up;
-    uint32_t promised;
+    struct property_set promised;
     int64_t recovery_ns;
     struct digest fingerprint;
 };
@@ -76,13 +77,13 @@ static struct times times_of(const char *keys, const char *faults)
         .seed = 1, .sink = times_note, .sink_context = &times, .applied = fsync_note, .applied_context = &times};
     struct simulator *sim = simulator_new(shape, &options);
     enum simulator_status status = simulator_run(sim, NS_NEVER, 0);
-    uint32_t violated = simulator_totals(sim)->violated;
+    struct property_set violated = simulator_totals(sim)->violated;
     times.fingerprint = simulator_totals(sim)->fingerprint;
     simulator_free(sim);
     shape_free(shape);
     scenario_free(scenario);
     assert_int_equal(status, SIMULATOR_DONE);
-    assert_int_equal(violated, 0);
+    assert_no_properties(violated);
     return times;
 }
 
@@ -268,12 +269,12 @@ static void only_a_drift_that_a_detector_can_notice_takes_promises_away(void **s
     struct times little = times_of(keys, "{at: 1s, clock-drift: n1, factor: 0.999}");
     struct times much = times_of(keys, "{at: 1s, clock-drift: n1, factor: 0.1}");
     (void)state;
-    assert_int_equal(jump.promised, right.promised);
+    assert_properties(jump.promised, right.promised);
     assert_int_equal(jump.recovery_ns, right.recovery_ns);
-    assert_int_equal(little.promised, right.promised);
+    assert_properties(little.promised, right.promised);
     assert_in_range(little.recovery_ns, right.recovery_ns + 1, right.recovery_ns + right.recovery_ns / 998);
-    assert_int_equal(much.promised, times_of(keys, "{at: 1s, pause: n1}").promised);
-    assert_int_not_equal(much.promised, right.promised);
+    assert_properties(much.promised, times_of(keys, "{at: 1s, pause: n1}").promised);
+    assert_false(properties_equal(much.promised, right.promised));
 }
 
 int main(void)

@@ -2,6 +2,7 @@
  * ms and take 200 us. */
 #include "tests/sim_run/phases.h"
 #include "tests/sim_run/runs.h"
+#include "tests/support/assert_properties.h"
 
 #define CRASH_NS (10 * S)
 
@@ -154,8 +155,8 @@ static void the_oracle_judges_detectors_that_count_heartbeats(void **state)
     struct run *run = watched_by(DETECTOR_PHI);
     run_until(run, 50 * S);
     assert_true(simulator_totals(run->sim)->exercised[PROPERTY_DETECTION] > 0);
-    assert_int_equal(run->shape->promised >> PROPERTY_DETECTION & 1, 1);
-    assert_int_equal(run->breached, 0);
+    assert_int_equal(properties_has(run->shape->promised, PROPERTY_DETECTION), 1);
+    assert_no_properties(run->breached);
     run_free(run);
 }
 

@@ -10,6 +10,7 @@
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
+#include "tests/support/assert_properties.h"
 
 #define S NS_PER_S
 
@@ -61,13 +62,13 @@ static struct outcome outcome_with(const char *keys, unsigned nodes, const char 
     struct simulator *sim =
         simulator_new(shape, &(struct simulator_options){.seed = 1, .sink = outcome_note, .sink_context = &outcome});
     enum simulator_status status = simulator_run(sim, NS_NEVER, 0);
-    uint32_t violated = simulator_totals(sim)->violated;
+    struct property_set violated = simulator_totals(sim)->violated;
     outcome.lost = simulator_totals(sim)->breaches[PROPERTY_DURABILITY];
     simulator_free(sim);
     shape_free(shape);
     scenario_free(scenario);
     assert_int_equal(status, SIMULATOR_DONE);
-    assert_int_equal(violated, 0);
+    assert_no_properties(violated);
     return outcome;
 }
 

@@ -1,6 +1,7 @@
 /* Random numbers depend on their purpose. Variants of a scenario with the same seed have the same arrivals, latencies
  * and faults, regardless of other actors. Repeated draws give new values. */
 #include "tests/sim_run/lively.h"
+#include "tests/support/assert_properties.h"
 
 /* One message every 50 ms, so that no message can overtake the previous one. */
 static void spread_out(struct run *run, unsigned group)
@@ -160,7 +161,7 @@ static struct digest fingerprint_of(uint64_t seed)
     struct run *run = lively_new(seed);
     run_to_the_end(run);
     struct digest fingerprint = simulator_totals(run->sim)->fingerprint;
-    assert_int_equal(run->breached & run->shape->promised, 0);
+    assert_no_properties(properties_and(run->breached, run->shape->promised));
     run_free(run);
     return fingerprint;
 }

@@ -26,7 +26,7 @@ static bool runs_with(const char *faults, int64_t until_ns)
         fail_msg("%s: %s", faults, ((const struct scenario_problem *)problems->pdata[0])->message);
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     struct simulator *sim = simulator_new(shape, &(struct simulator_options){.seed = 1});
-    if (simulator_run(sim, until_ns, 0) > SIMULATOR_DONE || simulator_totals(sim)->violated != 0)
+    if (simulator_run(sim, until_ns, 0) > SIMULATOR_DONE || properties_any(simulator_totals(sim)->violated))
         fail_msg("%s: %s", faults, simulator_check(sim) != NULL ? simulator_check(sim)->fact : "violated or full");
     bool up = world_actor_up(simulator_world(sim), 0);
     simulator_free(sim);

@@ -1,6 +1,7 @@
 /* Crashes, resets and the schedule of faults: what peers notice, and the time of each notice. */
 #include "sim/run/simulator_state.h"
 #include "tests/sim_run/runs.h"
+#include "tests/support/assert_properties.h"
 
 static struct scenario_fault *crash(struct run *run, int64_t at_ns, int64_t restart_ns)
 {
@@ -164,7 +165,7 @@ static void a_restarted_node_has_what_was_confirmed(void **state)
     assert_int_equal(world_queue(simulator_world(run->sim), 0, 0).ready, 0);
     run_until(run, 2 * S);
     assert_int_equal(world_queue(simulator_world(run->sim), 0, 0).ready, 2);
-    assert_int_equal(run->breached, 0);
+    assert_no_properties(run->breached);
 }
 
 /* ---- resets ---- */

@@ -11,8 +11,7 @@
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
-
-#define BIT(property) (1u << (property))
+#include "tests/support/assert_properties.h"
 
 struct outcome {
     struct history_totals totals;
@@ -24,7 +23,7 @@ struct outcome {
 static void note_breach(void *context, const struct history_event *event)
 {
     int64_t *leaderless_ns = context;
-    if (event->kind == HISTORY_BREACH && (event->verdict->breached & BIT(PROPERTY_LEADER_RETURNS)) != 0 &&
+    if (event->kind == HISTORY_BREACH && properties_has(event->verdict->breached, PROPERTY_LEADER_RETURNS) &&
         *leaderless_ns == 0)
         *leaderless_ns = event->time_ns;
 }
@@ -64,7 +63,7 @@ static void a_cluster_that_elects_in_time_breaks_nothing(void **state)
     (void)state;
     struct outcome run =
         outcome_of("duration: 20s\nfaults: [{at: 5s, kill: leader of q, restart: 1s}]\n" CLUSTER, 0, 0);
-    assert_int_equal(run.totals.violated, 0);
+    assert_no_properties(run.totals.violated);
     assert_true(run.totals.exercised[PROPERTY_LEADER_RETURNS] > 0);
 }
 
@@ -74,7 +73,7 @@ static void a_queue_without_a_leader_for_too_long_is_a_violation(void **state)
     (void)state;
     struct outcome run = outcome_of("duration: 20s\nfaults: [{at: 5s, power-off: leader of q, restart: 5s}]\n" CLUSTER,
                                     40 * NS_PER_MS, 0);
-    assert_int_equal(run.totals.violated & BIT(PROPERTY_LEADER_RETURNS), BIT(PROPERTY_LEADER_RETURNS));
+    assert_true(properties_has(run.totals.violated, PROPERTY_LEADER_RETURNS));
     assert_in_range(run.leaderless_ns, 5040 * NS_PER_MS, 5060 * NS_PER_MS);
 }
 
@@ -85,7 +84,7 @@ static void without_a_majority_no_leader_is_owed(void **state)
                                     "drain: {for: 1s, heal: none}\n"
                                     "faults: [{at: 5s, kill: n1}, {at: 5s, kill: n2}]\n" CLUSTER,
                                     0, 0);
-    assert_int_equal(run.totals.violated, 0);
+    assert_no_properties(run.totals.violated);
 }
 
 static void an_obligation_that_is_open_at_the_end_is_pending_and_not_broken(void **state)
@@ -95,8 +94,8 @@ static void an_obligation_that_is_open_at_the_end_is_pending_and_not_broken(void
                                     "drain: {for: 100ms, heal: none}\n"
                                     "faults: [{at: 4900ms, power-off: leader of q}]\n" CLUSTER,
                                     0, 0);
-    assert_int_equal(run.totals.violated, 0);
-    assert_int_equal(run.totals.pending & BIT(PROPERTY_LEADER_RETURNS), BIT(PROPERTY_LEADER_RETURNS));
+    assert_no_properties(run.totals.violated);
+    assert_true(properties_has(run.totals.pending, PROPERTY_LEADER_RETURNS));
 }
 
 /* Ten times the capacity of the consumer: the queue grows until the end. */
@@ -110,7 +109,7 @@ static void overload_breaks_nothing(void **state)
                                     "producers: {p: {queue: q, rate: 200/s}}\n"
                                     "consumers: {c: {queue: q, service: 100ms}}\n",
                                     0, 0);
-    assert_int_equal(run.totals.violated, 0);
+    assert_no_properties(run.totals.violated);
     assert_true(run.totals.exercised[PROPERTY_DELIVERED] > 0);
 }
 

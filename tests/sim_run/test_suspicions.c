@@ -1,5 +1,6 @@
 /* Several detectors between two nodes, in a run. A fault hits n1 at 10 s, and n2 watches. */
 #include "tests/sim_run/runs.h"
+#include "tests/support/assert_properties.h"
 
 #define FAULT_NS (10 * S)
 
@@ -57,7 +58,7 @@ static void every_kind_suspects_a_paused_node_and_trusts_it_again(void **state)
         assert_int_equal(times_told(run, HISTORY_SUSPECTED, 0), 2);
         assert_int_equal(times_told(run, HISTORY_TRUSTED, 0), 2);
         assert_int_equal(times_told(run, HISTORY_CONNECTED, 0), 2);
-        assert_int_equal(run->breached, 0);
+        assert_no_properties(run->breached);
         run_free(run);
     }
 }
@@ -85,8 +86,8 @@ static void the_second_detector_closes_after_its_misses_and_is_no_second_detecti
         assert_in_range(when(run, "hang-up n2 -> n1", 1) - FAULT_NS, 59900 * MS, 75 * S);
         assert_int_equal(times_told(run, HISTORY_SUSPECTED, 0) + times_told(run, HISTORY_GAVE_UP, 0), 1);
         assert_int_equal(times_told(run, HISTORY_TRUSTED, 0), 0);
-        assert_true(run->shape->promised >> PROPERTY_DETECTION & 1);
-        assert_int_equal(run->breached, 0);
+        assert_true(properties_has(run->shape->promised, PROPERTY_DETECTION));
+        assert_no_properties(run->breached);
         run_free(run);
     }
 }

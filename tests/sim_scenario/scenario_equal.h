@@ -251,7 +251,7 @@ static inline void assert_checks_equal(const struct scenario_check *a, const str
     assert_int_equal(a->ticks, b->ticks);
     assert_int_equal(a->faults, b->faults);
     assert_int_equal(a->reorderings, b->reorderings);
-    assert_int_equal(a->properties, b->properties);
+    assert_true(properties_equal(a->properties, b->properties));
     assert_int_equal(a->states_max, b->states_max);
     assert_int_equal(a->reduced, b->reduced);
     assert_int_equal(a->for_ns, b->for_ns);

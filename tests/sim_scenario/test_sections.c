@@ -3,6 +3,7 @@
 #include "models/broker/broker.h"
 #include "sim/run/faults/kinds.h"
 #include "tests/sim_scenario/loaded.h"
+#include "tests/support/assert_properties.h"
 
 #define QUEUES "queues: {orders: {}, bills: {fsync: group}}\n"
 #define CLIENTS                                                                                                        \
@@ -339,7 +340,7 @@ static void a_check_names_its_properties_and_budget(void **state)
         loaded(SMALLEST "check: {messages: 3, states: 20000000, properties: [durability, fifo]}\n");
     assert_int_equal(scenario->check.messages, 3);
     assert_int_equal(scenario->check.states_max, 20000000);
-    assert_int_equal(scenario->check.properties, 1 << 0 | 1 << 2);
+    assert_properties(scenario->check.properties, PROPERTIES(PROPERTY_DURABILITY, PROPERTY_FIFO));
     scenario_free(scenario);
 }
 

@@ -1,5 +1,6 @@
 /* Clients that crash and restart during a run, and the effects on nodes and the monitor. */
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 static int client_setup(void **state)
 {
@@ -64,7 +65,7 @@ static void a_restarted_client_connects_anew_and_receives_again(void **state)
     happens(small, "deliver n1 -> worker.1");
     assert_int_equal(small->counted[OBSERVE_DELIVERED], 2);
     assert_int_equal(small->effects->observations[0].flags & FRAME_REDELIVERED, FRAME_REDELIVERED);
-    assert_int_equal(small->breached, 0);
+    assert_no_properties(small->breached);
 }
 
 static void the_monitor_hears_of_a_clients_crash_and_restart(void **state)

@@ -1,5 +1,6 @@
 /* Crashes before, after and in the middle of a step, and the recovery of the broker. */
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 static int crash_setup(void **state)
 {
@@ -287,9 +288,9 @@ static void recovery_holds_after_every_crash_image(void **state)
         settles(small);
         world_judge_quiet(small->world, &small->effects);
         small_world_note(small);
-        assert_int_equal(small->breached, 0);
+        assert_no_properties(small->breached);
     }
-    assert_true(small->exercised & 1u << PROPERTY_RECOVERY);
+    assert_true(properties_has(small->exercised, PROPERTY_RECOVERY));
     world_snapshot_free(before);
 }
 

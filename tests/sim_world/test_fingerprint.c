@@ -1,6 +1,7 @@
 /* Equal states have equal fingerprints and different states different ones. Also tests snapshots. */
 #include "sim/world/blocks.h"
 #include "tests/sim_world/walks.h"
+#include "tests/support/assert_properties.h"
 
 static int fingerprint_setup(void **state)
 {
@@ -153,11 +154,11 @@ static int world_differs(const struct world_shape *shape, const struct world *a,
     return 0;
 }
 
-static uint32_t breaches(const struct world_effects *effects)
+static struct property_set breaches(const struct world_effects *effects)
 {
-    uint32_t breached = 0;
+    struct property_set breached = {0};
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        breached |= effects->verdicts[i].breached;
+        properties_join(&breached, effects->verdicts[i].breached);
     return breached;
 }
 
@@ -179,7 +180,7 @@ static void compare_futures(struct walk *walk, struct world *twin, const struct 
         assert_true(world_apply(twin, &done, 0, NULL, NULL, &effects));
         if (!digest_equal(fingerprint(small), world_fingerprint(twin)))
             fail_msg("after '%s' two states that looked alike do not", name);
-        assert_int_equal(breaches(effects), breaches(small->effects));
+        assert_properties(breaches(effects), breaches(small->effects));
         world_restore(small->world, here);
         world_restore(twin, snapshot);
     }

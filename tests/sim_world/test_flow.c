@@ -1,5 +1,6 @@
 /* Flow control: which end is notified when a window is full. No frame is lost. */
 #include "tests/sim_world/worlds.h"
+#include "tests/support/assert_properties.h"
 
 static int flow_setup(void **state)
 {
@@ -56,7 +57,7 @@ static void nothing_is_lost_over_full_windows(void **state)
     settles(small);
     world_judge_quiet(small->world, &small->effects);
     small_world_note(small);
-    assert_int_equal(small->breached, 0);
+    assert_no_properties(small->breached);
     assert_int_equal(small->counted[OBSERVE_ATTEMPTED], 12);
     assert_int_equal(small->counted[OBSERVE_COMPLETED], 12);
     struct queue_view queue = world_queue(small->world, 0, 0);

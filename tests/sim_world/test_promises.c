@@ -10,18 +10,16 @@
 
 #include "sim/world/shape.h"
 
-#define BIT(property) (1u << (property))
-
-static uint32_t promised(const struct small_scenario *small, enum shape_purpose purpose)
+static struct property_set promised(const struct small_scenario *small, enum shape_purpose purpose)
 {
     struct world_shape *shape = shape_new(&small->scenario, purpose);
-    uint32_t promises = shape->promised;
+    struct property_set promises = shape->promised;
     shape_free(shape);
     return promises;
 }
 
 /* What one fault leaves of the promises of a run. */
-static uint32_t promised_under(const struct fault_kind *kind, struct scenario_selector target)
+static struct property_set promised_under(const struct fault_kind *kind, struct scenario_selector target)
 {
     struct small_scenario small;
     small_scenario_init(&small);
@@ -34,11 +32,11 @@ static const struct scenario_selector nodes = {.kind = SELECT_ALL_NODES}, consum
 static void order_is_promised_while_no_connection_can_break_under_a_living_node(void **state)
 {
     (void)state;
-    assert_true(promised_under(&fault_kill, nodes) & BIT(PROPERTY_FIFO));
-    assert_true(promised_under(&fault_stall, consumers) & BIT(PROPERTY_FIFO));
-    assert_false(promised_under(&fault_disconnect, nodes) & BIT(PROPERTY_FIFO));
-    assert_false(promised_under(&fault_pause, nodes) & BIT(PROPERTY_FIFO));
-    assert_false(promised_under(&fault_kill, consumers) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised_under(&fault_kill, nodes), PROPERTY_FIFO));
+    assert_true(properties_has(promised_under(&fault_stall, consumers), PROPERTY_FIFO));
+    assert_false(properties_has(promised_under(&fault_disconnect, nodes), PROPERTY_FIFO));
+    assert_false(properties_has(promised_under(&fault_pause, nodes), PROPERTY_FIFO));
+    assert_false(properties_has(promised_under(&fault_kill, consumers), PROPERTY_FIFO));
 }
 
 static void a_crash_of_a_consumer_is_none_of_a_node(void **state)
@@ -47,11 +45,11 @@ static void a_crash_of_a_consumer_is_none_of_a_node(void **state)
     struct small_scenario small;
     small_scenario_init(&small);
     small.producers[0].persistent = false; /* not kept after a crash of its node */
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
     small_scenario_fault(&small, &fault_kill, NS_PER_S, NS_PER_S)->target = consumers;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
     small_scenario_fault(&small, &fault_kill, NS_PER_S, NS_PER_S)->target = nodes;
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
 }
 
 static void a_rolling_restart_loses_what_its_way_loses(void **state)
@@ -63,7 +61,7 @@ static void a_rolling_restart_loses_what_its_way_loses(void **state)
     struct scenario_fault *fault = small_scenario_fault(&small, &fault_rolling_restart, NS_PER_S, NS_PER_S);
     for (fault->how = 0; fault->how < 3; fault->how++) {
         bool power = fault->kind->ways[fault->how] == &fault_power_off;
-        assert_int_equal(!(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY)), power);
+        assert_int_equal(!properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY), power);
     }
 }
 
@@ -73,8 +71,8 @@ static void a_run_is_judged_by_its_faults_and_a_check_by_its_bounds(void **state
     struct small_scenario small;
     small_scenario_init(&small);
     small.scenario.check.disconnects = 1;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
-    assert_false(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
+    assert_false(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_FIFO));
 }
 
 static void a_network_slower_than_a_detector_bears_breaks_connections_without_a_fault(void **state)
@@ -84,12 +82,12 @@ static void a_network_slower_than_a_detector_bears_breaks_connections_without_a_
     small_scenario_init(&small);
     small.scenario.client_detector.timeout_ns = 5 * NS_PER_S;
     small.scenario.latency = (struct variate){.kind = VARIATE_UNIFORM, .a = NS_PER_MS, .b = 2499 * NS_PER_MS};
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
     small.scenario.latency.b = 2500 * NS_PER_MS; /* in each direction */
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
-    assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_FIFO)); /* which has no times */
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_FIFO)); /* which has no times */
     small.scenario.client_detector.timeout_ns = 0;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
 }
 
 static void so_does_a_link_that_a_window_of_its_largest_messages_fills(void **state)
@@ -100,12 +98,12 @@ static void so_does_a_link_that_a_window_of_its_largest_messages_fills(void **st
     small_scenario_init(&small);
     small.scenario.client_detector.timeout_ns = 5 * NS_PER_S;
     small.scenario.bandwidth = 5000000; /* 320 times 65 + 40,000 bytes take 2.56 s */
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
     small.producers[0].trace_size = sizes;
     small.producers[0].trace_count = 3;
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
     small.scenario.bandwidth = 0;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_FIFO));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_FIFO));
 }
 
 static void between_nodes_it_may_cost_a_primary_its_place(void **state)
@@ -117,11 +115,11 @@ static void between_nodes_it_may_cost_a_primary_its_place(void **state)
     small.queues[0].confirm_after = CONFIRM_AFTER_PRIMARY;
     small.scenario.detector.timeout_ns = NS_PER_S;
     small.scenario.latency = (struct variate){.kind = VARIATE_EXPONENTIAL, .a = NS_PER_MS};
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
     small.scenario.latency.a = 100 * NS_PER_MS;
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
     small.queues[0].confirm_after = CONFIRM_AFTER_ALL;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
 }
 
 /* The detector itself tolerates 10 s. */
@@ -136,9 +134,9 @@ static void a_network_slower_than_an_election_timeout_may_cost_it_too(void **sta
     small.scenario.detector = (struct detector_config){
         .kind = DETECTOR_FRESHNESS, .interval_ns = 100 * NS_PER_MS, .alpha_ns = 10 * NS_PER_S, .window = 10};
     small.queues[0].timeout = variate_constant(NS_PER_S);
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
     small.queues[0].timeout = variate_constant(200 * NS_PER_MS);
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_DURABILITY));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_DURABILITY));
 }
 
 static void an_asynchronous_primary_promises_until_somebody_may_take_over(void **state)
@@ -148,11 +146,11 @@ static void an_asynchronous_primary_promises_until_somebody_may_take_over(void *
     small_scenario_init(&small);
     small_scenario_cluster(&small, 3);
     small.queues[0].confirm_after = CONFIRM_AFTER_PRIMARY;
-    assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_DURABILITY));
     small.scenario.check.suspicions = 1;
-    assert_false(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_DURABILITY));
+    assert_false(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_DURABILITY));
     small.queues[0].confirm_after = CONFIRM_AFTER_ALL;
-    assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_DURABILITY));
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_DURABILITY));
 }
 
 static void a_large_cluster_needs_more_time_between_its_candidates(void **state)
@@ -164,7 +162,7 @@ static void a_large_cluster_needs_more_time_between_its_candidates(void **state)
         small_scenario_cluster(&small, count);
         small.scenario.latency = variate_constant(30 * NS_PER_MS);
         small.queues[0].on_disconnect = (struct variate){.kind = VARIATE_UNIFORM, .a = NS_PER_MS, .b = 160 * NS_PER_MS};
-        assert_int_equal((promised(&small, SHAPE_RUN) & BIT(PROPERTY_LEADER_RETURNS)) != 0, count == 7);
+        assert_int_equal(properties_has(promised(&small, SHAPE_RUN), PROPERTY_LEADER_RETURNS), count == 7);
     }
 }
 
@@ -177,10 +175,10 @@ static void equal_waits_before_an_election_promise_no_leader(void **state)
     small.queues[0].quorum = true;
     small.queues[0].confirm_after = CONFIRM_AFTER_MAJORITY;
     small.queues[0].on_disconnect = (struct variate){.kind = VARIATE_UNIFORM, .a = NS_PER_S, .b = 2 * NS_PER_S};
-    assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_LEADER_RETURNS));
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_LEADER_RETURNS));
     small.queues[0].on_disconnect.b = NS_PER_S;
-    assert_false(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_LEADER_RETURNS));
-    assert_true(promised(&small, SHAPE_CHECK) & BIT(PROPERTY_DURABILITY));
+    assert_false(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_LEADER_RETURNS));
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_DURABILITY));
 }
 
 static void once_is_promised_where_the_window_holds_all_there_will_be(void **state)
@@ -189,11 +187,12 @@ static void once_is_promised_where_the_window_holds_all_there_will_be(void **sta
     struct small_scenario small;
     small_scenario_init(&small);
     small.consumers[0].dedupe_window = 10;
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_NO_DUPLICATE)); /* the number of messages is unknown */
+    assert_false(
+        properties_has(promised(&small, SHAPE_RUN), PROPERTY_NO_DUPLICATE)); /* the number of messages is unknown */
     small.producers[0].messages = 11;
-    assert_false(promised(&small, SHAPE_RUN) & BIT(PROPERTY_NO_DUPLICATE));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_NO_DUPLICATE));
     small.producers[0].messages = 10;
-    assert_true(promised(&small, SHAPE_RUN) & BIT(PROPERTY_NO_DUPLICATE));
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_NO_DUPLICATE));
 }
 
 int main(void)

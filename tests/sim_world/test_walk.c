@@ -1,5 +1,6 @@
 /* Properties that hold in every world that random walks reach. */
 #include "tests/sim_world/walks.h"
+#include "tests/support/assert_properties.h"
 
 #define SEEDS 60
 #define STEPS 250
@@ -53,7 +54,7 @@ static void settle_and_judge(struct walk *walk)
 }
 
 struct judged {
-    uint32_t exercised;
+    struct property_set exercised;
     uint64_t steps;
 };
 
@@ -62,10 +63,10 @@ static void walk_and_judge(struct walk *walk, void *context)
     struct judged *judged = context;
     struct action done;
     for (unsigned i = 0; i < STEPS && walk_step(walk, &done); i++)
-        assert_int_equal(walk->small->violated, 0);
+        assert_no_properties(walk->small->violated);
     settle_and_judge(walk);
-    assert_int_equal(walk->small->violated, 0);
-    judged->exercised |= walk->small->exercised;
+    assert_no_properties(walk->small->violated);
+    properties_join(&judged->exercised, walk->small->exercised);
     judged->steps += walk->steps;
 }
 
@@ -73,8 +74,8 @@ static void no_promise_is_broken_on_any_walk(void **state)
 {
     struct judged judged = {0};
     each_walk(walk_and_judge, &judged);
-    uint32_t of_runs = 1u << PROPERTY_REDELIVERY_CAUSE | 1u << PROPERTY_ENQUEUED_ONCE;
-    assert_int_equal(judged.exercised, PROPERTIES_ALL - PROPERTIES_OF_RULES - of_runs);
+    const struct property_set of_runs = PROPERTIES_BETWEEN(PROPERTY_REDELIVERY_CAUSE, PROPERTY_SOCKET_TIMEOUT);
+    assert_properties(judged.exercised, properties_without(PROPERTIES_ALL, of_runs));
     assert_true(judged.steps > SEEDS * 50);
     (void)state;
 }

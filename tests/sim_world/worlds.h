@@ -23,9 +23,9 @@ struct small_world {
     struct world_shape *shape;
     struct world *world;
     const struct world_effects *effects; /* of the last action */
-    uint32_t breached;                   /* bits of enum property, since the start */
-    uint32_t violated;                   /* the same, if promised when broken */
-    uint32_t exercised;
+    struct property_set breached;        /* since the start */
+    struct property_set violated;        /* the same, if promised when broken */
+    struct property_set exercised;
     uint32_t counted[64]; /* number of observations by kind, since the start */
     struct action enabled[ENABLED_MAX];
 };
@@ -67,9 +67,9 @@ static inline int may_happen(const struct small_world *small, const char *name)
 static inline void small_world_note(struct small_world *small)
 {
     for (uint32_t i = 0; i < small->effects->observation_count; i++) {
-        small->breached |= small->effects->verdicts[i].breached;
-        small->violated |= small->effects->verdicts[i].violated;
-        small->exercised |= small->effects->verdicts[i].exercised;
+        properties_join(&small->breached, small->effects->verdicts[i].breached);
+        properties_join(&small->violated, small->effects->verdicts[i].violated);
+        properties_join(&small->exercised, small->effects->verdicts[i].exercised);
         small->counted[small->effects->observations[i].kind]++;
     }
 }

@@ -87,7 +87,7 @@ void small_scenario_bound(struct small_scenario *small, struct scenario_check bo
     uint32_t *unlimited[] = {&bounds.clients, &bounds.faults, &bounds.reorderings, &bounds.reconnects};
     for (unsigned i = 0; i < sizeof unlimited / sizeof *unlimited; i++)
         *unlimited[i] = *unlimited[i] == 0 ? CHECK_UNLIMITED : *unlimited[i];
-    if (bounds.properties == 0)
+    if (!properties_any(bounds.properties))
         bounds.properties = PROPERTIES_ALL;
     if (bounds.states_max == 0)
         bounds.states_max = UINT64_MAX;

@@ -233,7 +233,7 @@ static void assert_judges_agree(const struct world_shape *shape, const struct hi
 {
     uint64_t lost = 0;
     for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++) {
-        if ((shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) != 0)
+        if (properties_has(shape->oracle_queue[queue].promised, PROPERTY_DURABILITY))
             assert_int_equal(measures->lost_from[queue], 0);
         lost += measures->lost_from[queue];
     }
@@ -247,7 +247,7 @@ static void assert_run_is_right(const struct world_shape *shape, uint64_t seed, 
         shape, &(struct simulator_options){.seed = seed, .sink = recorder_sink, .sink_context = recorder});
     assert_int_equal(simulator_run(sim, NS_NEVER, 0), SIMULATOR_DONE);
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((simulator_totals(sim)->violated >> property & 1) != 0)
+        if (properties_has(simulator_totals(sim)->violated, property))
             fail_msg("%s is promised, and broken", property_name((enum property)property));
     struct measures *measures = recorder_measures(recorder, simulator_totals(sim));
     assert_adds_up(measures, answered);

@@ -232,9 +232,9 @@ static bool perform(struct script *script, const struct action *action)
     if (!world_apply(script->world, action, 0, NULL, NULL, &effects))
         REFUSE(script, "'%s' reaches a limit of the world", name);
     for (uint32_t i = 0; i < effects->observation_count; i++) {
-        uint32_t violated = effects->verdicts[i].violated;
-        if (violated != 0)
-            REFUSE(script, "'%s' breaks %s", name, property_name((enum property)__builtin_ctz(violated)));
+        struct property_set violated = effects->verdicts[i].violated;
+        if (properties_any(violated))
+            REFUSE(script, "'%s' breaks %s", name, property_name(properties_first(violated)));
         observation_note(script, &effects->observations[i]);
     }
     roles_write(script);

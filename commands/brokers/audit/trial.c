@@ -102,7 +102,7 @@ static void problem_offer(struct audit_case *one, guint64 seed, int status, char
 static void run_read(struct audit_case *one, const struct experiment *experiment, const struct run_result *run)
 {
     const struct scenario *scenario = experiment->scenario;
-    if (run_violated(experiment, run) != 0)
+    if (properties_any(run_violated(experiment, run)))
         problem_offer(one, run->seed, EXIT_VIOLATED,
                       g_strdup_printf("the promised property '%s' was violated", run_broken_property(experiment, run)));
     if (run->failure != NULL) {

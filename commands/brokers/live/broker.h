@@ -43,7 +43,7 @@ struct live_broker {
     bool rules;          /* it applies all of struct queue_rules; otherwise only the consumer timeout */
     const char *mirrors; /* the beginning of the versions with passive replication; NULL: there is none */
     uint32_t size_max_bytes;
-    uint32_t unpromised; /* bits of enum property that its protocol lacks */
+    bool unpromised[PROPERTY_COUNT]; /* the properties that its protocol lacks */
 
     /* `directory` NULL: on PATH. */
     bool (*find)(const char *directory, struct installation *installation);

@@ -25,7 +25,7 @@ struct unseen {
 
 struct judge {
     const struct world_shape *shape;
-    uint32_t unpromised;
+    const bool *unpromised;
     struct recorder *recorder;
     struct tally *tally;
     struct link_view *views; /* by actor, then by link */
@@ -37,11 +37,12 @@ struct judge {
     struct live_judgement result;
 };
 
-bool live_is_promised(const struct world_shape *shape, uint32_t unpromised, uint32_t queue, enum property property)
+bool live_is_promised(const struct world_shape *shape, const bool *unpromised, uint32_t queue, enum property property)
 {
-    uint32_t promised =
-        shape->oracle.promised | (queue < shape->scenario->queue_count ? shape->oracle_queue[queue].promised : 0);
-    return ((promised & ~unpromised) >> property & 1) != 0;
+    struct property_set promised = shape->oracle.promised;
+    if (queue < shape->scenario->queue_count)
+        properties_join(&promised, shape->oracle_queue[queue].promised);
+    return properties_has(promised, property) && !unpromised[property];
 }
 
 static struct event *judge_tell(struct judge *judge, enum event_kind kind, uint32_t actor,
@@ -67,7 +68,7 @@ static void judge_test(struct judge *judge, enum property property, bool holds, 
         return;
     totals->breaches[property]++;
     if (live_is_promised(judge->shape, judge->unpromised, message->route, property))
-        totals->violated |= 1u << property;
+        properties_add(&totals->violated, property);
     judge_tell(judge, property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, actor, message)->value = property;
 }
 
@@ -421,7 +422,7 @@ static void log_judge(struct judge *judge, const struct live_log *log)
     removals_free(removals);
 }
 
-struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, uint32_t unpromised)
+struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, const bool *unpromised)
 {
     uint32_t views = shape->actor_count * CLIENT_LINKS_MAX;
     struct judge judge = {.shape = shape,

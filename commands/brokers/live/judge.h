@@ -15,8 +15,8 @@ struct live_judgement { /* the caller frees `measures` and `events` */
 };
 
 /* `unpromised`: bits of the properties that the broker does not promise, whatever the shape says. */
-struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, uint32_t unpromised);
+struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, const bool *unpromised);
 /* Whether a breach in this queue breaks a promise. */
-bool live_is_promised(const struct world_shape *shape, uint32_t unpromised, uint32_t queue, enum property property);
+bool live_is_promised(const struct world_shape *shape, const bool *unpromised, uint32_t queue, enum property property);
 
 #endif

@@ -164,7 +164,7 @@ const struct live_broker live_kafka = {
     .port = KAFKA_PORT,
     .stop_signal = SIGTERM,
     .size_max_bytes = 999000,
-    .unpromised = 1u << PROPERTY_PREFETCH | 1u << PROPERTY_REDELIVERED | 1u << PROPERTY_ONE_ANSWER,
+    .unpromised = {[PROPERTY_PREFETCH] = true, [PROPERTY_REDELIVERED] = true, [PROPERTY_ONE_ANSWER] = true},
     .find = kafka_find,
     .check = kafka_check,
     .start = kafka_start,

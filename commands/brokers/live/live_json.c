@@ -18,7 +18,7 @@ char *live_json(const struct live_runs *runs, const struct prediction *predictio
     json_object *result = json_tokener_parse(usual);
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         json_object *entry = json_object_array_get_idx(json_object_object_get(result, "properties"), property);
-        json_object_object_add(entry, "promised", json_object_new_boolean((runs->promised >> property & 1) != 0));
+        json_object_object_add(entry, "promised", json_object_new_boolean(properties_has(runs->promised, property)));
         json_object_object_add(entry, "tested", json_object_new_boolean(run->totals.exercised[property] > 0));
     }
     json_object_object_add(result, "fingerprint", NULL);

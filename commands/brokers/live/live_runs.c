@@ -166,16 +166,21 @@ void live_runs_judge(struct live_runs *runs)
     guint count = experiment->results->len;
     g_autofree const struct measures **measures = g_new(const struct measures *, count);
     g_autofree uint64_t *seeds = g_new(uint64_t, count);
-    uint32_t tested = UINT32_MAX;
+    struct property_set untested = {0};
     for (guint i = 0; i < count; i++) {
         const struct run_result *result = experiment->results->pdata[i];
         measures[i] = result->measures;
         seeds[i] = result->seed;
         for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-            tested &= ~((uint32_t)(result->totals.exercised[property] == 0) << property);
+            if (result->totals.exercised[property] == 0)
+                properties_add(&untested, property);
     }
-    runs->promised = experiment->shape->promised & ~runs->plan.broker->unpromised;
-    experiment->shape->promised = runs->promised & (tested | 1u << PROPERTY_DURABILITY | 1u << PROPERTY_NO_PHANTOM);
+    properties_drop(&untested, PROPERTIES(PROPERTY_DURABILITY, PROPERTY_NO_PHANTOM));
+    runs->promised = experiment->shape->promised;
+    for (enum property property = 0; property < PROPERTY_COUNT; property++)
+        if (runs->plan.broker->unpromised[property])
+            properties_remove(&runs->promised, property);
+    experiment->shape->promised = properties_without(runs->promised, untested);
     experiment->expectations = expect_judge(experiment->scenario, measures, seeds, count);
 }
 

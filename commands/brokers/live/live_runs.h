@@ -7,7 +7,7 @@
 struct live_runs {
     struct live_plan plan;
     struct experiment *experiment;
-    uint32_t promised;         /* bits of enum property. The shape keeps only those that were tested */
+    struct property_set promised; /* the shape keeps only those that were tested */
     GPtrArray *notes;          /* char* */
     GArray *machines;          /* struct live_machine, by run */
     GArray *files;             /* struct result_file, with owned names and texts */

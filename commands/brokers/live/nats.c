@@ -523,8 +523,10 @@ const struct live_broker live_nats = {
     .port = PORT,
     .stop_signal = SIGINT,
     .size_max_bytes = 1 << 20,
-    .unpromised =
-        1u << PROPERTY_FIFO | 1u << PROPERTY_PREFETCH | 1u << PROPERTY_REDELIVERED | 1u << PROPERTY_ONE_ANSWER,
+    .unpromised = {[PROPERTY_FIFO] = true,
+                   [PROPERTY_PREFETCH] = true,
+                   [PROPERTY_REDELIVERED] = true,
+                   [PROPERTY_ONE_ANSWER] = true},
     .find = nats_find,
     .start = nats_start,
     .declare = nats_declare,

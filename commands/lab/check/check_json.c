@@ -21,7 +21,7 @@ static bool is_promised(const struct checked *checked, const struct scenario_exp
         g_autofree char *prefix = g_strconcat(subject, ".messages.", NULL);
         const struct oracle_queue *judged = &checked->shape->oracle_queue[queue];
         if (g_str_has_prefix(expectation->path, prefix))
-            return (judged->promised >> PROPERTY_DURABILITY & 1) != 0 && !judged->risks_early &&
+            return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early &&
                    !group_may_skip(checked->scenario, queue);
     }
     return false;
@@ -58,12 +58,15 @@ char *checked_vacuous(const struct checked *checked)
         return NULL;
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)", result->truncated_by);
-    uint32_t wanted = asked->properties == PROPERTIES_ALL ? 0 : asked->properties;
+    struct property_set wanted =
+        properties_equal(asked->properties, PROPERTIES_ALL) ? PROPERTIES_NONE : asked->properties;
+    if (properties_has(wanted, PROPERTY_DETECTION)) /* a test of the whole is enough */
+        properties_drop(&wanted, PROPERTIES_OF_TIMING);
     for (uint32_t i = 0; asked->messages > 0 && i < checked->scenario->expectation_count; i++)
         if (expectation_is_checked(checked->scenario, &checked->scenario->expectations[i]))
-            wanted |= asked->properties & checked->expected;
+            properties_join(&wanted, properties_and(asked->properties, checked->expected));
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((wanted >> property & 1) != 0 && result->exercised[property] == 0)
+        if (properties_has(wanted, property) && result->exercised[property] == 0)
             return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
                                    property_description(property));
     return loss_undecided(checked);
@@ -175,9 +178,9 @@ static void json_check_properties(struct json *json, const struct checked *check
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         json_open(json, NULL, '{');
         json_string(json, "name", property_name((enum property)property));
-        json_bool(json, "promised", (checked->shape->promised >> property & 1) != 0);
+        json_bool(json, "promised", properties_has(checked->shape->promised, property));
         json_unsigned(json, "steps", result->exercised[property]);
-        json_bool(json, "broken", (result->found >> property & 1) != 0);
+        json_bool(json, "broken", properties_has(result->found, property));
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -193,8 +196,8 @@ static void json_trace(struct json *json, const char *name, const struct checked
     json_open(json, name, '{');
     json_string(json, "property", trace_name(trace));
     json_bool(json, "violation", trace->stops);
-    json_bool(json, "promised", !failed && (checked->shape->promised >> trace->property & 1) != 0);
-    json_bool(json, "expected", !failed && (checked->expected >> trace->property & 1) != 0);
+    json_bool(json, "promised", !failed && properties_has(checked->shape->promised, trace->property));
+    json_bool(json, "expected", !failed && properties_has(checked->expected, trace->property));
     json_string(json, "fingerprint", fingerprint);
     json_open(json, "actions", '[');
     for (guint action = 0; action < actions->len; action++)

@@ -11,7 +11,7 @@ struct checked {
     const struct world_shape *shape;
     struct check_result result;
     struct world_snapshot *start; /* the first state; NULL: a new world */
-    uint32_t expected;            /* see properties_expected() */
+    struct property_set expected; /* see properties_expected() */
     bool running;                 /* `result` has only the rounds and traces so far */
     gint64 began_us;
     double seconds;

@@ -21,27 +21,27 @@ bool expectation_is_checked(const struct scenario *scenario, const struct scenar
     return forbids_any_loss(scenario, expectation) && g_str_has_suffix(expectation->path, "messages.lost");
 }
 
-uint32_t properties_expected(const struct scenario *scenario)
+struct property_set properties_expected(const struct scenario *scenario)
 {
-    uint32_t expected = 0;
+    struct property_set expected = {0};
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (forbids_any_loss(scenario, &scenario->expectations[i]))
-            expected |= UINT32_C(1) << PROPERTY_DURABILITY;
+            properties_add(&expected, PROPERTY_DURABILITY);
     return expected;
 }
 
-uint32_t properties_without_faults(const struct scenario *scenario)
+struct property_set properties_without_faults(const struct scenario *scenario)
 {
     struct scenario calm = *scenario;
     calm.check.kills = calm.check.power_offs = calm.check.stops = calm.check.disconnects = calm.check.suspicions = 0;
     calm.check.disk_errors = calm.check.corruptions = 0;
     struct world_shape *shape = shape_new(&calm, SHAPE_CHECK);
-    uint32_t promised = shape->promised;
+    struct property_set promised = shape->promised;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        promised &= shape->oracle_queue[queue].promised | shape->oracle.promised;
+        promised = properties_and(promised, properties_or(shape->oracle_queue[queue].promised, shape->oracle.promised));
     for (uint32_t i = 0; i < scenario->consumer_count; i++) /* a rebalance is enough to make it skip records */
         if (scenario->consumers[i].member.new_group && scenario->consumers[i].member.resets_to_latest)
-            promised &= ~(UINT32_C(1) << PROPERTY_DURABILITY);
+            properties_remove(&promised, PROPERTY_DURABILITY);
     shape_free(shape);
     return promised;
 }

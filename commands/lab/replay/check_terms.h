@@ -6,11 +6,11 @@
 
 #include "sim/check/check.h"
 
-/* The properties that the scenario expects to hold, as bits of enum property. If it expects that no message is lost,
- * durability is included, even if the configuration does not promise it. */
-uint32_t properties_expected(const struct scenario *scenario);
+/* The properties that the scenario expects to hold. If it expects that no message is lost, durability is included,
+ * even if the configuration does not promise it. */
+struct property_set properties_expected(const struct scenario *scenario);
 /* The properties that all queues promise as long as no fault happens. */
-uint32_t properties_without_faults(const struct scenario *scenario);
+struct property_set properties_without_faults(const struct scenario *scenario);
 bool expectation_forbids_loss(const struct scenario_expectation *expectation); /* in at least one queue */
 bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
 /* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */

@@ -9,24 +9,24 @@
 #include "commands/study/experiment/door.h"
 #include "models/base/host.h"
 
-static const char *breached_name(guint32 breached)
+static const char *breached_name(struct property_set breached)
 {
-    return breached == 0 ? NULL : property_name((enum property)__builtin_ctz(breached));
+    return properties_any(breached) ? property_name(properties_first(breached)) : NULL;
 }
 
-static guint32 effects_breached(const struct world_effects *effects)
+static struct property_set effects_breached(const struct world_effects *effects)
 {
-    guint32 breached = 0;
+    struct property_set breached = {0};
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        breached |= effects->verdicts[i].breached;
+        properties_join(&breached, effects->verdicts[i].breached);
     return breached;
 }
 
-static guint32 effects_violated(const struct world_effects *effects)
+static struct property_set effects_violated(const struct world_effects *effects)
 {
-    guint32 violated = 0;
+    struct property_set violated = {0};
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        violated |= effects->verdicts[i].violated;
+        properties_join(&violated, effects->verdicts[i].violated);
     return violated;
 }
 
@@ -43,13 +43,13 @@ static void mismatches_note(struct mismatch *by_property, const struct world_eff
 }
 
 /* Chooses the property to report: the recorded one if it was broken again, otherwise a promised one, otherwise any. */
-static guint32 breached_choose(const struct replay *replay, guint32 breached, guint32 promised)
+static struct property_set breached_choose(const struct replay *replay, struct property_set breached,
+                                           struct property_set promised)
 {
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if (g_strcmp0(replay->recorded->property, property_name((enum property)property)) == 0 &&
-            (breached >> property & 1) != 0)
-            return UINT32_C(1) << property;
-    return (breached & promised) != 0 ? breached & promised : breached;
+    struct property_set recorded = properties_and(breached, properties_named(replay->recorded->property));
+    if (properties_any(recorded))
+        return recorded;
+    return properties_any(properties_and(breached, promised)) ? properties_and(breached, promised) : breached;
 }
 
 static gboolean actions_have_fault(const struct action *actions, guint count)
@@ -64,13 +64,13 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
 
 static void replay_actions(struct replay *replay, struct world *world, const struct action *actions)
 {
-    guint32 breached = 0;
+    struct property_set breached = {0};
     struct mismatch mismatches[PROPERTY_COUNT] = {0};
     /* The loop below adds the properties that were promised when they were broken. */
     const struct scenario *scenario = world_shape(world)->scenario;
-    guint32 promised = properties_expected(scenario);
+    struct property_set promised = properties_expected(scenario);
     if (!actions_have_fault(actions, replay->texts->len))
-        promised |= properties_without_faults(scenario);
+        properties_join(&promised, properties_without_faults(scenario));
     const struct world_effects *effects;
     for (guint i = 0; i < replay->texts->len; i++) {
         gboolean enabled = world_is_enabled(world, &actions[i]);
@@ -80,26 +80,26 @@ static void replay_actions(struct replay *replay, struct world *world, const str
                                 enabled ? "exceeds a limit of the simulator" : "is not pending");
             return;
         }
-        breached |= effects_breached(effects);
-        promised |= effects_violated(effects);
+        properties_join(&breached, effects_breached(effects));
+        properties_join(&promised, effects_violated(effects));
         mismatches_note(mismatches, effects);
         replay->broke[i] = breached_name(effects_breached(effects));
         replay->steps++;
     }
     digest_text(world_fingerprint(world), replay->fingerprint);
-    guint32 chosen = breached_choose(replay, breached, promised);
+    struct property_set chosen = breached_choose(replay, breached, promised);
     if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
         world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
-        promised |= effects_violated(effects);
+        properties_join(&promised, effects_violated(effects));
         mismatches_note(mismatches, effects);
-        chosen = breached_choose(replay, breached | effects_breached(effects), promised);
+        chosen = breached_choose(replay, properties_or(breached, effects_breached(effects)), promised);
     }
     replay->property = breached_name(chosen);
-    replay->violated = (chosen & promised) != 0;
-    if (chosen == 0)
+    replay->violated = properties_any(properties_and(chosen, promised));
+    if (!properties_any(chosen))
         return;
-    replay->expected = mismatch_expected(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
-    replay->seen = mismatch_seen(world_shape(world), &mismatches[__builtin_ctz(chosen)]);
+    replay->expected = mismatch_expected(world_shape(world), &mismatches[properties_first(chosen)]);
+    replay->seen = mismatch_seen(world_shape(world), &mismatches[properties_first(chosen)]);
 }
 
 struct playing {
@@ -208,8 +208,9 @@ static bool expectation_is_recorded(const struct repro *recorded, const char *te
 /* A reproducer names only the first failure of each kind. In another release, a new one can come before it. */
 static void recorded_prefer(struct replay *replay, const struct experiment *experiment, const struct run_result *result)
 {
-    guint32 violated = run_violated(experiment, result);
-    replay->property = breached_name(breached_choose(replay, violated | run_findings(experiment, result), violated));
+    struct property_set violated = run_violated(experiment, result);
+    replay->property =
+        breached_name(breached_choose(replay, properties_or(violated, run_findings(experiment, result)), violated));
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
         if (one->verdict != EXPECTATION_FAILED || !expectation_is_recorded(replay->recorded, one->expectation->text))
@@ -228,7 +229,8 @@ static int replay_timed(struct replay *replay, const struct scenario *scenario, 
     digest_text(result->totals.fingerprint, replay->fingerprint);
     replay->property = run_broken_property(experiment, result);
     replay->expectation = g_strdup(run_failed_expectation(experiment, result));
-    replay->violated = run_violated(experiment, result) != 0 || replay->expectation != NULL || result->broken;
+    replay->violated =
+        properties_any(run_violated(experiment, result)) || replay->expectation != NULL || result->broken;
     replay->steps = result->totals.events;
     replay->stopped = result->broken ? NULL : g_strdup(result->failure); /* a broken run stops again */
     replay->experiment = experiment;
@@ -272,7 +274,7 @@ bool replay_same(const struct replay *replay)
     const struct repro *recorded = replay->recorded;
     bool may_add = repro_is_foreign(recorded) && repro_failed(recorded); /* releases differ in their properties */
     return replay->stopped == NULL &&
-           (g_strcmp0(recorded->property, replay->property) == 0 || (may_add && recorded->property == NULL)) &&
+           (property_name_covers(recorded->property, replay->property) || (may_add && recorded->property == NULL)) &&
            (expectation_is_recorded(recorded, replay->expectation) || (may_add && recorded->expectation == NULL));
 }
 

@@ -25,7 +25,7 @@ static void search_found(void *context, const struct check_trace *trace)
 {
     struct searching *searching = context;
     if (trace->property < PROPERTY_COUNT && g_strcmp0(trace_name(trace), searching->property) == 0)
-        searching->found = (searching->shape->promised >> trace->property & 1) == 0;
+        searching->found = !properties_has(searching->shape->promised, trace->property);
 }
 
 static const char *search_stop(void *context)
@@ -42,10 +42,8 @@ static const char *search_stop(void *context)
 
 static bool trace_breaks(const struct check_trace *trace, const char *name)
 {
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((trace->broken >> property & 1) != 0 && g_strcmp0(property_name((enum property)property), name) == 0)
-            return true;
-    return g_strcmp0(trace_name(trace), name) == 0;
+    return properties_any(properties_and(trace->broken, properties_named(name))) ||
+           g_strcmp0(trace_name(trace), name) == 0;
 }
 
 /* A violation is the last trace. */

@@ -22,7 +22,7 @@ struct repetition {
     struct story *story;
     struct film *film;
     int64_t step_ns;        /* between samples of the queues */
-    uint32_t violated;      /* bits of the properties whose promise broke first */
+    struct property_set violated; /* the properties whose promise broke first */
     struct message message; /* the first lost one, or else that of this violation */
 };
 
@@ -33,7 +33,7 @@ static void repetition_recorded(void *context, const struct history_event *event
     story_recorded(repetition->story, event);
     if (event->kind == HISTORY_OBSERVED)
         film_observed(repetition->film, event->time_ns, event->observation);
-    if (event->kind == HISTORY_BREACH && repetition->violated == 0) {
+    if (event->kind == HISTORY_BREACH && !properties_any(repetition->violated)) {
         repetition->violated = event->verdict->violated;
         repetition->message = event->verdict->violation;
     }
@@ -93,11 +93,12 @@ static bool repetition_run(struct repetition *repetition, const struct subject *
 }
 
 /* Another release can judge the same events differently. */
-static bool violation_is_stored(const struct subject *subject, uint32_t violated)
+static bool violation_is_stored(const struct subject *subject, struct property_set violated)
 {
     struct json_object *property;
-    for (guint i = 0; violated != 0 && (property = field_item(subject->result, "properties", i)) != NULL; i++)
-        if (field_is(property, "name", property_name((enum property)__builtin_ctz(violated))))
+    for (guint i = 0; properties_any(violated) && (property = field_item(subject->result, "properties", i)) != NULL;
+         i++)
+        if (properties_has(properties_named(field_text(property, "name")), properties_first(violated)))
             return field_number(property, "breaches") > 0;
     return false;
 }

@@ -17,7 +17,7 @@ static char *reason_text(const struct experiment *experiment, const char *vacuou
             *ret_seed = result->seed;
         return g_strdup_printf("FAILED %s, got %s", result->expectation->text, result->actual);
     }
-    if (run_violated(experiment, telling) != 0)
+    if (properties_any(run_violated(experiment, telling)))
         return g_strdup_printf("VIOLATED promised property %s", run_broken_property(experiment, telling));
     return g_strdup_printf("VACUOUS %s", vacuous);
 }

@@ -9,7 +9,7 @@ static char *run_repeat_line(const struct experiment *experiment, const struct r
 {
     struct request again = *request;
     const struct run_result *chosen = experiment_telling_run(experiment);
-    bool fails = run_violated(experiment, chosen) != 0 || run_failed_expectation(experiment, chosen) != NULL;
+    bool fails = properties_any(run_violated(experiment, chosen)) || run_failed_expectation(experiment, chosen) != NULL;
     for (guint i = 0; i < experiment->results->len && !fails; i++) {
         chosen = experiment->results->pdata[i];
         fails = chosen->failure != NULL;

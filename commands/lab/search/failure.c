@@ -69,19 +69,19 @@ struct world_shape *failure_shape(const struct scenario *scenario)
 }
 
 /* The promised property that broke first; the others can be consequences. But a message that a replica lacks matters
- * only if it is lost later, so then the loss is the cause. Returns a bit of enum property, or 0. */
-static guint32 promise_broken(const struct experiment *experiment, const struct run_result *result)
+ * only if it is lost later, so then the loss is the cause. The set has at most one member. */
+static struct property_set promise_broken(const struct experiment *experiment, const struct run_result *result)
 {
-    const guint32 durability = UINT32_C(1) << PROPERTY_DURABILITY;
+    const struct property_set durability = PROPERTIES(PROPERTY_DURABILITY);
     gboolean lost = run_lost_promised(experiment, result);
-    guint32 violated = result->totals.violated, first = lost ? durability : 0;
+    struct property_set violated = result->totals.violated, first = lost ? durability : PROPERTIES_NONE;
     int64_t first_ns = NS_NEVER;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if ((violated >> property & 1) != 0 && run_breach(result, property)->time_ns < first_ns) {
-            first = UINT32_C(1) << property;
+        if (properties_has(violated, property) && run_breach(result, property)->time_ns < first_ns) {
+            first = PROPERTIES(property);
             first_ns = run_breach(result, property)->time_ns;
         }
-    return lost && first == UINT32_C(1) << PROPERTY_REPLICAS_AGREE ? durability : first;
+    return lost && properties_has(first, PROPERTY_REPLICAS_AGREE) ? durability : first;
 }
 
 static struct failure failure_of_property(const struct experiment *experiment, const struct run_result *result,
@@ -126,8 +126,8 @@ gboolean failure_find(const struct world_shape *shape, const struct run_result *
                       struct failure *ret)
 {
     struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
-    guint32 violated = promise_broken(&experiment, result), broken = run_findings(&experiment, result);
-    gboolean promised = violated != 0;
+    struct property_set violated = promise_broken(&experiment, result), broken = run_findings(&experiment, result);
+    gboolean promised = properties_any(violated);
     *ret = (struct failure){0};
     if (!promised && result->broken) {
         *ret = failure_of_check(shape->scenario, result);
@@ -137,17 +137,19 @@ gboolean failure_find(const struct world_shape *shape, const struct run_result *
         return TRUE;
     if (!promised && findings)
         violated = broken;
-    if (violated != 0)
-        *ret = failure_of_property(&experiment, result, (uint32_t)__builtin_ctz(violated));
+    if (properties_any(violated))
+        *ret = failure_of_property(&experiment, result, properties_first(violated));
     ret->promised = promised;
-    return violated != 0;
+    return properties_any(violated);
 }
 
 gboolean failure_repeats(const struct failure *failure, const struct world_shape *shape,
                          const struct run_result *result, int64_t *ret_broke_ns)
 {
     struct experiment experiment = {.scenario = shape->scenario, .shape = (struct world_shape *)(guintptr)shape};
-    guint32 broken = promise_broken(&experiment, result) | (failure->promised ? 0 : run_findings(&experiment, result));
+    struct property_set broken = promise_broken(&experiment, result);
+    if (!failure->promised)
+        properties_join(&broken, run_findings(&experiment, result));
     struct failure now = {0};
     gboolean found = failure->expectation != NULL && !result->broken &&
                      failure_of_expectation(shape->scenario, result, failure->expectation, &now);
@@ -155,11 +157,11 @@ gboolean failure_repeats(const struct failure *failure, const struct world_shape
         now = failure_of_check(shape->scenario, result);
         found = g_str_equal(failure->check, now.check);
     }
-    for (uint32_t property = 0; failure->property != NULL && property < PROPERTY_COUNT; property++)
-        if ((broken >> property & 1) != 0 && g_str_equal(failure->property, property_name((enum property)property))) {
-            now = failure_of_property(&experiment, result, property);
-            found = TRUE;
-        }
+    broken = properties_and(broken, properties_named(failure->property));
+    if (properties_any(broken)) {
+        now = failure_of_property(&experiment, result, properties_first(broken));
+        found = TRUE;
+    }
     *ret_broke_ns = now.broke_ns;
     found = found && (result->failure == NULL || result->broken) && g_strcmp0(now.action, failure->action) == 0;
     failure_clear(&now);

@@ -51,9 +51,8 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
 {
     struct failure failure = {0};
     struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
-    struct outcome outcome = {.marks = {result->totals.marks, result->totals.rule_marks},
-                              .events = result->totals.events,
-                              .fingerprint = result->totals.fingerprint.low};
+    struct outcome outcome = {
+        .marks = result->totals.marks, .events = result->totals.events, .fingerprint = result->totals.fingerprint.low};
     outcome.risk = risk_word(shape->scenario, result);
     outcome.struck = struck_word(shape->scenario, result);
     g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
@@ -63,7 +62,7 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     gboolean limit = result->failure != NULL && !result->broken;
     gboolean failed = failure_find(shape, result, FALSE, &failure);
     /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
-    if (limit && (!drawn || result->totals.violated == 0 || failure.property == NULL)) {
+    if (limit && (!drawn || !properties_any(result->totals.violated) || failure.property == NULL)) {
         outcome.cause = g_strdup(HUNT_LIMIT);
     } else {
         outcome.cause = !failed ? g_strdup("") : drawn ? shrink_drawn_cause(&failure) : failure_text(&failure);
@@ -129,13 +128,18 @@ static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *o
     return (hunt->first && outcome->named) || (outcome->cause != NULL && cause_is_endless(outcome->cause));
 }
 
-/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has two words and the fingerprint, with
- * commas between them. After a check, EVENTS has a comma and its states. */
+/* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has the first word of each source of marks,
+ * the fingerprint, and their further words, with commas between them.
+ * After a check, EVENTS has a comma and its states. */
 static char *outcome_record(const struct outcome *outcome)
 {
     GString *record = g_string_new(NULL);
-    g_string_printf(record, "%" PRIx64 ",%" PRIx64 ",%" PRIx64 " %" PRIu64, outcome->marks.of_steps,
-                    outcome->marks.of_rules, outcome->fingerprint, outcome->events);
+    const struct mark_set *marks = &outcome->marks;
+    g_string_printf(record, "%" PRIx64 ",%" PRIx64 ",%" PRIx64, marks->of_steps.words[0], marks->of_rules.words[0],
+                    outcome->fingerprint);
+    for (guint i = 1; i < MARK_WORDS; i++)
+        g_string_append_printf(record, ",%" PRIx64 ",%" PRIx64, marks->of_steps.words[i], marks->of_rules.words[i]);
+    g_string_append_printf(record, " %" PRIu64, outcome->events);
     if (outcome->checks.seeds > 0)
         g_string_append_printf(record, ",%" PRIu64, outcome->checks.states);
     g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->struck != NULL ? outcome->struck : "",
@@ -152,6 +156,17 @@ static guint64 number_at(const char *word, guint index, guint base)
     return index < g_strv_length(numbers) ? g_ascii_strtoull(numbers[index], NULL, base) : 0;
 }
 
+static struct mark_set marks_read(const char *word)
+{
+    struct mark_set marks;
+    for (guint i = 0; i < MARK_WORDS; i++) {
+        guint index = i == 0 ? 0 : 2 * i + 1;
+        marks.of_steps.words[i] = number_at(word, index, 16);
+        marks.of_rules.words[i] = number_at(word, index + 1, 16);
+    }
+    return marks;
+}
+
 static struct hunt_checks checks_read(const char *events, const char *flags)
 {
     return (struct hunt_checks){.seeds = strchr(events, ',') != NULL,
@@ -165,7 +180,7 @@ static struct outcome outcome_journaled(const struct search *search, guint64 see
     g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
     g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 6);
     if (g_strv_length(words) == 6)
-        return (struct outcome){.marks = {number_at(words[0], 0, 16), number_at(words[0], 1, 16)},
+        return (struct outcome){.marks = marks_read(words[0]),
                                 .fingerprint = number_at(words[0], 2, 16),
                                 .events = g_ascii_strtoull(words[1], NULL, 10),
                                 .struck = g_strdup(words[2]),

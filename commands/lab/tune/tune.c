@@ -72,7 +72,7 @@ char *tune_failure(const struct experiment *experiment, gboolean complete)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) != 0)
+        if (properties_any(run_violated(experiment, result)))
             return g_strdup_printf("%s was violated in seed %" G_GUINT64_FORMAT,
                                    run_broken_property(experiment, result), result->seed);
     }
@@ -91,7 +91,7 @@ static gboolean some_run_stopped(const struct experiment *experiment)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (result->failure != NULL && result->totals.violated == 0)
+        if (result->failure != NULL && !properties_any(result->totals.violated))
             return TRUE;
     }
     return FALSE;

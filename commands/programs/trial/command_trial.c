@@ -141,7 +141,7 @@ static GArray *problems_find(const struct trial *trial, const struct experiment 
         if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == EXPECTATION_FAILED)
             expectation_take(list, result->conduct,
                              &g_array_index(experiment->expectations, struct expectation_result, i));
-    if (run_violated(experiment, result) != 0) {
+    if (properties_any(run_violated(experiment, result))) {
         const char *property = run_broken_property(experiment, result);
         g_autofree char *text = g_strdup_printf("the broker broke its promise %s", property);
         problem_note_at(list, list->len, TRIAL_FAILED, property, text, AFTER_BREACH);

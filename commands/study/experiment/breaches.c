@@ -3,29 +3,28 @@
 #include <string.h>
 
 #include "commands/study/experiment/experiment.h"
-#include "models/base/bits.h"
 #include "models/base/units.h"
 
 static const struct breach no_breach = {.time_ns = NS_NEVER};
 
 static uint32_t entry_index(const struct run_result *result, uint32_t property)
 {
-    return bits_count(result->breached & ((1u << property) - 1));
+    return properties_count(properties_and(result->breached, properties_before(property)));
 }
 
 const struct breach *run_breach(const struct run_result *result, uint32_t property)
 {
-    return (result->breached >> property & 1) != 0 ? &result->breaches[entry_index(result, property)] : &no_breach;
+    return properties_has(result->breached, property) ? &result->breaches[entry_index(result, property)] : &no_breach;
 }
 
 struct breach *run_breach_entry(struct run_result *result, uint32_t property)
 {
-    uint32_t index = entry_index(result, property), count = bits_count(result->breached);
-    if ((result->breached >> property & 1) == 0) {
+    uint32_t index = entry_index(result, property), count = properties_count(result->breached);
+    if (!properties_has(result->breached, property)) {
         result->breaches = g_renew(struct breach, result->breaches, count + 1);
         memmove(&result->breaches[index + 1], &result->breaches[index], (count - index) * sizeof no_breach);
         result->breaches[index] = no_breach;
-        result->breached |= 1u << property;
+        properties_add(&result->breached, property);
     }
     return &result->breaches[index];
 }

@@ -19,32 +19,34 @@ double result_value(const struct run_result *result, const char *path)
 gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result)
 {
     for (uint32_t queue = 0; queue < experiment->scenario->queue_count; queue++)
-        if ((experiment->shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) != 0 &&
+        if (properties_has(experiment->shape->oracle_queue[queue].promised, PROPERTY_DURABILITY) &&
             result->measures->lost_from[queue] > 0)
             return TRUE;
     return FALSE;
 }
 
-guint32 run_violated(const struct experiment *experiment, const struct run_result *result)
+struct property_set run_violated(const struct experiment *experiment, const struct run_result *result)
 {
-    guint32 lost = run_lost_promised(experiment, result) ? 1u << PROPERTY_DURABILITY : 0;
-    return result->totals.violated | lost;
+    struct property_set violated = result->totals.violated;
+    if (run_lost_promised(experiment, result))
+        properties_add(&violated, PROPERTY_DURABILITY);
+    return violated;
 }
 
-guint32 run_findings(const struct experiment *experiment, const struct run_result *result)
+struct property_set run_findings(const struct experiment *experiment, const struct run_result *result)
 {
-    guint32 broken = 0;
+    struct property_set broken = {0};
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if (result->totals.breaches[property] > 0)
-            broken |= 1u << property;
-    return broken & ~run_violated(experiment, result);
+            properties_add(&broken, property);
+    return properties_without(broken, run_violated(experiment, result));
 }
 
 const char *run_broken_property(const struct experiment *experiment, const struct run_result *result)
 {
-    guint32 violated = run_violated(experiment, result);
-    guint32 broken = violated != 0 ? violated : run_findings(experiment, result);
-    return broken == 0 ? NULL : property_name((enum property)__builtin_ctz(broken));
+    struct property_set violated = run_violated(experiment, result);
+    struct property_set broken = properties_any(violated) ? violated : run_findings(experiment, result);
+    return properties_any(broken) ? property_name(properties_first(broken)) : NULL;
 }
 
 const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result)
@@ -75,13 +77,13 @@ const struct run_result *experiment_telling_run(const struct experiment *experim
 {
     const struct run_result *finding = NULL;
     for (guint i = 0; i < experiment->results->len; i++) /* a broken promise precedes a failed expectation */
-        if (run_violated(experiment, experiment->results->pdata[i]) != 0)
+        if (properties_any(run_violated(experiment, experiment->results->pdata[i])))
             return experiment->results->pdata[i];
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
         if (run_failed_expectation(experiment, result) != NULL)
             return result;
-        if (finding == NULL && run_findings(experiment, result) != 0)
+        if (finding == NULL && properties_any(run_findings(experiment, result)))
             finding = result;
     }
     return finding != NULL ? finding : experiment->results->pdata[0];
@@ -168,11 +170,11 @@ static char *vacuous_pending(const struct experiment *experiment)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = result_at(experiment, i);
-        guint32 pending = result->totals.pending & experiment->shape->promised;
-        if (pending == 0)
+        struct property_set pending = properties_and(result->totals.pending, experiment->shape->promised);
+        if (!properties_any(pending))
             continue;
         double calm_s = (double)(result->totals.simulated_ns - result->totals.disturbed_ns) / (double)NS_PER_S;
-        const char *name = property_name((enum property)__builtin_ctz(pending));
+        const char *name = property_name(properties_first(pending));
         int64_t recovery_ns = experiment->shape->recovery_ns;
         if (recovery_ns == NS_NEVER)
             return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended before '%s' was decided. Without failure "
@@ -203,10 +205,10 @@ static const char *nothing_happened(const struct experiment *experiment, enum pr
 }
 
 /* Scenarios that held before `detection` knew other kinds than `heartbeat` must keep their exit status. Their result
- * lists the property as not tested. */
+ * lists the property as not tested. The same holds for its parts, which most runs give no occasion to act. */
 static bool property_needs_test(const struct world_shape *shape, enum property property)
 {
-    return (shape->promised >> property & 1) != 0 &&
+    return properties_has(shape->promised, property) && !properties_has(PROPERTIES_OF_TIMING, property) &&
            (property != PROPERTY_DETECTION || detectors_are_judged(shape, false));
 }
 
@@ -224,7 +226,7 @@ static const char *queue_left_down(const struct experiment *experiment)
 static char *vacuous_promise(const struct experiment *experiment, bool pending_too)
 {
     for (guint i = 0; i < experiment->results->len; i++)
-        if (result_at(experiment, i)->totals.violated != 0)
+        if (properties_any(result_at(experiment, i)->totals.violated))
             return NULL;
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
         if (!property_needs_test(experiment->shape, property) || property_judged(experiment, property) > 0)
@@ -232,7 +234,7 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
         const char *reason = nothing_happened(experiment, (enum property)property);
         if (*reason != '\0')
             return g_strdup_printf("%s'%s' was not tested", reason, property_name(property));
-        if ((PROPERTIES_OF_LIVENESS >> property & 1) != 0 && queue_left_down(experiment) != NULL)
+        if (properties_has(PROPERTIES_OF_LIVENESS, property) && queue_left_down(experiment) != NULL)
             return g_strdup_printf("the queue %s was still down when the run ended, so '%s' was not tested",
                                    queue_left_down(experiment), property_name(property));
         return g_strdup_printf("no event could have broken '%s' (%s)", property_name(property),
@@ -306,9 +308,10 @@ int experiment_status(const struct experiment *experiment, char **ret_vacuous)
     }
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_violated(experiment, result) != 0 || result->guest.failed)
+        if (properties_any(run_violated(experiment, result)) || result->guest.failed)
             status = exit_worst(status, EXIT_VIOLATED);
-        if (result->broken && result->totals.violated == 0) /* otherwise the failed CHECK is a consequence */
+        if (result->broken &&
+            !properties_any(result->totals.violated)) /* otherwise the failed CHECK is a consequence */
             status = exit_worst(status, EXIT_INTERNAL);
     }
     return status;

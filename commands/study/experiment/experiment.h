@@ -36,8 +36,8 @@ struct run_result { /* run_record.c stores each member for --resume */
     guint64 seed;
     struct measures *measures;
     struct history_totals totals;
-    uint32_t breached;             /* bits of enum property */
-    struct breach *breaches;       /* one for each of these bits; see run_breach() */
+    struct property_set breached;
+    struct breach *breaches;       /* one for each of them; see run_breach() */
     struct fault_outcome *faults;  /* by fault */
     char *failure;                 /* why the run stopped early, see run_stopped(); NULL: it did not */
     gboolean broken;               /* ... because a CHECK failed */
@@ -112,9 +112,9 @@ int experiment_status(const struct experiment *experiment, char **ret_vacuous);
 char *run_untested(const struct experiment *experiment, const struct run_result *result);
 /* "held", "violated", "vacuous" or "bug": the verdict in a result.json. */
 const char *status_verdict(int status);
-/* Bits of enum property: broken although promised, or (run_findings) broken but not promised. */
-guint32 run_violated(const struct experiment *experiment, const struct run_result *result);
-guint32 run_findings(const struct experiment *experiment, const struct run_result *result);
+/* The properties that are broken although promised, or (run_findings) broken but not promised. */
+struct property_set run_violated(const struct experiment *experiment, const struct run_result *result);
+struct property_set run_findings(const struct experiment *experiment, const struct run_result *result);
 /* Whether the analysis found lost messages in a queue that promises durability. */
 gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result);
 /* The outcome that a reproducer of this run must show again: the first broken property, promised ones first, and the

@@ -54,11 +54,11 @@ struct broken { /* a property over all runs */
     const struct run_result *first; /* of these */
 };
 
-static guint32 violated_properties(const struct experiment *experiment)
+static struct property_set violated_properties(const struct experiment *experiment)
 {
-    guint32 violated = 0;
+    struct property_set violated = {0};
     for (guint i = 0; i < experiment->results->len; i++)
-        violated |= run_violated(experiment, experiment->results->pdata[i]);
+        properties_join(&violated, run_violated(experiment, experiment->results->pdata[i]));
     return violated;
 }
 
@@ -66,10 +66,10 @@ static guint32 violated_properties(const struct experiment *experiment)
 static struct broken broken_in(const struct experiment *experiment, enum property property)
 {
     struct broken broken = {0};
-    bool violated = (violated_properties(experiment) >> property & 1) != 0;
+    bool violated = properties_has(violated_properties(experiment), property);
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (((violated ? run_violated(experiment, result) : run_findings(experiment, result)) >> property & 1) == 0)
+        if (!properties_has(violated ? run_violated(experiment, result) : run_findings(experiment, result), property))
             continue;
         broken.breaches +=
             violated ? violation_first(experiment, result, property).violations : result->totals.breaches[property];
@@ -79,13 +79,13 @@ static struct broken broken_in(const struct experiment *experiment, enum propert
 }
 
 /* The one of these properties that broke first. The others may be its consequences. */
-static enum property violated_first(const struct experiment *experiment, guint32 violated)
+static enum property violated_first(const struct experiment *experiment, struct property_set violated)
 {
     const struct run_result *result = experiment->results->pdata[0];
-    for (guint i = 1; (run_violated(experiment, result) & violated) == 0; i++)
+    for (guint i = 1; !properties_any(properties_and(run_violated(experiment, result), violated)); i++)
         result = experiment->results->pdata[i];
-    guint32 timed = result->totals.violated & violated;
-    return timed != 0 ? (enum property)__builtin_ctz(timed) : PROPERTY_DURABILITY;
+    struct property_set timed = properties_and(result->totals.violated, violated);
+    return properties_any(timed) ? properties_first(timed) : PROPERTY_DURABILITY;
 }
 
 static void broken_json(struct json *json, const struct experiment *experiment, enum property property, bool violation)
@@ -118,40 +118,55 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
 /* Violations come first, in the order in which they happened, and then the findings. */
 void failures_json(struct json *json, const struct experiment *experiment)
 {
-    guint32 violated = violated_properties(experiment), found = 0;
+    struct property_set violated = violated_properties(experiment), found = {0};
     json_expectations(json, experiment);
     json_open(json, "broken", '[');
-    for (guint32 left = violated; left != 0;) {
+    for (struct property_set left = violated; properties_any(left);) {
         enum property property = violated_first(experiment, left);
         broken_json(json, experiment, property, true);
-        left &= ~(1U << property);
+        properties_remove(&left, property);
     }
     for (guint i = 0; i < experiment->results->len; i++)
-        found |= run_findings(experiment, experiment->results->pdata[i]);
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if (((found & ~violated) >> property & 1) != 0)
-            broken_json(json, experiment, (enum property)property, false);
+        properties_join(&found, run_findings(experiment, experiment->results->pdata[i]));
+    for (struct property_set left = properties_without(found, violated); properties_any(left);)
+        broken_json(json, experiment, properties_take(&left), false);
     json_close(json, ']');
+}
+
+/* The entry of a property includes those that it covers, and describes the first violation or breach among them. */
+static void json_property(struct json *json, const struct experiment *experiment, const struct run_result *result,
+                          enum property property)
+{
+    struct property_set covered = property_covers(property);
+    struct property_set violated = properties_and(covered, run_violated(experiment, result));
+    enum property told = property;
+    guint64 breaches = 0;
+    for (struct property_set left = covered; properties_any(left);) {
+        enum property part = properties_take(&left);
+        breaches += result->totals.breaches[part];
+        if (run_breach(result, part)->time_ns < run_breach(result, told)->time_ns)
+            told = part;
+    }
+    told = properties_any(violated) ? properties_first(violated) : told;
+    int64_t first_ns = run_breach(result, told)->time_ns;
+    uint32_t queue = violation_first(experiment, result, told).message.route;
+    bool named = (properties_any(violated) || first_ns != NS_NEVER) && queue < experiment->scenario->queue_count;
+    json_open(json, NULL, '{');
+    json_string(json, "name", property_name(property));
+    json_bool(json, "promised", properties_any(properties_and(experiment->shape->promised, covered)));
+    json_unsigned(json, "steps", result->totals.exercised[property]);
+    json_unsigned(json, "breaches", breaches);
+    json_number(json, "first", first_ns == NS_NEVER ? NAN : (double)first_ns / (double)NS_PER_S);
+    json_bool(json, "violated", properties_any(violated));
+    json_string(json, "queue", named ? experiment->scenario->queues[queue].name : NULL);
+    json_close(json, '}');
 }
 
 static void json_properties(struct json *json, const struct experiment *experiment, const struct run_result *result)
 {
     json_open(json, "properties", '[');
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        const struct breach *first = run_breach(result, property);
-        json_open(json, NULL, '{');
-        json_string(json, "name", property_name(property));
-        json_bool(json, "promised", (experiment->shape->promised >> property & 1) != 0);
-        json_unsigned(json, "steps", result->totals.exercised[property]);
-        json_unsigned(json, "breaches", result->totals.breaches[property]);
-        json_number(json, "first", first->time_ns == NS_NEVER ? NAN : (double)first->time_ns / (double)NS_PER_S);
-        bool violated = (run_violated(experiment, result) >> property & 1) != 0;
-        uint32_t queue = violation_first(experiment, result, property).message.route;
-        bool named = (violated || first->time_ns != NS_NEVER) && queue < experiment->scenario->queue_count;
-        json_bool(json, "violated", violated);
-        json_string(json, "queue", named ? experiment->scenario->queues[queue].name : NULL);
-        json_close(json, '}');
-    }
+    for (enum property property = 0; property < PROPERTY_COUNT; property++)
+        json_property(json, experiment, result, property);
     json_close(json, ']');
 }
 

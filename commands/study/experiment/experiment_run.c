@@ -56,11 +56,10 @@ static void observer_note(struct observer *observer, const struct history_event 
         fault_outcomes_note(observer->result->faults, event);
     if (event->kind != HISTORY_BREACH)
         return;
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
-        if (((event->verdict->breached | event->verdict->violated) >> property & 1) == 0)
-            continue;
+    for (struct property_set left = event->verdict->breached; properties_any(left);) {
+        enum property property = properties_take(&left);
         struct breach *first = run_breach_entry(observer->result, property);
-        bool violated = (event->verdict->violated >> property & 1) != 0;
+        bool violated = properties_has(event->verdict->violated, property);
         if (violated ? first->violations == 0 : first->time_ns == NS_NEVER)
             *first = (struct breach){.time_ns = event->time_ns,
                                      .message = violated ? event->verdict->violation : event->verdict->message,
@@ -473,8 +472,8 @@ static void run_restore_loss(const struct experiment *experiment)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        guint32 broken = run_violated(experiment, result) | run_findings(experiment, result);
-        if ((broken >> PROPERTY_DURABILITY & 1) == 0)
+        struct property_set broken = properties_or(run_violated(experiment, result), run_findings(experiment, result));
+        if (!properties_has(broken, PROPERTY_DURABILITY))
             continue;
         if (run_breach(result, PROPERTY_DURABILITY)->time_ns == NS_NEVER)
             run_restore(experiment, result->seed);

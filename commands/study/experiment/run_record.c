@@ -1,13 +1,29 @@
 /* A record is a list of hexadecimal 64-bit words, each followed by a space. Structs without pointers are stored as they
- * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length. */
+ * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length.
+ *
+ * The head of a record has places for 32 properties. Each later one that the run has touched follows at the end. */
 #include "commands/study/experiment/run_record.h"
 
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "models/base/bits.h"
 
 #define WORD_BYTES sizeof(guint64)
+#define HEAD_PROPERTIES 32
+
+enum { LATER_VIOLATED = 1, LATER_PENDING = 2, LATER_BREACHED = 4 };
+
+/* The totals as a record has them. Only a hunt reads marks, and it has records of its own. */
+struct head {
+    char counts[offsetof(struct history_totals, exercised)];
+    guint64 exercised[HEAD_PROPERTIES], breaches[HEAD_PROPERTIES];
+    guint32 violated, pending;
+    gint64 disturbed_ns;
+    guint64 marks, rule_marks;
+    struct digest fingerprint;
+    gint64 simulated_ns;
+    guint32 breached, reserved;
+};
 
 /* ---- writing ---- */
 
@@ -72,17 +88,48 @@ static void measures_put(GString *text, const struct measures *measures, const s
         outages_put(text, &g_array_index(measures->outages, struct outages, i));
 }
 
+static void head_put(GString *text, const struct run_result *result)
+{
+    const struct history_totals *totals = &result->totals;
+    struct head head = {.violated = (guint32)totals->violated.words[0],
+                        .pending = (guint32)totals->pending.words[0],
+                        .disturbed_ns = totals->disturbed_ns,
+                        .marks = totals->marks.of_steps.words[0],
+                        .rule_marks = totals->marks.of_rules.words[0],
+                        .fingerprint = totals->fingerprint,
+                        .simulated_ns = totals->simulated_ns,
+                        .breached = (guint32)result->breached.words[0]};
+    memcpy(head.counts, totals, sizeof head.counts);
+    memcpy(head.exercised, totals->exercised, sizeof head.exercised);
+    memcpy(head.breaches, totals->breaches, sizeof head.breaches);
+    bytes_put(text, &head, sizeof head);
+    bytes_put(text, result->breaches, bits_count(head.breached) * sizeof *result->breaches);
+}
+
+static void later_property_put(GString *text, const struct run_result *result, enum property property)
+{
+    const struct history_totals *totals = &result->totals;
+    guint64 flags = (properties_has(totals->violated, property) ? LATER_VIOLATED : 0U) |
+                    (properties_has(totals->pending, property) ? LATER_PENDING : 0U) |
+                    (properties_has(result->breached, property) ? LATER_BREACHED : 0U);
+    guint64 words[] = {property, totals->exercised[property], totals->breaches[property], flags};
+    if (totals->exercised[property] != 0 || flags != 0)
+        bytes_put(text, words, sizeof words);
+    if (flags & LATER_BREACHED)
+        bytes_put(text, run_breach(result, property), sizeof *result->breaches);
+}
+
 char *run_record_text(const struct experiment *experiment, const struct run_result *result)
 {
     GString *text = g_string_new(NULL);
-    bytes_put(text, &result->totals, sizeof result->totals);
-    word_put(text, result->breached);
-    bytes_put(text, result->breaches, bits_count(result->breached) * sizeof *result->breaches);
+    head_put(text, result);
     bytes_put(text, result->faults, experiment->scenario->fault_count * sizeof *result->faults);
     string_put(text, result->failure);
     word_put(text, (guint64)result->broken);
     word_put(text, (guint64)result->wall_us);
     measures_put(text, result->measures, experiment->scenario);
+    for (enum property property = HEAD_PROPERTIES; property < PROPERTY_COUNT; property++)
+        later_property_put(text, result, property);
     return g_string_free(text, FALSE);
 }
 
@@ -210,12 +257,47 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     return measures;
 }
 
+static void head_take(struct reader *reader, struct run_result *result)
+{
+    struct head head;
+    bytes_take(reader, &head, sizeof head);
+    result->totals = (struct history_totals){.violated = {{head.violated}},
+                                             .pending = {{head.pending}},
+                                             .disturbed_ns = head.disturbed_ns,
+                                             .marks = {{{head.marks}}, {{head.rule_marks}}},
+                                             .fingerprint = head.fingerprint,
+                                             .simulated_ns = head.simulated_ns};
+    memcpy(&result->totals, head.counts, sizeof head.counts);
+    memcpy(result->totals.exercised, head.exercised, sizeof head.exercised);
+    memcpy(result->totals.breaches, head.breaches, sizeof head.breaches);
+    result->breached = (struct property_set){{head.breached}};
+    result->breaches = block_take(reader, bits_count(head.breached) * sizeof *result->breaches);
+}
+
+static void later_property_take(struct reader *reader, struct run_result *result)
+{
+    guint64 number = word_take(reader);
+    reader->bad = reader->bad || number < HEAD_PROPERTIES || number >= PROPERTY_COUNT;
+    if (reader->bad)
+        return;
+    enum property property = (enum property)number;
+    result->totals.exercised[property] = word_take(reader);
+    result->totals.breaches[property] = word_take(reader);
+    guint64 flags = word_take(reader);
+    if (flags & LATER_VIOLATED)
+        properties_add(&result->totals.violated, property);
+    if (flags & LATER_PENDING)
+        properties_add(&result->totals.pending, property);
+    if (flags & LATER_BREACHED)
+        bytes_take(reader, run_breach_entry(result, property), sizeof *result->breaches);
+}
+
 /* Records come from other machines, and reports use these numbers as indexes. */
 static gboolean indexes_fit(const struct experiment *experiment, const struct run_result *result)
 {
     const struct scenario *scenario = experiment->scenario;
     const struct measures *measures = result->measures;
-    gboolean fit = (guint64)(result->breached | result->totals.violated) >> PROPERTY_COUNT == 0;
+    gboolean fit = TRUE;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fit =
             fit && result->faults[i].reason <= SKIP_UNUSED && result->faults[i].actor < experiment->shape->actor_count;
@@ -236,9 +318,7 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     struct reader reader = {.at = text, .end = text + strlen(text)};
     struct run_result *result = g_new0(struct run_result, 1);
     result->seed = seed;
-    bytes_take(&reader, &result->totals, sizeof result->totals);
-    result->breached = (uint32_t)word_take(&reader);
-    result->breaches = block_take(&reader, bits_count(result->breached) * sizeof *result->breaches);
+    head_take(&reader, result);
     result->faults = block_take(&reader, experiment->scenario->fault_count * sizeof *result->faults);
     result->failure = string_take(&reader);
     if (*result->failure == '\0')
@@ -246,7 +326,9 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     result->broken = word_take(&reader) != 0;
     result->wall_us = (gint64)word_take(&reader);
     result->measures = measures_take(&reader, experiment);
-    if (reader.bad || reader.at != reader.end || !indexes_fit(experiment, result))
+    while (!reader.bad && reader.at != reader.end)
+        later_property_take(&reader, result);
+    if (reader.bad || !indexes_fit(experiment, result))
         g_clear_pointer(&result, run_result_free);
     return result;
 }

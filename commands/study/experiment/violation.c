@@ -15,7 +15,7 @@ static struct breach loss_of_analysis(const struct experiment *experiment, const
 {
     static const char *const measure_names[] = {"lost", "unprocessed"};
     uint16_t queue = 0;
-    while ((experiment->shape->oracle_queue[queue].promised >> PROPERTY_DURABILITY & 1) == 0 ||
+    while (!properties_has(experiment->shape->oracle_queue[queue].promised, PROPERTY_DURABILITY) ||
            measures->lost_from[queue] == 0)
         queue++;
     struct breach breach = {.time_ns = NS_NEVER, .violations = measures->lost_from[queue]};
@@ -36,7 +36,7 @@ static struct breach loss_of_analysis(const struct experiment *experiment, const
 struct breach violation_first(const struct experiment *experiment, const struct run_result *result,
                               enum property property)
 {
-    if (property == PROPERTY_DURABILITY && (result->totals.violated >> property & 1) == 0 &&
+    if (property == PROPERTY_DURABILITY && !properties_has(result->totals.violated, property) &&
         run_lost_promised(experiment, result))
         return loss_of_analysis(experiment, result->measures);
     return *run_breach(result, property);

@@ -34,11 +34,8 @@ char *listed_apply(struct world *world, const struct action *action, uint32_t nu
 
 bool listed_breaks(const struct world_shape *shape, const struct world_effects *effects, const char *property)
 {
-    uint32_t broken = 0;
+    struct property_set broken = {0}, wanted = property != NULL ? properties_named(property) : PROPERTIES_ALL;
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        broken |= effects->verdicts[i].breached & shape->scenario->check.properties;
-    for (; broken != 0; broken &= broken - 1)
-        if (property == NULL || g_str_equal(property, property_name((enum property)__builtin_ctz(broken))))
-            return true;
-    return false;
+        properties_join(&broken, properties_and(effects->verdicts[i].breached, shape->scenario->check.properties));
+    return properties_any(properties_and(broken, wanted));
 }

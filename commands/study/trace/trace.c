@@ -41,7 +41,7 @@ struct selection {
     bool settled;          /* MESSAGE: it was delivered, removed or lost */
     bool began;            /* the first event was selected */
     struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
-    uint32_t broken;       /* CLUSTER: bits of the properties whose first breach was told */
+    struct property_set broken; /* CLUSTER: the properties whose first breach was told */
     GArray *earlier;       /* before that: struct event with a lasting effect */
     GArray *waiting;       /* MESSAGE: struct event that belong to the story if the message has another event */
     struct copies *copies; /* of the message, by queue */
@@ -181,9 +181,9 @@ static void event_emit(struct selection *selection, const struct event *event)
         return;
     bool overview = selection->filter->scope == TRACE_CLUSTER, grouped = event->kind == EVENT_LOST && overview;
     if (event->kind == EVENT_BROKEN && overview) {
-        if ((selection->broken >> event->value & 1) != 0)
+        if (properties_has(selection->broken, (enum property)event->value))
             return;
-        selection->broken |= UINT32_C(1) << event->value;
+        properties_add(&selection->broken, (enum property)event->value);
     }
     if (grouped && losses->lost > 0 && losses->queue == event->queue && losses->value == event->value) {
         losses->lost += event->lost;
@@ -522,7 +522,8 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
     if (filter->message.sequence > 0) {
         player.selection.copies = copies_new(source->shape, &filter->message);
         source->shape->oracle.followed_producer = filter->message.producer; /* so the oracle names it if it is lost */
-        source->shape->oracle.followed_sequence = filter->message.sequence;
+        source->shape->oracle.followed_sequence =
+            filter->message.sequence <= UINT32_MAX ? (uint32_t)filter->message.sequence : 0;
     }
     player.story = story_new(source->shape, selection_event, &player.selection);
     if (filter->waits)
