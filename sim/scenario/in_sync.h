@@ -1,4 +1,4 @@
-/* The effects of the keys in keys_in_sync.h, which depend on each other and on the queue. */
+/* The effects of the keys for Kafka's in-sync set, which depend on each other and on the queue. */
 #ifndef CRASHQ_SCENARIO_IN_SYNC_H
 #define CRASHQ_SCENARIO_IN_SYNC_H
 

@@ -33,8 +33,8 @@
     {in, "kind", KEY_WORD, FIELD(detector_config, kind), .words = "heartbeat|phi|freshness|monitor" more_words,        \
      .range = "15*-|phi|freshness|monitor" more_words,                                                                 \
      .fallback = "heartbeat", .line = "how it decides that the other side failed"},                                    \
-    {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never",                      \
-     .fallback = (timeout), .range = "-|3*<300..2000>ms",                                                              \
+    {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never", .fallback = timeout, \
+     .range = "-|3*<300..2000>ms",                                                                                     \
      .kinds = 1 << DETECTOR_HEARTBEAT,                                                                                 \
      .line = "heartbeat: time between checks; failed after `misses` in a row without traffic"},                        \
     {in, "misses", KEY_COUNT, FIELD(detector_config, misses), .min = 2, .max = 100, .fallback = "2",                   \
