@@ -4,15 +4,14 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "analysis/launch/door.h"
 #include "analysis/text/say.h"
 #include "analysis/text/shipped.h"
 #include "sim/scenario/text_file.h"
 
-/* In these two functions, errno tells the reason of a failure. */
+/* errno tells the reason of a failure. */
 static bool write_all(int to, const char *bytes, size_t size)
 {
     for (size_t done = 0; done < size;) {
@@ -24,43 +23,7 @@ static bool write_all(int to, const char *bytes, size_t size)
     return true;
 }
 
-static bool read_all(int from, GString *bytes)
-{
-    for (;;) {
-        char block[4096];
-        ssize_t size = read(from, block, sizeof block);
-        if (size > 0)
-            g_string_append_len(bytes, block, size);
-        else if (size == 0 || errno != EINTR)
-            return size == 0;
-    }
-}
-
 /* Warnings of gnuplot are shown only if it fails. */
-static GString *gnuplot_run(const char *program, int script, int messages)
-{
-    const char *words[] = {program, "/dev/stdin", NULL};
-    g_autoptr(GError) error = NULL;
-    GPid child;
-    int output;
-    if (!g_spawn_async_with_pipes_and_fds(NULL, words, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, script, -1,
-                                          messages, NULL, NULL, 0, &child, NULL, &output, NULL, &error)) {
-        cli_say(stderr, "crashq: gnuplot failed: %s\n", error->message);
-        return NULL;
-    }
-    g_autoptr(GString) figure = g_string_new(NULL);
-    bool complete = read_all(output, figure);
-    close(output);
-    int status = 0;
-    if (waitpid(child, &status, 0) == child && status == 0 && complete && figure->len > 0)
-        return g_steal_pointer(&figure);
-    g_autoptr(GString) text = g_string_new(NULL);
-    bool told = lseek(messages, 0, SEEK_SET) == 0 && read_all(messages, text) && text->len > 0;
-    cli_say(stderr, "crashq: gnuplot failed: %s\n",
-            told ? g_strstrip(g_strdelimit(text->str, "\n", ' ')) : "it drew no complete figure");
-    return NULL;
-}
-
 GString *gnuplot_draw(const char *script)
 {
     g_autofree char *program = g_find_program_in_path("gnuplot");
@@ -68,18 +31,16 @@ GString *gnuplot_draw(const char *script)
         cli_say(stderr, "crashq: plot needs gnuplot. Install it: apt-get install gnuplot-nox\n");
         return NULL;
     }
-    int input = memfd_create("script", MFD_CLOEXEC);
-    int messages = memfd_create("messages", MFD_CLOEXEC);
-    GString *figure = NULL;
-    if (input >= 0 && messages >= 0 && write_all(input, script, strlen(script)) && lseek(input, 0, SEEK_SET) == 0)
-        figure = gnuplot_run(program, input, messages);
-    else
-        cli_say(stderr, "crashq: cannot write the script for gnuplot: %s\n", g_strerror(errno));
-    if (input >= 0)
-        close(input);
-    if (messages >= 0)
-        close(messages);
-    return figure;
+    g_autoptr(GString) figure = g_string_new(NULL), messages = g_string_new(NULL);
+    g_autoptr(GError) error = NULL;
+    struct launch launch = {.words = (const char *[]){program, "/dev/stdin", NULL}, .input = script};
+    if (launch_run(&launch, figure, messages, &error) == 0 && figure->len > 0)
+        return g_steal_pointer(&figure);
+    cli_say(stderr, "crashq: gnuplot failed: %s\n",
+            error != NULL       ? error->message
+            : messages->len > 0 ? g_strstrip(g_strdelimit(messages->str, "\n", ' '))
+                                : "it drew no complete figure");
+    return NULL;
 }
 
 static bool write_failed(const char *path, int reason)

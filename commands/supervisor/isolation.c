@@ -21,25 +21,30 @@
 #define DEPTH_MAX 64                        /* directories that are open at once */
 #define BUFFER_BYTES "4096 4194304 4194304" /* least, first and most: the kernel would adapt it by real time */
 
-static bool file_write(const char *path, const char *text)
+bool isolation_write(const char *path, const char *text)
 {
-    int file = open(path, O_WRONLY | O_CLOEXEC);
-    bool written = file >= 0 && write(file, text, strlen(text)) == (ssize_t)strlen(text);
-    if (file >= 0)
-        close(file);
-    return written;
+    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (file < 0)
+        return false;
+    bool written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
+    return close(file) == 0 && written;
+}
+
+bool isolation_own(uid_t user, gid_t group, bool as_root)
+{
+    g_autofree char *users = g_strdup_printf("%u %u 1", as_root ? 0 : user, user);
+    g_autofree char *groups = g_strdup_printf("%u %u 1", as_root ? 0 : group, group);
+    return isolation_write("/proc/self/setgroups", "deny") && isolation_write("/proc/self/uid_map", users) &&
+           isolation_write("/proc/self/gid_map", groups);
 }
 
 /* A user namespace gives the right to create the others. The user keeps its id, so a command loses this right when it
  * starts. A process that has the right already stays where it is. */
 static bool rights_gain(void)
 {
-    g_autofree char *users = g_strdup_printf("%u %u 1", geteuid(), geteuid());
-    g_autofree char *groups = g_strdup_printf("%u %u 1", getegid(), getegid());
-    if (unshare(CLONE_NEWUTS) == 0)
-        return true;
-    return unshare(CLONE_NEWUSER) == 0 && file_write("/proc/self/setgroups", "deny") &&
-           file_write("/proc/self/uid_map", users) && file_write("/proc/self/gid_map", groups);
+    uid_t user = geteuid();
+    gid_t group = getegid();
+    return unshare(CLONE_NEWUTS) == 0 || (unshare(CLONE_NEWUSER) == 0 && isolation_own(user, group, false));
 }
 
 /* With AI_ADDRCONFIG, getaddrinfo() resolves no IPv4 name unless the machine has an address besides 127.0.0.1. */
@@ -53,10 +58,10 @@ static bool network_enter(void)
     if (control >= 0)
         close(control);
     if (up) { /* real time must not decide when bytes leave */
-        file_write("/proc/sys/net/ipv4/tcp_congestion_control", ISOLATION_CONGESTION);
-        file_write("/proc/sys/net/ipv4/tcp_slow_start_after_idle", "0");
-        file_write("/proc/sys/net/ipv4/tcp_rmem", BUFFER_BYTES);
-        file_write("/proc/sys/net/ipv4/tcp_wmem", BUFFER_BYTES);
+        isolation_write("/proc/sys/net/ipv4/tcp_congestion_control", ISOLATION_CONGESTION);
+        isolation_write("/proc/sys/net/ipv4/tcp_slow_start_after_idle", "0");
+        isolation_write("/proc/sys/net/ipv4/tcp_rmem", BUFFER_BYTES);
+        isolation_write("/proc/sys/net/ipv4/tcp_wmem", BUFFER_BYTES);
     }
     return up;
 }
@@ -130,9 +135,14 @@ static int entry_remove(const char *path, const struct stat *status, int kind, s
     return 0;
 }
 
+void isolation_remove(const char *directory, bool crosses_mounts)
+{
+    nftw(directory, entry_remove, DEPTH_MAX, FTW_DEPTH | FTW_PHYS | (crosses_mounts ? 0 : FTW_MOUNT));
+}
+
 void isolation_end(struct isolation *isolation)
 {
     if (isolation->temporary != NULL && !isolation->own_processes)
-        nftw(isolation->temporary, entry_remove, DEPTH_MAX, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
+        isolation_remove(isolation->temporary, false);
     g_clear_pointer(&isolation->temporary, g_free);
 }

@@ -29,4 +29,12 @@ pid_t isolation_fork(const struct isolation *isolation);
 /* Removes the directory. */
 void isolation_end(struct isolation *isolation);
 
+/* Makes the caller the owner of the user namespace that it has just created. The ids are those that it had before.
+ * False: see errno. */
+bool isolation_own(uid_t user, gid_t group, bool as_root);
+/* Writes a setting of the kernel, or a file that only its owner can read. False: see errno. */
+bool isolation_write(const char *path, const char *text);
+/* Removes as much of a directory as it can, and follows no link. */
+void isolation_remove(const char *directory, bool crosses_mounts);
+
 #endif

@@ -9,6 +9,7 @@
 #include "commands/brokers/live/client.h"
 #include "commands/brokers/live/program.h"
 #include "commands/brokers/live/sandbox.h"
+#include "commands/supervisor/door.h"
 #include "models/base/bits.h"
 
 #define PROBE_EVERY_NS (50 * NS_PER_MS)
@@ -22,11 +23,11 @@ static char *node_home(uint32_t node)
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment)
 {
     g_autofree char *log = g_strdup_printf(CLUSTER_LOG, node + 1);
+    g_autoptr(GError) error = NULL;
     lan_enter(&cluster->lan, node);
-    cluster->members[node].pid = program_start(argv, environment, log);
+    cluster->members[node].pid = program_start(argv, environment, log, &error);
     lan_enter(&cluster->lan, LAN_HUB);
-    return cluster->members[node].pid != 0 ||
-           live_fail(cluster->log, "cannot start %s: %s", argv[0], g_strerror(errno));
+    return error == NULL || live_fail(cluster->log, "cannot start %s: %s", argv[0], error->message);
 }
 
 void cluster_kept(const struct cluster *cluster, const struct message *message)
@@ -91,7 +92,7 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     member->serves = false;
     cluster->wiped |= member->wipes && !client ? 1u << actor : 0;
     if (member->wipes)
-        sandbox_remove(home);
+        isolation_remove(home, true);
     if (client)
         cluster->log->machine.clients_cpu_s += (double)(used->ru_utime.tv_sec + used->ru_stime.tv_sec) +
                                                (double)(used->ru_utime.tv_usec + used->ru_stime.tv_usec) / 1e6;

@@ -12,8 +12,8 @@ char *program_find(const char *directory, const char *name);
 /* The path `relative` to the directory that really contains the program, behind all links. The caller frees it. */
 char *program_beside(const char *program, const char *relative);
 
-/* Appends all output to the file `log`. Returns 0 after a failure; see errno. */
-pid_t program_start(const char *const *argv, char **environment, const char *log);
+/* Appends all output to the file `log`. Returns 0 after an error. */
+pid_t program_start(const char *const *argv, char **environment, const char *log, GError **error);
 /* Runs a program to its end, or kills it after `patience_ms`. Returns whether it succeeded. *ret_output is always set,
  * and the caller frees it. */
 bool program_run(const char *const *argv, const char *input, int patience_ms, char **ret_output);

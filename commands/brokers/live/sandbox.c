@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -14,34 +13,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "commands/supervisor/door.h"
+
 #define KEEPER_POLL_MS 20
 #define OPEN_FILES_MAX 65536
 
-static bool text_write(const char *path, const char *text)
-{
-    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (file < 0)
-        return false;
-    bool written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
-    return close(file) == 0 && written;
-}
-
 bool sandbox_write(struct live_log *log, const char *path, const char *text)
 {
-    return text_write(path, text) ||
+    return isolation_write(path, text) ||
            live_fail(log, "cannot write the cluster's files: %s. Set TMPDIR to another directory", g_strerror(errno));
-}
-
-static int entry_remove(const char *path, const struct stat *status, int kind, struct FTW *place)
-{
-    (void)status, (void)kind, (void)place;
-    remove(path);
-    return 0;
-}
-
-void sandbox_remove(const char *directory)
-{
-    nftw(directory, entry_remove, 8, FTW_DEPTH | FTW_PHYS);
 }
 
 static bool forbidden(struct live_log *log, const char *step)
@@ -57,12 +37,11 @@ static bool forbidden(struct live_log *log, const char *step)
 
 static bool namespaces_enter(struct live_log *log)
 {
-    g_autofree char *user = g_strdup_printf("0 %u 1", geteuid()), *group = g_strdup_printf("0 %u 1", getegid());
+    uid_t user = geteuid();
+    gid_t group = getegid();
     if (unshare(CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC) != 0)
         return forbidden(log, "create namespaces");
-    return (text_write("/proc/self/setgroups", "deny") && text_write("/proc/self/uid_map", user) &&
-            text_write("/proc/self/gid_map", group)) ||
-           forbidden(log, "become the owner of a namespace");
+    return isolation_own(user, group, true) || forbidden(log, "become the owner of a namespace");
 }
 
 static bool home_enter(struct live_log *log, const char *directory)
@@ -116,7 +95,7 @@ static _Noreturn void keeper_run(const struct sandbox *sandbox, struct live_log 
     shutdown(sandbox->line, SHUT_WR);
     while (!is_readable(sandbox->line, -1))
         continue;
-    sandbox_remove(sandbox->directory);
+    isolation_remove(sandbox->directory, true);
     _exit(0);
 }
 
@@ -150,6 +129,6 @@ void sandbox_close(struct sandbox *sandbox)
     close(sandbox->line);
     if (sandbox->keeper > 0)
         waitpid(sandbox->keeper, NULL, 0);
-    sandbox_remove(sandbox->directory);
+    isolation_remove(sandbox->directory, true);
     g_clear_pointer(&sandbox->directory, g_free);
 }

@@ -29,6 +29,5 @@ void sandbox_close(struct sandbox *sandbox);
 
 /* Inside: writes a file that only its owner can read. */
 bool sandbox_write(struct live_log *log, const char *path, const char *text);
-void sandbox_remove(const char *directory);
 
 #endif

@@ -9,6 +9,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/launch/door.h"
 #include "commands/brokers/monitor/exposition.h"
 #include "commands/study/folder/door.h"
 #include "models/base/units.h"
@@ -117,21 +118,21 @@ static char *promtool_run(const GPtrArray *rules, const bool *chosen, GString *t
                           NULL};
     g_autoptr(GString) owned = test;
     g_autoptr(GError) error = NULL;
-    g_autofree char *folder = g_dir_make_tmp(NULL, &error), *out = NULL, *err = NULL;
+    g_autofree char *folder = g_dir_make_tmp(NULL, &error);
     if (folder == NULL) {
         cli_say(stderr, "crashq: %s\n", error->message);
         return NULL;
     }
-    int status = 0;
+    g_autoptr(GString) out = g_string_new(NULL), err = g_string_new(NULL);
     bool written = file_write(folder, RULES_FILE, rules_text(rules, chosen)) &&
                    (owned == NULL || file_write(folder, "test.yml", g_steal_pointer(&owned)));
-    if (written &&
-        !g_spawn_sync(folder, (char **)argv, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, &out, &err, &status, &error))
+    int status = written ? launch_run(&(struct launch){.words = argv, .directory = folder}, out, err, &error) : -1;
+    if (error != NULL)
         cli_say(stderr, "crashq: to evaluate alert rules, crashq needs promtool, a part of Prometheus: %s\n",
                 error->message);
     result_remove_tree(folder);
     *ret_passed = status == 0;
-    return out != NULL ? g_strconcat(out, err, NULL) : NULL;
+    return status != -1 ? g_strconcat(out->str, err->str, NULL) : NULL;
 }
 
 /* ---- the grammar ---- */

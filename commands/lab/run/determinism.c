@@ -2,11 +2,12 @@
  * parallel and compares the events. */
 #include "commands/lab/run/determinism.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "analysis/launch/door.h"
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "models/base/units.h"
@@ -64,7 +65,9 @@ static FILE *stream_open(const char *file, const struct input_options *input, gu
 {
     g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
-    int out = -1;
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0)
+        return NULL;
     g_ptr_array_add(words, g_strdup(program != NULL ? program : "crashq"));
     g_ptr_array_add(words, g_strdup("stream-events"));
     g_ptr_array_add(words, g_strdup_printf("--seed=%" G_GUINT64_FORMAT, seed));
@@ -75,10 +78,13 @@ static FILE *stream_open(const char *file, const struct input_options *input, gu
     g_ptr_array_add(words, g_strdup("--"));
     g_ptr_array_add(words, g_strdup(file));
     g_ptr_array_add(words, NULL);
-    if (!g_spawn_async_with_pipes(NULL, (char **)words->pdata, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, ret_child,
-                                  NULL, &out, NULL, NULL))
-        return NULL;
-    return fdopen(out, "rb");
+    *ret_child = launch_start(&(struct launch){.words = (const char *const *)words->pdata},
+                              (int[]){-1, ends[1], -1, -1}, NULL);
+    close(ends[1]);
+    if (*ret_child != 0)
+        return fdopen(ends[0], "rb");
+    close(ends[0]);
+    return NULL;
 }
 
 /* Reads both streams to their ends. Returns the number of equal events. If *ret_differ, a and b are the first events
@@ -114,10 +120,8 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
     guint64 equal = streams_compare(streams, events, &differ);
     gboolean failed = FALSE;
     for (int i = 0; i < 2; i++) {
-        int code = 0;
         fclose(streams[i]);
-        waitpid(children[i], &code, 0);
-        failed = failed || (!differ && code != 0);
+        failed |= launch_wait(children[i]) != 0 && !differ;
     }
     if (failed || (equal == 0 && !differ)) {
         cli_say(stderr, "crashq: a process ended before its run was finished\n");

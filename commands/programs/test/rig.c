@@ -7,6 +7,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "analysis/launch/door.h"
 #include "analysis/report/door.h"
 #include "commands/brokers/audit/door.h"
 #include "commands/programs/serve/door.h"
@@ -182,12 +183,12 @@ static void trial_detach(gpointer core)
     setsid();
 }
 
-/* Returns 0 after an error. `files`: the scenario, the output and the answer. */
-static GPid trial_start(struct rig *rig, const int files[3], bool learns, guint core)
+/* Returns 0 after an error. */
+static GPid trial_start(struct rig *rig, const int files[LAUNCH_FILES], bool learns, guint core)
 {
     g_autoptr(GPtrArray) words = g_ptr_array_new();
     g_autofree char *file = rig->file != NULL ? g_canonicalize_filename(rig->file, NULL) : NULL;
-    const char *const first[] = {"/proc/self/exe", "crashq", "trial", learns ? "--learn" : NULL, file};
+    const char *const first[] = {"crashq", "trial", learns ? "--learn" : NULL, file};
     for (size_t i = 0; i < G_N_ELEMENTS(first); i++)
         if (first[i] != NULL)
             g_ptr_array_add(words, (char *)first[i]);
@@ -197,13 +198,13 @@ static GPid trial_start(struct rig *rig, const int files[3], bool learns, guint 
     for (char **word = rig->command; *word != NULL; word++)
         g_ptr_array_add(words, *word);
     g_ptr_array_add(words, NULL);
-    GPid id = 0;
     g_autoptr(GError) error = NULL;
-    if (!g_spawn_async_with_pipes_and_fds(NULL, (const char *const *)words->pdata, NULL,
-                                          G_SPAWN_DO_NOT_REAP_CHILD | G_SPAWN_FILE_AND_ARGV_ZERO, trial_detach,
-                                          GUINT_TO_POINTER(core), files[0], files[1], files[1], &files[2],
-                                          &(int){TRIAL_DESCRIPTOR}, 1, &id, NULL, NULL, NULL, &error) &&
-        error_is_first(rig, EXIT_IO))
+    struct launch launch = {.words = (const char *const *)words->pdata,
+                            .file = "/proc/self/exe",
+                            .prepare = trial_detach,
+                            .context = GUINT_TO_POINTER(core)};
+    GPid id = launch_start(&launch, files, &error);
+    if (id == 0 && error_is_first(rig, EXIT_IO))
         cli_say(stderr, "crashq: cannot start a run: %s\n", error->message);
     return id;
 }
@@ -245,8 +246,7 @@ static struct json_object *trial_await(struct rig *rig, GPid trial, int answer, 
 {
     g_autoptr(GString) text = answer_read(rig, answer, trial);
     g_autofree char *problem = NULL;
-    int status = 0;
-    TEMP_FAILURE_RETRY(waitpid(trial, &status, 0));
+    int status = launch_wait(trial);
     struct json_object *tree = status == 0 ? stored_json_parse(text->str, &problem) : NULL;
     if (tree == NULL)
         trial_failed(rig, output, status);
@@ -262,7 +262,8 @@ struct json_object *rig_run(struct rig *rig, const struct tree_node *scenario, b
     if (!ready && error_is_first(rig, EXIT_IO))
         cli_say(stderr, "crashq: cannot prepare a run: %s. Use fewer --jobs\n", g_strerror(errno));
     guint core = learns ? 0 : core_take(rig);
-    GPid trial = ready ? trial_start(rig, (int[]){input, output, ends[1]}, learns, core) : 0;
+    int files[] = {input, output, output, [TRIAL_DESCRIPTOR] = ends[1]};
+    GPid trial = ready ? trial_start(rig, files, learns, core) : 0;
     close(ends[1]);
     struct json_object *answer = trial != 0 ? trial_await(rig, trial, ends[0], output) : NULL;
     core_leave(rig, core);

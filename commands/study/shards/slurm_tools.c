@@ -3,6 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "analysis/launch/door.h"
+
 const char *slurm_tool_missing(void)
 {
     static const char *const tools[] = {"sbatch", "squeue", "scancel"};
@@ -37,16 +39,13 @@ static void terminal_leave(G_GNUC_UNUSED void *context)
 static char *tool_call(const char *const *words, GError **error)
 {
     g_auto(GStrv) environment = environment_new();
-    g_autofree char *output = NULL, *complaint = NULL;
-    int status;
-    if (!g_spawn_sync(NULL, (char **)words, environment, G_SPAWN_SEARCH_PATH, terminal_leave, NULL, &output, &complaint,
-                      &status, error))
-        return NULL;
-    if (status == 0)
-        return g_steal_pointer(&output);
-    g_set_error(error, G_SPAWN_ERROR, G_SPAWN_ERROR_FAILED, "%s failed: %s", words[0],
-                g_strdelimit(g_strstrip(complaint), "\n", ' '));
-    return NULL;
+    g_autoptr(GString) output = g_string_new(NULL), complaint = g_string_new(NULL);
+    struct launch launch = {.words = words, .environment = environment, .prepare = terminal_leave};
+    int status = launch_run(&launch, output, complaint, error);
+    if (status > 0)
+        g_set_error(error, G_SPAWN_ERROR, G_SPAWN_ERROR_FAILED, "%s failed: %s", words[0],
+                    g_strdelimit(g_strstrip(complaint->str), "\n", ' '));
+    return status == 0 ? g_strdup(output->str) : NULL;
 }
 
 char *slurm_submit(const char *name, const char *directory, const char *tasks, guint cores, GError **error)
