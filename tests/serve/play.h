@@ -219,7 +219,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     play->result = run_one_bounded(play->experiment->shape, live->seed, G_MAXUINT64);
     g_ptr_array_add(play->experiment->results, play->result);
     experiment_judge(play->experiment);
-    if (play->result->failure != NULL || run_violated(play->experiment, play->result) != 0) {
+    if (play->result->failure != NULL || properties_any(run_violated(play->experiment, play->result))) {
         chapter_print(chapter_of_json(report_json(play->experiment, play->result, FALSE), (struct page_wishes){0}));
         fail_msg("%s", play->yaml);
     }
