@@ -163,7 +163,7 @@ struct client_config {
     uint32_t jitter_ppm; /* a back-off is longer or shorter by up to this share */
     uint8_t order;       /* enum client_order */
     uint8_t skips_acks : 1; /* consumer: a later ack can precede one, because of SERVICE_LOSES_ACK or TIMER_RELEASE */
-    uint8_t withholds : 1;  /* consumer: a delivery reaches it only with TIMER_RELEASE (sim/run/ack_wait.h) */
+    uint8_t withholds : 1;  /* consumer: a delivery reaches it only with TIMER_RELEASE (sim/run/brokers/ack_wait.c) */
     uint8_t keeps_batches : 1; /* producer: it repeats its batches unchanged */
     uint8_t reserved : 5;
     /* producer with a single link: */

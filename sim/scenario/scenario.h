@@ -60,10 +60,10 @@ struct scenario_queue {
     uint8_t votes_by_log, repeats_missed, counts_lost_nodes, spares_timeouts; /* see struct queue_config */
     uint8_t patient;            /* `election.repeat: late` */
     uint8_t refuses;            /* enum consumer_refusal */
-    int64_t call_timeout_ns;    /* see sim/run/leader_call.c; 0: there is no such call */
+    int64_t call_timeout_ns;    /* see sim/run/brokers/leader_call.c; 0: there is no such call */
     uint8_t consumers_elect;    /* `election.consumers: separate` */
     uint8_t continues;          /* PASSIVE: `failover: continue` */
-    bool ring;                  /* PASSIVE: see sim/run/ring.h */
+    bool ring;                  /* PASSIVE: see sim/run/brokers/ring.c */
     uint8_t rejoins;            /* PASSIVE: `rejoin: empty` */
     uint8_t syncs_for_confirms; /* `fsync-for: confirms`. `fsync` has the effect of this and of the next member */
     uint32_t fsync_below_bytes; /* 0: no limit */

@@ -87,7 +87,7 @@ struct world_shape {
     int64_t drift_tolerance_ppm; /* see shape_clocks.h */
     bool fails_disks;            /* a write or an fsync can fail */
     bool counts_crashes;         /* for INPUT_BOOT: a partition without replication can lose records */
-    bool keeps_sessions;         /* the simulator does, for the controllers (sim/run/sessions.c) */
+    bool keeps_sessions;         /* the simulator does, for the controllers (sim/run/brokers/sessions.c) */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
 };
 
@@ -125,7 +125,7 @@ static inline bool shape_joins_nodes(const struct world_shape *s, uint32_t conne
 {
     return connection >= s->client_connections;
 }
-/* Whether the simulator counts the bytes in the socket of this actor (sim/run/send_buffer.c). */
+/* Whether the simulator counts the bytes in the socket of this actor (sim/run/brokers/send_buffer.c). */
 static inline bool shape_fills_socket(const struct world_shape *s, uint32_t actor)
 {
     return !shape_is_node(s, actor) && s->client[actor - s->node_count].balanced == GUIDE_METADATA &&
