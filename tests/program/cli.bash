@@ -59,6 +59,10 @@ holds() {
   jq -en "$strict [inputs | $jq_prefix $filter] | length > 0 and all" "$file" >/dev/null ||
     fail "not true of $file: $filter; got $(jq -c "$jq_prefix ${filter% == *}" "$file" 2>&1 | head -c 400)"
 }
+# breaks FOLDER TEXT: this expectation of the result has failed
+breaks() { holds "$1/result.json" ".expectations[] | select(.text == \"$2\") | .tested and .held == false"; }
+# replays STATUS ARGUMENTS...: crashq replay gives the recorded events
+replays() { status "$1" replay "${@:2}" --json; holds stdout .identical; }
 
 # sized SMALL FULL: prints the first word, or the second one under tests/program/check_full_size
 sized() { if [ -z "${FULL_SIZE:-}" ]; then echo "$1"; else echo "$2"; fi; }
