@@ -1,15 +1,15 @@
 #include "commands/brokers/monitor/scraped.h"
 
 #include "analysis/result/door.h"
+#include "commands/study/trace/door.h"
 #include "models/base/units.h"
-#include "sim/run/simulator.h"
-#include "sim/scenario/load.h"
 
 enum { SCRAPES_USUAL_MAX = 3600 };
 
 struct listener {
     struct meter *meter;
-    GArray *faults;
+    struct scraped *scraped;
+    bool overflowed;
 };
 
 static void listener_recorded(void *context, const struct history_event *event)
@@ -19,7 +19,7 @@ static void listener_recorded(void *context, const struct history_event *event)
     if (event->kind != HISTORY_FAULT_BEGINS)
         return;
     const char *name = meter_shape(listener->meter)->scenario->faults[event->fault].name;
-    g_array_append_vals(listener->faults, &(struct scraped_fault){g_strdup(name), event->time_ns}, 1);
+    g_array_append_vals(listener->scraped->faults, &(struct scraped_fault){g_strdup(name), event->time_ns}, 1);
 }
 
 static void fault_clear(void *fault)
@@ -27,59 +27,51 @@ static void fault_clear(void *fault)
     g_free(((struct scraped_fault *)fault)->name);
 }
 
-static int run_scrape(struct series *series, struct simulator *sim, struct meter *meter, const struct repro *repro)
+static void listener_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
+                             const struct world_effects *effects)
 {
-    enum simulator_status status = SIMULATOR_RUNNING;
-    int64_t time_ns = 0;
-    meter_use_clock(meter, &time_ns, 0);
-    for (; status == SIMULATOR_RUNNING; time_ns = ns_later(time_ns, series->every_ns)) {
-        status = simulator_run(sim, time_ns, 0);
-        if ((status == SIMULATOR_RUNNING || (status == SIMULATOR_DONE && simulator_now(sim) == time_ns)) &&
-            !series_scrape(series, meter)) {
-            cli_say(stderr, "crashq: the series have more than %u values. Choose a longer time with --every\n",
-                    SERIES_VALUES_MAX);
-            return EXIT_USAGE;
-        }
-    }
-    if (status != SIMULATOR_DONE) {
-        cli_say(stderr, "crashq: the run ends early: %s\n",
-                status == SIMULATOR_FULL ? simulator_failure(sim) : simulator_check(sim)->fact);
-        return status == SIMULATOR_FULL ? EXIT_VACUOUS : EXIT_INTERNAL;
-    }
-    char fingerprint[33];
-    digest_text(simulator_totals(sim)->fingerprint, fingerprint);
-    if (repro->fingerprint != NULL && !g_str_equal(fingerprint, repro->fingerprint))
-        cli_say(stderr, "crashq: note: the series are those of a new run with the same scenario and seed. Its events "
-                        "differ from the stored run; see 'crashq replay'\n");
-    return EXIT_HELD;
+    meter_applied(((struct listener *)context)->meter, time_ns, action, world, effects);
 }
 
-static int repro_scrape(struct scraped *scraped, const struct repro *repro, int64_t usual_ns)
+static bool listener_paused(void *context, struct repetition *repetition)
 {
-    if (repro->scheduler == REPRO_LISTED) {
+    struct listener *listener = context;
+    if (repetition->status == SIMULATOR_RUNNING ||
+        (repetition->status == SIMULATOR_DONE && repetition->now_ns == repetition->until_ns))
+        listener->overflowed = !series_scrape(&listener->scraped->series, listener->meter);
+    repetition->until_ns = ns_later(repetition->until_ns, listener->scraped->series.every_ns);
+    return !listener->overflowed;
+}
+
+static int run_scrape(struct scraped *scraped, struct stored_run *run, int64_t usual_ns)
+{
+    if (run->repro->scheduler == REPRO_LISTED) {
         cli_say(stderr, "crashq: a counterexample has no clock, and so no metrics. Use the result of a run\n");
         return EXIT_USAGE;
     }
-    struct scenario *scenario = repro_scenario(repro);
-    if (scenario == NULL)
-        return EXIT_USAGE;
     if (scraped->series.every_ns == 0)
         scraped->series.every_ns =
-            usual_ns * (1 + (scenario->duration_ns + scenario->drain_ns) / usual_ns / SCRAPES_USUAL_MAX);
-    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    struct listener listener = {meter_new(shape), scraped->faults};
-    struct simulator_options options = {.seed = repro->seed,
-                                        .sink = listener_recorded,
-                                        .sink_context = &listener,
-                                        .applied = meter_applied,
-                                        .applied_context = listener.meter};
-    struct simulator *sim = simulator_new(shape, &options);
-    int status = run_scrape(&scraped->series, sim, listener.meter, repro);
-    simulator_free(sim);
+            usual_ns * (1 + (run->scenario->duration_ns + run->scenario->drain_ns) / usual_ns / SCRAPES_USUAL_MAX);
+    struct trace_source source = stored_run_source(run);
+    struct listener listener = {.meter = meter_new(source.shape), .scraped = scraped};
+    struct repetition repetition = {
+        .recorded = listener_recorded, .applied = listener_applied, .context = &listener, .paused = listener_paused};
+    meter_use_clock(listener.meter, &repetition.until_ns, 0);
+    g_autofree char *failure = repetition_run(&repetition, &source);
     meter_free(listener.meter);
-    shape_free(shape);
-    scenario_free(scenario);
-    return status;
+    if (listener.overflowed) {
+        cli_say(stderr, "crashq: the series have more than %u values. Choose a longer time with --every\n",
+                SERIES_VALUES_MAX);
+        return EXIT_USAGE;
+    }
+    if (repetition.status != SIMULATOR_DONE) {
+        cli_say(stderr, "crashq: the run ends early: %s\n", failure);
+        return repetition.status == SIMULATOR_FULL ? EXIT_VACUOUS : EXIT_INTERNAL;
+    }
+    if (run->repro->fingerprint != NULL && !g_str_equal(repetition.fingerprint, run->repro->fingerprint))
+        cli_say(stderr, "crashq: note: the series are those of a new run with the same scenario and seed. Its events "
+                        "differ from the stored run; see 'crashq replay'\n");
+    return EXIT_HELD;
 }
 
 int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns, int64_t usual_ns,
@@ -97,11 +89,11 @@ int scraped_begin(struct scraped *scraped, const char *result, int64_t every_ns,
         cli_say(stderr, "crashq: a result of 'crashq live' has no metrics. Use the result of a simulated run\n");
         return status;
     }
-    struct repro *repro = repro_load(result, &status);
-    if (repro == NULL)
-        return status;
-    status = repro_scrape(scraped, repro, usual_ns);
-    repro_free(repro);
+    struct stored_run run;
+    status = stored_run_open(&run, result);
+    if (status == EXIT_HELD)
+        status = run_scrape(scraped, &run, usual_ns);
+    stored_run_close(&run);
     return status;
 }
 

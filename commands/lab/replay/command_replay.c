@@ -5,7 +5,6 @@
 #include "commands/cli/door.h"
 #include "commands/lab/replay/door.h"
 #include "commands/study/trace/door.h"
-#include "sim/scenario/load.h"
 
 struct replay_options {
     GPtrArray *files;
@@ -14,13 +13,11 @@ struct replay_options {
 
 static int replay_file(const char *file, const struct replay_options *options)
 {
-    int status;
-    struct repro *repro = repro_load(file, &status);
-    if (repro == NULL)
-        return status;
-    struct replay replay = {.recorded = repro};
-    struct scenario *scenario = repro_scenario(repro);
-    status = scenario == NULL ? EXIT_USAGE : replay_run(&replay, repro, scenario, options->quiet);
+    struct stored_run run;
+    struct replay replay = {0};
+    int status = stored_run_open(&run, file);
+    if (status == EXIT_HELD)
+        status = replay_run(&replay, run.repro, run.scenario, options->quiet);
     if (status == EXIT_HELD) {
         status = replay_status(&replay);
         g_autofree char *json = replay_json(&replay);
@@ -28,12 +25,10 @@ static int replay_file(const char *file, const struct replay_options *options)
             cli_print(json);
         else
             chapter_print(chapter_of_json(
-                json, (struct page_wishes){.retell = &replay_reteller, .scenario = scenario, .directory = file}));
+                json, (struct page_wishes){.retell = &replay_reteller, .scenario = run.scenario, .directory = file}));
     }
     replay_clear(&replay);
-    if (scenario != NULL)
-        scenario_free(scenario);
-    repro_free(repro);
+    stored_run_close(&run);
     return status;
 }
 

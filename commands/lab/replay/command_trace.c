@@ -231,16 +231,17 @@ static int trace_foreign(struct trace_request *request)
     return status;
 }
 
-static int trace_result(const struct trace_options *options, const struct repro *repro, const struct scenario *scenario)
+static int trace_result(const struct trace_options *options, struct stored_run *run)
 {
-    struct trace_request request = {
-        .options = options, .repro = repro, .scenario = scenario, .listed = repro->scheduler == REPRO_LISTED};
-    request.shape = shape_new(scenario, request.listed ? SHAPE_CHECK : SHAPE_RUN);
+    struct trace_request request = {.options = options,
+                                    .repro = run->repro,
+                                    .scenario = run->scenario,
+                                    .shape = stored_run_source(run).shape,
+                                    .listed = run->repro->scheduler == REPRO_LISTED};
     int status = EXIT_USAGE;
     if (request_read(&request))
-        status = repro_is_foreign(repro) ? trace_foreign(&request) : trace_stored(&request);
+        status = repro_is_foreign(run->repro) ? trace_foreign(&request) : trace_stored(&request);
     g_strfreev(request.filter.only);
-    shape_free(request.shape);
     return status;
 }
 
@@ -265,23 +266,17 @@ static int trace_live(const struct trace_options *options)
 static int trace_main(const void *parsed)
 {
     const struct trace_options *options = parsed;
-    int status = EXIT_USAGE;
-    struct repro *repro = NULL;
-    if (options->files->len < 1 || options->files->len > 2)
+    if (options->files->len < 1 || options->files->len > 2) {
         cli_say(stderr, "crashq: trace takes a result and at most one message. Try: crashq trace out/latest\n");
-    else if (live_result_is(options->files->pdata[0]))
-        status = trace_live(options);
-    else
-        repro = repro_load(options->files->pdata[0], &status);
-    struct scenario *scenario = repro != NULL ? repro_scenario(repro) : NULL;
-    if (scenario != NULL) {
-        status = trace_result(options, repro, scenario);
-        scenario_free(scenario);
-    } else if (repro != NULL) {
-        status = EXIT_USAGE;
+        return EXIT_USAGE;
     }
-    if (repro != NULL)
-        repro_free(repro);
+    if (live_result_is(options->files->pdata[0]))
+        return trace_live(options);
+    struct stored_run run;
+    int status = stored_run_open(&run, options->files->pdata[0]);
+    if (status == EXIT_HELD)
+        status = trace_result(options, &run);
+    stored_run_close(&run);
     return status;
 }
 

@@ -10,39 +10,37 @@
 #include "commands/lab/replay/door.h"
 #include "commands/study/trace/door.h"
 #include "models/base/units.h"
-#include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 
 #define SLIDER_HEADING "The cluster over time"
 
 /* ---- simulated runs ---- */
 
-struct repetition {
+struct filming {
     struct recorder *recorder;
-    struct story *story;
     struct film *film;
     int64_t step_ns;        /* between samples of the queues */
     struct property_set violated; /* the properties whose promise broke first */
     struct message message; /* the first lost one, or else that of this violation */
 };
 
-static void repetition_recorded(void *context, const struct history_event *event)
+static void filming_recorded(void *context, const struct history_event *event)
 {
-    struct repetition *repetition = context;
-    recorder_sink(repetition->recorder, event);
-    story_recorded(repetition->story, event);
+    struct filming *filming = context;
     if (event->kind == HISTORY_OBSERVED)
-        film_observed(repetition->film, event->time_ns, event->observation);
-    if (event->kind == HISTORY_BREACH && !properties_any(repetition->violated)) {
-        repetition->violated = event->verdict->violated;
-        repetition->message = event->verdict->violation;
+        film_observed(filming->film, event->time_ns, event->observation);
+    if (event->kind == HISTORY_BREACH && !properties_any(filming->violated)) {
+        filming->violated = event->verdict->violated;
+        filming->message = event->verdict->violation;
     }
 }
 
-static void repetition_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
-                               const struct world_effects *effects)
+static bool filming_paused(void *context, struct repetition *repetition)
 {
-    story_applied(((struct repetition *)context)->story, time_ns, action, world, effects);
+    const struct filming *filming = context;
+    film_sample(filming->film, repetition->status == SIMULATOR_RUNNING ? repetition->until_ns : repetition->now_ns);
+    repetition->until_ns += filming->step_ns;
+    return !cli_interrupted();
 }
 
 /* A power of ten that gives the load 200 to 2000 samples, unless the drain is much longer. */
@@ -57,38 +55,27 @@ static int64_t sample_step(const struct subject *subject)
 }
 
 /* Returns whether it had the stored events, and counted the stored losses. */
-static bool repetition_run(struct repetition *repetition, const struct subject *subject,
-                           const struct trace_source *source)
+static bool filming_run(struct filming *filming, const struct subject *subject, const struct trace_source *source)
 {
-    repetition->story = story_new(source->shape, film_event, repetition->film);
-    struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){.seed = source->seed,
-                                                                                     .sink = repetition_recorded,
-                                                                                     .sink_context = repetition,
-                                                                                     .applied = repetition_applied,
-                                                                                     .applied_context = repetition});
-    enum simulator_status status = SIMULATOR_RUNNING;
-    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !cli_interrupted(); until_ns += repetition->step_ns) {
-        status = simulator_run(sim, until_ns, 0);
-        film_sample(repetition->film, status == SIMULATOR_RUNNING ? until_ns : simulator_now(sim));
+    struct repetition repetition = {.recorder = filming->recorder,
+                                    .story = story_new(source->shape, film_event, filming->film),
+                                    .recorded = filming_recorded,
+                                    .context = filming,
+                                    .paused = filming_paused};
+    g_free(repetition_run(&repetition, source));
+    story_free(repetition.story);
+    if (repetition.status != SIMULATOR_DONE) {
+        repetition.totals.simulated_ns = repetition.now_ns;
+        recorder_sink(filming->recorder,
+                      &(struct history_event){.time_ns = repetition.now_ns, .kind = HISTORY_PHASE, .value = PHASE_END});
     }
-    story_free(repetition->story);
-    struct history_totals totals = *simulator_totals(sim);
-    if (status != SIMULATOR_DONE) {
-        totals.simulated_ns = simulator_now(sim);
-        recorder_sink(
-            repetition->recorder,
-            &(struct history_event){.time_ns = totals.simulated_ns, .kind = HISTORY_PHASE, .value = PHASE_END});
-    }
-    struct measures *measures = recorder_measures(repetition->recorder, &totals);
+    struct measures *measures = recorder_measures(filming->recorder, &repetition.totals);
     const struct witness *witness = measures_witness(measures, "messages.lost");
     double lost = fmax(0, measures_get(measures, "messages.lost").value);
-    char fingerprint[33];
-    digest_text(totals.fingerprint, fingerprint);
     if (lost > 0 && witness != NULL)
-        repetition->message = witness->message;
+        filming->message = witness->message;
     measures_free(measures);
-    simulator_free(sim);
-    return field_is(subject->result, "fingerprint", fingerprint) &&
+    return field_is(subject->result, "fingerprint", repetition.fingerprint) &&
            lost == fmax(0, field_number(subject->result, "messages.lost"));
 }
 
@@ -103,52 +90,44 @@ static bool violation_is_stored(const struct subject *subject, struct property_s
     return false;
 }
 
-static bool scenario_retell(const struct subject *subject, const struct scenario *scenario, guint64 seed,
-                            const char *of)
+static bool stored_retell(const struct subject *subject, struct stored_run *run, const char *of)
 {
-    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    struct trace_source source = {.shape = shape, .seed = seed};
-    struct repetition repetition = {.recorder = recorder_new(scenario, shape->node_count, shape->client_count),
-                                    .step_ns = sample_step(subject)};
-    repetition.film = film_new(subject, shape, repetition.recorder);
-    bool same = repetition_run(&repetition, subject, &source);
+    struct trace_source source = stored_run_source(run);
+    struct filming filming = {.recorder = recorder_new(run->scenario, run->shape->node_count, run->shape->client_count),
+                              .step_ns = sample_step(subject)};
+    filming.film = film_new(subject, run->shape, filming.recorder);
+    bool same = filming_run(&filming, subject, &source);
     bool lost = field_number(subject->result, "messages.lost") > 0;
     guint blocks = subject->chapter->blocks->len;
-    bool loss_told = same && failure_stories_add(subject, scenario, of);
+    bool loss_told = same && failure_stories_add(subject, run->scenario, of);
     bool told = subject->chapter->blocks->len > blocks;
-    if (same && (lost ? !loss_told : !told && violation_is_stored(subject, repetition.violated))) {
+    if (same && (lost ? !loss_told : !told && violation_is_stored(subject, filming.violated))) {
         chapter_add(subject->chapter, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
             ->detail = lost;
-        story_add(subject, &source, &repetition.message);
+        story_add(subject, &source, &filming.message);
     }
     if (same && subject->wishes.slider) {
-        g_autofree char *step = value_words(MEASURE_SECONDS, (double)repetition.step_ns / (double)NS_PER_S);
-        logs_retell(repetition.film, &source, repetition.recorder, lost ? &repetition.message : &(struct message){0});
+        g_autofree char *step = value_words(MEASURE_SECONDS, (double)filming.step_ns / (double)NS_PER_S);
+        logs_retell(filming.film, &source, filming.recorder, lost ? &filming.message : &(struct message){0});
         chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING "%s", of);
-        film_add(repetition.film, subject, of);
+        film_add(filming.film, subject, of);
         chapter_add(subject->chapter, BLOCK_NOTE,
                     "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
                     "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
                     "replica, reported last; they are sampled every %s and at each event. The "
                     "log of a quorum queue shows the entries that the replica has applied.",
-                    seed, step);
+                    source.seed, step);
     }
-    film_free(repetition.film);
-    recorder_free(repetition.recorder);
-    shape_free(shape);
+    film_free(filming.film);
+    recorder_free(filming.recorder);
     return same;
 }
 
-struct scenario *reproducer_open(const struct subject *subject, enum repro_scheduler scheduler, guint64 *ret_seed)
+bool reproducer_open(struct stored_run *run, const struct subject *subject, enum repro_scheduler scheduler)
 {
-    int status;
-    struct repro *repro = subject_has(subject, "repro.yaml") ? repro_load(subject->directory, &status) : NULL;
-    if (repro == NULL)
-        return NULL;
-    struct scenario *scenario = repro->scheduler == scheduler ? repro_scenario(repro) : NULL;
-    *ret_seed = repro->seed;
-    repro_free(repro);
-    return scenario;
+    *run = (struct stored_run){0};
+    return subject_has(subject, "repro.yaml") && stored_run_open(run, subject->directory) == EXIT_HELD &&
+           run->repro->scheduler == scheduler;
 }
 
 static void retell_run(const struct subject *subject, const char *of)
@@ -157,15 +136,15 @@ static void retell_run(const struct subject *subject, const char *of)
     bool needed = subject->wishes.slider || lost || field_is(subject->result, "verdict", "violated");
     if (!subject->wishes.stories || !needed || *subject->status != EXIT_HELD)
         return;
-    guint64 seed;
-    struct scenario *scenario = reproducer_open(subject, REPRO_TIMED, &seed);
-    bool told = scenario != NULL && scenario_retell(subject, scenario, seed, of);
-    if (told && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL && scenario->guest == NULL)
-        retell_loss_cause(subject, scenario, seed);
-    const char *reason = scenario == NULL ? "The folder has no usable repro.yaml"
-                                          : "With this repro.yaml, crashq " CRASHQ_VERSION
-                                            " simulates other events than those of the stored run";
-    g_clear_pointer(&scenario, scenario_free);
+    struct stored_run run;
+    bool usable = reproducer_open(&run, subject, REPRO_TIMED), told = usable && stored_retell(subject, &run, of);
+    g_clear_pointer(&run.shape, shape_free); /* the search for the cause builds its own */
+    if (told && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL && run.scenario->guest == NULL)
+        retell_loss_cause(subject, run.scenario, run.repro->seed);
+    stored_run_close(&run);
+    const char *reason = !usable ? "The folder has no usable repro.yaml"
+                                 : "With this repro.yaml, crashq " CRASHQ_VERSION
+                                   " simulates other events than those of the stored run";
     if (!told && subject->wishes.slider && subject->results != NULL) { /* not for a variant inside a comparison */
         chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
         film_add_stored(subject);

@@ -5,25 +5,22 @@
 #include "commands/lab/report/retell.h"
 #include "commands/study/trace/door.h"
 #include "models/base/units.h"
-#include "sim/run/simulator.h"
 
-struct listeners {
-    struct story *story;
-    struct transfers *transfers;
+struct logging {
+    struct film_logs *logs;
+    double voted_ns; /* the last election of the film */
 };
 
-static void listeners_recorded(void *listeners, const struct history_event *event)
+static void logging_transfer(void *context, const struct transfer *transfer)
 {
-    story_recorded(((struct listeners *)listeners)->story, event);
+    film_logs_transfer(((struct logging *)context)->logs, transfer);
 }
 
-static void listeners_applied(void *listeners, int64_t time_ns, const struct action *action, const struct world *world,
-                              const struct world_effects *effects)
+static bool logging_paused(void *context, struct repetition *repetition)
 {
-    struct listeners *own = listeners;
-    if (own->transfers != NULL)
-        transfers_applied(own->transfers, time_ns, action, world, effects);
-    story_applied(own->story, time_ns, action, world, effects);
+    const struct logging *logging = context;
+    return !cli_interrupted() &&
+           (!film_logs_are_complete(logging->logs) || (double)repetition->now_ns <= logging->voted_ns);
 }
 
 void logs_retell(struct film *film, const struct trace_source *source, struct recorder *recorder,
@@ -37,18 +34,14 @@ void logs_retell(struct film *film, const struct trace_source *source, struct re
     for (uint32_t actor = shape->node_count; actor < shape->actor_count && lost->sequence != 0; actor++)
         recorder_foreach_gone(recorder, actor, film_logs_gone, logs);
     film_logs_follow(logs, lost);
-    struct listeners listeners = {.story = story_new(shape, film_logs_event, logs)};
-    struct simulator *sim = simulator_new(shape, &(struct simulator_options){.seed = source->seed,
-                                                                             .sink = listeners_recorded,
-                                                                             .sink_context = &listeners,
-                                                                             .applied = listeners_applied,
-                                                                             .applied_context = &listeners});
-    listeners.transfers = transfers_new(simulator_world(sim), lost, film_logs_transfer, logs);
-    double voted_ns = film_last_election(film) * (double)NS_PER_S;
-    bool needed = true;
-    while (needed && !cli_interrupted() && simulator_run(sim, NS_NEVER, ACTIONS_AT_ONCE) == SIMULATOR_RUNNING)
-        needed = !film_logs_are_complete(logs) || (double)simulator_now(sim) <= voted_ns;
-    transfers_end(listeners.transfers, simulator_now(sim));
-    story_free(listeners.story);
-    simulator_free(sim);
+    struct logging logging = {logs, film_last_election(film) * (double)NS_PER_S};
+    struct repetition repetition = {.transfer = logging_transfer,
+                                    .story = story_new(shape, film_logs_event, logs),
+                                    .context = &logging,
+                                    .followed = lost,
+                                    .paused = logging_paused,
+                                    .until_ns = NS_NEVER,
+                                    .events_max = ACTIONS_AT_ONCE};
+    g_free(repetition_run(&repetition, source));
+    story_free(repetition.story);
 }

@@ -103,23 +103,23 @@ static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt,
     int status = EXIT_HELD;
     g_autofree char *directory = group_directory(hunt, group);
     g_autofree char *parent = g_path_get_dirname(directory), *name = g_path_get_basename(directory);
-    struct repro *repro = group->expected != NULL ? repro_load(directory, &status) : NULL;
-    if (repro == NULL)
+    struct stored_run run = {0};
+    if (group->expected != NULL)
+        status = stored_run_open(&run, directory);
+    if (run.repro == NULL)
         return;
-    struct scenario *scenario = repro_scenario(repro);
     struct subject subject =
         subject_inside(&(struct subject){.chapter = chapter, .directory = parent, .status = &status}, name);
     g_autofree char *failures = group_is_of_check(group) ? NULL : run_failures(subject.result);
     if (failures == NULL) {
         check_story_add(&subject);
-    } else if (scenario != NULL && *failures != '\0') {
+    } else if (run.scenario != NULL && *failures != '\0') {
         chapter_add(chapter, BLOCK_SECTION, "The reduced scenario");
         chapter_add(chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
-        failure_stories_add(&subject, scenario, "");
+        failure_stories_add(&subject, run.scenario, "");
     }
     subject_close(&subject);
-    scenario_free(scenario);
-    repro_free(repro);
+    stored_run_close(&run);
 }
 
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)

@@ -7,6 +7,7 @@
 #include "commands/study/folder/door.h"
 #include "commands/lab/replay/door.h"
 #include "commands/lab/search/door.h"
+#include "commands/study/trace/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -64,11 +65,18 @@ static int change_report(const struct repro *repro, const struct scenario *scena
     return status;
 }
 
-static int shrink_timed(const struct repro *repro, const struct request *request)
+static int shrink_stored(const struct repro *repro, const struct scenario *scenario, const struct request *request)
 {
-    struct scenario *scenario = repro_scenario(repro);
-    if (scenario == NULL)
+    if (repro->served) {
+        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
+                        "faults differently. 'crashq trace' shows its events\n");
         return EXIT_USAGE;
+    }
+    if (repro->scheduler != REPRO_TIMED) {
+        cli_say(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
+                        "fewer faults first\n");
+        return EXIT_USAGE;
+    }
     g_autofree char *suffix = g_strdup_printf("shrink-%" G_GUINT64_FORMAT, repro->seed);
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
     int status = result_directory_usable(directory) ? EXIT_HELD : EXIT_IO;
@@ -76,7 +84,6 @@ static int shrink_timed(const struct repro *repro, const struct request *request
         status = change_report(repro, scenario, request->output.quiet);
     if (status == EXIT_HELD)
         status = shrink_scenario(scenario, repro->seed, request, directory);
-    scenario_free(scenario);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
@@ -84,24 +91,14 @@ static int shrink_main(const void *parsed)
 {
     const struct request *request = parsed;
     int status = EXIT_USAGE;
-    struct repro *repro = NULL;
+    struct stored_run run = {0};
     if (request->input.files->len != 1)
         cli_say(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
     else if (result_directory_available(request))
-        repro = repro_load(request->input.files->pdata[0], &status);
-    if (repro != NULL && repro->served) {
-        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
-                        "faults differently. 'crashq trace' shows its events\n");
-        status = EXIT_USAGE;
-    } else if (repro != NULL && repro->scheduler == REPRO_TIMED) {
-        status = shrink_timed(repro, request);
-    } else if (repro != NULL) {
-        cli_say(stderr, "crashq: a counterexample of 'crashq check' is already minimal: the check tries schedules with "
-                        "fewer faults first\n");
-        status = EXIT_USAGE;
-    }
-    if (repro != NULL)
-        repro_free(repro);
+        status = stored_run_open(&run, request->input.files->pdata[0]);
+    if (status == EXIT_HELD)
+        status = shrink_stored(run.repro, run.scenario, request);
+    stored_run_close(&run);
     return status;
 }
 

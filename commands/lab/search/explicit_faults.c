@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "commands/study/trace/door.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/simulator.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/value.h"
@@ -186,15 +186,13 @@ static void node_unref(gpointer node)
     tree_free(node);
 }
 
-GPtrArray *explicit_faults(const struct world_shape *shape, guint64 seed, int64_t until_ns)
+GPtrArray *explicit_faults(struct world_shape *shape, guint64 seed, int64_t until_ns)
 {
     struct strikes strikes = {.shape = shape,
                               .list = g_array_new(FALSE, FALSE, sizeof(struct strike)),
                               .triggered_ns = g_new0(int64_t, shape->scenario->fault_count)};
-    struct simulator *sim =
-        simulator_new(shape, &(struct simulator_options){.seed = seed, .sink = strikes_add, .sink_context = &strikes});
-    simulator_run(sim, NS_NEVER, 0);
-    simulator_free(sim);
+    g_free(repetition_run(&(struct repetition){.recorded = strikes_add, .context = &strikes},
+                          &(struct trace_source){.shape = shape, .seed = seed}));
     GPtrArray *faults = g_ptr_array_new_with_free_func(node_unref);
     for (guint i = 0; i < strikes.list->len; i++) {
         const struct strike *strike = &g_array_index(strikes.list, struct strike, i);

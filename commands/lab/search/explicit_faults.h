@@ -9,7 +9,7 @@
 
 /* Runs this seed again, and returns the faults that began until `until_ns` (struct tree_node), in their order. Targets
  * such as the leader of a queue stay as written. */
-GPtrArray *explicit_faults(const struct world_shape *shape, guint64 seed, int64_t until_ns);
+GPtrArray *explicit_faults(struct world_shape *shape, guint64 seed, int64_t until_ns);
 /* The kind of fault that this list has for a fault of the scenario, which can be a random one. */
 const struct fault_kind *explicit_kind(const struct scenario_fault *fault);
 

@@ -4,6 +4,7 @@
 
 #include "commands/study/trace/breach.h"
 #include "commands/study/trace/listed.h"
+#include "commands/study/trace/repetition.h"
 #include "commands/study/trace/stories.h"
 #include "commands/study/trace/trace.h"
 

@@ -4,11 +4,8 @@
 #include <string.h>
 
 #include "analysis/story/door.h"
-#include "commands/study/experiment/door.h"
 #include "commands/study/trace/fate.h"
-#include "commands/study/trace/listed.h"
 #include "models/base/units.h"
-#include "sim/run/simulator.h"
 #include "sim/world/guest.h"
 
 /* ---- selecting events ---- */
@@ -374,47 +371,26 @@ static bool transfer_is_wanted(const struct selection *selection, const struct t
            (filter->message.sequence == 0 && filter->scope != TRACE_CLUSTER);
 }
 
-static void selection_transfer(void *context, const struct transfer *transfer)
-{
-    struct selection *selection = context;
-    if (transfer_is_wanted(selection, transfer))
-        selection->listener->transfer(selection->listener->context, transfer);
-}
-
 /* ---- playing ---- */
 
 struct player {
     struct selection selection;
     struct story *story;
-    struct transfers *transfers; /* NULL: not needed */
-    struct recorder *recorder;   /* finds lost dead letters; NULL: no queue makes any */
-    struct fate *fate;           /* NULL: the trace follows no record of a log */
+    struct recorder *recorder; /* finds lost dead letters; NULL: no queue makes any */
+    struct fate *fate;         /* NULL: the trace follows no record of a log */
 };
 
-static void player_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
-                           const struct world_effects *effects)
+static void player_transfer(void *context, const struct transfer *transfer)
 {
-    struct player *player = context;
-    if (player->transfers != NULL)
-        transfers_applied(player->transfers, time_ns, action, world, effects);
-    story_applied(player->story, time_ns, action, world, effects);
+    struct selection *selection = &((struct player *)context)->selection;
+    if (transfer_is_wanted(selection, transfer))
+        selection->listener->transfer(selection->listener->context, transfer);
 }
 
 static void player_recorded(void *context, const struct history_event *event)
 {
-    struct player *player = context;
-    story_recorded(player->story, event);
-    if (player->recorder != NULL)
-        recorder_sink(player->recorder, event);
-    if (player->fate != NULL && event->kind == HISTORY_OBSERVED)
-        fate_observed(player->fate, event->observation);
-}
-
-static void player_begin(struct player *player, const struct world *world)
-{
-    if (player->selection.listener->transfer != NULL)
-        player->transfers =
-            transfers_new(world, &player->selection.filter->message, selection_transfer, &player->selection);
+    if (event->kind == HISTORY_OBSERVED)
+        fate_observed(((struct player *)context)->fate, event->observation);
 }
 
 static void loss_tell(struct player *player, int64_t end_ns, const struct message *message, uint64_t reason)
@@ -429,8 +405,12 @@ static void loss_tell(struct player *player, int64_t end_ns, const struct messag
 }
 
 /* These losses are certain only at the end. */
-static void last_losses_tell(struct player *player, int64_t end_ns)
+static bool last_losses_tell(void *context, struct repetition *repetition)
 {
+    struct player *player = context;
+    int64_t end_ns = repetition->now_ns;
+    if (repetition->status != SIMULATOR_DONE)
+        return false;
     g_autoptr(GArray) letters = player->recorder != NULL ? recorder_letters_lost(player->recorder) : NULL;
     for (guint i = 0; letters != NULL && i < letters->len; i++)
         loss_tell(player, end_ns, &g_array_index(letters, struct message, i), LOST_DEAD_LETTER);
@@ -438,58 +418,28 @@ static void last_losses_tell(struct player *player, int64_t end_ns)
     uint64_t reason = player->fate != NULL ? fate_loss(player->fate, &record) : 0;
     if (reason != 0)
         loss_tell(player, end_ns, &record, reason);
+    return false;
 }
 
-static char *play_run(struct player *player, const struct trace_source *source)
+static char *play_repeated(struct player *player, const struct trace_source *source)
 {
     const struct scenario *scenario = source->shape->scenario;
+    const struct message *message = &player->selection.filter->message;
     for (uint32_t queue = 0; queue < scenario_queue_total(scenario) && player->recorder == NULL; queue++)
-        if (scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
+        if (source->actions == NULL && scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE)
             player->recorder = recorder_new(scenario, source->shape->node_count, source->shape->client_count);
-    player->fate = fate_new(source->shape, &player->selection.filter->message);
-    struct simulator *sim = simulator_new(source->shape, &(struct simulator_options){
-                                                             .seed = source->seed,
-                                                             .sink = player_recorded,
-                                                             .sink_context = player,
-                                                             .applied = player_applied,
-                                                             .applied_context = player,
-                                                         });
-    player_begin(player, simulator_world(sim));
-    simulator_run(sim, NS_NEVER, 0);
-    char *failure = run_stopped(sim);
-    if (failure == NULL)
-        last_losses_tell(player, simulator_now(sim));
+    player->fate = source->actions == NULL ? fate_new(source->shape, message) : NULL;
+    struct repetition repetition = {.recorder = player->recorder,
+                                    .transfer = player->selection.listener->transfer != NULL ? player_transfer : NULL,
+                                    .story = player->story,
+                                    .recorded = player->fate != NULL ? player_recorded : NULL,
+                                    .context = player,
+                                    .followed = message,
+                                    .paused = last_losses_tell,
+                                    .until_ns = NS_NEVER};
+    char *failure = repetition_run(&repetition, source);
     fate_free(player->fate);
     recorder_free(player->recorder);
-    if (player->transfers != NULL)
-        transfers_end(player->transfers, simulator_now(sim));
-    simulator_free(sim);
-    return failure;
-}
-
-/* A counterexample whose last action breaks nothing ends in a quiet state, in which a liveness property is broken. */
-static char *play_actions(struct player *player, const struct trace_source *source)
-{
-    const struct world_effects *effects = NULL;
-    char *failure = NULL;
-    struct world *world = world_new(source->shape);
-    if (source->start != NULL)
-        world_restore(world, source->start);
-    player_begin(player, world);
-    for (guint i = 0; i < source->action_count && failure == NULL; i++) {
-        const struct action *action = &source->actions[i];
-        failure = listed_apply(world, action, i + 1, &effects);
-        if (failure == NULL)
-            player_applied(player, i + 1, action, world, effects);
-    }
-    if (failure == NULL && (effects == NULL || !listed_breaks(source->shape, effects, source->property))) {
-        failure = listed_apply(world, NULL, source->action_count, &effects);
-        if (failure == NULL)
-            player_applied(player, source->action_count, &(struct action){0}, world, effects);
-    }
-    if (player->transfers != NULL)
-        transfers_end(player->transfers, source->action_count);
-    world_free(world);
     return failure;
 }
 
@@ -532,9 +482,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
         story_tell_protocol(player.story);
     if (listener->mismatch != NULL)
         story_tell_mismatches(player.story, listener->mismatch, listener->context);
-    char *failure = source->recorded != NULL  ? play_recorded(&player, source)
-                    : source->actions != NULL ? play_actions(&player, source)
-                                              : play_run(&player, source);
+    char *failure = source->recorded != NULL ? play_recorded(&player, source) : play_repeated(&player, source);
     story_free(player.story);
     aftermath_emit(&player.selection);
     losses_emit(&player.selection);

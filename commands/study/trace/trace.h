@@ -3,7 +3,7 @@
 #ifndef CRASHQ_TRACE_H
 #define CRASHQ_TRACE_H
 
-#include "analysis/story/door.h"
+#include "commands/study/trace/repetition.h"
 
 enum trace_scope {
     TRACE_CLUSTER, /* faults, elections, lost messages and broken properties */
@@ -32,17 +32,6 @@ struct trace_listener {
     void (*transfer)(void *context, const struct transfer *transfer); /* NULL: only events are needed */
     void *context;
     mismatch_listener mismatch; /* NULL: not needed */
-};
-
-/* A run, or a counterexample of a check, in which the time is the number of the action, from 1. */
-struct trace_source {
-    struct world_shape *shape; /* trace_play() makes its oracle follow the message */
-    guint64 seed;
-    const struct action *actions; /* NULL: a run */
-    guint action_count;
-    const char *property;               /* that the counterexample breaks; NULL: any */
-    const struct world_snapshot *start; /* of the counterexample; NULL: a new world */
-    const GArray *recorded;             /* struct event of a real run, which cannot be repeated; NULL: none */
 };
 
 /* Returns the reason why the repetition stopped early, or NULL. Free it with g_free(). */

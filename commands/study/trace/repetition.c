@@ -1,0 +1,110 @@
+#include "commands/study/trace/repetition.h"
+
+#include "commands/cli/door.h"
+#include "commands/study/experiment/door.h"
+#include "commands/study/trace/listed.h"
+#include "models/base/units.h"
+#include "sim/scenario/load.h"
+
+int stored_run_open(struct stored_run *run, const char *path)
+{
+    int status = EXIT_USAGE;
+    *run = (struct stored_run){.repro = repro_load(path, &status)};
+    if (run->repro == NULL)
+        return status;
+    run->scenario = repro_scenario(run->repro);
+    return run->scenario != NULL ? EXIT_HELD : EXIT_USAGE;
+}
+
+struct trace_source stored_run_source(struct stored_run *run)
+{
+    if (run->shape == NULL)
+        run->shape = shape_new(run->scenario, run->repro->scheduler == REPRO_LISTED ? SHAPE_CHECK : SHAPE_RUN);
+    return (struct trace_source){.shape = run->shape, .seed = run->repro->seed};
+}
+
+void stored_run_close(struct stored_run *run)
+{
+    g_clear_pointer(&run->shape, shape_free);
+    g_clear_pointer(&run->scenario, scenario_free);
+    g_clear_pointer(&run->repro, repro_free);
+}
+
+static void history_tell(void *context, const struct history_event *event)
+{
+    const struct repetition *repetition = context;
+    if (repetition->recorder != NULL)
+        recorder_sink(repetition->recorder, event);
+    if (repetition->story != NULL)
+        story_recorded(repetition->story, event);
+    if (repetition->recorded != NULL)
+        repetition->recorded(repetition->context, event);
+}
+
+static void action_tell(void *context, int64_t time_ns, const struct action *action, const struct world *world,
+                        const struct world_effects *effects)
+{
+    const struct repetition *repetition = context;
+    if (repetition->transfers != NULL)
+        transfers_applied(repetition->transfers, time_ns, action, world, effects);
+    if (repetition->story != NULL)
+        story_applied(repetition->story, time_ns, action, world, effects);
+    if (repetition->applied != NULL)
+        repetition->applied(repetition->context, time_ns, action, world, effects);
+}
+
+static char *simulation_repeat(struct repetition *repetition, struct simulator *sim)
+{
+    bool pauses = repetition->paused != NULL;
+    do {
+        repetition->status = simulator_run(sim, pauses ? repetition->until_ns : NS_NEVER, repetition->events_max);
+        repetition->now_ns = simulator_now(sim);
+        repetition->totals = *simulator_totals(sim);
+    } while (pauses && repetition->paused(repetition->context, repetition) && repetition->status == SIMULATOR_RUNNING);
+    digest_text(repetition->totals.fingerprint, repetition->fingerprint);
+    return run_stopped(sim);
+}
+
+/* A counterexample whose last action breaks nothing ends in a quiet state, in which a liveness property is broken. */
+static char *actions_repeat(struct repetition *repetition, const struct trace_source *source, struct world *world)
+{
+    const struct world_effects *effects = NULL;
+    repetition->now_ns = source->action_count;
+    for (guint i = 0; i < source->action_count; i++) {
+        char *failure = listed_apply(world, &source->actions[i], i + 1, &effects);
+        if (failure != NULL)
+            return failure;
+        action_tell(repetition, i + 1, &source->actions[i], world, effects);
+    }
+    if (shape_can_be_checked(source->shape)) /* a larger world has no fingerprint */
+        digest_text(world_fingerprint(world), repetition->fingerprint);
+    if (effects != NULL && listed_breaks(source->shape, effects, source->property))
+        return NULL;
+    char *failure = listed_apply(world, NULL, source->action_count, &effects);
+    if (failure == NULL)
+        action_tell(repetition, source->action_count, &(struct action){0}, world, effects);
+    return failure;
+}
+
+char *repetition_run(struct repetition *repetition, const struct trace_source *source)
+{
+    bool hears_actions = repetition->transfer != NULL || repetition->story != NULL || repetition->applied != NULL;
+    struct simulator_options options = {.seed = source->seed,
+                                        .sink = history_tell,
+                                        .sink_context = repetition,
+                                        .applied = hears_actions ? action_tell : NULL,
+                                        .applied_context = repetition};
+    struct simulator *sim = source->actions == NULL ? simulator_new(source->shape, &options) : NULL;
+    struct world *world = sim == NULL ? world_new(source->shape) : NULL;
+    if (world != NULL && source->start != NULL)
+        world_restore(world, source->start);
+    if (repetition->transfer != NULL)
+        repetition->transfers = transfers_new(sim != NULL ? simulator_world(sim) : world, repetition->followed,
+                                              repetition->transfer, repetition->context);
+    char *failure = sim != NULL ? simulation_repeat(repetition, sim) : actions_repeat(repetition, source, world);
+    if (repetition->transfers != NULL)
+        transfers_end(g_steal_pointer(&repetition->transfers), repetition->now_ns);
+    g_clear_pointer(&sim, simulator_free);
+    g_clear_pointer(&world, world_free);
+    return failure;
+}
