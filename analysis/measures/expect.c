@@ -34,7 +34,7 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
     g_assert_not_reached();
 }
 
-static void judged(struct expectation_result *result, enum expectation_verdict verdict, double value, char *actual)
+static void judged(struct expectation_result *result, enum outcome_kind verdict, double value, char *actual)
 {
     g_free(result->actual);
     result->verdict = verdict;
@@ -94,14 +94,14 @@ static char *run_actual(const struct scenario_expectation *expectation, const st
 static void judge_every_run(const struct scenario *scenario, struct expectation_result *result,
                             const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
-    for (size_t run = 0; run < count && result->verdict != EXPECTATION_FAILED; run++) {
+    for (size_t run = 0; run < count && result->verdict != OUTCOME_FAILED; run++) {
         g_autoptr(GString) parts = g_string_new(NULL);
         double value = run_value(result->expectation, runs[run]) +
                        expectation_log_losses(scenario, result->expectation, runs[run], parts);
-        enum expectation_verdict verdict = isnan(value)                                      ? EXPECTATION_UNTESTED
-                                           : expectation_accepts(result->expectation, value) ? EXPECTATION_HELD
-                                                                                             : EXPECTATION_FAILED;
-        if (run > 0 && (verdict == EXPECTATION_HELD || verdict == result->verdict))
+        enum outcome_kind verdict = isnan(value)                                      ? OUTCOME_UNTESTED
+                                    : expectation_accepts(result->expectation, value) ? OUTCOME_HELD
+                                                                                      : OUTCOME_FAILED;
+        if (run > 0 && (verdict == OUTCOME_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];
         g_autofree char *actual = run_actual(result->expectation, runs[run], value);
@@ -118,7 +118,7 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
                       expectation_log_losses(scenario, result->expectation, runs[run], NULL);
         if (isnan(values[run])) {
             result->seed = seeds[run];
-            judged(result, EXPECTATION_UNTESTED, NAN, g_strdup("nothing measured"));
+            judged(result, OUTCOME_UNTESTED, NAN, g_strdup("nothing measured"));
             return;
         }
     }
@@ -126,7 +126,7 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
     enum measure_unit unit = value_unit(result->expectation, runs[0]);
     g_autofree char *mean = interval_phrase(unit, interval, false);
     if (count < 2) {
-        judged(result, EXPECTATION_UNTESTED, interval.centre,
+        judged(result, OUTCOME_UNTESTED, interval.centre,
                g_strdup_printf("%s in a single run, too few for a mean: add --runs 30", mean));
         return;
     }
@@ -134,9 +134,9 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
     bool inside = fabs(interval.centre - result->expectation->low) <= result->half_width;
     bool narrow = result->half_width <= result->expectation->high;
     judged(result,
-           !inside  ? EXPECTATION_FAILED
-           : narrow ? EXPECTATION_HELD
-                    : EXPECTATION_UNTESTED,
+           !inside  ? OUTCOME_FAILED
+           : narrow ? OUTCOME_HELD
+                    : OUTCOME_UNTESTED,
            interval.centre,
            g_strdup_printf("%s%s", mean, inside && !narrow ? ", not precise enough to decide: add runs" : ""));
 }
@@ -161,10 +161,10 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             judge_mean(scenario, &result, runs, seeds, count);
         else
             judge_every_run(scenario, &result, runs, seeds, count);
-        if (result.verdict == EXPECTATION_HELD)
+        if (result.verdict == OUTCOME_HELD)
             result.gap = expectation_gap(scenario, result.expectation, runs, seeds, count);
         if (result.gap != NULL)
-            result.verdict = EXPECTATION_UNTESTED;
+            result.verdict = OUTCOME_UNTESTED;
         g_array_append_val(results, result);
     }
     return results;

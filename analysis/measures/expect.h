@@ -3,16 +3,13 @@
 #define CRASHQ_EXPECT_H
 
 #include "analysis/measures/measures.h"
+#include "analysis/text/judgement.h"
 
-enum expectation_verdict {
-    EXPECTATION_HELD,
-    EXPECTATION_FAILED,
-    EXPECTATION_UNTESTED, /* neither held nor broken: not measured, too few runs, or see `gap` */
-};
+#define EXPECTATION_FAILED OUTCOME_FAILED
 
 struct expectation_result {
     const struct scenario_expectation *expectation; /* owned by the scenario */
-    enum expectation_verdict verdict;
+    enum outcome_kind verdict;                      /* untested: not measured, too few runs, or see `gap` */
     char *actual;             /* text for the report: "14", "99.88 %", "2.010 +- 0.012 s" */
     double value, half_width; /* the compared value, and for a mean the half-width of its interval; NAN: none */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */

@@ -46,14 +46,14 @@ static GPtrArray *best_find(const GPtrArray *variants, const struct harm_kind *h
     g_autoptr(GPtrArray) best = g_ptr_array_new();
     bool apart = false;
     for (guint i = 0; i < variants->len; i++)
-        if (field_is(variants->pdata[i], "verdict", "held") &&
+        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD &&
             aim_value(harm, variants->pdata[i]).centre < lowest.centre)
             lowest = aim_value(harm, variants->pdata[i]);
     for (guint i = 0; i < variants->len; i++) {
         struct interval value = aim_value(harm, variants->pdata[i]);
         bool worse = is_clearly_above(value, lowest);
         apart = apart || worse;
-        if (field_is(variants->pdata[i], "verdict", "held") && !worse && !isnan(value.centre) &&
+        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD && !worse && !isnan(value.centre) &&
             (lowest.centre > 0 || value.centre == 0))
             g_ptr_array_add(best, variants->pdata[i]);
     }
@@ -85,7 +85,8 @@ static GPtrArray *lossless_of(const GPtrArray *variants)
 {
     GPtrArray *lossless = g_ptr_array_new();
     for (guint i = 0; i < variants->len; i++)
-        if (field_is(variants->pdata[i], "verdict", "held") && !(aim_value(harm_kinds, variants->pdata[i]).centre > 0))
+        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD &&
+            !(aim_value(harm_kinds, variants->pdata[i]).centre > 0))
             g_ptr_array_add(lossless, variants->pdata[i]);
     return lossless;
 }

@@ -150,12 +150,12 @@ void struck_caption_append(GString *caption, const struct results *results)
 static void cases_skip(struct chapter *chapter)
 {
     for (guint i = 0; i < chapter->cases->len; i++) {
-        struct page_case *test = chapter->cases->pdata[i];
-        if (test->outcome != CASE_PASSED)
+        struct judgement *test = &g_array_index(chapter->cases, struct judgement, i);
+        if (test->outcome != OUTCOME_HELD)
             continue;
-        test->outcome = CASE_SKIPPED;
-        g_free(test->message);
-        test->message = g_strdup("untested: no fault struck");
+        test->outcome = OUTCOME_SKIPPED;
+        g_free(test->text);
+        test->text = g_strdup("untested: no fault struck");
     }
 }
 
@@ -168,6 +168,6 @@ void struck_answer_add(const struct subject *subject)
         return;
     if (field_number(result, "struck.of_runs") > 1)
         struck_say(subject->chapter, result, field(result, "winner") != NULL ? " of the winner" : "");
-    if (field_is(result, "verdict", "vacuous") && field_number(result, "struck.in_runs") == 0)
+    if (result_outcome(result) == OUTCOME_UNTESTED && field_number(result, "struck.in_runs") == 0)
         cases_skip(subject->chapter);
 }

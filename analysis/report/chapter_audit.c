@@ -126,7 +126,7 @@ static void gate_answer_add(const struct subject *subject)
     if (field_number(gate, "known") > 0)
         g_string_append_printf(text, ". The baseline permits %s more", field_text(gate, "known"));
     const struct page_block *block = leading(chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", text->str));
-    chapter_case(subject->chapter, verdict_outcome(field_text(gate, "verdict")), block->text, "gate");
+    chapter_case(subject->chapter, result_outcome(gate), block->text, "gate");
 }
 
 /* ---- mistakes ---- */
@@ -268,7 +268,7 @@ static void failures_add(const struct subject *subject)
     struct page_table *table = chapter_table(chapter, "", "k:failure|t:what happens");
     for (guint i = 0; (item = field_item(subject->result, "failures", i)) != NULL; i++) {
         if (!field_is(item, "simulated", "true")) {
-            chapter_case(chapter, CASE_SKIPPED, "not simulated", "failure %s", field_text(item, "name"));
+            chapter_case(chapter, OUTCOME_SKIPPED, "not simulated", "failure %s", field_text(item, "name"));
         } else if (!field_is(item, "name", "none")) {
             cell_add(table, field_text(item, "name"));
             cell_add(table, field_text(item, "description"));
@@ -298,7 +298,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     audit_plan_answer_add(subject, sheet);
     if (g_str_has_prefix(note, "INTERRUPTED"))
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", note);
-    if (field_count(result, "risks") > 0 && field_is(result, "verdict", "held") && field(result, "gate") == NULL)
+    if (field_count(result, "risks") > 0 && result_outcome(result) == OUTCOME_HELD && field(result, "gate") == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "Risks change the verdict only with --fail-on or --baseline.");
     evidence_add(subject, sheet);
 }

@@ -19,7 +19,7 @@ static struct json_object *trace_at(struct json_object *result, guint index)
 static bool trace_is_violation(struct json_object *result, struct json_object *trace)
 {
     return field(trace, "violation") != NULL ? field_is(trace, "violation", "true")
-                                             : field_is(result, "verdict", "violated");
+                                             : result_outcome(result) == OUTCOME_FAILED;
 }
 
 static bool trace_is_bug(struct json_object *trace)
@@ -225,7 +225,7 @@ static void rounds_add(const struct subject *subject)
     for (guint i = 0; (round = field_item(result, "covered", i)) != NULL; i++, before = round) {
         g_autofree char *words = round_words(result, round, field_number(round, "faults"), before);
         chapter_labelled(subject->chapter, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"))
-            ->detail = field_is(result, "complete", "true") || field_is(result, "verdict", "violated");
+            ->detail = field_is(result, "complete", "true") || result_outcome(result) == OUTCOME_FAILED;
     }
     if (before != NULL)
         chapter_add(subject->chapter, BLOCK_NOTE,
@@ -242,7 +242,7 @@ static void rounds_add(const struct subject *subject)
                      field_text(result, "truncated_by"), words != NULL ? ", in the round for " : "",
                      words != NULL ? words : "");
     if (field_is(result, "truncated_by", "interruption"))
-        chapter_case(subject->chapter, CASE_UNDECIDED, "the search was interrupted", "the search finished");
+        chapter_case(subject->chapter, OUTCOME_UNTESTED, "the search was interrupted", "the search finished");
 }
 
 static void bounds_add(const struct subject *subject)
@@ -284,7 +284,7 @@ static const char *conclusion_add(const struct subject *subject, struct json_obj
         chapter_add(chapter, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
         return "BUG in crashq";
     }
-    if (field_is(result, "verdict", "violated")) {
+    if (result_outcome(result) == OUTCOME_FAILED) {
         chapter_add(chapter, BLOCK_ANSWER, "The search found a violation: %s can break%s.",
                     field_text(last, "property"),
                     field(last, "expected") == NULL      ? ""
@@ -292,7 +292,7 @@ static const char *conclusion_add(const struct subject *subject, struct json_obj
                                                          : ", although the configuration promises it");
         return "VIOLATED";
     }
-    if (!field_is(result, "verdict", "held"))
+    if (result_outcome(result) != OUTCOME_HELD)
         return "VACUOUS";
     bool complete = field_is(result, "complete", "true");
     chapter_add(chapter, BLOCK_ANSWER, "No promised property breaks in %s.%s",
@@ -325,7 +325,7 @@ static void left_out_add(const struct subject *subject)
             "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
             expectations);
     for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
-        chapter_case(subject->chapter, CASE_SKIPPED, "untested, because a check tests only losses before a delivery",
+        chapter_case(subject->chapter, OUTCOME_SKIPPED, "untested, because a check tests only losses before a delivery",
                      "expect %s", field_text(field_item(subject->result, "expectations_left_out", i), ""));
 }
 
@@ -352,13 +352,13 @@ void chapter_of_check(struct subject *subject)
         field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
         ->detail = true;
     g_autofree char *left_out =
-        field_is(result, "verdict", "held") ? listed_words(result, "expectations_left_out", "'") : NULL;
+        result_outcome(result) == OUTCOME_HELD ? listed_words(result, "expectations_left_out", "'") : NULL;
     chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
                      left_out != NULL ? left_out : "");
     bounds_add(subject);
     property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
-    bool is_main = trace_leading(result) == (field_is(result, "verdict", "violated") ? last : trace_at(result, 0));
+    bool is_main = trace_leading(result) == (result_outcome(result) == OUTCOME_FAILED ? last : trace_at(result, 0));
     if (last != NULL)
         next_command_add(subject, "trace", is_main ? "" : file, "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))

@@ -120,14 +120,14 @@ static char *permitted_words(struct json_object *variant)
 static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
                          struct json_object *run)
 {
-    enum case_outcome outcome = verdict_outcome(field_text(variant, "verdict"));
+    enum outcome_kind outcome = result_outcome(variant);
     g_autofree char *failures = run_failures(field(variant, "broken") != NULL ? variant : run);
     const char *untested = field_text(variant, "vacuous");
     g_autofree char *reason = g_strconcat(failures, *failures != '\0' && *untested != '\0' ? " " : "", untested, NULL);
     cell_add(table, field_text(variant, "name"));
     cell_add(table, field_text(variant, "verdict"));
-    cell_take(table, outcome == CASE_PASSED && *reason == '\0' ? permitted_words(variant) : g_strdup(reason));
-    row_mark(table, outcome != CASE_PASSED);
+    cell_take(table, outcome == OUTCOME_HELD && *reason == '\0' ? permitted_words(variant) : g_strdup(reason));
+    row_mark(table, outcome != OUTCOME_HELD);
     chapter_case(subject->chapter, outcome, reason, "variant %s", field_text(variant, "name"));
 }
 

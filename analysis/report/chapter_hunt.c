@@ -1,4 +1,4 @@
-/* The chapter of `crashq hunt`. Earlier releases stored no verdict, so the causes decide it. */
+/* The chapter of `crashq hunt`. */
 #include <math.h>
 
 #include "analysis/report/bounds.h"
@@ -43,9 +43,6 @@ static void answers_add(const struct subject *subject, double failed, double und
     struct chapter *chapter = subject->chapter;
     double runs = field_number(subject->result, "runs");
     g_autofree char *list = list_words(causes);
-    g_free(chapter->verdict);
-    bool tested = undecided == 0 && runs > 0 && field(subject->result, "vacuous") == NULL;
-    chapter->verdict = g_strdup(failed > 0 ? "violated" : tested ? "held" : "vacuous");
     chapter_add(chapter, BLOCK_ANSWER, "%.0f of %.0f seeds failed, from seed %s on.", failed, runs,
                 field_text(subject->result, "seed"));
     if (causes->len > 0)
@@ -64,7 +61,8 @@ static void answers_add(const struct subject *subject, double failed, double und
         chapter_add(chapter, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
                     field_text(subject->result, "struck.of_runs"));
     g_autofree char *bound = bound_sentence(subject->result, "a failure");
-    if (failed == 0 && tested && !hunt_is_swarm(subject)) /* the seeds of a swarm are not independent */
+    /* The seeds of a swarm are not independent. */
+    if (result_outcome(subject->result) == OUTCOME_HELD && !hunt_is_swarm(subject))
         chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
 }
 
@@ -146,7 +144,7 @@ void chapter_of_hunt(struct subject *subject)
         chapter_table(chapter, "Seeds that did not hold, by their cause:", "n:seeds|n:first seed|t:cause");
     for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
         const char *cause = field_text(group, "cause");
-        bool fails = hunt_cause_is_failure(cause);
+        bool fails = hunt_cause_outcome(cause) == OUTCOME_FAILED;
         g_autofree char *mismatch = mismatch_words(group);
         g_autofree char *message =
             g_strdup_printf("in %s of the seeds, first in seed %s%s%s", field_text(group, "seeds"),
@@ -155,7 +153,7 @@ void chapter_of_hunt(struct subject *subject)
         cell_add(table, field_text(group, "seeds"));
         cell_add(table, field_text(group, "first"));
         cell_add(table, cause);
-        chapter_case(chapter, fails ? CASE_FAILED : CASE_UNDECIDED, message, "%s", cause);
+        chapter_case(chapter, hunt_cause_outcome(cause), message, "%s", cause);
         if (fails)
             g_ptr_array_add(causes, (char *)cause);
         if (fails && causes->len <= REDUCED_MAX)

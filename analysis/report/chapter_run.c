@@ -82,6 +82,6 @@ void chapter_of_run(struct subject *subject)
     repeat_add(subject, run_command(subject, live));
     if (live != NULL)
         live_commands_add(subject);
-    else if (*run_telling_message(result) != '\0' || field_is(result, "verdict", "violated"))
+    else if (*run_telling_message(result) != '\0' || result_outcome(result) == OUTCOME_FAILED)
         next_command_add(subject, "trace", "", run_telling_message(result));
 }

@@ -12,8 +12,8 @@ void program_failures_add(const struct subject *subject)
     if (failure != NULL && field(program, "first_lost") != NULL)
         ((struct page_block *)subject->chapter->blocks->pdata[first])->severity = SEVERITY_LOST;
     answers_copy(subject, "program.undecided", "Undecided: ");
-    enum case_outcome outcome = failure != NULL ? CASE_FAILED : undecided != NULL ? CASE_UNDECIDED : CASE_PASSED;
-    if (outcome != CASE_PASSED || field_number(program, "connections") > 0)
+    enum outcome_kind outcome = failure != NULL ? OUTCOME_FAILED : undecided != NULL ? OUTCOME_UNTESTED : OUTCOME_HELD;
+    if (outcome != OUTCOME_HELD || field_number(program, "connections") > 0)
         chapter_case(subject->chapter, outcome, field_text(failure != NULL ? failure : undecided, ""),
                      "the program copes");
 }

@@ -175,7 +175,7 @@ static void verdicts_add(const struct swept_chapter *sweep)
     g_autoptr(GPtrArray) failed = g_ptr_array_new();
     guint count = field_count(subject->result, "points");
     for (guint i = 0; i < count; i++)
-        if (!field_is(point_at(sweep, i), "verdict", "held"))
+        if (result_outcome(point_at(sweep, i)) != OUTCOME_HELD)
             g_ptr_array_add(failed, point_at(sweep, i));
     chapter_add(subject->chapter, BLOCK_SECTION, "Verdicts");
     chapter_add(subject->chapter, BLOCK_TEXT, "%u of %u combinations held.", count - failed->len, count);
@@ -187,7 +187,7 @@ static void verdicts_add(const struct swept_chapter *sweep)
         g_autofree char *setting = sweep_setting(point, NULL);
         g_autofree char *name = g_strdup_printf("%s: %s", field_text(point, "variant"), setting);
         chapter_case(subject->chapter, verdict_outcome(verdict), *reason != '\0' ? reason : verdict, "%s", name);
-        if (verdict_outcome(verdict) == CASE_PASSED)
+        if (verdict_outcome(verdict) == OUTCOME_HELD)
             continue;
         if (listed++ == VERDICTS_MAX) {
             chapter_add(subject->chapter, BLOCK_TEXT, "These are the first %d. result.json lists all of them.",

@@ -57,7 +57,7 @@ static void findings_answer(const struct subject *subject, struct json_object *t
                      field(finding, "faults") != NULL && field_count(finding, "faults") == 0 ? " without any fault"
                                                                                              : "",
                      number, sentence);
-        chapter_case(subject->chapter, CASE_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
+        chapter_case(subject->chapter, OUTCOME_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
     }
     for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(finding);
@@ -67,14 +67,14 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
         chapter_add(subject->chapter, BLOCK_ANSWER, "Undecided: %s", sentence);
-        chapter_case(subject->chapter, CASE_UNDECIDED, sentence, "undecided %u", i + 1);
+        chapter_case(subject->chapter, OUTCOME_UNTESTED, sentence, "undecided %u", i + 1);
     }
-    if (!field_is(subject->result, "verdict", "held"))
+    if (result_outcome(subject->result) != OUTCOME_HELD)
         return;
     double standard = 0;
     for (guint i = 0; i < field_count(test, "failures"); i++) {
         struct json_object *row = field_item(test, "failures", i);
-        standard += field_is(row, "outcome", "held") && !field_is(row, "name", "none");
+        standard += trial_row_of(row)->outcome == OUTCOME_HELD && !field_is(row, "name", "none");
     }
     double searched = field_number(test, "search.held");
     g_autofree char *search =
@@ -162,13 +162,12 @@ static void setting_answer(const struct subject *subject, struct json_object *te
 
 static char *outcome_cell(struct json_object *row, bool numbered)
 {
-    if (field_is(row, "outcome", "failed"))
+    const struct trial_row *kind = trial_row_of(row);
+    if (kind->outcome == OUTCOME_FAILED)
         return numbered ? g_strdup_printf("FAILED, finding %s", field_text(row, "finding")) : g_strdup("FAILED");
-    if (!field_is(row, "outcome", "held"))
-        return g_strdup(field_is(row, "outcome", "untouched")     ? "not reached"
-                        : field_is(row, "outcome", "ended_first") ? "ended first"
-                                                                  : "undecided");
-    GString *text = g_string_new("held");
+    if (kind->outcome != OUTCOME_HELD)
+        return g_strdup(kind->shown);
+    GString *text = g_string_new(kind->shown);
     double back = field_number(row, "back"), lost = field_number(row, "lost");
     if (!isnan(back))
         g_string_append_printf(text, ", back in %.1f s", back);
@@ -179,29 +178,21 @@ static char *outcome_cell(struct json_object *row, bool numbered)
 
 static void row_case(const struct subject *subject, struct json_object *row)
 {
-    const char *skipped = field_is(row, "outcome", "untouched")     ? "the fault did not reach the program"
-                          : field_is(row, "outcome", "ended_first") ? "the command ended before the fault did"
-                                                                    : NULL;
-    enum case_outcome outcome = skipped != NULL                      ? CASE_SKIPPED
-                                : field_is(row, "outcome", "held")   ? CASE_PASSED
-                                : field_is(row, "outcome", "failed") ? CASE_FAILED
-                                                                     : CASE_UNDECIDED;
-    chapter_case(subject->chapter, outcome, skipped != NULL ? skipped : field_text(row, "problem"), "%s%s%s",
-                 field_text(row, "name"), field(row, "queues") != NULL ? ", " : "", field_text(row, "queues"));
+    const struct trial_row *kind = trial_row_of(row);
+    const char *message = kind->skipped != NULL ? kind->skipped : field_text(row, "problem");
+    chapter_case(subject->chapter, kind->outcome, message, "%s%s%s", field_text(row, "name"),
+                 field(row, "queues") != NULL ? ", " : "", field_text(row, "queues"));
 }
 
 static void search_add(const struct subject *subject, struct json_object *search)
 {
-    static const char *const outcomes[][2] = {{"failed", "failed"},
-                                              {"held", "held"},
-                                              {"undecided", "undecided"},
-                                              {"ended_first", "ended first"},
-                                              {"untouched", "not reached"}};
+    const char *const words[] = {trial_word(OUTCOME_FAILED), trial_word(OUTCOME_HELD), trial_word(OUTCOME_UNTESTED),
+                                 TRIAL_ENDED_FIRST, TRIAL_UNTOUCHED};
     g_autoptr(GString) counts = g_string_new(NULL);
-    for (size_t i = 0; i < G_N_ELEMENTS(outcomes); i++)
-        if (field_number(search, outcomes[i][0]) > 0)
-            g_string_append_printf(counts, "%s %s %s", counts->len > 0 ? "," : ":", field_text(search, outcomes[i][0]),
-                                   outcomes[i][1]);
+    for (size_t i = 0; i < G_N_ELEMENTS(words); i++)
+        if (field_number(search, words[i]) > 0)
+            g_string_append_printf(counts, "%s %s %s", counts->len > 0 ? "," : ":", field_text(search, words[i]),
+                                   trial_row_named(words[i])->shown);
     if (counts->len > 0)
         chapter_add(subject->chapter, BLOCK_TEXT, "The search made %s more run%s%s.", field_text(search, "runs"),
                     plural_ending(field_number(search, "runs")), counts->str);
@@ -286,8 +277,8 @@ static void finding_add(const struct subject *subject, struct json_object *findi
     for (guint i = 1; (item = field_item(finding, "problems", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(item);
         if (!field_is(finding, "key", "command_failed"))
-            chapter_add(chapter, BLOCK_TEXT, "%s: %s", field_is(item, "outcome", "failed") ? "Also" : "Also undecided",
-                        sentence);
+            chapter_add(chapter, BLOCK_TEXT, "%s: %s",
+                        trial_row_of(item)->outcome == OUTCOME_FAILED ? "Also" : "Also undecided", sentence);
     }
     faults_add(chapter, finding, fails);
     struct page_table *table = chapter_table(chapter, "The story of this run:", "n:time|k:source|t:event");

@@ -103,7 +103,7 @@ static void rivals_say(const struct subject *subject, struct json_object *winner
 static void conclusion_add(const struct subject *subject, struct json_object *winner, const char *path)
 {
     guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
-    if (field_is(subject->result, "verdict", "bug"))
+    if (result_outcome(subject->result) == OUTCOME_BUG)
         SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.");
     if (winner != NULL) {
         winner_say(subject, winner, path);

@@ -227,7 +227,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
         const struct page_block *cut =
             chapter_add(chapter, BLOCK_ANSWER, "The command ended %safter %.0f%s runs. The result covers only these.",
                         runs < asked ? "" : "early, ", runs, of);
-        chapter_case(chapter, CASE_UNDECIDED, cut->text, "all runs finished");
+        chapter_case(chapter, OUTCOME_UNTESTED, cut->text, "all runs finished");
     }
     const char *undecided = field_text(field_item(field(result, "program"), "undecided", 0), "");
     if (field(result, "vacuous") != NULL && !g_str_has_prefix(undecided, field_text(result, "vacuous")))
@@ -253,15 +253,14 @@ static void tail_write(const struct subject *subject)
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");
     if (chapter_holds_in_doubt(chapter))
-        chapter_case(chapter, CASE_SKIPPED, HELD_IN_DOUBT ", which has a rule that crashq lacks", "real broker");
+        chapter_case(chapter, OUTCOME_SKIPPED, HELD_IN_DOUBT ", which has a rule that crashq lacks", "real broker");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
-    for (guint i = 0; i < chapter->cases->len && g_str_equal(chapter->verdict, "held"); i++)
-        if (((const struct page_case *)chapter->cases->pdata[i])->outcome == CASE_FAILED) {
-            g_free(chapter->verdict);
-            chapter->verdict = g_strdup("violated");
-            chapter_labelled(chapter, BLOCK_TEXT, "verdict",
-                             "VIOLATED in a variant; the exit status is 0, because only 'expect' fails a comparison");
-        }
+    if (result_outcome(subject->result) == OUTCOME_HELD && judgements_first(chapter->cases, OUTCOME_FAILED) != NULL) {
+        g_free(chapter->verdict);
+        chapter->verdict = g_strdup(outcome_rows[OUTCOME_FAILED].verdict);
+        chapter_labelled(chapter, BLOCK_TEXT, "verdict",
+                         "VIOLATED in a variant; the exit status is 0, because only 'expect' fails a comparison");
+    }
     chapter_rank(chapter);
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
         chapter_add(chapter, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
@@ -274,7 +273,7 @@ static void subject_write(struct subject *subject)
     g_autoptr(GPtrArray) directories = g_ptr_array_new();
     while (kind < end && field(subject->result, kind->sign) == NULL)
         kind++;
-    if (kind == end || (kind->write != chapter_of_hunt && field(subject->result, "verdict") == NULL)) {
+    if (kind == end || field(subject->result, "verdict") == NULL) {
         subject_fail(subject, stored_refuse(subject->directory, "result.json is not the result of a known command"));
         return;
     }

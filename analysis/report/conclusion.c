@@ -111,7 +111,7 @@ static void variants_verdicts(struct chapter *chapter, struct json_object *varia
     g_autoptr(GPtrArray) failed = g_ptr_array_new(), open = g_ptr_array_new();
     struct json_object *variant;
     for (guint i = 0; (variant = field_item(variants, "", i)) != NULL; i++)
-        if (!field_is(variant, "verdict", "held"))
+        if (result_outcome(variant) != OUTCOME_HELD)
             g_ptr_array_add(entry_is_decided(variant) ? failed : open, entry_name(variant));
     names_say(chapter, SEVERITY_NONE, "An expectation or a promised property failed with", failed, ".");
     names_say(chapter, SEVERITY_NONE, "Not fully tested, and therefore not ranked:", open, ".");
@@ -284,7 +284,7 @@ static void points_verdicts(struct chapter *chapter, const struct grid *grid)
 {
     guint failed = 0, open = 0, count = field_count(grid->points, "");
     for (guint i = 0; i < count; i++) {
-        failed += field_is(field_item(grid->points, "", i), "verdict", "violated");
+        failed += result_outcome(field_item(grid->points, "", i)) == OUTCOME_FAILED;
         open += !entry_is_decided(field_item(grid->points, "", i));
     }
     if (failed > 0)

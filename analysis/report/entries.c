@@ -9,7 +9,7 @@ char *entry_name(struct json_object *entry)
 
 bool entry_is_decided(struct json_object *entry)
 {
-    return field_is(entry, "verdict", "held") || field_is(entry, "verdict", "violated");
+    return result_outcome(entry) == OUTCOME_HELD || result_outcome(entry) == OUTCOME_FAILED;
 }
 
 /* `harm` omits a harm that did not occur, and has no value for one that was not measured. Earlier releases have some

@@ -7,11 +7,11 @@
 
 #define NOTICEABLE_S 1.0 /* a delivery always resumes a little later than publishing */
 
-static enum case_outcome expectation_outcome(struct json_object *expectation)
+static enum outcome_kind expectation_outcome(struct json_object *expectation)
 {
-    return field_is(expectation, "held", "true")     ? CASE_PASSED
-           : field_is(expectation, "tested", "true") ? CASE_FAILED
-                                                     : CASE_UNDECIDED;
+    return field_is(expectation, "held", "true")     ? OUTCOME_HELD
+           : field_is(expectation, "tested", "true") ? OUTCOME_FAILED
+                                                     : OUTCOME_UNTESTED;
 }
 
 /* The text of an expectation begins with its measure. The caller frees it. */
@@ -76,7 +76,7 @@ char *run_failures(struct json_object *run)
     }
     for (guint i = 0; (item = field_item(run, "expectations", i)) != NULL; i++) {
         g_autofree char *got = expectation_got(item);
-        if (expectation_outcome(item) == CASE_FAILED)
+        if (expectation_outcome(item) == OUTCOME_FAILED)
             g_string_append_printf(text, "The expectation '%s' failed: %s. ", field_text(item, "text"), got);
     }
     return g_strchomp(g_string_free(text, FALSE));
@@ -124,7 +124,7 @@ void failure_table_add(const struct subject *subject)
                                              "k:outcome|k:condition|t:first failure|d:definition");
     broken_fill(table, subject->result, true);
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
-        if (expectation_outcome(expectation) != CASE_FAILED)
+        if (expectation_outcome(expectation) != OUTCOME_FAILED)
             continue;
         const char *message = field_text(field_item(expectation, "messages", 0), "");
         double at = field_number(expectation, "at");
@@ -206,7 +206,7 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
 {
     struct json_object *early = field(result, "summary.first_run.fault_in_warm_up");
     g_autofree char *measure = expectation_measure(expectation), *got = expectation_got(expectation);
-    bool held = expectation_outcome(expectation) == CASE_PASSED;
+    bool held = expectation_outcome(expectation) == OUTCOME_HELD;
     bool publishing =
         g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
     bool partly =
@@ -231,20 +231,16 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
 
 void expectations_add(const struct subject *subject)
 {
-    static const char *const words[] = {
-        [CASE_PASSED] = "held", [CASE_FAILED] = "failed", [CASE_UNDECIDED] = "untested"};
     struct page_table *table =
         chapter_table(subject->chapter, "Expectations that did not fail.", "k:outcome|t:expectation|t:value");
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
-        /* Earlier releases stored as held the expectation that made the run vacuous. */
-        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(expectation, "text"));
-        bool vacuous = g_str_has_suffix(field_text(subject->result, "vacuous"), reason);
-        enum case_outcome outcome = vacuous ? CASE_UNDECIDED : expectation_outcome(expectation);
-        g_autofree char *got = expectation_got(expectation), *message = g_strconcat(words[outcome], ", ", got, NULL);
+        enum outcome_kind outcome = expectation_outcome(expectation);
+        const char *word = outcome_rows[outcome].expectation;
+        g_autofree char *got = expectation_got(expectation), *message = g_strconcat(word, ", ", got, NULL);
         chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
-        if (outcome != CASE_FAILED)
-            expectation_row_add(table, subject->result, expectation, words[outcome]);
+        if (outcome != OUTCOME_FAILED)
+            expectation_row_add(table, subject->result, expectation, word);
     }
 }
 
@@ -268,7 +264,7 @@ static bool property_is_violated(struct json_object *result, struct json_object 
         if (property_name_covers(field_text(property, "name"), field_text(item, "property")) &&
             field_is(item, "violation", "true"))
             return true;
-    return field(result, list) == NULL && field_is(result, "verdict", "violated") &&
+    return field(result, list) == NULL && result_outcome(result) == OUTCOME_FAILED &&
            field_is(property, "promised", "true") && field_is(property, "broken", "true");
 }
 
@@ -293,11 +289,11 @@ void property_results_add(const struct subject *subject)
         g_autofree char *mismatch = property_mismatch(result, name);
         g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name),
                                                *mismatch != '\0' ? ". " : "", mismatch, NULL);
-        enum case_outcome outcome = violated ? CASE_FAILED : tested ? CASE_PASSED : CASE_SKIPPED;
+        enum outcome_kind outcome = violated ? OUTCOME_FAILED : tested ? OUTCOME_HELD : OUTCOME_SKIPPED;
         chapter_case(subject->chapter, outcome, message, "property %s", name);
-        if (outcome == CASE_SKIPPED)
+        if (outcome == OUTCOME_SKIPPED)
             g_string_append_printf(untested, "%s%s", untested->len > 0 ? ", " : "", name);
-        if (outcome != CASE_PASSED)
+        if (outcome != OUTCOME_HELD)
             continue;
         cell_add(table, name);
         cell_add(table, field_text(tests, ""));

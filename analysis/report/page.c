@@ -24,19 +24,11 @@ static void block_free(void *data)
     g_free(block);
 }
 
-static void case_free(void *data)
-{
-    struct page_case *test = data;
-    g_free(test->name);
-    g_free(test->message);
-    g_free(test);
-}
-
 struct chapter *chapter_new(void)
 {
     struct chapter *chapter = g_new0(struct chapter, 1);
     chapter->blocks = g_ptr_array_new_with_free_func(block_free);
-    chapter->cases = g_ptr_array_new_with_free_func(case_free);
+    chapter->cases = judgements_new();
     return chapter;
 }
 
@@ -47,7 +39,7 @@ void chapter_free(void *chapter)
     g_free(own->origin);
     g_free(own->verdict);
     g_ptr_array_unref(own->blocks);
-    g_ptr_array_unref(own->cases);
+    g_array_unref(own->cases);
     g_free(own);
 }
 
@@ -105,12 +97,12 @@ enum severity chapter_severity(const struct chapter *chapter)
 
 bool chapter_permits_harm(const struct chapter *chapter)
 {
-    return g_strcmp0(chapter->verdict, "held") == 0 && chapter_severity(chapter) != SEVERITY_NONE;
+    return verdict_outcome(chapter->verdict) == OUTCOME_HELD && chapter_severity(chapter) != SEVERITY_NONE;
 }
 
 bool chapter_holds_in_doubt(const struct chapter *chapter)
 {
-    for (guint i = 0; i < chapter->blocks->len && g_strcmp0(chapter->verdict, "held") == 0; i++) {
+    for (guint i = 0; i < chapter->blocks->len && verdict_outcome(chapter->verdict) == OUTCOME_HELD; i++) {
         const char *text = ((const struct page_block *)chapter->blocks->pdata[i])->text;
         if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
             return true;
@@ -153,19 +145,12 @@ char *block_sentence(const struct page_block *block)
                            g_str_has_suffix(block->text, ".") ? "" : ".");
 }
 
-void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
+void chapter_case(struct chapter *chapter, enum outcome_kind outcome, const char *message, const char *format, ...)
 {
-    struct page_case *test = g_new0(struct page_case, 1);
     va_list arguments;
     va_start(arguments, format);
-    *test = (struct page_case){outcome, g_strdup_vprintf(format, arguments), g_strdup(message)};
+    judgement_add(chapter->cases, outcome, NULL, g_strdup(message))->key = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    g_ptr_array_add(chapter->cases, test);
-}
-
-enum case_outcome verdict_outcome(const char *verdict)
-{
-    return g_str_equal(verdict, "held") ? CASE_PASSED : g_str_equal(verdict, "violated") ? CASE_FAILED : CASE_UNDECIDED;
 }
 
 char **chapter_conclusion(const struct chapter *chapter)

@@ -11,6 +11,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
+#include "analysis/text/judgement.h"
 #include "analysis/text/severity.h"
 
 enum block_kind {
@@ -64,18 +65,11 @@ struct page_block {
     };
 };
 
-enum case_outcome { CASE_PASSED, CASE_SKIPPED, CASE_FAILED, CASE_UNDECIDED, CASE_OUTCOMES };
-
-struct page_case {
-    enum case_outcome outcome;
-    char *name, *message;
-};
-
 struct chapter {
     char *title, *origin; /* the scenario; the kind of result and its writer */
     char *verdict;        /* "held", "violated", "vacuous" ... */
     GPtrArray *blocks;    /* struct page_block */
-    GPtrArray *cases;     /* struct page_case */
+    GArray *cases;        /* struct judgement: the name of each case is its key */
     bool continues;       /* the terminal has already shown title and origin */
     bool verbose;         /* the terminal shows the details */
 };
@@ -102,9 +96,8 @@ struct page_block *chapter_last(const struct chapter *chapter);
 /* Makes details of the blocks from this index on, except for the statements of the conclusion. */
 void chapter_details_from(struct chapter *chapter, guint first);
 /* `format` gives the name. */
-void chapter_case(struct chapter *chapter, enum case_outcome outcome, const char *message, const char *format, ...)
+void chapter_case(struct chapter *chapter, enum outcome_kind outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-enum case_outcome verdict_outcome(const char *verdict);
 /* The statements of the conclusion as sentences, those with a label last. The caller frees them. */
 char **chapter_conclusion(const struct chapter *chapter);
 /* The first statement of the conclusion. */

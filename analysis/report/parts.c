@@ -188,11 +188,11 @@ static void later_loss_add(const struct subject *subject, const struct harm_kind
 {
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
-    bool passed = field_is(result, "verdict", "held") &&
+    bool passed = result_outcome(result) == OUTCOME_HELD &&
                   (field_number(field(field(result, "summary.harm"), kind->key), "hits") > 0 ||
                    field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
     for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
-        passed = passed || (field_is(entry, "verdict", "held") && entry_harm(entry, kind).centre > 0);
+        passed = passed || (result_outcome(entry) == OUTCOME_HELD && entry_harm(entry, kind).centre > 0);
     if (passed)
         chapter_add(subject->chapter, BLOCK_ANSWER, "Note: the measure 'lost' %s, add '%s: 0' to 'expect'.", advice,
                     kind->path);

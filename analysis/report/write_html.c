@@ -199,12 +199,12 @@ static void block_write(struct html *html, const struct page_block *block)
 
 static void verdict_write(GString *out, const struct chapter *chapter)
 {
-    enum case_outcome outcome = chapter_holds_in_doubt(chapter) ? CASE_UNDECIDED : verdict_outcome(chapter->verdict);
+    enum outcome_kind outcome = chapter_holds_in_doubt(chapter) ? OUTCOME_UNTESTED : verdict_outcome(chapter->verdict);
     g_autofree char *badge = chapter_badge(chapter);
     g_string_append_printf(out, "<span class=\"verdict %s\">",
                            chapter_permits_harm(chapter) ? "permitted"
-                           : outcome == CASE_PASSED      ? "good"
-                           : outcome == CASE_FAILED      ? "bad"
+                           : outcome == OUTCOME_HELD     ? "good"
+                           : outcome == OUTCOME_FAILED   ? "bad"
                                                          : "open");
     element(out, "", badge, "</span> ");
 }

@@ -12,36 +12,35 @@ static void attribute(GString *out, const char *name, const char *text)
 /* The schema of Jenkins's xUnit plugin allows `skipped` only for one suite. */
 static void counts_write(GString *out, void *const *chapters, guint count, bool of_suite)
 {
-    guint outcomes[CASE_OUTCOMES] = {0}, tests = 0;
+    guint outcomes[OUTCOME_KINDS] = {0}, tests = 0;
     for (guint i = 0; i < count; i++) {
-        const GPtrArray *cases = ((const struct chapter *)chapters[i])->cases;
+        const GArray *cases = ((const struct chapter *)chapters[i])->cases;
         tests += cases->len;
         for (guint at = 0; at < cases->len; at++)
-            outcomes[((const struct page_case *)cases->pdata[at])->outcome]++;
+            outcomes[g_array_index(cases, struct judgement, at).outcome]++;
     }
-    g_string_append_printf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", tests, outcomes[CASE_FAILED],
-                           outcomes[CASE_UNDECIDED]);
+    g_string_append_printf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", tests, outcomes[OUTCOME_FAILED],
+                           outcomes[OUTCOME_UNTESTED] + outcomes[OUTCOME_BUG]);
     if (of_suite)
-        g_string_append_printf(out, " skipped=\"%u\"", outcomes[CASE_SKIPPED]);
+        g_string_append_printf(out, " skipped=\"%u\"", outcomes[OUTCOME_SKIPPED]);
     g_string_append(out, " time=\"0\">\n");
 }
 
-static void case_write(GString *out, const struct chapter *chapter, const struct page_case *test)
+static void case_write(GString *out, const struct chapter *chapter, const struct judgement *test)
 {
-    static const char *const tags[] = {
-        [CASE_SKIPPED] = "skipped", [CASE_FAILED] = "failure", [CASE_UNDECIDED] = "error"};
+    const char *tag = outcome_rows[test->outcome].junit;
     g_string_append(out, "    <testcase");
     attribute(out, "classname", chapter->title);
-    attribute(out, "name", test->name);
-    if (test->outcome == CASE_PASSED) {
+    attribute(out, "name", test->key);
+    if (tag == NULL) {
         g_string_append(out, " time=\"0\"/>\n");
         return;
     }
-    g_string_append_printf(out, " time=\"0\"><%s", tags[test->outcome]);
-    attribute(out, "message", test->message);
+    g_string_append_printf(out, " time=\"0\"><%s", tag);
+    attribute(out, "message", test->text);
     g_string_append_c(out, '>');
-    markup_append(out, test->message);
-    g_string_append_printf(out, "</%s></testcase>\n", tags[test->outcome]);
+    markup_append(out, test->text);
+    g_string_append_printf(out, "</%s></testcase>\n", tag);
 }
 
 static void conclusion_write(GString *out, const struct chapter *chapter)
@@ -68,7 +67,7 @@ bool page_junit(GString *out, const GPtrArray *chapters)
         attribute(out, "name", chapter->title);
         counts_write(out, &chapters->pdata[i], 1, true);
         for (guint at = 0; at < chapter->cases->len; at++)
-            case_write(out, chapter, chapter->cases->pdata[at]);
+            case_write(out, chapter, &g_array_index(chapter->cases, struct judgement, at));
         conclusion_write(out, chapter);
         g_string_append(out, "  </testsuite>\n");
     }

@@ -204,7 +204,7 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
         has_verdict = has_verdict || g_strcmp0(block->label, "verdict") == 0;
     }
     if (!has_verdict) {
-        bool held = verdict_outcome(chapter->verdict) == CASE_PASSED;
+        bool held = verdict_outcome(chapter->verdict) == OUTCOME_HELD;
         g_autofree char *verdict = held ? g_strdup(chapter->verdict) : g_ascii_strup(chapter->verdict, -1);
         label_write(out, "verdict", width);
         verdict_write(out, chapter, verdict);

@@ -2,9 +2,9 @@
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 
-gboolean hunt_cause_is_failure(const char *cause)
+enum outcome_kind hunt_cause_outcome(const char *cause)
 {
-    return !g_str_equal(cause, HUNT_LIMIT) && !g_str_equal(cause, HUNT_NOT_DRAWN);
+    return g_str_equal(cause, HUNT_LIMIT) || g_str_equal(cause, HUNT_NOT_DRAWN) ? OUTCOME_UNTESTED : OUTCOME_FAILED;
 }
 
 char *hunt_cause_folder(const char *cause, gboolean swarm)

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_FILE_NAMES_H
 #define CRASHQ_FILE_NAMES_H
 
-#include <glib.h>
+#include "analysis/text/judgement.h"
 
 #define RESULT_SHARD_FILE "shard.json"      /* a directory with this file is a shard */
 #define RESULT_SLURM_FOLDER ".crashq-slurm" /* holds the shards of --on slurm until the result is written */
@@ -11,12 +11,14 @@
 /* Causes of a hunt that have no folder, because they are no failures. */
 #define HUNT_LIMIT "a limit of the simulator was reached"
 #define HUNT_NOT_DRAWN "no drawn scenario suited the fixed keys"
-gboolean hunt_cause_is_failure(const char *cause);
+enum outcome_kind hunt_cause_outcome(const char *cause);
 /* The end of each cause that a check of a swarm has found. Its folder has the result of a check. */
 #define HUNT_IN_CHECKER " in the model checker"
 #define HUNT_CHECK_EVERY 64 /* the default of --check-every */
 
 /* The name of the folder with the reduced run of a cause. Free it with g_free(). */
 char *hunt_cause_folder(const char *cause, gboolean swarm);
+
+#define hunt_cause_is_failure(cause) (hunt_cause_outcome(cause) == OUTCOME_FAILED)
 
 #endif

@@ -4,6 +4,7 @@
 
 #include <json-c/json.h>
 
+#include "analysis/result/file_names.h"
 #include "analysis/result/stored.h"
 #include "analysis/text/say.h"
 
@@ -59,6 +60,37 @@ static int head_check(const char *path, struct json_object *tree)
     return EXIT_HELD;
 }
 
+enum outcome_kind result_outcome(struct json_object *result)
+{
+    return verdict_outcome(field_text(result, "verdict"));
+}
+
+const struct trial_row *trial_row_of(struct json_object *run)
+{
+    return trial_row_named(field_text(run, "outcome"));
+}
+
+/* Earlier releases stored no verdict of a hunt, and stored as held the expectation that made a run vacuous. */
+static void verdict_migrate(struct json_object *result)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, "expectations", i)) != NULL; i++) {
+        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(item, "text"));
+        if (field_is(item, "held", "true") && g_str_has_suffix(field_text(result, "vacuous"), reason)) {
+            json_object_object_add(item, "held", json_object_new_boolean(false));
+            json_object_object_add(item, "tested", json_object_new_boolean(false));
+        }
+    }
+    if (field(result, "causes") == NULL || field(result, "verdict") != NULL)
+        return;
+    bool ran = field_number(result, "runs") > 0 && field(result, "vacuous") == NULL;
+    g_autoptr(GArray) judged = judgements_new();
+    judgement_add(judged, ran ? OUTCOME_HELD : OUTCOME_UNTESTED, NULL, NULL);
+    for (guint i = 0; (item = field_item(result, "causes", i)) != NULL; i++)
+        judgement_add(judged, hunt_cause_outcome(field_text(item, "cause")), NULL, NULL);
+    json_object_object_add(result, "verdict", json_object_new_string(judgements_rank(judged)->verdict));
+}
+
 struct json_object *stored_json_tree(const char *directory, int *ret_status)
 {
     g_autofree char *path = g_build_filename(directory, "result.json", NULL);
@@ -68,5 +100,8 @@ struct json_object *stored_json_tree(const char *directory, int *ret_status)
         return NULL;
     g_autoptr(json_object) tree = stored_json_parse(text, &problem);
     *ret_status = tree != NULL ? head_check(path, tree) : stored_refuse(path, "%s", problem);
-    return *ret_status == EXIT_HELD ? g_steal_pointer(&tree) : NULL;
+    if (*ret_status != EXIT_HELD)
+        return NULL;
+    verdict_migrate(tree);
+    return g_steal_pointer(&tree);
 }

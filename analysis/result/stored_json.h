@@ -3,6 +3,7 @@
 #define CRASHQ_STORED_JSON_H
 
 #include "analysis/result/fields.h"
+#include "analysis/text/judgement.h"
 
 typedef struct json_object json_object;
 void stored_json_free(struct json_object *tree);
@@ -16,5 +17,10 @@ struct json_object *stored_json_tree(const char *directory, int *ret_status);
 guint64 stored_json_format(struct json_object *tree);
 /* The message that refuses a file of a newer format, which the caller frees. NULL: this program reads the format. */
 char *stored_json_too_new(struct json_object *tree);
+
+/* The stored verdict of a result, a variant, a point or a gate. */
+enum outcome_kind result_outcome(struct json_object *result);
+/* The stored outcome of a run of `crashq test`, or of one of its problems. */
+const struct trial_row *trial_row_of(struct json_object *run);
 
 #endif

@@ -5,7 +5,7 @@
 #include <json-c/json.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/result/fields.h"
+#include "analysis/result/stored_json.h"
 
 double summary_runs(struct json_object *result)
 {
@@ -152,7 +152,7 @@ static void properties_migrate(struct json_object *result, struct json_object *t
         bool breached = field_number(old, "breaches") > 0;
         bool violated = field(old, "violated") != NULL
                             ? field_is(old, "violated", "true")
-                            : breached && field_is(old, "promised", "true") && field_is(result, "verdict", "violated");
+                            : breached && field_is(old, "promised", "true") && result_outcome(result) == OUTCOME_FAILED;
         put_copy(tests, field_text(old, "name"), old, "steps");
         if (!breached && !violated)
             continue;

@@ -14,11 +14,12 @@ static void verdict_is(struct play *play, enum guest_ending how, int status, enu
     int actual = play_end(play, how);
     const struct conduct *conduct = play->result->conduct;
     for (guint i = 0; actual != status && i < conduct->remarks->len; i++)
-        print_error("%s\n", g_array_index(conduct->remarks, struct remark, i).text);
+        print_error("%s\n", g_array_index(conduct->remarks, struct judgement, i).text);
     assert_int_equal(actual, status);
     if (status != EXIT_HELD) {
         assert_int_not_equal(deeds(play, deed), 0);
-        assert_int_equal(conduct->deeds[deed].first.weight, status == EXIT_VIOLATED ? REMARK_FAILED : REMARK_UNDECIDED);
+        assert_int_equal(conduct->deeds[deed].first.weight,
+                         status == EXIT_VIOLATED ? OUTCOME_FAILED : OUTCOME_UNTESTED);
     }
     play_free(play);
 }

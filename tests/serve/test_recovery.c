@@ -128,7 +128,7 @@ static void the_remedy_for_work_behind_a_repeated_message_is_not_to_repeat_it(vo
     work_ledger_end(ledger, false);
     work_ledger_free(ledger);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
-    const struct remark *failure = conduct_remark(play->result->conduct, REMARK_FAILED);
+    const struct judgement *failure = judgements_first(play->result->conduct->remarks, OUTCOME_FAILED);
     assert_non_null(strstr(failure->text, "repeats a confirmed message"));
     assert_non_null(strstr(failure->remedy, "start at 1"));
     play_free(play);

@@ -47,7 +47,7 @@ static int books_close(const struct books *books, enum guest_ending how)
 
 static void failure_has(const struct play *play, const char *text)
 {
-    assert_non_null(strstr(conduct_remark(play->result->conduct, REMARK_FAILED)->text, text));
+    assert_non_null(strstr(judgements_first(play->result->conduct->remarks, OUTCOME_FAILED)->text, text));
 }
 
 static void a_lost_message_does_harm_only_if_its_work_is_wanted(void **state)

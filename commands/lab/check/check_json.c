@@ -50,7 +50,9 @@ static char *loss_undecided(const struct checked *checked)
     return NULL;
 }
 
-char *checked_vacuous(const struct checked *checked)
+/* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name
+ * or expects it. */
+static char *checked_vacuous(const struct checked *checked)
 {
     const struct scenario_check *asked = &checked->scenario->check;
     const struct check_result *result = &checked->result;
@@ -70,6 +72,14 @@ char *checked_vacuous(const struct checked *checked)
             return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
                                    property_description(property));
     return loss_undecided(checked);
+}
+
+GArray *checked_judgements(const struct checked *checked)
+{
+    GArray *list = judgements_begin(checked_vacuous(checked));
+    if (checked->result.verdict == CHECK_VIOLATION)
+        judgement_add(list, OUTCOME_FAILED, NULL, NULL);
+    return list;
 }
 
 static void json_bound(struct json *json, const char *name, uint32_t bound)
@@ -235,14 +245,11 @@ static void json_traces(struct json *json, const struct checked *checked)
 char *checked_json(const struct checked *checked, gboolean wall)
 {
     const struct check_result *result = &checked->result;
-    g_autofree char *vacuous = checked_vacuous(checked);
+    g_autoptr(GArray) judged = checked_judgements(checked);
     struct json json = json_result(checked->scenario->name);
-    json_string(&json, "verdict",
-                result->verdict == CHECK_VIOLATION ? "violated"
-                : vacuous != NULL                  ? "vacuous"
-                                                   : "held");
+    json_string(&json, "verdict", judgements_rank(judged)->verdict);
     json_bool(&json, "complete", result->verdict == CHECK_COMPLETE);
-    json_string(&json, "vacuous", vacuous);
+    json_string(&json, "vacuous", judgements_untested(judged));
     json_string(&json, "truncated_by", result->truncated_by);
     json_bounds(&json, &checked->scenario->check);
     json_fault_kinds(&json, checked);

@@ -17,10 +17,8 @@ struct checked {
     double seconds;
 };
 
-/* The reason why the check tested nothing; NULL: it did test something. A property must have been tested only if the
- * scenario lists it by name or expects it, because a scenario without a crash cannot test recovery. Free it with
- * g_free(). */
-char *checked_vacuous(const struct checked *checked);
+/* A list of struct judgement. A failed CHECK in a model counts as a violation. */
+GArray *checked_judgements(const struct checked *checked);
 /* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
  * files. Free it with g_free(). */
 char *checked_json(const struct checked *checked, gboolean wall);

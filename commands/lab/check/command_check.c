@@ -115,15 +115,11 @@ static char *trace_repro(const struct checked *checked, const struct check_trace
 static int check_status(const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
-    g_autofree char *vacuous = checked_vacuous(checked);
+    g_autoptr(GArray) judged = checked_judgements(checked);
     const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
     if (last != NULL && last->property == PROPERTY_COUNT)
         return EXIT_INTERNAL;
-    if (result->verdict == CHECK_VIOLATION)
-        return EXIT_VIOLATED;
-    if (cli_interrupted())
-        return EXIT_INTERRUPTED;
-    return vacuous != NULL ? EXIT_VACUOUS : EXIT_HELD;
+    return cli_interrupted() && result->verdict != CHECK_VIOLATION ? EXIT_INTERRUPTED : judgements_rank(judged)->status;
 }
 
 /* repro.yaml has the violation or, without one, the first finding. Further findings have files of their own. */

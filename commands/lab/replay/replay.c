@@ -213,7 +213,7 @@ static void recorded_prefer(struct replay *replay, const struct experiment *expe
         breached_name(breached_choose(replay, properties_or(violated, run_findings(experiment, result)), violated));
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (one->verdict != EXPECTATION_FAILED || !expectation_is_recorded(replay->recorded, one->expectation->text))
+        if (one->verdict != OUTCOME_FAILED || !expectation_is_recorded(replay->recorded, one->expectation->text))
             continue;
         g_free(replay->expectation);
         replay->expectation = g_strdup(one->expectation->text);

@@ -37,10 +37,12 @@ bool replay_changed(const struct replay *replay);
 
 /* ---- replay_json.c ---- */
 
-int replay_status(const struct replay *replay);
+const struct outcome_row *replay_rank(const struct replay *replay);
 /* Free it with g_free(). */
 char *replay_json(const struct replay *replay);
 /* After replay_changed(), names that release on standard error, and says whether the same failure still occurs. */
 void replay_change_say(const struct replay *replay);
+
+#define replay_status(replay) (replay_rank(replay)->status)
 
 #endif

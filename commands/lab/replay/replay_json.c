@@ -6,15 +6,14 @@
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 
-int replay_status(const struct replay *replay)
+const struct outcome_row *replay_rank(const struct replay *replay)
 {
-    if (replay->violated)
-        return EXIT_VIOLATED;
     const GPtrArray *results = replay->experiment != NULL ? replay->experiment->results : NULL;
     const struct run_result *first = results != NULL && results->len > 0 ? results->pdata[0] : NULL;
-    if (first != NULL && first->guest.detailed && first->guest.undecided != NULL)
-        return EXIT_VACUOUS;
-    return replay_same(replay) && (replay_identical(replay) || replay_changed(replay)) ? EXIT_HELD : EXIT_VACUOUS;
+    bool open =
+        first != NULL && first->guest.detailed && judgements_first(first->guest.remarks, OUTCOME_UNTESTED) != NULL;
+    bool repeated = replay_same(replay) && (replay_identical(replay) || replay_changed(replay));
+    return &outcome_rows[replay->violated ? OUTCOME_FAILED : repeated && !open ? OUTCOME_HELD : OUTCOME_UNTESTED];
 }
 
 static void json_outcome(struct json *json, const char *key, const char *property, const char *expectation,
@@ -99,10 +98,7 @@ char *replay_json(const struct replay *replay)
 {
     const struct repro *recorded = replay->recorded;
     struct json json = json_result(replay->scenario->name);
-    json_string(&json, "verdict",
-                replay->violated                     ? "violated"
-                : replay_status(replay) == EXIT_HELD ? "held"
-                                                     : "vacuous");
+    json_string(&json, "verdict", replay_rank(replay)->verdict);
     json_string(&json, "reproducer", recorded->file);
     json_string(&json, "scheduler", recorded->scheduler == REPRO_TIMED ? "timed" : "listed");
     json_bool(&json, "reproduced", replay_same(replay));

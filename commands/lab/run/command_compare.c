@@ -149,18 +149,14 @@ static gboolean variants_choose(const GPtrArray *scenarios, const char *only, GP
 /* A variant fails only if it breaks an expectation. Anything that was not tested is reported as well. */
 static int compare_status(const GPtrArray *experiments)
 {
-    int status = EXIT_HELD;
+    enum outcome_kind worst = OUTCOME_SKIPPED;
     for (guint i = 0; i < experiments->len; i++) {
-        const struct experiment *experiment = experiments->pdata[i];
-        g_autofree char *vacuous = NULL;
-        gboolean broken = experiment_status(experiment, &vacuous) == EXIT_INTERNAL;
-        if (vacuous != NULL)
-            status = exit_worst(status, broken ? EXIT_INTERNAL : EXIT_VACUOUS);
-        for (guint at = 0; at < experiment->expectations->len; at++)
-            if (g_array_index(experiment->expectations, struct expectation_result, at).verdict == EXPECTATION_FAILED)
-                status = exit_worst(status, EXIT_VIOLATED);
+        g_autoptr(GArray) judged = experiment_judgements(experiments->pdata[i]);
+        for (guint at = 0; at < judged->len; at++)
+            if (g_strcmp0(g_array_index(judged, struct judgement, at).key, JUDGED_PROMISES) != 0)
+                worst = outcome_worst(worst, g_array_index(judged, struct judgement, at).outcome);
     }
-    return status;
+    return outcome_rows[worst].status;
 }
 
 /* out/NAME-compare-SEED, followed by the variants of --only */

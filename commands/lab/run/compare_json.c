@@ -70,11 +70,11 @@ static void json_variants(struct json *json, const struct comparing *comparing)
     json_open(json, "variants", '[');
     for (guint variant = 0; variant < comparison->variants; variant++) {
         const struct experiment *experiment = comparing->experiments->pdata[variant];
-        g_autofree char *vacuous = NULL;
+        g_autoptr(GArray) judged = experiment_judgements(experiment);
         json_open(json, NULL, '{');
         json_string(json, "name", variant_name(comparing, variant));
-        json_string(json, "verdict", status_verdict(experiment_status(experiment, &vacuous)));
-        json_string(json, "vacuous", vacuous);
+        json_string(json, "verdict", judgements_rank(judged)->verdict);
+        json_string(json, "vacuous", judgements_untested(judged));
         g_autofree char *evidence = evidence_text(experiment->scenario);
         json_string(json, "evidence", evidence);
         doubts_json(json, experiment);

@@ -11,7 +11,7 @@ static char *reason_text(const struct experiment *experiment, const char *vacuou
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (result->verdict != EXPECTATION_FAILED)
+        if (result->verdict != OUTCOME_FAILED)
             continue;
         if (result->expectation->over == EXPECT_EVERY_RUN)
             *ret_seed = result->seed;
@@ -25,8 +25,9 @@ static char *reason_text(const struct experiment *experiment, const char *vacuou
 static void json_point(struct json *json, const struct sweep *sweep, const struct experiment *experiment)
 {
     const struct scenario *point = experiment->scenario;
-    g_autofree char *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
+    g_autoptr(GArray) judged = experiment_judgements(experiment);
+    const char *vacuous = judgements_untested(judged);
+    int status = judgements_rank(judged)->status;
     json_open(json, NULL, '{');
     json_string(json, "variant", scenario_variant(point));
     json_open(json, "values", '{');

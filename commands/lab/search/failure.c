@@ -104,7 +104,7 @@ static gboolean failure_of_expectation(const struct scenario *scenario, const st
     g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
     for (guint i = 0; i < judged->len; i++) {
         const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
-        if (one->verdict != EXPECTATION_FAILED || (text != NULL && !g_str_equal(one->expectation->text, text)))
+        if (one->verdict != OUTCOME_FAILED || (text != NULL && !g_str_equal(one->expectation->text, text)))
             continue;
         ret->property = NULL;
         ret->expectation = g_strdup(one->expectation->text);

@@ -58,8 +58,8 @@ bool group_is_of_check(const struct group *group);
 /* With --swarm: the scenario in which the first seed of a group has failed. NULL: it cannot be drawn. */
 struct scenario *group_draw(const struct hunt *hunt, const struct group *group);
 guint64 hunt_failures(const struct hunt *hunt);
-/* The exit status for the seeds so far. */
-int hunt_status(const struct hunt *hunt);
+/* A list of struct judgement for the seeds so far. */
+GArray *hunt_judgements(const struct hunt *hunt);
 /* Free it with g_free(). */
 char *hunt_json(const struct hunt *hunt);
 /* Reads the state of an earlier hunt, if there is one. False: an error was printed, and *ret_status is the exit
@@ -76,5 +76,11 @@ void hunt_forget(const struct hunt *hunt);
 int hunt_search(struct hunt *hunt);
 /* Runs and writes only the shard that --shard names. Returns the exit status. */
 int hunt_shard(struct hunt *hunt);
+
+static inline int hunt_status(const struct hunt *hunt)
+{
+    g_autoptr(GArray) judged = hunt_judgements(hunt);
+    return judgements_rank(judged)->status;
+}
 
 #endif

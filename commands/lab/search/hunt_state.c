@@ -96,15 +96,14 @@ static char *hunt_vacuous(const struct hunt *hunt)
                                            : "no seed tested all promises and expectations");
 }
 
-int hunt_status(const struct hunt *hunt)
+GArray *hunt_judgements(const struct hunt *hunt)
 {
-    g_autofree char *vacuous = hunt_vacuous(hunt);
-    int status = hunt->runs > 0 && vacuous == NULL ? EXIT_HELD : EXIT_VACUOUS;
+    GArray *list = hunt->runs > 0 ? judgements_begin(hunt_vacuous(hunt)) : judgements_new();
     for (guint i = 0; i < hunt->groups->len; i++) {
-        bool fails = hunt_cause_is_failure(g_array_index(hunt->groups, struct group, i).cause);
-        status = exit_worst(status, fails ? EXIT_VIOLATED : EXIT_VACUOUS);
+        const char *cause = g_array_index(hunt->groups, struct group, i).cause;
+        judgement_add(list, hunt_cause_outcome(cause), cause, NULL);
     }
-    return status;
+    return list;
 }
 
 /* ---- writing ---- */
@@ -219,11 +218,11 @@ static void group_repeat(const struct hunt *hunt, struct group *group)
 char *hunt_json(const struct hunt *hunt)
 {
     struct json json = json_result(hunt->name);
-    int status = hunt_status(hunt);
+    g_autoptr(GArray) judged = hunt_judgements(hunt);
+    const struct outcome_row *rank = judgements_rank(judged);
     g_autofree char *evidence = hunt->swarm == NULL ? evidence_text(hunt->shape->scenario) : NULL;
-    json_string(&json, "verdict", status == EXIT_VIOLATED ? "violated" : status == EXIT_HELD ? "held" : "vacuous");
-    g_autofree char *vacuous = status == EXIT_VACUOUS ? hunt_vacuous(hunt) : NULL;
-    json_string(&json, "vacuous", vacuous);
+    json_string(&json, "verdict", rank->verdict);
+    json_string(&json, "vacuous", rank->outcome == OUTCOME_UNTESTED ? judgements_untested(judged) : NULL);
     json_string(&json, "evidence", evidence);
     json_string(&json, "digest", hunt->digest);
     json_unsigned(&json, "seed", hunt->from);
@@ -233,7 +232,7 @@ char *hunt_json(const struct hunt *hunt)
     json_open(&json, "causes", '[');
     for (guint i = 0; i < hunt->groups->len; i++) {
         struct group *group = &g_array_index(hunt->groups, struct group, i);
-        if (!group->repeated && hunt_cause_is_failure(group->cause) && !cause_is_endless(group->cause))
+        if (!group->repeated && hunt_cause_outcome(group->cause) == OUTCOME_FAILED && !cause_is_endless(group->cause))
             group_repeat(hunt, group);
         json_open(&json, NULL, '{');
         json_string(&json, "cause", group->cause);

@@ -89,7 +89,7 @@ static void json_rivals(struct json *json, const struct tune *tune)
 {
     const struct race *race = tune->race;
     const struct entrant *winner = tune->winner->entrant;
-    g_autofree char *failure = tune_failure(tune->before, TRUE), *vacuous = NULL;
+    g_autofree char *failure = tune_failure(tune->before, TRUE);
     guint finalists = 0, dropped = 0;
     for (const struct contender *rival = tune->contenders; rival < tune->contenders + race->count; rival++) {
         guint seeds = rival->entrant->values->len;
@@ -97,11 +97,11 @@ static void json_rivals(struct json *json, const struct tune *tune)
         dropped += rival->standing == STANDING_DROPPED &&
                    race_score(race, rival->entrant, seeds) <= race_score(race, winner, seeds);
     }
-    experiment_status(tune->before, &vacuous);
+    g_autoptr(GArray) judged = experiment_judgements(tune->before);
     json_unsigned(json, "equal_finalists", finalists);
     json_unsigned(json, "equal_dropped", dropped);
     json_string(json, "before_failure", failure);
-    json_string(json, "before_vacuous", vacuous);
+    json_string(json, "before_vacuous", judgements_untested(judged));
 }
 
 static void json_winner(struct json *json, const struct tune *tune)

@@ -1,5 +1,6 @@
 /* Gives the events of a history to the parts of the verdict (conduct_state.h), and counts protocol errors. */
 #include "commands/programs/conduct/conduct_state.h"
+#include "models/base/check.h"
 
 #define CODE_PRECONDITION_FAILED 406
 #define CODE_FRAME_ERROR 501
@@ -64,12 +65,14 @@ void conduct_free(struct conduct *conduct)
 
 void deed_add(struct conduct *conduct, enum deed deed, struct instance instance)
 {
+    CHECK(instance.weight != OUTCOME_SKIPPED);
     struct deed_count *count = &conduct->deeds[deed];
     if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && conduct->detailed) {
         const struct process *process = &g_array_index(conduct->follow->processes, struct process, instance.process);
         instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
     }
-    if (count->count++ == 0 || instance.weight < count->first.weight) {
+    count->count++;
+    if (instance.weight > count->first.weight) {
         count->gravest = 0;
         count->first = instance;
     }
@@ -117,8 +120,10 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
     workers_input(conduct, event->time_ns);
     bool is_error = input->kind == GUEST_SIGN && input->value == SIGN_ERROR;
     enum deed deed = is_error ? error_deed(input->frame.count, input->frame.tag) : DEEDS;
-    struct instance error = {
-        .time_ns = event->time_ns, .message.route = UINT16_MAX, .process = follow->session->process};
+    struct instance error = {.weight = OUTCOME_FAILED,
+                             .time_ns = event->time_ns,
+                             .message.route = UINT16_MAX,
+                             .process = follow->session->process};
     if (deed != DEEDS)
         deed_add(conduct, deed, error);
 }
@@ -152,15 +157,15 @@ static void ending_judge(struct conduct *conduct)
     const struct scenario *scenario = conduct->shape->scenario;
     if (follow->end->how == GUEST_EXITED && follow->end->status == 0 &&
         follow->end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
-        deed_add(conduct, DEED_QUIT, (struct instance){.time_ns = follow->end->time_ns});
+        deed_add(conduct, DEED_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = follow->end->time_ns});
     if (!scenario->program.must_end || follow->end->how != GUEST_OUTLASTED)
         return;
     bool overdue = follow->due_ns <= follow->end->time_ns && !follow->program_down;
     bool excused = conduct->deeds[DEED_BROKER].count > 0;
     deed_add(conduct, DEED_UNFINISHED,
-             (struct instance){.weight = excused   ? REMARK_NOTE
-                                         : overdue ? REMARK_FAILED
-                                                   : REMARK_UNDECIDED,
+             (struct instance){.weight = excused   ? OUTCOME_HELD
+                                         : overdue ? OUTCOME_FAILED
+                                                   : OUTCOME_UNTESTED,
                                .time_ns = follow->end->time_ns});
 }
 

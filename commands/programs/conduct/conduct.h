@@ -1,8 +1,8 @@
 /* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
  *
  * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
- * finding fails the program, is a note, or is undecided because the run ended too soon. docs/reference/verdict.md has
- * the rules. */
+ * finding fails the program, is untested because the run ended too soon, or has held and is only a note.
+ * docs/reference/verdict.md has the rules. */
 #ifndef CRASHQ_CONDUCT_H
 #define CRASHQ_CONDUCT_H
 
@@ -49,11 +49,9 @@ enum deed {
     DEEDS,
 };
 
-enum remark_weight { REMARK_FAILED, REMARK_UNDECIDED, REMARK_NOTE };
-
 /* One case of a deed. */
 struct instance {
-    enum remark_weight weight;
+    enum outcome_kind weight;
     int64_t time_ns;
     struct message message; /* `route` is its queue; sequence 0: none */
     uint32_t work, process; /* 0: none */
@@ -80,15 +78,6 @@ struct ledger_summary {
     bool overflows;
 };
 
-struct remark {
-    enum remark_weight weight;
-    const char *key; /* of its deed, or REMARK_OF_STATUS; NULL: neither */
-    bool too_soon;   /* it is undecided because the run ended */
-    char *text;
-    const char *remedy; /* or NULL */
-    struct message example;
-};
-
 struct conduct {
     const struct world_shape *shape;
     uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
@@ -101,7 +90,8 @@ struct conduct {
     bool left_down;        /* ... has ended the program, and it has not been started again */
     bool had_no_time;      /* the command has succeeded during a fault, or a moment after the last one */
     bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
-    GArray *remarks;       /* struct remark, by weight; after conduct_end() */
+    GArray *remarks;       /* struct judgement, after conduct_end(). A key is that of a deed, or REMARK_OF_STATUS */
+    struct message example; /* of the first remark that has failed; sequence 0: none */
     struct follow *follow; /* until conduct_end() */
 };
 
@@ -117,8 +107,6 @@ void conduct_free(struct conduct *conduct);
 void conduct_judge(struct conduct *conduct);
 /* Whether a longer run could end this finding, because the program may only be slow. */
 bool conduct_may_mend(const char *key);
-/* The first remark of this weight; NULL: there is none, or no conduct. */
-const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight);
 /* For measures.program. */
 GArray *conduct_measures(const struct conduct *conduct);
 /* Writes the member `program`. */

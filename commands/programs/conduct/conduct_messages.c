@@ -82,7 +82,7 @@ static void note_add(struct conduct *conduct, enum deed deed, const struct histo
 {
     deed_add(
         conduct, deed,
-        (struct instance){.weight = REMARK_NOTE, .time_ns = event->time_ns, .message = event->observation->message});
+        (struct instance){.weight = OUTCOME_HELD, .time_ns = event->time_ns, .message = event->observation->message});
 }
 
 /* ---- publishes ---- */
@@ -215,7 +215,7 @@ static void discards_judge(struct conduct *conduct)
     for (guint i = 0; i < discards->len; i++) {
         struct discard discard = g_array_index(discards, struct discard, i);
         bool is_known = work_is_reported(conduct, discard.instance.message.route);
-        discard.instance.weight = is_known ? REMARK_FAILED : REMARK_NOTE;
+        discard.instance.weight = is_known ? OUTCOME_FAILED : OUTCOME_HELD;
         if (is_known ? !work_is_settled(conduct, &discard.instance.message) : !discard.is_duplicate)
             deed_add(conduct, DEED_DISCARDED, discard.instance);
     }
@@ -308,16 +308,17 @@ bool queue_may_lose(const struct scenario *scenario, uint32_t queue)
 static void loss_add(struct conduct *conduct, enum deed cause, const struct message *message,
                      const struct publish *publish)
 {
-    struct instance loss = {.time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
+    struct instance loss = {
+        .weight = OUTCOME_FAILED, .time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
     if (cause == DEED_BROKER || cause == DEED_UNROUTABLE) {
-        loss.weight = REMARK_NOTE;
+        loss.weight = OUTCOME_HELD;
     } else if (queue_may_lose(conduct->shape->scenario, message->route) || work_excuses(conduct, message)) {
-        loss.weight = REMARK_NOTE;
+        loss.weight = OUTCOME_HELD;
         cause = DEED_PERMITTED;
     } else if (publish != NULL && (cause == DEED_NACKED || cause == DEED_UNANSWERED) &&
                !program_finished(conduct->follow) &&
                patience_due_ns(conduct, publish->session, loss.time_ns) > conduct->follow->end->time_ns) {
-        loss.weight = REMARK_UNDECIDED;
+        loss.weight = OUTCOME_UNTESTED;
     }
     deed_add(conduct, cause, loss);
 }
@@ -352,7 +353,7 @@ static struct instance note_of(const struct conduct *conduct, uint32_t sequence)
 {
     const struct publish *publish = publish_at(conduct, sequence);
     return (struct instance){
-        .weight = REMARK_NOTE,
+        .weight = OUTCOME_HELD,
         .time_ns = publish->time_ns,
         .message = {.producer = (uint16_t)conduct->shape->guest, .sequence = sequence, .route = publish->queue},
         .process = publish->session->process};
@@ -381,7 +382,7 @@ static void confirms_judge(struct conduct *conduct)
             continue;
         if (first->needless >= LOOP_COUNT && !follow->messages->repeats && last->time_ns > follow->disturbed_ns) {
             struct instance loop = note_of(conduct, sequence);
-            loop.weight = unknown && last->time_ns >= lately_ns ? REMARK_UNDECIDED : REMARK_NOTE;
+            loop.weight = unknown && last->time_ns >= lately_ns ? OUTCOME_UNTESTED : OUTCOME_HELD;
             deed_add(conduct, DEED_REPEATED, loop);
         }
         if ((first->flags & (IS_SETTLED | IS_COUNTED)) != 0 || (last->flags & (IS_DOUBTED | IS_NACKED)) != IS_DOUBTED ||
@@ -390,7 +391,7 @@ static void confirms_judge(struct conduct *conduct)
         const struct publish *newest = g_hash_table_lookup(latest, sender_key(last));
         struct instance open = note_of(conduct, first->last);
         bool idle = newest->time_ns < lately_ns && newest->session->ended_ns >= end_ns;
-        open.weight = unknown && idle ? REMARK_UNDECIDED : REMARK_NOTE;
+        open.weight = unknown && idle ? OUTCOME_UNTESTED : OUTCOME_HELD;
         deed_add(conduct, DEED_ARRIVED, open);
     }
 }

@@ -450,7 +450,7 @@ void presence_match(struct conduct *conduct)
 
 /* A program that ends in good order may have had no need to come back. A caller needs its queue for replies only with
  * its next call. */
-static enum remark_weight consumer_weight(const struct conduct *conduct, const struct change *loss)
+static enum outcome_kind consumer_weight(const struct conduct *conduct, const struct change *loss)
 {
     const struct follow *follow = conduct->follow;
     const struct queue_seen *queue = &follow->queues[loss->queue];
@@ -458,37 +458,37 @@ static enum remark_weight consumer_weight(const struct conduct *conduct, const s
     bool served_on = conduct->detailed && queue->fed_ns > loss->time_ns + patience_short_ns(conduct);
     bool work_left = queue->waiting || queue->abandoned || served_on;
     if ((loss->session->killed && follow->program_down) || (queue->of_replies && !queue->abandoned))
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     if (!program_content(follow))
-        return overdue || program_finished(follow) ? REMARK_FAILED : REMARK_UNDECIDED;
+        return overdue || program_finished(follow) ? OUTCOME_FAILED : OUTCOME_UNTESTED;
     if (overdue || !conduct->detailed || follow->end->how == GUEST_DISMISSED)
-        return work_left ? REMARK_FAILED : REMARK_NOTE;
+        return work_left ? OUTCOME_FAILED : OUTCOME_HELD;
     bool was_busy = queue->fed_ns != 0 && loss->time_ns - queue->fed_ns <= RECENT_NS && !work_is_finished(conduct);
     if (!work_left && !was_busy)
-        return REMARK_NOTE;
-    return patience_gave_up(follow, loss->session) ? REMARK_FAILED : REMARK_UNDECIDED;
+        return OUTCOME_HELD;
+    return patience_gave_up(follow, loss->session) ? OUTCOME_FAILED : OUTCOME_UNTESTED;
 }
 
 /* A publisher that has nothing to send may reconnect only with its next message. */
-static enum remark_weight connection_weight(const struct conduct *conduct, const struct change *loss, bool idle)
+static enum outcome_kind connection_weight(const struct conduct *conduct, const struct change *loss, bool idle)
 {
     const struct follow *follow = conduct->follow;
     if (program_content(follow) || conduct->connection.returns > 0 || (loss->session->killed && follow->program_down))
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     if (program_finished(follow))
-        return REMARK_FAILED;
+        return OUTCOME_FAILED;
     for (guint i = 0; i < follow->sessions->len && conduct->detailed; i++) {
         const struct session *session = follow->sessions->pdata[i];
         if (session->lost_ns == NS_NEVER && session->ended_ns >= follow->end->time_ns)
-            return REMARK_NOTE; /* it has another connection, and the other findings judge its work */
+            return OUTCOME_HELD; /* it has another connection, and the other findings judge its work */
     }
     if (idle)
-        return work_is_finished(conduct) ? REMARK_NOTE : REMARK_UNDECIDED;
+        return work_is_finished(conduct) ? OUTCOME_HELD : OUTCOME_UNTESTED;
     bool overdue = patience_due_ns(conduct, loss->session, loss->time_ns) <= follow->end->time_ns;
-    return overdue ? REMARK_FAILED : REMARK_UNDECIDED;
+    return overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED;
 }
 
-static struct instance absence_of(const struct change *loss, enum remark_weight weight)
+static struct instance absence_of(const struct change *loss, enum outcome_kind weight)
 {
     return (struct instance){
         .weight = weight, .time_ns = loss->time_ns, .message.route = loss->queue, .process = loss->session->process};
@@ -511,5 +511,5 @@ void presence_end(struct conduct *conduct, bool publishers_idle)
     for (enum deed deed = 0; deed <= DEED_BROKER; deed++)
         follow->touched |= conduct->deeds[deed].count > 0;
     if (conduct->detailed && conduct->struck && conduct->connections > 0 && !follow->touched)
-        deed_add(conduct, DEED_UNTOUCHED, (struct instance){.weight = REMARK_UNDECIDED});
+        deed_add(conduct, DEED_UNTOUCHED, (struct instance){.weight = OUTCOME_UNTESTED});
 }

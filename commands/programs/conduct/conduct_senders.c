@@ -311,8 +311,8 @@ static bool habit_has_shrunk(const struct habit *habit, const struct sequel *seq
            sequel->rate < rate * (1 - 0.7 * (connections - sequel->connections) / connections);
 }
 
-/* REMARK_NOTE: there is nothing to say. */
-static enum remark_weight habit_weight(const struct conduct *conduct, const struct habit *habit)
+/* OUTCOME_HELD: there is nothing to say. */
+static enum outcome_kind habit_weight(const struct conduct *conduct, const struct habit *habit)
 {
     const struct follow *follow = conduct->follow;
     const struct session *session = habit->hit->session;
@@ -321,20 +321,20 @@ static enum remark_weight habit_weight(const struct conduct *conduct, const stru
     if (sequel.count == 1) { /* it may wait for ever for the confirm of this one */
         since_ns = ns_later(sequel.last_ns, 3 * habit->gap_ns);
         if (!habit->steady || sequel.ends_in_order || end_ns < since_ns + MOMENT_NS)
-            return REMARK_NOTE;
+            return OUTCOME_HELD;
     } else if (sequel.count > 1 && !habit_has_shrunk(habit, &sequel)) {
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     }
     if (work_is_finished(conduct) || (session->killed && follow->program_down) ||
         (sequel.count <= 1 && habit_has_answered(follow, habit, sequel.last_ns)))
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     if (patience_due_ns(conduct, session, since_ns) <= end_ns)
-        return work_ran_out(conduct, habit->hit_ns, follow->disturbed_ns + MOMENT_NS) ? REMARK_UNDECIDED
-                                                                                      : REMARK_FAILED;
+        return work_ran_out(conduct, habit->hit_ns, follow->disturbed_ns + MOMENT_NS) ? OUTCOME_UNTESTED
+                                                                                      : OUTCOME_FAILED;
     if (follow->end->how == GUEST_DISMISSED || (sequel.count > 0 && program_finished(follow)))
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     bool gave_up = habit->steady && patience_gave_up(follow, session) && conduct->ledger.lines == 0;
-    return gave_up ? REMARK_FAILED : REMARK_UNDECIDED;
+    return gave_up ? OUTCOME_FAILED : OUTCOME_UNTESTED;
 }
 
 static gint stretch_compare(gconstpointer one, gconstpointer other)
@@ -364,7 +364,7 @@ bool senders_end(struct conduct *conduct)
                                  .time_ns = habit.hit_ns,
                                  .message.route = habit.hit->queue,
                                  .process = habit.hit->session->process};
-        if (stall.weight != REMARK_NOTE)
+        if (stall.weight != OUTCOME_HELD)
             deed_add(conduct, habit.hit->polls ? DEED_POLLER_STALLED : DEED_PUBLISHER_STALLED, stall);
         else
             idle |= work_is_finished(conduct);

@@ -52,7 +52,7 @@ struct queue_seen {
     bool waiting, ready; /* it has messages; ... that no consumer holds */
     bool away;           /* at the end: a consumer of it has never returned */
     bool abandoned;      /* ... it was doomed, and the source of its messages has gone on */
-    bool unrouted[2];    /* ... it is reported as DEED_NOT_ROUTED, as failed and as undecided */
+    uint8_t unrouted;    /* ... the worst enum outcome_kind with which it is reported as DEED_NOT_ROUTED */
     bool of_replies;     /* ... it was doomed, and publishers named it directly */
     uint16_t leader;
     int64_t used_ns, fed_ns; /* the program's last use of it, and its last delivery to the program; 0: none */

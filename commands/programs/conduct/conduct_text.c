@@ -122,20 +122,9 @@ static double seconds(int64_t ns)
 
 /* ---- remarks ---- */
 
-static struct remark *remark_add(struct conduct *conduct, enum remark_weight weight, char *text)
+static struct judgement *remark_add(struct conduct *conduct, enum outcome_kind weight, char *text)
 {
-    guint at = 0;
-    while (at < conduct->remarks->len && g_array_index(conduct->remarks, struct remark, at).weight <= weight)
-        at++;
-    struct remark remark = {.weight = weight};
-    remark.text = text;
-    g_array_insert_val(conduct->remarks, at, remark);
-    return &g_array_index(conduct->remarks, struct remark, at);
-}
-
-static void remark_clear(gpointer remark)
-{
-    g_free(((struct remark *)remark)->text);
+    return judgement_add(conduct->remarks, weight, NULL, text);
 }
 
 /* NULL: there is none. */
@@ -149,11 +138,11 @@ static const struct scenario_expectation *deed_expectation(const struct conduct 
     return NULL;
 }
 
-static enum remark_weight deed_weight(const struct conduct *conduct, enum deed deed)
+static enum outcome_kind deed_weight(const struct conduct *conduct, enum deed deed)
 {
     bool needs_fault = (deed < DEED_WANTED || deed > DEED_UNFINISHED) && deed != DEED_DISCARDED;
     if ((!conduct->struck && needs_fault) || deed_expectation(conduct, deed) != NULL)
-        return REMARK_NOTE;
+        return OUTCOME_HELD;
     return conduct->deeds[deed].first.weight;
 }
 
@@ -184,14 +173,13 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
 {
     const struct deed_count *count = &conduct->deeds[deed];
     const struct deed_row *row = &deed_rows[deed];
-    enum remark_weight weight = deed_weight(conduct, deed);
+    enum outcome_kind weight = deed_weight(conduct, deed);
     if (deed == DEED_UNTOUCHED) {
-        struct remark *remark = remark_add(conduct, weight, g_strdup("no fault touched the program"));
-        remark->key = row->key;
-        remark->remedy = row->remedy;
+        judgement_add(conduct->remarks, weight, row->key, g_strdup("no fault touched the program"))->remedy =
+            row->remedy;
         return;
     }
-    bool open = (count->first.weight == REMARK_UNDECIDED && conduct->struck) || weight == REMARK_UNDECIDED;
+    bool open = (count->first.weight == OUTCOME_UNTESTED && conduct->struck) || weight == OUTCOME_UNTESTED;
     const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
     GString *text = g_string_new(NULL);
     if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
@@ -211,11 +199,11 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
         g_string_append(text, ", while the program repeats a confirmed message");
         remedy = deed_rows[DEED_REPEATED].remedy;
     }
-    struct remark *remark = remark_add(conduct, weight, g_string_free(text, FALSE));
-    remark->key = row->key;
+    if (weight == OUTCOME_FAILED && judgements_first(conduct->remarks, OUTCOME_FAILED) == NULL)
+        conduct->example = count->first.message;
+    struct judgement *remark = judgement_add(conduct->remarks, weight, row->key, g_string_free(text, FALSE));
     remark->too_soon = open && doubts[deed] == NULL;
     remark->remedy = remedy;
-    remark->example = count->first.message;
 }
 
 static void ledger_tell(struct conduct *conduct)
@@ -223,31 +211,31 @@ static void ledger_tell(struct conduct *conduct)
     const struct ledger_summary *ledger = &conduct->ledger;
     const char *name_id = "Use the message-id as the id, or name its header or JSON field with program.message-id.";
     if (ledger->bad_lines > 0)
-        remark_add(conduct, REMARK_UNDECIDED,
+        remark_add(conduct, OUTCOME_UNTESTED,
                    g_strdup_printf("line %" G_GUINT64_FORMAT " of the ledger is invalid", ledger->first_bad_line))
             ->remedy = "A line has want, refused, done or once, a space, and an id of at most 255 bytes.";
     if (ledger->overflows)
-        remark_add(conduct, REMARK_UNDECIDED, g_strdup("there was no room for all lines of the ledger and all ids"))
+        remark_add(conduct, OUTCOME_UNTESTED, g_strdup("there was no room for all lines of the ledger and all ids"))
             ->remedy = "Shorten the run, or lower the load.";
     if (ledger->unmatched)
-        remark_add(conduct, deed_expectation(conduct, DEED_WANTED) != NULL ? REMARK_NOTE : REMARK_UNDECIDED,
+        remark_add(conduct, deed_expectation(conduct, DEED_WANTED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
                    g_strdup("no message has an id of the ledger, so crashq cannot tell which work the queues hold"))
             ->remedy = name_id;
     else if (ledger->unjudged > 0 && ledger->done > 0 && ledger->wanted == 0)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup_printf("the ledger has no ids of %" G_GUINT64_FORMAT
                                    " acknowledged messages, so their work "
                                    "was not checked",
                                    ledger->unjudged))
             ->remedy = name_id;
     if (ledger->unlisted > 0)
-        remark_add(conduct, deed_expectation(conduct, DEED_ACKNOWLEDGED) != NULL ? REMARK_NOTE : REMARK_UNDECIDED,
+        remark_add(conduct, deed_expectation(conduct, DEED_ACKNOWLEDGED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
                    g_strdup_printf("the ledger reports only a part of the work of a queue, and has no line about "
                                    "%" G_GUINT64_FORMAT " acknowledged messages",
                                    ledger->unlisted))
             ->remedy = "Write done or refused for each message, or name the queue in program.may-lose.";
     if (conduct->detailed && conduct->struck && ledger->lines == 0 && conduct->messages + conduct->deliveries > 0)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
                             "early, or done twice"))
             ->remedy = "Append 'want ID' and 'done ID' to the file $CRASHQ_LEDGER.";
@@ -257,9 +245,9 @@ static void absence_tell(struct conduct *conduct, const struct absence *absence,
 {
     g_autofree char *longest = value_words(MEASURE_SECONDS, seconds(absence->longest_ns));
     if (absence->returns == 1)
-        remark_add(conduct, REMARK_NOTE, g_strdup_printf("the program %s after %s", verb, longest));
+        remark_add(conduct, OUTCOME_HELD, g_strdup_printf("the program %s after %s", verb, longest));
     else if (absence->returns > 1)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup_printf("the program %s %" G_GUINT64_FORMAT " times, after at most %s", verb,
                                    absence->returns, longest));
 }
@@ -269,17 +257,17 @@ static void end_tell(struct conduct *conduct)
     const struct scenario *scenario = conduct->shape->scenario;
     const struct guest_end *end = &scenario->guest->end;
     if (end->status != 0)
-        remark_add(conduct, REMARK_FAILED, g_strdup_printf("the command ended with status %u", end->status))->key =
-            REMARK_OF_STATUS;
+        judgement_add(conduct->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
+                      g_strdup_printf("the command ended with status %u", end->status));
     if (end->how == GUEST_OUTLASTED)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup_printf("the scenario ended the run at " MOMENT, seconds(end->time_ns)));
     if (end->how == GUEST_TOO_LONG)
         remark_add(
-            conduct, REMARK_UNDECIDED,
+            conduct, OUTCOME_UNTESTED,
             g_strdup_printf("the run ended early, because its recording reached %u MiB", SERVED_INPUT_BYTES_MAX >> 20));
     if (end->behind_ns >= BEHIND_NS)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup_printf("the simulation fell behind the clock by up to %.3f s", seconds(end->behind_ns)))
             ->remedy = "The program saw longer delays than the measures show. Lower the load, or free a core.";
 }
@@ -288,7 +276,7 @@ static void refusals_tell(struct conduct *conduct)
 {
     bool idle = conduct->struck && conduct->messages + conduct->deliveries == 0;
     if (conduct->refusals > 0)
-        remark_add(conduct, idle ? REMARK_UNDECIDED : REMARK_NOTE,
+        remark_add(conduct, idle ? OUTCOME_UNTESTED : OUTCOME_HELD,
                    g_strdup_printf("the broker refused %" G_GUINT64_FORMAT " command%s, the last with error %u%s",
                                    conduct->refusals, conduct->refusals == 1 ? "" : "s", conduct->refusal,
                                    idle ? ", and the program has neither published nor received a message" : ""))
@@ -301,24 +289,23 @@ static void gaps_tell(struct conduct *conduct)
     const struct scenario *scenario = conduct->shape->scenario;
     if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0 &&
         conduct->ledger.wanted == 0 && scenario->program.may_lose == NULL)
-        remark_add(conduct, REMARK_NOTE,
+        remark_add(conduct, OUTCOME_HELD,
                    g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
     if (conduct->struck && conduct->connections > 0 && conduct->connection.losses == 0 &&
         conduct->deeds[DEED_UNTOUCHED].count == 0)
-        remark_add(conduct, REMARK_NOTE, g_strdup("the program lost no connection, so reconnecting was not tested"));
+        remark_add(conduct, OUTCOME_HELD, g_strdup("the program lost no connection, so reconnecting was not tested"));
     if (conduct->left_down)
-        remark_add(conduct, REMARK_UNDECIDED,
+        remark_add(conduct, OUTCOME_UNTESTED,
                    g_strdup("a fault ended the program, and it was not started again, so its recovery was not tested"))
             ->remedy = "Give the fault a 'restart' that comes before the end of the run.";
     if (conduct->connections == 0 && (scenario->producer_count == 1 || scenario->consumer_count == 0))
-        remark_add(conduct, scenario->guest->own_faults > 0 ? REMARK_UNDECIDED : REMARK_NOTE,
+        remark_add(conduct, scenario->guest->own_faults > 0 ? OUTCOME_UNTESTED : OUTCOME_HELD,
                    g_strdup("no program logged in"));
 }
 
 void conduct_judge(struct conduct *conduct)
 {
-    conduct->remarks = g_array_new(FALSE, FALSE, sizeof(struct remark));
-    g_array_set_clear_func(conduct->remarks, remark_clear);
+    conduct->remarks = judgements_new();
     for (enum deed deed = 0; deed < DEEDS; deed++)
         if (conduct->deeds[deed].count > 0 && (deed != DEED_UNNAMED || conduct->connection.losses > 0))
             deed_tell(conduct, deed);
@@ -338,14 +325,6 @@ bool conduct_may_mend(const char *key)
                    deed == DEED_UNANSWERED || deed == DEED_WANTED || deed == DEED_ACKNOWLEDGED ||
                    deed == DEED_UNFINISHED;
     return false;
-}
-
-const struct remark *conduct_remark(const struct conduct *conduct, enum remark_weight weight)
-{
-    for (guint i = 0; conduct != NULL && i < conduct->remarks->len; i++)
-        if (g_array_index(conduct->remarks, struct remark, i).weight == weight)
-            return &g_array_index(conduct->remarks, struct remark, i);
-    return NULL;
 }
 
 /* ---- measures ---- */
@@ -376,7 +355,7 @@ GArray *conduct_measures(const struct conduct *conduct)
         const struct scenario_expectation *expectation = deed_expectation(conduct, deed);
         bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
         bool is_certain = deed == DEED_UNTOUCHED || doubts[deed] != NULL;
-        bool open = (count->count > 0 && count->first.weight == REMARK_UNDECIDED && !is_certain) ||
+        bool open = (count->count > 0 && count->first.weight == OUTCOME_UNTESTED && !is_certain) ||
                     (deed == DEED_WANTED && conduct->ledger.unmatched && count->count == 0) ||
                     (deed == DEED_ACKNOWLEDGED && conduct->ledger.unlisted > 0 && count->count == 0) ||
                     (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && conduct->ledger.lines == 0);
@@ -398,13 +377,13 @@ static void absence_json(struct json *json, const char *key, const struct absenc
     json_close(json, '}');
 }
 
-static void remarks_json(struct json *json, const char *key, const struct conduct *conduct, enum remark_weight weight)
+static void remarks_json(struct json *json, const char *key, const struct conduct *conduct, enum outcome_kind weight)
 {
     json_open(json, key, '[');
     for (guint i = 0; i < conduct->remarks->len; i++) {
-        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
+        const struct judgement *remark = &g_array_index(conduct->remarks, struct judgement, i);
         g_autofree char *text = g_strjoin(". ", remark->text, remark->remedy, NULL);
-        if (remark->weight == weight)
+        if (remark->outcome == weight)
             json_string(json, NULL, text);
     }
     json_close(json, ']');
@@ -413,13 +392,11 @@ static void remarks_json(struct json *json, const char *key, const struct conduc
 void conduct_json(struct json *json, const struct conduct *conduct)
 {
     const struct guest_end *end = &conduct->shape->scenario->guest->end;
-    const struct remark *failure = conduct_remark(conduct, REMARK_FAILED);
-    g_autofree char *example =
-        failure != NULL && failure->example.sequence != 0 ? message_name(conduct->shape, &failure->example) : NULL;
+    g_autofree char *example = conduct->example.sequence != 0 ? message_name(conduct->shape, &conduct->example) : NULL;
     json_open(json, "program", '{');
-    remarks_json(json, "failures", conduct, REMARK_FAILED);
-    remarks_json(json, "undecided", conduct, REMARK_UNDECIDED);
-    remarks_json(json, "notes", conduct, REMARK_NOTE);
+    remarks_json(json, "failures", conduct, OUTCOME_FAILED);
+    remarks_json(json, "undecided", conduct, OUTCOME_UNTESTED);
+    remarks_json(json, "notes", conduct, OUTCOME_HELD);
     json_string(json, "first_lost", example);
     json_string(json, "ended_by", served_endings[end->how]);
     json_number(json, "ended_at", seconds(end->time_ns));

@@ -120,7 +120,10 @@ static void line_add(struct conduct *conduct, const struct guest_input *input, i
     work->settled_ns = MIN(work->settled_ns, now_ns);
     if (input->value == SIGN_ONCE && ++work->once == 2)
         deed_add(conduct, DEED_DONE_TWICE,
-                 (struct instance){.time_ns = now_ns, .message.route = UINT16_MAX, .work = (uint32_t)input->alike});
+                 (struct instance){.weight = OUTCOME_FAILED,
+                                   .time_ns = now_ns,
+                                   .message.route = UINT16_MAX,
+                                   .work = (uint32_t)input->alike});
 }
 
 void work_input(struct conduct *conduct, int64_t now_ns)
@@ -271,14 +274,15 @@ static bool backlog_shrinks(const struct conduct *conduct)
 static void open_add(struct conduct *conduct, enum deed deed, struct instance open, int64_t due_ns)
 {
     const struct follow *follow = conduct->follow;
+    open.weight = OUTCOME_FAILED;
     if (!program_finished(follow) && !follow->program_down) {
         if (follow->end->time_ns - open.time_ns < UNDER_WAY_NS)
             return;
         if (due_ns > follow->end->time_ns)
-            open.weight = REMARK_UNDECIDED;
+            open.weight = OUTCOME_UNTESTED;
     }
     if (conduct->ledger.overflows || conduct->ledger.bad_lines > 0)
-        open.weight = REMARK_UNDECIDED;
+        open.weight = OUTCOME_UNTESTED;
     deed_add(conduct, deed, open);
 }
 

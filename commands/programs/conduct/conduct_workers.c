@@ -273,7 +273,7 @@ static void stall_add(struct conduct *conduct, const struct session *session, ui
         return;
     follow->workers->queues[queue].stalled = true;
     deed_add(conduct, DEED_CONSUMER_STALLED,
-             (struct instance){.weight = overdue ? REMARK_FAILED : REMARK_UNDECIDED,
+             (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
                                .time_ns = since_ns,
                                .message.route = queue,
                                .process = session->process});
@@ -365,14 +365,14 @@ static void source_judge(struct conduct *conduct, const struct source *source)
     int missing = (int)removed->len;
     for (guint i = 0; i < source->queues->len; i++)
         missing -= follow->workers->first_fed_ns[g_array_index(source->queues, uint16_t, i)] >= removed_ns;
-    enum remark_weight weight = source->recent_ns[MISSED_COUNT - 1] > due_ns ? REMARK_FAILED : REMARK_UNDECIDED;
+    enum outcome_kind weight = source->recent_ns[MISSED_COUNT - 1] > due_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
     for (int i = 0; i < missing && source->recent_ns[0] > due_ns; i++) {
         uint16_t number = g_array_index(removed, uint16_t, i);
-        bool *reported = follow->queues[number].unrouted;
-        if (!reported[REMARK_FAILED] && !reported[weight])
+        uint8_t *reported = &follow->queues[number].unrouted;
+        if (weight > *reported)
             deed_add(conduct, DEED_NOT_ROUTED,
                      (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = number});
-        reported[weight] = true;
+        *reported = (uint8_t)outcome_worst(*reported, weight);
     }
 }
 
@@ -396,7 +396,7 @@ static void search_judge(struct conduct *conduct)
         return;
     bool overdue = goes_on && patience_due_ns(conduct, search->session, missed->deleted_ns) <= search->last_ns;
     deed_add(conduct, DEED_QUEUE_MISSING,
-             (struct instance){.weight = overdue ? REMARK_FAILED : REMARK_UNDECIDED,
+             (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
                                .time_ns = missed->deleted_ns,
                                .message.route = (uint16_t)(missed - follow->queues),
                                .process = search->session->process});

@@ -4,10 +4,7 @@
 static struct guest_verdict verdict_reach(struct conduct *conduct, bool complete)
 {
     conduct_end(conduct, complete);
-    const struct remark *undecided = conduct_remark(conduct, REMARK_UNDECIDED);
-    return (struct guest_verdict){.failed = conduct_remark(conduct, REMARK_FAILED) != NULL,
-                                  .undecided = undecided != NULL ? undecided->text : NULL,
-                                  .detailed = conduct->detailed};
+    return (struct guest_verdict){.remarks = conduct->remarks, .detailed = conduct->detailed};
 }
 
 const struct guest_judge guest_judge = {

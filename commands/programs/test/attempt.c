@@ -17,16 +17,16 @@ static struct json_object *plan_run(struct rig *rig, const struct traits *traits
     return answer;
 }
 
-static bool outcome_is(struct json_object *answer, enum trial_outcome outcome)
+static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
 {
-    return field_is(answer, "outcome", trial_outcomes[outcome]);
+    return field_is(answer, "outcome", trial_word(outcome));
 }
 
 static bool more_time_may_help(struct json_object *answer)
 {
-    if (outcome_is(answer, TRIAL_UNDECIDED))
+    if (outcome_is(answer, OUTCOME_UNTESTED))
         return !field_is(answer, "key", TRIAL_TOO_BUSY);
-    return outcome_is(answer, TRIAL_FAILED) && conduct_may_mend(field_text(answer, "key"));
+    return outcome_is(answer, OUTCOME_FAILED) && conduct_may_mend(field_text(answer, "key"));
 }
 
 /* ---- reduction ---- */
@@ -45,7 +45,7 @@ static struct json_object *plan_reduce(struct rig *rig, const struct traits *tra
             json_object_put(answer);
             return NULL;
         }
-        if (!outcome_is(other, TRIAL_FAILED) || !field_is(other, "key", field_text(answer, "key")))
+        if (!outcome_is(other, OUTCOME_FAILED) || !field_is(other, "key", field_text(answer, "key")))
             continue;
         json_object_put(answer);
         answer = g_steal_pointer(&other);
@@ -84,7 +84,7 @@ static void plan_describe(struct json_object *answer, const struct rig *rig, con
 static struct json_object *answer_explain(struct rig *rig, const struct traits *traits, struct plan plan,
                                           struct json_object *answer)
 {
-    bool repeats = outcome_is(answer, TRIAL_FAILED) && field_count(answer, "limits") == 0;
+    bool repeats = outcome_is(answer, OUTCOME_FAILED) && field_count(answer, "limits") == 0;
     g_autoptr(json_object) reduced = repeats && !traits->halts ? plan_reduce(rig, traits, &plan, answer) : answer;
     g_autoptr(json_object) second = NULL;
     if (reduced != NULL && repeats)
@@ -125,7 +125,7 @@ static struct json_object *halt_answer(const struct rig *rig, const struct trait
     g_autofree char *text =
         g_strconcat(crashed ? "the command failed after it got " : "the program acknowledged none of ",
                     rig->bodies != NULL ? "the messages of --bodies" : "the messages that crashq made up", NULL);
-    text_add(problem, "outcome", trial_outcomes[TRIAL_UNDECIDED]);
+    text_add(problem, "outcome", trial_word(OUTCOME_UNTESTED));
     text_add(problem, "key", "feed_refused");
     text_add(problem, "text", text);
     text_add(problem, "remedy",
@@ -133,7 +133,7 @@ static struct json_object *halt_answer(const struct rig *rig, const struct trait
              "their sender in the same command.");
     json_object_array_add(problems, problem);
     json_object_object_add(answer, "problems", problems);
-    text_add(answer, "outcome", trial_outcomes[TRIAL_UNDECIDED]);
+    text_add(answer, "outcome", trial_word(OUTCOME_UNTESTED));
     text_add(answer, "key", "feed_refused");
     return answer;
 }

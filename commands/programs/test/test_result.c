@@ -15,7 +15,7 @@
 struct finding {
     char *key, *folder;
     struct json_object *reduced;
-    bool fails;
+    enum outcome_kind outcome;
     guint number; /* among those with its outcome, from 1 */
     guint first, runs;
     bool only_classic; /* all these runs had classic queues, and the reduced one holds with quorum queues */
@@ -25,7 +25,7 @@ struct summary {
     const GPtrArray *records;
     struct json_object *program;
     GArray *findings;
-    guint runs, standard, outcomes[TRIAL_OUTCOMES]; /* the last ones: of the search */
+    guint runs, standard, outcomes[TRIAL_ROWS];     /* the last ones: of the search */
     guint touched;                                  /* runs in which a fault has reached the program */
 };
 
@@ -100,14 +100,6 @@ char *record_key(struct json_object *record)
     return g_strconcat(field_text(record, "outcome"), " ", field_text(record, "key"), NULL);
 }
 
-static enum trial_outcome record_outcome(struct json_object *record)
-{
-    enum trial_outcome outcome = TRIAL_HELD;
-    while (outcome < TRIAL_FAILED && !field_is(record, "outcome", trial_outcomes[outcome]))
-        outcome++;
-    return outcome;
-}
-
 /* NULL: it has none, or that is not listed yet. */
 static struct finding *finding_of(const struct summary *summary, struct json_object *record)
 {
@@ -135,15 +127,16 @@ static void finding_count(struct summary *summary, struct json_object *record, g
     }
     struct finding finding = {.key = record_key(record),
                               .reduced = field(record, "reduced") != NULL ? field(record, "reduced") : record,
-                              .fails = record_outcome(record) == TRIAL_FAILED,
+                              .outcome = trial_row_of(record)->outcome,
                               .number = 1,
                               .first = run,
                               .runs = 1,
-                              .only_classic = field_is(record, "reduced.with_quorum", trial_outcomes[TRIAL_HELD])};
+                              .only_classic = field_is(record, "reduced.with_quorum", trial_word(OUTCOME_HELD))};
     for (guint i = 0; i < summary->findings->len; i++)
-        finding.number += g_array_index(summary->findings, struct finding, i).fails == finding.fails;
+        finding.number += g_array_index(summary->findings, struct finding, i).outcome == finding.outcome;
     if (field(finding.reduced, "files") != NULL)
-        finding.folder = g_strdup_printf("%s-%u", finding.fails ? "finding" : "undecided", finding.number);
+        finding.folder =
+            g_strdup_printf("%s-%u", finding.outcome == OUTCOME_FAILED ? "finding" : "undecided", finding.number);
     g_array_append_val(summary->findings, finding);
 }
 
@@ -157,13 +150,12 @@ static struct summary summary_new(const GPtrArray *records)
         struct json_object *record = records->pdata[run];
         if (record == NULL)
             continue;
-        enum trial_outcome outcome = record_outcome(record);
+        const struct trial_row *row = trial_row_of(record);
         summary.runs++;
         summary.standard += field(record, "name") != NULL;
-        summary.outcomes[outcome] += field(record, "name") == NULL;
-        summary.touched +=
-            outcome != TRIAL_UNTOUCHED && outcome != TRIAL_ENDED_FIRST && field_count(record, "struck") > 0;
-        if (outcome >= TRIAL_UNDECIDED)
+        summary.outcomes[row - trial_rows] += field(record, "name") == NULL;
+        summary.touched += row->outcome != OUTCOME_SKIPPED && field_count(record, "struck") > 0;
+        if (row->outcome > OUTCOME_HELD)
             finding_count(&summary, record, run);
     }
     return summary;
@@ -229,12 +221,12 @@ static void rows_json(struct json *json, const struct summary *summary)
     json_close(json, ']');
 }
 
-static void findings_json(struct json *json, const char *key, const struct summary *summary, bool fails)
+static void findings_json(struct json *json, const char *key, const struct summary *summary, enum outcome_kind outcome)
 {
     json_open(json, key, '[');
     for (guint i = 0; i < summary->findings->len; i++) {
         const struct finding *finding = &g_array_index(summary->findings, struct finding, i);
-        if (finding->fails != fails)
+        if (finding->outcome != outcome)
             continue;
         json_open(json, NULL, '{');
         json_unsigned(json, "runs", finding->runs);
@@ -252,7 +244,7 @@ static void others_json(struct json *json, const struct summary *summary)
 {
     g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < summary->findings->len; i++)
-        if (g_array_index(summary->findings, struct finding, i).fails)
+        if (g_array_index(summary->findings, struct finding, i).outcome == OUTCOME_FAILED)
             g_hash_table_add(known,
                              (char *)field_text(g_array_index(summary->findings, struct finding, i).reduced, "key"));
     json_open(json, "others", '[');
@@ -260,7 +252,8 @@ static void others_json(struct json *json, const struct summary *summary)
         struct json_object *record = summary->records->pdata[run], *problem;
         for (guint i = 1; !field_is(record, "exited", "true") && (problem = field_item(record, "problems", i)) != NULL;
              i++)
-            if (record_outcome(problem) == TRIAL_FAILED && g_hash_table_add(known, (char *)field_text(problem, "key")))
+            if (trial_row_of(problem)->outcome == OUTCOME_FAILED &&
+                g_hash_table_add(known, (char *)field_text(problem, "key")))
                 json_copy(json, NULL, problem);
     }
     json_close(json, ']');
@@ -272,7 +265,7 @@ static void runs_with_json(struct json *json, const struct summary *summary)
     guint lost = 0, permitted = 0, twice = 0;
     for (guint run = 0; run < summary->records->len; run++) {
         struct json_object *record = summary->records->pdata[run];
-        if (record == NULL || record_outcome(record) == TRIAL_FAILED)
+        if (record == NULL || trial_row_of(record)->outcome == OUTCOME_FAILED)
             continue;
         lost += field_number(record, "lost") > 0;
         permitted += field_number(record, "permitted") > 0;
@@ -287,28 +280,27 @@ static void runs_with_json(struct json *json, const struct summary *summary)
 
 static char *summary_text(const struct summary *summary, bool unfinished, int *ret_status)
 {
-    g_autofree char *gap = summary_gap(summary);
+    g_autoptr(GArray) judged = judgements_begin(summary_gap(summary));
     g_autoptr(GPtrArray) limits = texts_of_all(summary, "limits");
-    *ret_status = gap != NULL ? EXIT_VACUOUS : EXIT_HELD;
     for (guint i = 0; i < summary->findings->len; i++)
-        *ret_status = exit_worst(*ret_status, g_array_index(summary->findings, struct finding, i).fails ? EXIT_VIOLATED
-                                                                                                        : EXIT_VACUOUS);
+        judgement_add(judged, g_array_index(summary->findings, struct finding, i).outcome, NULL, NULL);
+    *ret_status = judgements_rank(judged)->status;
     struct json json = json_result(field_text(summary->program, "name"));
-    json_string(&json, "verdict", status_verdict(*ret_status));
+    json_string(&json, "verdict", judgements_rank(judged)->verdict);
     members_copy(&json, summary->program, "seed");
     json_unsigned(&json, "runs", summary->runs);
     if (unfinished)
         json_bool(&json, "unfinished", true);
-    json_string(&json, "vacuous", gap);
+    json_string(&json, "vacuous", judgements_untested(judged));
     json_open(&json, "test", '{');
-    findings_json(&json, "findings", summary, true);
-    findings_json(&json, "undecided", summary, false);
+    findings_json(&json, "findings", summary, OUTCOME_FAILED);
+    findings_json(&json, "undecided", summary, OUTCOME_UNTESTED);
     others_json(&json, summary);
     rows_json(&json, summary);
     json_open(&json, "search", '{');
     json_unsigned(&json, "runs", summary->runs - summary->standard);
-    for (enum trial_outcome outcome = 0; outcome < TRIAL_OUTCOMES; outcome++)
-        json_unsigned(&json, trial_outcomes[outcome], summary->outcomes[outcome]);
+    for (size_t i = 0; i < TRIAL_ROWS; i++)
+        json_unsigned(&json, trial_rows[i].word, summary->outcomes[i]);
     json_close(&json, '}');
     runs_with_json(&json, summary);
     texts_json(&json, "limits", limits, NULL);

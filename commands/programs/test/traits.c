@@ -152,8 +152,8 @@ static void problem_weigh(struct traits *traits, const struct rig *rig)
     bool crashed = field_is(answer, "key", "command_failed") && rig->bodies == NULL;
     traits->rejects_feed = traits->feeds->len > 0 && field_number(answer, "deliveries") > 0 &&
                            (crashed || (field_number(answer, "survey.completed") == 0 &&
-                                        !field_is(answer, "outcome", trial_outcomes[TRIAL_FAILED])));
-    traits->halts = traits->rejects_feed || field_is(answer, "outcome", trial_outcomes[TRIAL_FAILED]) ||
+                                        !field_is(answer, "outcome", trial_word(OUTCOME_FAILED))));
+    traits->halts = traits->rejects_feed || field_is(answer, "outcome", trial_word(OUTCOME_FAILED)) ||
                     field_is(answer, "key", TRIAL_NO_LOGIN) || field_is(answer, "key", TRIAL_TOO_BUSY);
 }
 

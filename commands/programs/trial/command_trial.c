@@ -20,8 +20,6 @@
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."
 #define AFTER_BREACH "This is a bug of crashq, and not of the program. Please report it with the folder of this run."
 
-const char *const trial_outcomes[TRIAL_OUTCOMES] = {"held", "untouched", "ended_first", "undecided", "failed"};
-
 struct trial_options {
     struct serve_options serve;
     bool learns;
@@ -71,38 +69,21 @@ static bool trial_turned(void *context, const struct stage *stage, struct gatewa
 
 /* ---- problems ---- */
 
-struct problem {
-    enum trial_outcome outcome;
-    char *key, *text;
-    const char *remedy;
-};
-
-static void problem_clear(gpointer problem)
+static void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text,
+                         const char *remedy)
 {
-    g_free(((struct problem *)problem)->key);
-    g_free(((struct problem *)problem)->text);
+    judgement_add(problems, outcome, key, g_strdup(text))->remedy = remedy;
 }
 
-static void problem_note_at(GArray *list, guint at, enum trial_outcome outcome, const char *key, const char *text,
-                            const char *remedy)
-{
-    g_array_insert_vals(list, at, &(struct problem){outcome, g_strdup(key), g_strdup(text), remedy}, 1);
-}
-
-/* The end of the command causes the other findings of its run, so it comes first. */
-static void remarks_take(GArray *problems, const struct conduct *conduct, enum remark_weight weight)
+static void remarks_take(GArray *problems, const struct conduct *conduct, enum outcome_kind outcome)
 {
     for (guint i = 0; i < conduct->remarks->len; i++) {
-        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
-        bool of_status = g_strcmp0(remark->key, REMARK_OF_STATUS) == 0;
+        const struct judgement *remark = &g_array_index(conduct->remarks, struct judgement, i);
         g_autofree char *beginning = g_strndup(remark->text, strcspn(remark->text, G_CSET_DIGITS));
-        if (remark->weight != weight || g_strcmp0(remark->key, "untouched") == 0 ||
-            (weight == REMARK_UNDECIDED && remark->too_soon && conduct->had_no_time))
-            continue;
-        problem_note_at(problems, of_status ? 0 : problems->len,
-                        weight == REMARK_FAILED ? TRIAL_FAILED : TRIAL_UNDECIDED,
-                        remark->key != NULL ? remark->key : beginning, remark->text,
-                        of_status && conduct->struck ? AFTER_FAILURE : remark->remedy);
+        const char *key = remark->key != NULL ? remark->key : beginning;
+        if (remark->outcome == outcome && !g_str_equal(key, REMARK_OF_STATUS) && !g_str_equal(key, "untouched") &&
+            !(outcome == OUTCOME_UNTESTED && remark->too_soon && conduct->had_no_time))
+            problems_add(problems, outcome, key, remark->text, remark->remedy);
     }
 }
 
@@ -110,62 +91,60 @@ static void remarks_take(GArray *problems, const struct conduct *conduct, enum r
 static void expectation_take(GArray *problems, const struct conduct *conduct, const struct expectation_result *result)
 {
     const char *path = result->expectation->path;
-    for (guint i = 0; i < conduct->remarks->len && g_str_has_prefix(path, "program."); i++) {
-        const struct remark *remark = &g_array_index(conduct->remarks, struct remark, i);
-        if (g_strcmp0(remark->key, path + strlen("program.")) == 0) {
-            problem_note_at(problems, problems->len, TRIAL_FAILED, remark->key, remark->text, remark->remedy);
-            return;
-        }
-    }
+    const struct judgement *remark =
+        g_str_has_prefix(path, "program.") ? judgements_find(conduct->remarks, path + strlen("program.")) : NULL;
     g_autofree char *text =
         g_strdup_printf("the expectation '%s' failed with %s", result->expectation->text, result->actual);
-    problem_note_at(problems, problems->len, TRIAL_FAILED, path, text, AFTER_EXPECTATION);
+    if (remark != NULL)
+        problems_add(problems, OUTCOME_FAILED, remark->key, remark->text, remark->remedy);
+    else
+        problems_add(problems, OUTCOME_FAILED, path, text, AFTER_EXPECTATION);
 }
 
-/* The gravest ones come first. */
+/* The gravest ones come first. The end of the command causes the other findings of its run, so it precedes them. */
 static GArray *problems_find(const struct trial *trial, const struct experiment *experiment)
 {
     const struct run_result *result = experiment->results->pdata[0];
     const struct guest_end *end = &experiment->scenario->guest->end;
-    GArray *list = g_array_new(FALSE, FALSE, sizeof(struct problem));
-    g_array_set_clear_func(list, problem_clear);
+    const struct judgement *ending = judgements_find(result->conduct->remarks, REMARK_OF_STATUS);
+    GArray *list = judgements_new();
     if (result->conduct->connections == 0) {
         g_autofree char *text =
             end->status != 0 ? g_strdup_printf("the command ended with status %u, and did not log in", end->status)
                              : g_strdup("the program did not log in");
-        problem_note_at(list, 0, TRIAL_UNDECIDED, TRIAL_NO_LOGIN, text, AFTER_NO_LOGIN);
+        problems_add(list, OUTCOME_UNTESTED, TRIAL_NO_LOGIN, text, AFTER_NO_LOGIN);
         return list;
     }
-    remarks_take(list, result->conduct, REMARK_FAILED);
+    if (ending != NULL)
+        problems_add(list, OUTCOME_FAILED, ending->key, ending->text, result->conduct->struck ? AFTER_FAILURE : NULL);
+    remarks_take(list, result->conduct, OUTCOME_FAILED);
     for (guint i = 0; i < experiment->expectations->len; i++)
-        if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == EXPECTATION_FAILED)
+        if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == OUTCOME_FAILED)
             expectation_take(list, result->conduct,
                              &g_array_index(experiment->expectations, struct expectation_result, i));
     if (properties_any(run_violated(experiment, result))) {
         const char *property = run_broken_property(experiment, result);
         g_autofree char *text = g_strdup_printf("the broker broke its promise %s", property);
-        problem_note_at(list, list->len, TRIAL_FAILED, property, text, AFTER_BREACH);
+        problems_add(list, OUTCOME_FAILED, property, text, AFTER_BREACH);
     }
     if (trial->too_busy)
-        problem_note_at(
-            list, list->len, TRIAL_UNDECIDED, TRIAL_TOO_BUSY,
-            "the program handles too many messages for a run through a failure",
-            "Computation takes no virtual time. Let it pause between messages, or end after some thousand.");
+        problems_add(list, OUTCOME_UNTESTED, TRIAL_TOO_BUSY,
+                     "the program handles too many messages for a run through a failure",
+                     "Computation takes no virtual time. Let it pause between messages, or end after some thousand.");
     if (result->failure != NULL)
-        problem_note_at(list, list->len, TRIAL_UNDECIDED, "stopped", result->failure,
-                        result->broken ? AFTER_BREACH : NULL);
-    remarks_take(list, result->conduct, REMARK_UNDECIDED);
+        problems_add(list, OUTCOME_UNTESTED, "stopped", result->failure, result->broken ? AFTER_BREACH : NULL);
+    remarks_take(list, result->conduct, OUTCOME_UNTESTED);
     return list;
 }
 
 static void problems_json(struct json *json, const GArray *problems)
 {
-    json_string(json, "key", g_array_index(problems, struct problem, 0).key);
+    json_string(json, "key", g_array_index(problems, struct judgement, 0).key);
     json_open(json, "problems", '[');
     for (guint i = 0; i < problems->len; i++) {
-        const struct problem *problem = &g_array_index(problems, struct problem, i);
+        const struct judgement *problem = &g_array_index(problems, struct judgement, i);
         json_open(json, NULL, '{');
-        json_string(json, "outcome", trial_outcomes[problem->outcome]);
+        json_string(json, "outcome", trial_word(problem->outcome));
         json_string(json, "key", problem->key);
         json_string(json, "text", problem->text);
         json_string(json, "remedy", problem->remedy);
@@ -245,7 +224,7 @@ static void expectations_json(struct json *json, const char *key, const struct e
     json_open(json, key, '[');
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *it = &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (it->verdict != EXPECTATION_FAILED && (it->verdict == EXPECTATION_HELD) == held)
+        if (it->verdict != OUTCOME_FAILED && (it->verdict == OUTCOME_HELD) == held)
             json_string(json, NULL, it->expectation->text);
     }
     json_close(json, ']');
@@ -281,13 +260,13 @@ static int trial_judged(void *context, const struct experiment *experiment, int 
     const struct conduct *conduct = ((const struct run_result *)experiment->results->pdata[0])->conduct;
     g_autoptr(GArray) problems = problems_find(trial, experiment);
     bool missed = scenario->guest->own_faults > 0 && (!conduct->struck || conduct->deeds[DEED_UNTOUCHED].count > 0);
-    enum trial_outcome outcome = problems->len > 0 ? g_array_index(problems, struct problem, 0).outcome
-                                 : missed          ? TRIAL_UNTOUCHED
-                                 : conduct_remark(conduct, REMARK_UNDECIDED) != NULL ? TRIAL_ENDED_FIRST
-                                                                                     : TRIAL_HELD;
+    const char *outcome = problems->len > 0 ? trial_word(judgements_rank(problems)->outcome)
+                          : missed          ? TRIAL_UNTOUCHED
+                          : judgements_first(conduct->remarks, OUTCOME_UNTESTED) != NULL ? TRIAL_ENDED_FIRST
+                                                                                         : trial_word(OUTCOME_HELD);
     trial->json = (struct json){.text = g_string_new(NULL), .one_line = TRUE};
     json_open(&trial->json, NULL, '{');
-    json_string(&trial->json, "outcome", trial_outcomes[outcome]);
+    json_string(&trial->json, "outcome", outcome);
     run_json(&trial->json, experiment);
     if (problems->len > 0)
         problems_json(&trial->json, problems);

@@ -5,7 +5,7 @@
  * readable file, which takes the output of COMMAND and the errors of crashq. A run that could be judged exits with 0,
  * and writes one JSON object to TRIAL_DESCRIPTOR:
  *
- *     outcome        one of trial_outcomes
+ *     outcome        a word of trial_rows
  *     key            failed, undecided: the same for runs with the same kind of problem
  *     problems       failed, undecided: sentences with their remedies, that of `key` first
  *     story, files   failed, undecided: see run_story.h; the result of `serve` by the names of its files, in base64
@@ -25,14 +25,7 @@
 #define TRIAL_NO_LOGIN "no_login" /* another one */
 #define TRIAL_EVENTS_MAX 400000U  /* publishes, confirms, deliveries and acknowledgements in one run */
 
-enum trial_outcome {
-    TRIAL_HELD,
-    TRIAL_UNTOUCHED,
-    TRIAL_ENDED_FIRST, /* it did no harm, and succeeded before it could show its recovery */
-    TRIAL_UNDECIDED,
-    TRIAL_FAILED,
-    TRIAL_OUTCOMES,
-};
-extern const char *const trial_outcomes[TRIAL_OUTCOMES];
+#define TRIAL_FAILED 0
+static const char *const trial_outcomes[] = {"failed"};
 
 #endif

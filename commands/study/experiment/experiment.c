@@ -55,10 +55,10 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
     g_autoptr(GArray) judged = expect_judge(experiment->scenario, runs, &result->seed, 1);
     for (guint i = 0; i < judged->len; i++) {
         const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
-        if (one->verdict == EXPECTATION_FAILED)
+        if (one->verdict == OUTCOME_FAILED)
             return one->expectation->text;
     }
-    return result->guest.failed ? CONDUCT_EXPECTATION : NULL;
+    return judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL ? CONDUCT_EXPECTATION : NULL;
 }
 
 bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result)
@@ -67,7 +67,7 @@ bool run_decides_expectations(const struct scenario *scenario, const struct run_
     g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
     for (guint i = 0; i < judged->len; i++) {
         const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
-        if (one->verdict == EXPECTATION_UNTESTED && one->expectation->over == EXPECT_EVERY_RUN)
+        if (one->verdict == OUTCOME_UNTESTED && one->expectation->over == EXPECT_EVERY_RUN)
             return false;
     }
     return true;
@@ -252,7 +252,7 @@ static char *vacuous_expectation(const struct experiment *experiment)
         const char *text = result->expectation->text;
         if (result->gap != NULL)
             return g_strdup_printf("%s, so '%s' was not tested", result->gap, text);
-        if (result->verdict == EXPECTATION_UNTESTED)
+        if (result->verdict == OUTCOME_UNTESTED)
             return g_strdup_printf("'%s' was not tested", text);
     }
     return NULL;
@@ -263,7 +263,7 @@ static char *vacuous_guest(const struct experiment *experiment)
 {
     char *reason = vacuous_fault(experiment);
     if (reason == NULL)
-        reason = g_strdup(result_at(experiment, 0)->guest.undecided);
+        reason = g_strdup(judgements_untested(result_at(experiment, 0)->guest.remarks));
     return reason != NULL ? reason : vacuous_expectation(experiment);
 }
 
@@ -294,35 +294,34 @@ char *run_untested(const struct experiment *experiment, const struct run_result 
     return reason != NULL ? reason : vacuous_expectation(&alone);
 }
 
-int experiment_status(const struct experiment *experiment, char **ret_vacuous)
+GArray *experiment_judgements(const struct experiment *experiment)
 {
-    int status = EXIT_HELD;
-    *ret_vacuous = experiment_vacuous(experiment);
-    if (*ret_vacuous != NULL)
-        status = EXIT_VACUOUS;
+    GArray *list = judgements_begin(experiment_vacuous(experiment));
     for (guint i = 0; i < experiment->expectations->len; i++) {
-        const struct expectation_result *result =
-            &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (result->verdict == EXPECTATION_FAILED)
-            status = exit_worst(status, EXIT_VIOLATED);
+        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
+        judgement_add(list, one->verdict, one->expectation->text, NULL);
     }
+    bool violated = false, broken = false;
     for (guint i = 0; i < experiment->results->len; i++) {
-        const struct run_result *result = experiment->results->pdata[i];
-        if (properties_any(run_violated(experiment, result)) || result->guest.failed)
-            status = exit_worst(status, EXIT_VIOLATED);
-        if (result->broken &&
-            !properties_any(result->totals.violated)) /* otherwise the failed CHECK is a consequence */
-            status = exit_worst(status, EXIT_INTERNAL);
+        const struct run_result *result = result_at(experiment, i);
+        violated |= properties_any(run_violated(experiment, result));
+        broken |= result->broken &&
+                  !properties_any(result->totals.violated); /* otherwise the failed CHECK is a consequence */
+        if (judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL)
+            judgement_add(list, OUTCOME_FAILED, CONDUCT_EXPECTATION, NULL);
     }
-    return status;
+    if (violated)
+        judgement_add(list, OUTCOME_FAILED, JUDGED_PROMISES, NULL);
+    if (broken)
+        judgement_add(list, OUTCOME_BUG, NULL, NULL);
+    return list;
 }
 
-const char *status_verdict(int status)
+int experiment_status(const struct experiment *experiment, char **ret_vacuous)
 {
-    return status == EXIT_HELD       ? "held"
-           : status == EXIT_VACUOUS  ? "vacuous"
-           : status == EXIT_INTERNAL ? "bug"
-                                     : "violated";
+    g_autoptr(GArray) judged = experiment_judgements(experiment);
+    *ret_vacuous = g_strdup(judgements_untested(judged));
+    return judgements_rank(judged)->status;
 }
 
 const char *scenario_variant(const struct scenario *scenario)

@@ -18,7 +18,7 @@ static void json_witness(struct json *json, const struct experiment *experiment,
                          const struct expectation_result *result)
 {
     const struct witness *witness = report_witness(experiment, result);
-    if (result->verdict == EXPECTATION_FAILED && result->expectation->over == EXPECT_EVERY_RUN)
+    if (result->verdict == OUTCOME_FAILED && result->expectation->over == EXPECT_EVERY_RUN)
         json_unsigned(json, "seed", result->seed);
     json_number(json, "at", witness == NULL ? NAN : (double)witness->time_ns / (double)NS_PER_S);
     json_open(json, "messages", '[');
@@ -36,8 +36,8 @@ static void json_expectations(struct json *json, const struct experiment *experi
             &g_array_index(experiment->expectations, struct expectation_result, i);
         json_open(json, NULL, '{');
         json_string(json, "text", result->expectation->text);
-        json_bool(json, "held", result->verdict == EXPECTATION_HELD);
-        json_bool(json, "tested", result->verdict != EXPECTATION_UNTESTED);
+        json_bool(json, "held", result->verdict == OUTCOME_HELD);
+        json_bool(json, "tested", result->verdict != OUTCOME_UNTESTED);
         json_number(json, "actual", result->value);
         json_string(json, "got", result->actual);
         if (result->expectation->over == EXPECT_MEAN)
@@ -197,17 +197,17 @@ char *report_json(const struct experiment *experiment, const struct run_result *
 {
     struct json json = json_result(experiment->scenario->name);
     char fingerprint[33];
-    g_autofree char *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
+    g_autoptr(GArray) judged = experiment_judgements(experiment);
+    const struct outcome_row *rank = judgements_rank(judged);
     digest_text(result->totals.fingerprint, fingerprint);
     json_unsigned(&json, "seed", result->seed);
     json_string(&json, "fingerprint", fingerprint);
-    json_string(&json, "verdict", status_verdict(status));
+    json_string(&json, "verdict", rank->verdict);
     g_autofree char *evidence = evidence_text(experiment->scenario);
     json_string(&json, "evidence", evidence);
     doubts_json(&json, experiment);
-    json_string(&json, "vacuous", status == EXIT_VACUOUS ? vacuous : NULL);
-    json_string(&json, "untested", status != EXIT_VACUOUS ? vacuous : NULL);
+    json_string(&json, "vacuous", rank->outcome == OUTCOME_UNTESTED ? judgements_untested(judged) : NULL);
+    json_string(&json, "untested", rank->outcome != OUTCOME_UNTESTED ? judgements_untested(judged) : NULL);
     json_string(&json, "stopped", result->failure);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */

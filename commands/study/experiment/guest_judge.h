@@ -11,8 +11,7 @@ struct conduct; /* the state of the judge */
 struct json;
 
 struct guest_verdict {
-    bool failed;
-    const char *undecided; /* the first finding that the run left open, which the conduct owns; NULL: none */
+    const GArray *remarks; /* struct judgement, which the conduct owns; NULL: there is no guest */
     bool detailed;         /* false: the inputs are of a release whose replay ignored open findings */
 };
 
@@ -27,5 +26,9 @@ struct guest_judge {
 };
 
 extern const struct guest_judge guest_judge __attribute__((weak));
+
+#define JUDGED_PROMISES "promises"
+struct experiment;
+GArray *experiment_judgements(const struct experiment *experiment);
 
 #endif

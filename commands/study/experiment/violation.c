@@ -66,7 +66,7 @@ char *violation_subject(const struct world_shape *shape, const struct message *s
 const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
 {
     const struct run_result *first = experiment->results->pdata[0];
-    if (result->verdict != EXPECTATION_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
+    if (result->verdict != OUTCOME_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
         return NULL;
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
     return measures_witness(run->measures, result->expectation->path);

@@ -1,0 +1,120 @@
+#include "analysis/text/judgement.h"
+
+#include "models/base/check.h"
+
+const struct outcome_row outcome_rows[OUTCOME_KINDS] = {
+    {OUTCOME_SKIPPED, EXIT_VACUOUS, "vacuous", "untested", "skipped"},
+    {OUTCOME_HELD, EXIT_HELD, "held", "held", NULL},
+    {OUTCOME_UNTESTED, EXIT_VACUOUS, "vacuous", "untested", "error"},
+    {OUTCOME_FAILED, EXIT_VIOLATED, "violated", "failed", "failure"},
+    {OUTCOME_BUG, EXIT_INTERNAL, "bug", "failed", "error"},
+};
+
+const struct trial_row trial_rows[TRIAL_ROWS] = {
+    {OUTCOME_HELD, "held", "held", NULL},
+    {OUTCOME_SKIPPED, TRIAL_UNTOUCHED, "not reached", "the fault did not reach the program"},
+    {OUTCOME_SKIPPED, TRIAL_ENDED_FIRST, "ended first", "the command ended before the fault did"},
+    {OUTCOME_UNTESTED, "undecided", "undecided", NULL},
+    {OUTCOME_FAILED, "failed", "failed", NULL},
+};
+
+static void judgement_clear(gpointer judgement)
+{
+    g_free(((struct judgement *)judgement)->key);
+    g_free(((struct judgement *)judgement)->text);
+}
+
+GArray *judgements_new(void)
+{
+    GArray *list = g_array_new(FALSE, TRUE, sizeof(struct judgement));
+    g_array_set_clear_func(list, judgement_clear);
+    return list;
+}
+
+GArray *judgements_begin(char *untested)
+{
+    GArray *list = judgements_new();
+    judgement_add(list, untested != NULL ? OUTCOME_UNTESTED : OUTCOME_HELD, NULL, untested);
+    return list;
+}
+
+struct judgement *judgement_add(GArray *list, enum outcome_kind outcome, const char *key, char *text)
+{
+    CHECK(outcome < OUTCOME_KINDS);
+    g_array_set_size(list, list->len + 1);
+    struct judgement *added = &g_array_index(list, struct judgement, list->len - 1);
+    added->outcome = outcome;
+    added->key = g_strdup(key);
+    added->text = text;
+    return added;
+}
+
+const struct judgement *judgements_first(const GArray *list, enum outcome_kind outcome)
+{
+    for (guint i = 0; list != NULL && i < list->len; i++)
+        if (g_array_index(list, struct judgement, i).outcome == outcome)
+            return &g_array_index(list, struct judgement, i);
+    return NULL;
+}
+
+const struct judgement *judgements_find(const GArray *list, const char *key)
+{
+    for (guint i = 0; list != NULL && i < list->len; i++)
+        if (g_strcmp0(g_array_index(list, struct judgement, i).key, key) == 0)
+            return &g_array_index(list, struct judgement, i);
+    return NULL;
+}
+
+const char *judgements_untested(const GArray *list)
+{
+    const struct judgement *first = judgements_first(list, OUTCOME_UNTESTED);
+    return first != NULL ? first->text : NULL;
+}
+
+enum outcome_kind outcome_worst(enum outcome_kind a, enum outcome_kind b)
+{
+    return MAX(a, b);
+}
+
+const struct outcome_row *judgements_rank(const GArray *list)
+{
+    enum outcome_kind worst = OUTCOME_SKIPPED;
+    for (guint i = 0; i < list->len; i++)
+        worst = outcome_worst(worst, g_array_index(list, struct judgement, i).outcome);
+    return &outcome_rows[worst];
+}
+
+enum outcome_kind verdict_outcome(const char *verdict)
+{
+    for (enum outcome_kind outcome = OUTCOME_HELD; outcome < OUTCOME_KINDS; outcome++)
+        if (g_strcmp0(outcome_rows[outcome].verdict, verdict) == 0)
+            return outcome;
+    return OUTCOME_UNTESTED;
+}
+
+const char *status_verdict(int status)
+{
+    for (enum outcome_kind outcome = OUTCOME_HELD; outcome < OUTCOME_KINDS; outcome++)
+        if (outcome_rows[outcome].status == status)
+            return outcome_rows[outcome].verdict;
+    return outcome_rows[OUTCOME_FAILED].verdict;
+}
+
+const struct trial_row *trial_row_named(const char *word)
+{
+    const struct trial_row *found = NULL;
+    for (const struct trial_row *row = trial_rows; row < trial_rows + TRIAL_ROWS; row++)
+        if (g_str_equal(row->word, word) || (found == NULL && row->outcome == OUTCOME_UNTESTED))
+            found = row;
+    return found;
+}
+
+const char *trial_word(enum outcome_kind outcome)
+{
+    const struct trial_row *row = trial_rows;
+    while (row->outcome != outcome || row->skipped != NULL) {
+        row++;
+        CHECK(row < trial_rows + TRIAL_ROWS);
+    }
+    return row->word;
+}

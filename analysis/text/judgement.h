@@ -1,0 +1,73 @@
+/* The one record that every judge returns, its ranking, and the words of a verdict.
+ *
+ * A judge lists a judgement for each thing that it has looked at: an expectation, the promises of a run, a cause of a
+ * hunt, a deed of a program, a case of a report. The worst outcome in the list gives the exit status and the stored
+ * word. A list holds only if something in it has held, so an empty list and a forgotten outcome never hold. */
+#ifndef CRASHQ_JUDGEMENT_H
+#define CRASHQ_JUDGEMENT_H
+
+#include "analysis/text/say.h"
+
+/* The worst comes last. */
+enum outcome_kind {
+    OUTCOME_SKIPPED, /* not tested, and the verdict does not need it */
+    OUTCOME_HELD,
+    OUTCOME_UNTESTED, /* not tested, or not decided, although the verdict needs it */
+    OUTCOME_FAILED,
+    OUTCOME_BUG, /* a CHECK of crashq has failed */
+    OUTCOME_KINDS,
+};
+
+struct judgement {
+    enum outcome_kind outcome;
+    char *key, *text;   /* what was judged, and the reason for its outcome; each can be NULL */
+    const char *remedy; /* static; NULL: none */
+    bool too_soon;      /* it is untested only because the run ended */
+};
+
+/* A list of struct judgement, which owns their keys and texts. */
+GArray *judgements_new(void);
+/* The same with a first judgement: held, or untested unless this reason is NULL. It takes the reason. */
+GArray *judgements_begin(char *untested);
+/* Copies the key, and takes the text. The result is valid until the next call. */
+struct judgement *judgement_add(GArray *list, enum outcome_kind outcome, const char *key, char *text);
+/* The first judgement with this outcome or key. NULL: there is none, or no list. */
+const struct judgement *judgements_first(const GArray *list, enum outcome_kind outcome);
+const struct judgement *judgements_find(const GArray *list, const char *key);
+/* The text of the first untested judgement, or NULL. */
+const char *judgements_untested(const GArray *list);
+
+enum outcome_kind outcome_worst(enum outcome_kind a, enum outcome_kind b);
+
+struct outcome_row {
+    enum outcome_kind outcome;
+    int status;              /* enum exit_status */
+    const char *verdict;     /* in result.json */
+    const char *expectation; /* in a report */
+    const char *junit;       /* the element in a test case; NULL: none */
+};
+extern const struct outcome_row outcome_rows[OUTCOME_KINDS];
+
+/* The verdict on a list: the row of its worst outcome. */
+const struct outcome_row *judgements_rank(const GArray *list);
+/* NULL and unknown words are untested. */
+enum outcome_kind verdict_outcome(const char *verdict);
+/* The stored word for an exit status. An error of the system counts as a violation. */
+const char *status_verdict(int status);
+
+/* One run of `crashq test` has words of its own, because it can be skipped for two reasons. */
+#define TRIAL_UNTOUCHED "untouched"
+#define TRIAL_ENDED_FIRST "ended_first" /* it did no harm, and succeeded before it could show its recovery */
+enum { TRIAL_ROWS = 5 };
+struct trial_row {
+    enum outcome_kind outcome;
+    const char *word, *shown; /* in result.json, and in a report */
+    const char *skipped;      /* the reason; NULL: it was not skipped */
+};
+extern const struct trial_row trial_rows[TRIAL_ROWS];
+/* An unknown word is undecided. */
+const struct trial_row *trial_row_named(const char *word);
+/* For an outcome that is held, untested or failed. */
+const char *trial_word(enum outcome_kind outcome);
+
+#endif
