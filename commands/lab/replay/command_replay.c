@@ -19,7 +19,7 @@ static int replay_file(const char *file, const struct replay_options *options)
     if (status == EXIT_HELD)
         status = replay_run(&replay, run.repro, run.scenario, options->quiet);
     if (status == EXIT_HELD) {
-        status = replay_status(&replay);
+        status = replay_rank(&replay)->status;
         g_autofree char *json = replay_json(&replay);
         if (options->json)
             cli_print(json);

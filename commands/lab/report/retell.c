@@ -133,7 +133,7 @@ bool reproducer_open(struct stored_run *run, const struct subject *subject, enum
 static void retell_run(const struct subject *subject, const char *of)
 {
     bool lost = field_number(subject->result, "messages.lost") > 0;
-    bool needed = subject->wishes.slider || lost || field_is(subject->result, "verdict", "violated");
+    bool needed = subject->wishes.slider || lost || result_outcome(subject->result) == OUTCOME_FAILED;
     if (!subject->wishes.stories || !needed || *subject->status != EXIT_HELD)
         return;
     struct stored_run run;

@@ -40,7 +40,8 @@ static gboolean group_is_reduced(const struct hunt *hunt, const struct group *gr
 
 static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct request *request)
 {
-    if (!hunt_cause_is_failure(group->cause) || cause_is_endless(group->cause) || group_is_reduced(hunt, group))
+    if (hunt_cause_outcome(group->cause) != OUTCOME_FAILED || cause_is_endless(group->cause) ||
+        group_is_reduced(hunt, group))
         return TRUE;
     g_autofree char *directory = group_directory(hunt, group);
     struct scenario *drawn = hunt->swarm != NULL ? group_draw(hunt, group) : NULL;
@@ -71,7 +72,7 @@ static void message_add(GString *line, const char *directory)
 {
     g_autofree char *file = g_build_filename(directory, "result.json", NULL);
     struct json_object *result = json_object_from_file(file);
-    if (field_is(result, "verdict", "violated") && field_count(result, "expectations") > 0 &&
+    if (result_outcome(result) == OUTCOME_FAILED && field_count(result, "expectations") > 0 &&
         !(field_number(result, "messages.lost") > 0) && *run_telling_message(result) != '\0')
         command_add(line, "", run_telling_message(result));
     json_object_put(result);
@@ -168,7 +169,8 @@ static int hunt_in_directory(struct hunt *hunt, const struct request *request)
         cli_print(json);
     else
         hunt_print(hunt, json, runs_per_s);
-    return cli_interrupted() ? EXIT_INTERRUPTED : hunt_status(hunt);
+    g_autoptr(GArray) judged = hunt_judgements(hunt);
+    return cli_interrupted() ? EXIT_INTERRUPTED : judgements_rank(judged)->status;
 }
 
 /* `subject` is a text that decides the outcome of each seed. */
