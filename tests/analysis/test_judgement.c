@@ -1,8 +1,10 @@
 /* The ranking of judgements, and the statuses and words that follow from it. */
-#include <cmocka.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdint.h>
+/* requires the four headers above */
+#include <cmocka.h>
 
 #include "analysis/text/judgement.h"
 

@@ -79,9 +79,9 @@ static void the_test_cases_of_both_properties_fail(void **state)
     g_autoptr(GString) failed = g_string_new(NULL);
     property_results_add(&subject);
     for (guint i = 0; i < subject.chapter->cases->len; i++) {
-        const struct page_case *one = subject.chapter->cases->pdata[i];
-        if (one->outcome == CASE_FAILED)
-            g_string_append_printf(failed, "%s; ", one->name);
+        const struct judgement *one = &g_array_index(subject.chapter->cases, struct judgement, i);
+        if (one->outcome == OUTCOME_FAILED)
+            g_string_append_printf(failed, "%s; ", one->key);
     }
     assert_string_equal(failed->str, "property detection; property fencing; ");
     chapter_free(subject.chapter);
