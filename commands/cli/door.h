@@ -1,4 +1,4 @@
-/* The surroundings of a command: its options, exit status, messages, progress, signals and threads. */
+/* The surroundings of a command: its options, exit status, messages, progress and signals. */
 #ifndef CRASHQ_CLI_DOOR_H
 #define CRASHQ_CLI_DOOR_H
 
@@ -6,7 +6,6 @@
 #include "commands/cli/cli.h"
 #include "commands/cli/command.h"
 #include "commands/cli/commands.h"
-#include "commands/cli/parallel.h"
 #include "commands/cli/process.h"
 #include "commands/cli/request.h"
 

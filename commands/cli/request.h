@@ -73,9 +73,11 @@ char *request_point_line(const struct request *request, const char *file);
      PARSED(option_precision, double, seeds.precision)}
 #define OPTION_JOBS(jobs) \
     {"jobs", "N", "use N cores (default: all); the results do not depend on it", PARSED(option_jobs, guint, jobs)}
-#define OPTIONS_SHARDS(shards) \
+#define OPTION_SHARD(shards) \
     {"shard", "I/N", "run only part I of N, from 1/N to N/N; 'crashq merge' joins the parts", \
-     PARSED(option_shard, struct shard_options, shards)}, \
+     PARSED(option_shard, struct shard_options, shards)}
+#define OPTIONS_SHARDS(shards) \
+    OPTION_SHARD(shards), \
     {"on", "slurm", "run the shards as a Slurm job array, each on --jobs cores (default: 1), and merge them", \
      PARSED(option_scheduler, bool, shards.slurm)}, \
     {"shards", "N", "with --on: divide the runs into N shards", PARSED(option_tasks, guint, shards.tasks)}

@@ -101,15 +101,15 @@ static void each_kind_has_its_backlog_at_the_failure_on_a_busy_node(G_GNUC_UNUSE
     struct scenario *scenario = scenario_load_bytes("s.yaml", text->str, text->len, NULL, &problems);
     struct table *table = table_new(scenario, scenario->source, &(struct table_wishes){.label = ""}, &notes);
     struct request request = {.seeds.runs = 1, .jobs = 1, .output.quiet = true};
-    struct runner *runner = runner_new(&request);
+    struct batches *batches = batches_new(&request);
     struct trial *trial = trial_new(&brief, table->setup);
     g_ptr_array_add(trials, trial);
-    assert_true(trials_run(trials, runner, ""));
+    assert_true(trials_run(trials, batches, ""));
     assert_int_equal(table->kinds->count, 10);
     assert_true(trial->cases[1].backlog);
     assert_string_equal(trial->sound ? "" : trial->cases[1].problem, "");
     trial_free(trial);
-    runner_free(runner, EXIT_HELD);
+    batches_free(batches, EXIT_HELD);
     table_free(table);
     scenario_free(scenario);
 }

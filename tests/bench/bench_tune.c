@@ -55,7 +55,9 @@ int main(int argc, char **argv)
                         .unit = MEASURE_SECONDS,
                         .seed = argc > 2 ? strtoull(argv[2], NULL, 10) : 1,
                         .seeds = argc > 1 ? (guint)strtoul(argv[1], NULL, 10) : 30};
-    CHECK(tune_search(&tune) && tune.winner != NULL);
+    struct runner runner = runner_new(0, true);
+    tune_begin(&tune);
+    CHECK(tune_search(&tune, &runner) && tune.winner != NULL);
     guint qualified, all = scenario->point_count * tune.seeds;
     struct interval best = sweep_best(&tune, &qualified);
     double found = estimate_interval(tune.winner->experiment, MEASURE).centre;

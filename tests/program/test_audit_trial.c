@@ -31,9 +31,9 @@ static double lost_in(const char *failure_name)
     struct trial *trial = trial_new(failure, setup);
     g_ptr_array_add(trials, trial);
     const struct request request = {.seeds.runs = 1, .jobs = 1, .output.quiet = true};
-    struct runner *runner = runner_new(&request);
-    assert_true(trials_run(trials, runner, ""));
-    runner_free(runner, EXIT_HELD);
+    struct batches *batches = batches_new(&request);
+    assert_true(trials_run(trials, batches, ""));
+    batches_free(batches, EXIT_HELD);
     double lost = trial->cells[0].figures[HARM_LOST].value;
     g_ptr_array_set_size(trials, 0);
     setup_free(setup);

@@ -134,10 +134,10 @@ static void an_experiment_takes_a_recorded_run_and_repeats_an_unreadable_one(voi
     add(*state, 2, record);
     add(*state, 3, half);
 
-    struct seed_journal *journal = opened(*state);
-    const struct request request = {.seeds.runs = 3, .jobs = 1, .output = resuming};
-    GPtrArray *experiments = experiments_run_precisely(scenarios, 1, &request, journal);
-    seed_journal_close(journal, TRUE);
+    struct runner runner = runner_new(1, true);
+    assert_int_equal(runner_open(&runner, ((struct fixture *)*state)->directory, "work", &resuming), EXIT_HELD);
+    GPtrArray *experiments = experiments_run_precisely(scenarios, 1, &(struct seed_options){.runs = 3}, &runner);
+    runner_close(&runner, true);
     const struct experiment *resumed = experiments->pdata[0];
     g_autofree char *again = run_record_text(resumed, resumed->results->pdata[1]);
     assert_string_equal(again, record);

@@ -143,20 +143,18 @@ static const struct profile *other_version(const struct profile *guessed)
     return older;
 }
 
-/* False: interrupted. */
-static bool other_version_run(struct audit *audit)
+static void other_version_import(struct audit *audit)
 {
     const struct imported *imported = audit->input.imported;
     const struct profile *other =
         imported != NULL && imported->version_guessed ? other_version(audit->input.scenario->profile) : NULL;
     if (other == NULL)
-        return true;
+        return;
     g_autofree char *set = g_strconcat("profile=", other->name, NULL), *label = g_strconcat("+", other->name, NULL);
     struct setup *whole;
     audit->other = audit_import(audit, NULL, (const char *const[]){set, NULL}, label, &whole);
     audit->other_table = audit->other != NULL ? audit_table_new(audit, whole) : NULL;
     setup_free(whole);
-    return audit->other_table == NULL || trials_run(audit->other_table->trials, audit->runner, other->name);
 }
 
 /* ---- the order of the rows ---- */
@@ -219,13 +217,27 @@ static void rows_list(struct audit *audit)
 
 /* ---- the audit ---- */
 
-bool audit_run(struct audit *audit, struct runner *runner)
+int audit_begin(struct audit *audit, struct batches *batches, char **words, const char *directory)
+{
+    audit->batches = batches;
+    other_version_import(audit);
+    g_autoptr(GPtrArray) trials = g_ptr_array_new();
+    g_ptr_array_extend(trials, audit->table->trials, NULL, NULL);
+    if (audit->other_table != NULL)
+        g_ptr_array_extend(trials, audit->other_table->trials, NULL, NULL);
+    struct batch known = trials_batch(trials, "");
+    int status = batches_begin(batches, audit->input.scenario, &known, words, directory);
+    g_ptr_array_unref(known.context);
+    return status;
+}
+
+bool audit_run(struct audit *audit)
 {
     guint cases = table_cases(audit->table);
-    bool guessed = audit->input.imported != NULL && audit->input.imported->version_guessed;
-    audit->runner = runner;
-    runner_expect(runner, (guessed ? 2 : 1) * cases + (audit->input.no_plan ? 0 : PROBES_USUAL + cases));
-    if (!trials_run(audit->table->trials, runner, "failures") || !other_version_run(audit))
+    bool twice = audit->other_table != NULL;
+    batches_expect(audit->batches, (twice ? 2 : 1) * cases + (audit->input.no_plan ? 0 : PROBES_USUAL + cases));
+    if (!trials_run(audit->table->trials, audit->batches, "failures") ||
+        (twice && !trials_run(audit->other_table->trials, audit->batches, audit->other->profile)))
         return false;
     rows_list(audit);
     if (audit->input.gate != NULL)

@@ -11,7 +11,7 @@
 #ifndef CRASHQ_AUDIT_AUDIT_H
 #define CRASHQ_AUDIT_AUDIT_H
 
-#include "commands/brokers/audit/runner.h"
+#include "commands/brokers/audit/batch.h"
 #include "commands/brokers/import/door.h"
 
 struct gate;
@@ -33,8 +33,10 @@ struct audit_input {
 struct audit *audit_new(const struct audit_input *input, const struct request *request);
 void audit_free(struct audit *audit);
 
+/* Calls batches_begin() with the cases of the tables. The runs for the plan depend on their results. */
+int audit_begin(struct audit *audit, struct batches *batches, char **words, const char *directory);
 /* False: it was interrupted before the table was complete. */
-bool audit_run(struct audit *audit, struct runner *runner);
+bool audit_run(struct audit *audit);
 /* The exit status. Risks change it only through a gate. */
 int audit_status(const struct audit *audit);
 

@@ -43,7 +43,7 @@ bool audit_write(const struct audit *audit, const char *json, const char *direct
         file_add(files, owned, g_strdup("scenario+plan.yaml"),
                  stored_text(audit, tree_copy(plan_setup(audit->plan)->tree), recordings));
     file_add(files, owned, g_strdup("scenario.yaml"), stored_text(audit, tree_copy(audit->input.tree), recordings));
-    g_array_append_vals(files, (struct result_file[]){runner_stamp(audit->runner)}, 1);
+    g_array_append_vals(files, (struct result_file[]){batches_stamp(audit->batches)}, 1);
     g_array_append_vals(files, &(struct result_file){.name = "result.json", .text = json}, 1);
     return result_write(&audit->request->output, directory, (const struct result_file *)(void *)files->data, files->len,
                         recordings);

@@ -15,7 +15,7 @@ struct audit_row {
 struct audit {
     struct audit_input input;
     const struct request *request;
-    struct runner *runner; /* of audit_run() */
+    struct batches *batches; /* of audit_begin() */
     guint64 seed;
     struct judge judge;
     GPtrArray *mistakes; /* struct mistake */

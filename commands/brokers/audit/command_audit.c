@@ -17,10 +17,38 @@ struct audit_options {
     struct notices_options notices;
 };
 
-static int audit_finish(struct audit *audit, struct runner *runner, const struct audit_options *options,
-                        const char *directory)
+static void words_add(GPtrArray *words, const char *option, const char *const *values)
 {
-    if (!audit_run(audit, runner)) {
+    for (; *values != NULL; values++)
+        g_ptr_array_add(words, g_strconcat(option, *values, NULL));
+}
+
+/* The words with which a merge repeats the command. A shard holds no copy of a broker's files, which have secrets. */
+static char **words_new(const struct audit_options *options)
+{
+    const struct input_options *input = &options->request.input;
+    GPtrArray *words = g_ptr_array_new();
+    for (guint i = 0; i < input->files->len; i++) {
+        const char *file = input->files->pdata[i];
+        g_ptr_array_add(words, g_strconcat(file[0] == '-' && file[1] != '\0' ? "./" : "", file, NULL));
+    }
+    words_add(words, "--config=", (const char *[]){options->config, NULL});
+    words_add(words, "--set=", input->sets);
+    words_add(words, "--", (const char *[]){options->all ? "all" : NULL, NULL});
+    words_add(words, "--", (const char *[]){options->no_plan ? "no-plan" : NULL, NULL});
+    option_harms_add(words, options->gate.harms);
+    words_add(words, "--baseline=", (const char *[]){options->gate.baseline, NULL});
+    words_add(words, "--rules=", options->notices.files);
+    words_add(words, "--label=", options->notices.labels);
+    if (options->notices.every_ns > 0)
+        g_ptr_array_add(words, g_strdup_printf("--every=%" G_GINT64_FORMAT "ns", options->notices.every_ns));
+    g_ptr_array_add(words, NULL);
+    return (char **)g_ptr_array_free(words, FALSE);
+}
+
+static int audit_finish(struct audit *audit, const struct audit_options *options, const char *directory)
+{
+    if (!audit_run(audit)) {
         cli_say(stderr, "crashq: interrupted before all failures were simulated: there is no result\n");
         return EXIT_INTERRUPTED;
     }
@@ -57,11 +85,12 @@ static int audit_scenario(const struct scenario *scenario, struct audit_input in
         return EXIT_USAGE;
     g_autofree char *suffix = g_strdup_printf("audit-%" G_GUINT64_FORMAT, request_seed(request, scenario));
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
-    struct runner *runner = runner_new(request);
-    int status = runner_claim(runner, scenario, directory);
-    if (status == EXIT_HELD)
-        status = audit_finish(audit, runner, options, directory);
-    runner_free(runner, status);
+    struct batches *batches = batches_new(request);
+    g_auto(GStrv) words = words_new(options);
+    int status = audit_begin(audit, batches, words, directory);
+    if (status == EXIT_HELD && request->shards.number == 0)
+        status = audit_finish(audit, options, directory);
+    batches_free(batches, status);
     audit_free(audit);
     return status;
 }
@@ -130,6 +159,10 @@ static int audit_main(const void *parsed)
     struct gate *gate = NULL;
     if (request->input.files->len == 0)
         cli_say(stderr, "crashq: audit takes one scenario, or the files of a broker. Try: crashq audit FILE\n");
+    else if (request->shards.number > 0 &&
+             (g_ptr_array_find_with_equal_func(request->input.files, "-", g_str_equal, NULL) ||
+              g_strcmp0(options->config, "-") == 0))
+        cli_say(stderr, "crashq: --shard needs files that the merge can read again, not standard input\n");
     else if (result_directory_available(request) && gate_open(&options->gate, &gate, &status))
         status = audit_with_rules(options, gate);
     gate_free(gate);
@@ -164,6 +197,7 @@ static const struct option_row rows[] = {
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
+    OPTION_SHARD(request.shards),
     {"resume", NULL, "continue from the runs that this command has finished", FLAG(request.output.resume)},
     OPTIONS_OUTPUT(request.output),
 };
@@ -174,4 +208,5 @@ const struct command command_audit = {
     .about = about,
     OPTION_TABLE(rows),
     .run = audit_main,
+    .merge = gather_repeat,
 };

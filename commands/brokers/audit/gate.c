@@ -43,6 +43,15 @@ bool option_harms(const char *name, const char *text, void *member)
     return true;
 }
 
+void option_harms_add(GPtrArray *words, unsigned harms)
+{
+    for (unsigned bit = 0; harms >> bit != 0; bit++) {
+        const char *word = bit < HARMS ? harm_name(bit) : 1U << bit == GATE_MISTAKES ? "mistake" : "any";
+        if (harms >> bit & 1)
+            g_ptr_array_add(words, g_strconcat("--fail-on=", word, NULL));
+    }
+}
+
 /* ---- the baseline ---- */
 
 /* Chance decides in which failure a single message is processed twice, so duplicates are one risk of a queue. */

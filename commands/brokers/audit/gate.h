@@ -27,6 +27,8 @@ struct gate_failure {
 };
 
 option_parser option_harms;
+/* Adds the options that give these harms, as words that the array owns. */
+void option_harms_add(GPtrArray *words, unsigned harms);
 
 /* *ret_gate is NULL without an option. False: a problem was printed, and *ret_status is the exit status. */
 bool gate_open(const struct gate_options *options, struct gate **ret_gate, int *ret_status);

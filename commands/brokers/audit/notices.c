@@ -28,7 +28,6 @@ struct notices {
     GArray *hearings;          /* struct hearing, in the order of the trials */
     struct hearing calm;
     guint first; /* the hearings from this one on are running */
-    struct progress progress;
 };
 
 static struct alert_rule *rule_at(const struct notices *notices, guint index)
@@ -228,18 +227,17 @@ static void hearing_run(const struct notices *notices, struct hearing *hearing)
     watched_clear(&watched);
 }
 
-static void task_run(void *context, guint64 task)
+static void *task_perform(void *context, const struct task *task)
 {
     const struct notices *notices = context;
-    hearing_run(notices, &g_array_index(notices->hearings, struct hearing, notices->first + task));
+    struct hearing *hearing = &g_array_index(notices->hearings, struct hearing, notices->first + task->number);
+    hearing_run(notices, hearing);
+    return hearing;
 }
 
-static void progress_renew(void *context, guint64 done, G_GNUC_UNUSED gboolean interrupted)
+static char *tasks_progress(G_GNUC_UNUSED void *notices, guint64 done, guint64 whole)
 {
-    struct notices *notices = context;
-    done += notices->first;
-    g_autofree char *text = g_strdup_printf("alerts: %" G_GUINT64_FORMAT " of %u runs", done, notices->hearings->len);
-    progress_show(&notices->progress, done, notices->hearings->len, text);
+    return g_strdup_printf("alerts: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, whole);
 }
 
 static unsigned case_length_s(const struct audit_case *one)
@@ -280,17 +278,16 @@ static void calm_run(struct notices *notices)
                             g_strdup("it also fires when nothing fails"));
 }
 
-static void hearings_run(struct notices *notices, guint first, const struct request *request)
+static void hearings_run(struct notices *notices, guint first, struct runner *runner)
 {
     notices->first = first;
     for (guint i = first; i < notices->hearings->len; i++)
         g_array_index(notices->hearings, struct hearing, i).problem = g_strdup("interrupted");
-    parallel_run(&(struct parallel){.tasks = notices->hearings->len - first,
-                                    .jobs = request->jobs,
-                                    .run = task_run,
-                                    .context = notices,
-                                    .watch = progress_renew});
-    progress_end(&notices->progress);
+    runner_run(runner, &(struct work){.context = notices,
+                                      .tasks = notices->hearings->len - first,
+                                      .perform = task_perform,
+                                      .progress = tasks_progress});
+    progress_end(&runner->progress);
     for (guint i = first; i < notices->hearings->len; i++) {
         const struct hearing *hearing = &g_array_index(notices->hearings, struct hearing, i);
         for (guint timing = 0; timing < hearing->timings; timing++)
@@ -336,15 +333,15 @@ void notices_run(struct notices *notices, const struct table *table, const struc
     notices->table = table;
     notices->watching.imported = imported;
     hearings_list(notices);
-    progress_begin(&notices->progress, request->output.quiet);
+    struct runner runner = runner_new(request->jobs, request->output.quiet);
     times_choose(notices);
     if (usable_count(notices) > 0)
         calm_run(notices);
     if (usable_count(notices) == 0)
         return;
     times_choose(notices);
-    hearings_run(notices, 0, request);
-    hearings_run(notices, consumers_separate(notices), request);
+    hearings_run(notices, 0, &runner);
+    hearings_run(notices, consumers_separate(notices), &runner);
 }
 
 int notices_status(const struct notices *notices)

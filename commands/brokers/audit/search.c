@@ -85,7 +85,7 @@ static const struct trial *probe_of(struct search *search, const struct setup *s
 
 static void probes_run(struct search *search)
 {
-    search->interrupted = search->interrupted || !trials_run(search->audit->probes, search->audit->runner, "remedies");
+    search->interrupted = search->interrupted || !trials_run(search->audit->probes, search->audit->batches, "remedies");
 }
 
 static double value_in(const struct search *search, const struct trial *probe, const struct goal *goal)
@@ -317,8 +317,8 @@ static struct plan *plan_try(struct search *search)
         g_ptr_array_insert(audit->notes, 0, g_strdup("some remedies help, but crashq cannot apply them to this input"));
         return NULL;
     }
-    runner_expect(audit->runner, table_cases(plan->table));
-    search->interrupted = !trials_run(plan->table->trials, audit->runner, "the plan");
+    batches_expect(audit->batches, table_cases(plan->table));
+    search->interrupted = !trials_run(plan->table->trials, audit->batches, "the plan");
     if (!search->interrupted && table_is_sound(plan->table))
         return plan;
     g_clear_pointer(&audit->plan, plan_free);

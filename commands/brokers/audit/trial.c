@@ -144,9 +144,9 @@ static void case_refuse(void *cases, guint index, const char *problem)
     problem_offer(one, one->trial->setup->scenario->seed, EXIT_VACUOUS, g_strdup(problem));
 }
 
-bool trials_run(const GPtrArray *trials, struct runner *runner, const char *title)
+struct batch trials_batch(const GPtrArray *trials, const char *title)
 {
-    g_autoptr(GPtrArray) cases = g_ptr_array_new();
+    GPtrArray *cases = g_ptr_array_new();
     struct batch batch = {
         .title = title, .context = cases, .tree = case_tree, .read = case_read, .refuse = case_refuse};
     for (guint i = 0; i < trials->len; i++) {
@@ -156,9 +156,15 @@ bool trials_run(const GPtrArray *trials, struct runner *runner, const char *titl
             g_ptr_array_add(cases, &trial->cases[one]);
     }
     batch.cases = cases->len;
-    if (!runner_run(runner, &batch))
-        return false;
-    for (guint i = 0; i < trials->len; i++)
+    return batch;
+}
+
+bool trials_run(const GPtrArray *trials, struct batches *batches, const char *title)
+{
+    struct batch batch = trials_batch(trials, title);
+    bool finished = batches_run(batches, &batch);
+    g_ptr_array_unref(batch.context);
+    for (guint i = 0; finished && i < trials->len; i++)
         ((struct trial *)trials->pdata[i])->finished = true;
-    return true;
+    return finished;
 }

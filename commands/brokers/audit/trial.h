@@ -2,9 +2,9 @@
 #ifndef CRASHQ_AUDIT_TRIAL_H
 #define CRASHQ_AUDIT_TRIAL_H
 
+#include "commands/brokers/audit/batch.h"
 #include "commands/brokers/audit/failures.h"
 #include "commands/brokers/audit/harm.h"
-#include "commands/brokers/audit/runner.h"
 #include "commands/brokers/audit/setup.h"
 #include "commands/cli/door.h"
 
@@ -55,7 +55,9 @@ void trial_free(struct trial *trial);
 /* The scenario of a case. The caller frees it. */
 struct tree_node *audit_case_tree(const struct audit_case *one);
 
+/* The cases of the unfinished trials. The caller frees its context with g_ptr_array_unref(). */
+struct batch trials_batch(const GPtrArray *trials, const char *title);
 /* Runs the unfinished trials with --runs seeds. `title` is for the progress. False: interrupted. */
-bool trials_run(const GPtrArray *trials, struct runner *runner, const char *title);
+bool trials_run(const GPtrArray *trials, struct batches *batches, const char *title);
 
 #endif

@@ -9,8 +9,7 @@
 #include "commands/lab/search/shrink.h"
 #include "commands/lab/search/small_check.h"
 #include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/runner/door.h"
 #include "models/base/host_guard.h"
 #include "models/base/units.h"
 
@@ -31,12 +30,8 @@ struct outcome {
 
 struct search {
     struct hunt *hunt;
-    struct seed_journal *journal;
-    struct progress progress;
-    guint64 wanted;
-    gint64 until_us;
-    gint found; /* a task that ends the search; later ones need not run */
-    struct outcome outcomes[GUIDE_ROUND_SEEDS];
+    struct guide guide; /* when the current round began */
+    bool found;         /* a seed has ended the search */
 };
 
 /* ---- one seed ---- */
@@ -103,11 +98,12 @@ static void outcome_add_check(struct outcome *outcome, const struct swarm *swarm
     scenario_free(scenario);
 }
 
-static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
+static struct outcome outcome_of_seed(const struct search *search, guint64 seed)
 {
+    const struct hunt *hunt = search->hunt;
     if (hunt->swarm == NULL)
         return outcome_of_run(hunt->shape, seed, FALSE);
-    struct recipe recipe = guide_recipe(&hunt->guide, seed);
+    struct recipe recipe = guide_recipe(&search->guide, seed);
     struct scenario *scenario = swarm_draw(hunt->swarm, &recipe);
     if (scenario == NULL)
         return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
@@ -122,6 +118,18 @@ static struct outcome outcome_of_seed(const struct hunt *hunt, guint64 seed)
     return outcome;
 }
 
+static void *outcome_perform(void *search, const struct task *task)
+{
+    struct outcome outcome = outcome_of_seed(search, task->seed);
+    return outcome.cause != NULL ? g_memdup2(&outcome, sizeof outcome) : NULL;
+}
+
+static void outcome_free(void *outcome)
+{
+    outcome_clear(outcome);
+    g_free(outcome);
+}
+
 /* After an endless step, each further seed could take seconds. */
 static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *outcome)
 {
@@ -131,8 +139,9 @@ static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *o
 /* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has the first word of each source of marks,
  * the fingerprint, and their further words, with commas between them.
  * After a check, EVENTS has a comma and its states. */
-static char *outcome_record(const struct outcome *outcome)
+static char *outcome_write(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct task *task, const void *finished)
 {
+    const struct outcome *outcome = finished;
     GString *record = g_string_new(NULL);
     const struct mark_set *marks = &outcome->marks;
     g_string_printf(record, "%" PRIx64 ",%" PRIx64 ",%" PRIx64, marks->of_steps.words[0], marks->of_rules.words[0],
@@ -175,54 +184,33 @@ static struct hunt_checks checks_read(const char *events, const char *flags)
                                 .skipped = strchr(flags, 's') != NULL};
 }
 
-static struct outcome outcome_journaled(const struct search *search, guint64 seed)
+static void *outcome_read(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct task *task, const char *text)
 {
-    g_autofree char *earlier = seed_journal_find(search->journal, seed, 0);
-    g_auto(GStrv) words = g_strsplit(earlier != NULL ? earlier : "", " ", 6);
-    if (g_strv_length(words) == 6)
-        return (struct outcome){.marks = marks_read(words[0]),
-                                .fingerprint = number_at(words[0], 2, 16),
-                                .events = g_ascii_strtoull(words[1], NULL, 10),
-                                .struck = g_strdup(words[2]),
-                                .counts = strchr(words[3], 'c') != NULL,
-                                .tests = strchr(words[3], 't') != NULL,
-                                .named = strchr(words[3], 'n') != NULL,
-                                .checks = checks_read(words[1], words[3]),
-                                .risk = g_strdup(words[4]),
-                                .cause = g_strdup(words[5])};
-    struct outcome outcome = outcome_of_seed(search->hunt, seed);
-    g_autofree char *record = outcome.cause != NULL ? outcome_record(&outcome) : NULL;
-    if (record != NULL)
-        seed_journal_add(search->journal, seed, 0, record);
-    return outcome;
+    g_auto(GStrv) words = g_strsplit(text, " ", 6);
+    if (g_strv_length(words) != 6)
+        return NULL;
+    struct outcome outcome = {.marks = marks_read(words[0]),
+                              .fingerprint = number_at(words[0], 2, 16),
+                              .events = g_ascii_strtoull(words[1], NULL, 10),
+                              .struck = g_strdup(words[2]),
+                              .counts = strchr(words[3], 'c') != NULL,
+                              .tests = strchr(words[3], 't') != NULL,
+                              .named = strchr(words[3], 'n') != NULL,
+                              .checks = checks_read(words[1], words[3]),
+                              .risk = g_strdup(words[4]),
+                              .cause = g_strdup(words[5])};
+    return g_memdup2(&outcome, sizeof outcome);
 }
 
 /* ---- rounds ---- */
 
-/* The first seed of a round always runs, so no hunt is empty. */
-static void search_task(void *context, guint64 task)
+static char *search_progress(void *search, G_GNUC_UNUSED guint64 done, guint64 whole)
 {
-    struct search *search = context;
-    if (task > 0 && (g_get_monotonic_time() >= search->until_us || (gint)task > g_atomic_int_get(&search->found)))
-        return;
-    search->outcomes[task] = outcome_journaled(search, search->hunt->from + search->hunt->runs + task);
-    if (outcome_ends_search(search->hunt, &search->outcomes[task]))
-        g_atomic_int_set(&search->found, (gint)task);
-}
-
-static void search_watch(void *context, guint64 done, gboolean interrupted)
-{
-    struct search *search = context;
-    const struct hunt *hunt = search->hunt;
-    guint64 whole = search->wanted == G_MAXUINT64 ? 0 : search->wanted;
-    g_autofree char *of = whole > 0 ? g_strdup_printf(" of %" G_GUINT64_FORMAT, whole) : g_strdup("");
-    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT "%s seeds, %" G_GUINT64_FORMAT " failed, causes: %u",
-                                            hunt->runs + done, of, hunt_failures(hunt), hunt->groups->len);
-    progress_show(&search->progress, hunt->runs + done, whole, text);
-    if (interrupted && !search->progress.quiet) {
-        progress_end(&search->progress);
-        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
-    }
+    const struct hunt *hunt = ((const struct search *)search)->hunt;
+    g_autofree char *of =
+        whole != RUNNER_ENDLESS ? g_strdup_printf(" of %" G_GUINT64_FORMAT, hunt->request->seeds.runs) : g_strdup("");
+    return g_strdup_printf("%" G_GUINT64_FORMAT "%s seeds, %" G_GUINT64_FORMAT " failed, causes: %u", hunt->runs, of,
+                           hunt_failures(hunt), hunt->groups->len);
 }
 
 static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
@@ -255,23 +243,29 @@ static void untested_find(struct hunt *hunt)
     run_result_free(result);
 }
 
-/* False: the search is over. */
-static gboolean search_round(struct search *search)
+static bool outcome_accept(void *context, G_GNUC_UNUSED const struct task *task, void *outcome)
 {
-    struct hunt *hunt = search->hunt;
-    guint64 tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, search->wanted - hunt->runs);
-    parallel_run(&(struct parallel){
-        .tasks = tasks, .jobs = hunt->request->jobs, .run = search_task, .context = search, .watch = search_watch});
-    gboolean goes_on = TRUE;
-    for (guint64 task = 0; task < tasks; task++) {
-        struct outcome *outcome = &search->outcomes[task];
-        goes_on = goes_on && outcome->cause != NULL;
-        if (goes_on)
-            outcome_count(hunt, outcome);
-        goes_on = goes_on && !outcome_ends_search(hunt, outcome);
-        outcome_clear(outcome);
-    }
-    return goes_on && !cli_interrupted() && g_get_monotonic_time() < search->until_us;
+    struct search *search = context;
+    outcome_count(search->hunt, outcome);
+    search->found = outcome_ends_search(search->hunt, outcome);
+    outcome_free(outcome);
+    return !search->found;
+}
+
+/* The seeds up to the end of the guide's round, or up to `wanted` in all. */
+static struct work round_begin(struct search *search, guint64 wanted)
+{
+    const struct hunt *hunt = search->hunt;
+    search->guide = hunt->guide;
+    return (struct work){.context = search,
+                         .tasks = MIN(GUIDE_ROUND_SEEDS - hunt->runs % GUIDE_ROUND_SEEDS, wanted - hunt->runs),
+                         .seed = hunt->from + hunt->runs,
+                         .perform = outcome_perform,
+                         .write = outcome_write,
+                         .read = outcome_read,
+                         .accept = outcome_accept,
+                         .progress = search_progress,
+                         .free = outcome_free};
 }
 
 /* ---- shards ---- */
@@ -288,72 +282,71 @@ static struct study hunt_study(const struct hunt *hunt)
                           .parts = 1};
 }
 
-static char *shard_simulate(void *hunt, guint64 seed, G_GNUC_UNUSED guint part)
-{
-    struct outcome outcome = outcome_of_seed(hunt, seed);
-    char *record = outcome_record(&outcome);
-    outcome_clear(&outcome);
-    return record;
-}
-
 int hunt_shard(struct hunt *hunt)
 {
     struct study study = hunt_study(hunt);
-    return study_run_shard(&study, hunt->directory, shard_simulate, hunt);
+    struct search search = {.hunt = hunt};
+    return runner_shard(&study, hunt->directory, hunt->request->jobs, round_begin(&search, study.seeds));
 }
 
 /* ---- the search ---- */
 
 /* After a kill, --resume must not find the state of an earlier hunt. But a refused merge leaves that hunt whole. */
-static int search_begin(const struct search *search)
+static int search_begin(const struct hunt *hunt, struct runner *runner)
 {
-    const struct hunt *hunt = search->hunt;
+    const struct request *request = hunt->request;
     struct study study = hunt_study(hunt);
-    int status =
-        hunt->request->shards.merged != NULL ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
+    int status = runner_open(runner, hunt->directory, identity, &request->output);
+    if (status == EXIT_HELD && !request->shards.slurm)
+        status = runner_gather(runner, &study, hunt->directory);
     if (status != EXIT_HELD)
         return status;
-    if (!hunt->request->output.resume)
+    if (!request->output.resume)
         hunt_forget(hunt);
     if (!hunt_write(hunt))
         return EXIT_IO;
-    return hunt->request->shards.slurm ? gather_runs(&study, hunt->directory, search->journal) : EXIT_HELD;
+    return request->shards.slurm ? runner_gather(runner, &study, hunt->directory) : EXIT_HELD;
+}
+
+/* The first seed always runs, so no hunt is empty. False: an error was printed. */
+static bool rounds_run(struct hunt *hunt, guint64 wanted, struct runner *runner)
+{
+    struct search search = {.hunt = hunt};
+    gint64 written_us = g_get_monotonic_time();
+    runner->expected = wanted == RUNNER_ENDLESS ? wanted : MAX(wanted, hunt->runs) - hunt->runs;
+    while (hunt->runs < wanted) {
+        struct work round = round_begin(&search, wanted);
+        round.certain = runner->done == 0;
+        if (runner_run(runner, &round) < round.tasks || search.found)
+            break;
+        if (!hunt->request->shards.slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
+            if (!hunt_write(hunt))
+                return false;
+            written_us = g_get_monotonic_time();
+        }
+    }
+    return true;
 }
 
 int hunt_search(struct hunt *hunt)
 {
     const struct request *request = hunt->request;
-    int status = EXIT_IO;
-    gint64 written_us = g_get_monotonic_time();
-    g_autofree char *identity = g_strdup_printf("hunt %s %" G_GUINT64_FORMAT, hunt->digest, hunt->from);
-    struct search search = {.hunt = hunt,
-                            .journal = seed_journal_open(hunt->directory, identity, &request->output, &status),
-                            .wanted =
-                                hunt->for_ns > 0 && !request->seeds.runs_given ? G_MAXUINT64 : request->seeds.runs,
-                            .until_us = hunt->for_ns > 0 ? written_us + hunt->for_ns / NS_PER_US : G_MAXINT64,
-                            .found = G_MAXINT};
-    if (search.journal == NULL)
-        return status;
+    guint64 wanted = hunt->for_ns > 0 && !request->seeds.runs_given ? RUNNER_ENDLESS : request->seeds.runs;
+    struct runner runner = runner_new(request->jobs, request->output.quiet);
+    runner.deadline_us = hunt->for_ns > 0 ? g_get_monotonic_time() + hunt->for_ns / NS_PER_US : 0;
     hunt->unfinished = true;
-    status = search_begin(&search);
+    int status = search_begin(hunt, &runner);
     if (status != EXIT_HELD) {
-        seed_journal_close(search.journal, FALSE);
+        runner_close(&runner, false);
         return status;
     }
-    gboolean good = TRUE;
-    progress_begin(&search.progress, request->output.quiet);
-    while (good && hunt->runs < search.wanted && search_round(&search))
-        if (!request->shards.slurm && g_get_monotonic_time() - written_us >= WRITE_EVERY_US) {
-            good = hunt_write(hunt);
-            written_us = g_get_monotonic_time();
-        }
-    progress_end(&search.progress);
+    bool good = rounds_run(hunt, wanted, &runner);
+    progress_end(&runner.progress);
     untested_find(hunt);
-    gboolean shards_stay = request->shards.slurm && hunt->runs < search.wanted; /* they begin after the stored state */
-    hunt->unfinished = shards_stay || (cli_interrupted() && hunt->runs < search.wanted);
+    bool shards_stay = request->shards.slurm && hunt->runs < wanted; /* they begin after the stored state */
+    hunt->unfinished = shards_stay || (cli_interrupted() && hunt->runs < wanted);
     good = good && (shards_stay || hunt_write(hunt));
-    seed_journal_close(search.journal, good && !cli_interrupted());
-    if (good && request->shards.slurm && !shards_stay)
-        slurm_forget(hunt->directory);
+    runner_close(&runner, good && !shards_stay && !cli_interrupted());
     return good ? EXIT_HELD : EXIT_IO;
 }

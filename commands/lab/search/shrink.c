@@ -391,11 +391,11 @@ static struct shrunk *shrunk_new(struct shrinking *shrinking)
 struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet)
 {
     struct shrinking shrinking = {
-        .file = scenario->file, .seed = seed, .profile = scenario->profile, .jobs = jobs, .runs = 1};
+        .file = scenario->file, .seed = seed, .profile = scenario->profile, .runs = 1};
     struct world_shape *shape = failure_shape(scenario);
     struct shrunk *shrunk = NULL;
     int64_t cut_ns;
-    progress_begin(&shrinking.progress, quiet);
+    shrinking.runner = runner_new(jobs, quiet);
     struct run_result *result = run_one(shape, seed, TRUE, &cut_ns);
     if (result != NULL && failure_find(shape, result, findings, &shrinking.failure)) {
         shrinking.tree = tree_of_failure(scenario, &shrinking.failure);
@@ -408,7 +408,7 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
         shrunk = shrunk_new(&shrinking);
         g_free(shrinking.explained);
     }
-    progress_end(&shrinking.progress);
+    progress_end(&shrinking.runner.progress);
     run_result_free(result);
     shape_free(shape);
     return shrunk;
@@ -461,10 +461,10 @@ static void drawn_reduce(struct shrinking *shrinking)
 
 struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_node *fixed, guint jobs, gboolean quiet)
 {
-    struct shrinking shrinking = {.file = scenario->file, .seed = scenario->seed, .jobs = jobs, .fixed = fixed};
+    struct shrinking shrinking = {.file = scenario->file, .seed = scenario->seed, .fixed = fixed};
     struct world_shape *shape = failure_shape(scenario);
     struct shrunk *shrunk = NULL;
-    progress_begin(&shrinking.progress, quiet);
+    shrinking.runner = runner_new(jobs, quiet);
     struct run_result *result = run_one_bounded(shape, scenario->seed, swarm_events_max(scenario));
     if (failure_find(shape, result, FALSE, &shrinking.failure)) {
         shrinking.tree = tree_of_drawn(scenario, &shrinking.failure);
@@ -478,7 +478,7 @@ struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_n
     }
     if (shrinking.endless)
         g_clear_pointer(&shrunk, shrunk_free);
-    progress_end(&shrinking.progress);
+    progress_end(&shrinking.runner.progress);
     run_result_free(result);
     shape_free(shape);
     return shrunk;
@@ -505,7 +505,7 @@ static void checked_reduce(struct shrinking *shrinking)
 struct tree_node *shrink_checked(const struct scenario *scenario, const struct tree_node *fixed, guint jobs,
                                  gboolean quiet)
 {
-    struct shrinking shrinking = {.file = scenario->file, .jobs = jobs, .fixed = fixed};
+    struct shrinking shrinking = {.file = scenario->file, .fixed = fixed};
     struct small_check *check = small_check_run(scenario, SMALL_CHECK_STATES_MAX);
     if (check != NULL && check->cause != NULL) {
         shrinking.check_cause = check->cause;
@@ -517,9 +517,9 @@ struct tree_node *shrink_checked(const struct scenario *scenario, const struct t
             if (!g_str_equal(key, "name") && !g_str_equal(key, "description"))
                 tree_put(shrinking.tree, key, tree_copy(scenario->source->items->pdata[i + 1]));
         }
-        progress_begin(&shrinking.progress, quiet);
+        shrinking.runner = runner_new(jobs, quiet);
         checked_reduce(&shrinking);
-        progress_end(&shrinking.progress);
+        progress_end(&shrinking.runner.progress);
     }
     g_free(shrinking.explained);
     small_check_free(check);

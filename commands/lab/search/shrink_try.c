@@ -16,15 +16,19 @@ enum {
     LONGER = 2,      /* times the events of the shortest scenario: a candidate with more is not shorter */
 };
 
+struct attempt {
+    bool ran, repeats;
+    int64_t broke_ns;
+    guint64 events;
+};
+
 struct batch {
     struct shrinking *shrinking;
     GPtrArray *shapes; /* struct world_shape; NULL: not a valid scenario */
     guint64 seeds[SEEDS_MAX];
     guint seed_count;
-    GMutex mutex;  /* protects the following members */
-    guint64 found; /* the first task that failed for the same cause */
-    int64_t broke_ns;
-    guint64 events, runs;
+    guint64 events_max;
+    struct attempt last; /* the first one that failed for the same cause, if there is one */
 };
 
 struct scenario *tree_load(const char *file, const struct tree_node *tree)
@@ -64,39 +68,38 @@ static gboolean check_repeats(const struct shrinking *shrinking, const struct sc
     return repeats;
 }
 
-static void batch_run(void *context, guint64 task)
+static void *attempt_perform(void *context, const struct task *task)
 {
-    struct batch *batch = context;
-    const struct world_shape *shape = batch->shapes->pdata[task / batch->seed_count];
-    g_mutex_lock(&batch->mutex);
-    gboolean wanted = shape != NULL && task < batch->found;
-    batch->runs += wanted ? 1 : 0;
-    g_mutex_unlock(&batch->mutex);
-    int64_t at_ns = 0;
-    guint64 seed = batch->seeds[task % batch->seed_count], events_max = LONGER * batch->shrinking->events + EVENTS;
-    gboolean checks = batch->shrinking->check_cause != NULL;
-    struct run_result *result = wanted && !checks ? run_one_short(shape, seed, events_max) : NULL;
-    gboolean repeats = checks ? wanted && check_repeats(batch->shrinking, shape->scenario)
-                              : result != NULL && cause_repeats(batch->shrinking, shape, result, &at_ns);
-    g_mutex_lock(&batch->mutex);
-    if (repeats && task < batch->found) {
-        batch->found = task;
-        batch->broke_ns = at_ns;
-        batch->events = result != NULL ? result->totals.events : 0;
+    const struct batch *batch = context;
+    const struct world_shape *shape = batch->shapes->pdata[task->number / batch->seed_count];
+    struct attempt *attempt = g_new0(struct attempt, 1);
+    attempt->ran = shape != NULL;
+    if (shape != NULL && batch->shrinking->check_cause != NULL) {
+        attempt->repeats = check_repeats(batch->shrinking, shape->scenario);
+    } else if (shape != NULL) {
+        struct run_result *result = run_one_short(shape, batch->seeds[task->part], batch->events_max);
+        attempt->repeats = result != NULL && cause_repeats(batch->shrinking, shape, result, &attempt->broke_ns);
+        attempt->events = result != NULL ? result->totals.events : 0;
+        run_result_free(result);
     }
-    g_mutex_unlock(&batch->mutex);
-    run_result_free(result);
+    return attempt;
 }
 
-static void batch_watch(void *context, guint64 done, gboolean interrupted)
+static bool attempt_accept(void *context, G_GNUC_UNUSED const struct task *task, void *attempt)
 {
-    struct shrinking *shrinking = ((struct batch *)context)->shrinking;
+    struct batch *batch = context;
+    batch->last = *(struct attempt *)attempt;
+    batch->shrinking->runs += batch->last.ran;
+    g_free(attempt);
+    return !batch->last.repeats;
+}
+
+static char *batch_progress(void *context, G_GNUC_UNUSED guint64 done, G_GNUC_UNUSED guint64 whole)
+{
+    const struct shrinking *shrinking = ((struct batch *)context)->shrinking;
     const struct tree_node *faults = tree_get(shrinking->tree, "faults");
-    g_autofree char *text = g_strdup_printf("shrinking: %" G_GUINT64_FORMAT " runs, %u faults left", shrinking->runs,
-                                            faults != NULL ? faults->items->len : 0);
-    (void)done;
-    (void)interrupted;
-    progress_show(&shrinking->progress, 0, 0, text);
+    return g_strdup_printf("shrinking: %" G_GUINT64_FORMAT " runs, %u faults left", shrinking->runs,
+                           faults != NULL ? faults->items->len : 0);
 }
 
 /* The current seed is the most likely to fail again. As soon as runs are short, the seed 1 is tried first, because it
@@ -158,7 +161,7 @@ static gboolean tree_keeps(const struct tree_node *tree, const struct tree_node 
 
 int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
 {
-    struct batch batch = {.shrinking = shrinking, .found = G_MAXUINT64};
+    struct batch batch = {.shrinking = shrinking, .events_max = LONGER * shrinking->events + EVENTS};
     batch.shapes = g_ptr_array_new_with_free_func(shape_unref);
     batch.seed_count = shrinking->check_cause != NULL ? 1 : seeds_choose(shrinking, batch.seeds);
     for (guint i = 0; i < candidates->len; i++) {
@@ -169,24 +172,26 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
             g_clear_pointer(&scenario, scenario_free);
         g_ptr_array_add(batch.shapes, scenario != NULL ? failure_shape(scenario) : NULL);
     }
-    g_mutex_init(&batch.mutex);
-    parallel_run(&(struct parallel){.tasks = (guint64)candidates->len * batch.seed_count,
-                                    .jobs = shrinking->jobs,
-                                    .run = batch_run,
-                                    .context = &batch,
-                                    .watch = batch_watch});
-    g_mutex_clear(&batch.mutex);
-    shrinking->runs += batch.runs;
+    const struct work work = {.context = &batch,
+                              .tasks = (guint64)candidates->len * batch.seed_count,
+                              .parts = batch.seed_count,
+                              .perform = attempt_perform,
+                              .accept = attempt_accept,
+                              .progress = batch_progress,
+                              .free = g_free,
+                              .cuts = true};
+    shrinking->runner.expected = RUNNER_ENDLESS;
+    guint64 found = runner_run(&shrinking->runner, &work) - 1;
     int index = -1;
-    if (batch.found != G_MAXUINT64 && !cli_interrupted()) {
-        index = (int)(batch.found / batch.seed_count);
+    if (batch.last.repeats && !cli_interrupted()) {
+        index = (int)(found / batch.seed_count);
         const struct world_shape *shape = batch.shapes->pdata[index];
         struct tree_node *tree = candidates->pdata[index];
         candidates->pdata[index] = NULL;
-        shrinking->broke_ns = batch.broke_ns;
-        shrinking->events = batch.events;
+        shrinking->broke_ns = batch.last.broke_ns;
+        shrinking->events = batch.last.events;
         shrinking->endless = FALSE;
-        candidate_take(shrinking, tree, shape->scenario, batch.seeds[batch.found % batch.seed_count]);
+        candidate_take(shrinking, tree, shape->scenario, batch.seeds[found % batch.seed_count]);
     }
     g_ptr_array_unref(batch.shapes);
     g_ptr_array_unref(candidates);

@@ -3,6 +3,7 @@
 #define CRASHQ_SHRINK_TRY_H
 
 #include "commands/lab/search/shrink.h"
+#include "commands/study/runner/door.h"
 
 struct shrinking {
     const char *file;
@@ -18,8 +19,7 @@ struct shrinking {
     struct failure failure;
     const char *check_cause; /* instead of `failure`, if the scenario is that of a check */
     guint64 states_max;      /* ... for each candidate */
-    guint jobs;
-    struct progress progress;
+    struct runner runner;
     guint64 runs;
 };
 

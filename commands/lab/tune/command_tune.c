@@ -67,6 +67,30 @@ static int tune_write(const struct tune *tune, const struct resume *resume, cons
     return written ? EXIT_HELD : EXIT_IO;
 }
 
+/* Only the first round of the race is certain. Each shard performs as many runs as this round has, so the shards also
+ * cover later rounds, until all candidates have all seeds. */
+static struct study tune_study(const struct tune *tune, char **words)
+{
+    const struct request *request = tune->request;
+    guint64 shards = request->shards.merged != NULL ? request->shards.merged->len : request->shards.of;
+    return (struct study){.command = "tune",
+                          .request = request,
+                          .base = tune->scenario,
+                          .seed = tune->seed,
+                          .seeds = MIN(shards * race_first_seeds(tune->race), tune->seeds),
+                          .parts = tune->race->count,
+                          .runs = tune->seeds,
+                          .words = words};
+}
+
+static int tune_finish(struct tune *tune, struct resume *resume, const char *directory)
+{
+    if (tune_search(tune, &resume->runner))
+        return exit_worst(tune->status, tune_write(tune, resume, directory));
+    cli_say(stderr, "crashq: interrupted before a winner was confirmed: there is no result\n");
+    return EXIT_INTERRUPTED;
+}
+
 static int tune_in_directory(struct tune *tune)
 {
     const struct scenario *scenario = tune->scenario;
@@ -78,17 +102,12 @@ static int tune_in_directory(struct tune *tune)
     for (uint32_t i = 0; i < scenario->point_count; i++)
         g_ptr_array_add(points, scenario->points[i]);
     struct resume resume = {.command = aim, .base = scenario};
-    int status;
-    tune->journal = resume_claim(&resume, points, scenario, tune->seed, tune->request, directory, &status);
-    if (tune->journal == NULL)
-        return status;
-    if (tune_search(tune)) {
-        status = exit_worst(tune->status, tune_write(tune, &resume, directory));
-    } else {
-        cli_say(stderr,
-                "crashq: interrupted before a winner was confirmed. To continue, repeat the command with --resume\n");
-        status = EXIT_INTERRUPTED;
-    }
+    g_autofree char *goal = g_strconcat(tune->maximize ? "--maximize=" : "--minimize=", tune->path, NULL);
+    tune_begin(tune);
+    struct work known = tune_work(tune);
+    int status = resume_begin(&resume, points, scenario, tune_study(tune, (char *[]){goal, NULL}), &known, directory);
+    if (status == EXIT_HELD && tune->request->shards.number == 0)
+        status = tune_finish(tune, &resume, directory);
     tune_clear(tune);
     resume_end(&resume, status);
     return status;
@@ -185,6 +204,7 @@ static const struct option_row rows[] = {
     OPTIONS_SEEDS(request.seeds, "give the best candidates N seeds, and the winner N fresh ones (default: 30)"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
+    OPTION_SHARD(request.shards),
     OPTION_RESUME(request.output),
     OPTIONS_OUTPUT(request.output),
 };
@@ -196,4 +216,5 @@ const struct command command_tune = {
     OPTION_TABLE(rows),
     .defaults = &(const OPTIONS){.request.seeds.runs = RUNS_USUAL},
     .run = tune_main,
+    .merge = gather_repeat,
 };

@@ -83,9 +83,14 @@ struct entrant *race_leader(const struct race *race)
     return ranking->len > 0 ? g_array_index(ranking, struct ranked, 0).entrant : NULL;
 }
 
+guint race_first_seeds(const struct race *race)
+{
+    return MAX(race->seeds / 12, 1);
+}
+
 static guint seeds_after(const struct race *race, guint seeds)
 {
-    return seeds == 0 ? MAX(race->seeds / 12, 1) : MIN(2 * seeds, race->seeds);
+    return seeds == 0 ? race_first_seeds(race) : MIN(2 * seeds, race->seeds);
 }
 
 static guint entrants_with(const struct race *race, guint seeds)

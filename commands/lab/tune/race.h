@@ -29,6 +29,8 @@ struct race {
 struct race *race_new(const char *path, double ideal, guint seeds, guint count);
 void race_free(struct race *race);
 
+/* The seeds that each entrant gets in the first round. */
+guint race_first_seeds(const struct race *race);
 /* Raises `wanted` of some entrants. The caller adds their values before the next call. False: the race is over, unless
  * the caller puts another entrant out. */
 gboolean race_plan(struct race *race);

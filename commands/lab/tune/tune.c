@@ -2,67 +2,78 @@
 
 #include <math.h>
 
-#include "commands/study/folder/door.h"
 #include "sim/scenario/setting_names.h"
 
 /* ---- runs ---- */
 
-struct wanted_run {
-    struct experiment *experiment;
-    guint part; /* in the journal: the number of the candidate; after the last one, the unchanged scenario */
-    guint64 seed;
-    struct run_result *result;
-};
-
-struct batch {
-    struct tune *tune;
-    GArray *runs; /* struct wanted_run */
-};
-
-static void batch_task(void *context, guint64 task)
+/* The part is the number of the candidate. After the last one comes the unchanged scenario. */
+static struct experiment *task_experiment(const struct tune *tune, const struct task *task)
 {
-    struct batch *batch = context;
-    struct wanted_run *run = &g_array_index(batch->runs, struct wanted_run, task);
-    struct seed_journal *journal = batch->tune->journal;
-    g_autofree char *earlier = journal != NULL ? seed_journal_find(journal, run->seed, run->part) : NULL;
-    run->result = earlier != NULL ? run_record_read(run->experiment, run->seed, earlier) : NULL;
-    if (run->result != NULL)
-        return;
-    run->result = experiment_run_compact(run->experiment, run->seed);
-    if (journal == NULL)
-        return;
-    g_autofree char *record = run_record_text(run->experiment, run->result);
-    seed_journal_add(journal, run->seed, run->part, record);
+    if (task->part == tune->race->count)
+        return tune->before;
+    return task->seed - tune->seed < tune->seeds ? tune->contenders[task->part].experiment : tune->confirmed;
 }
 
-static void batch_watch(void *context, guint64 done, G_GNUC_UNUSED gboolean interrupted)
+static void task_locate(void *tune, struct task *task)
 {
-    struct tune *tune = ((struct batch *)context)->tune;
+    *task = g_array_index(((struct tune *)tune)->tasks, struct task, task->number);
+}
+
+static void *task_perform(void *tune, const struct task *task)
+{
+    return experiment_run_compact(task_experiment(tune, task), task->seed);
+}
+
+static char *task_write(void *tune, const struct task *task, const void *result)
+{
+    return run_record_text(task_experiment(tune, task), result);
+}
+
+static void *task_read(void *tune, const struct task *task, const char *text)
+{
+    return run_record_read(task_experiment(tune, task), task->seed, text);
+}
+
+static bool task_accept(void *tune, const struct task *task, void *result)
+{
+    g_ptr_array_add(task_experiment(tune, task)->results, result);
+    return true;
+}
+
+static char *tasks_progress(void *context, guint64 done, G_GNUC_UNUSED guint64 whole)
+{
+    const struct tune *tune = context;
     guint out = 0;
     for (guint i = 0; i < tune->race->count; i++)
         out += tune->contenders[i].reason != NULL;
-    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT " runs, %u of %u candidates ruled out",
-                                            tune->runs_used + done, out, tune->race->count);
-    progress_show(&tune->progress, 0, 0, text);
+    return g_strdup_printf("%" G_GUINT64_FORMAT " runs, %u of %u candidates ruled out", done, out, tune->race->count);
 }
 
-static void runs_want(GArray *runs, struct experiment *experiment, guint part, guint64 first, guint seeds)
+struct work tune_work(struct tune *tune)
+{
+    return (struct work){.context = tune,
+                         .perform = task_perform,
+                         .write = task_write,
+                         .read = task_read,
+                         .accept = task_accept,
+                         .progress = tasks_progress,
+                         .free = (GDestroyNotify)run_result_free};
+}
+
+static void runs_want(GArray *tasks, const struct experiment *experiment, guint part, guint64 first, guint seeds)
 {
     for (guint i = experiment->results->len; i < seeds; i++)
-        g_array_append_vals(runs, &(struct wanted_run){.experiment = experiment, .part = part, .seed = first + i}, 1);
+        g_array_append_vals(tasks, &(struct task){.number = tasks->len, .seed = first + i, .part = part}, 1);
 }
 
 /* Adds the results to their experiments. False: interrupted. */
-static gboolean runs_finish(struct tune *tune, GArray *runs)
+static gboolean runs_finish(struct tune *tune, GArray *tasks)
 {
-    struct batch batch = {.tune = tune, .runs = runs};
-    guint64 done = parallel_run(&(struct parallel){
-        .tasks = runs->len, .jobs = tune->request->jobs, .run = batch_task, .context = &batch, .watch = batch_watch});
-    for (guint64 i = 0; i < done; i++) {
-        const struct wanted_run *run = &g_array_index(runs, struct wanted_run, i);
-        g_ptr_array_add(run->experiment->results, run->result);
-    }
-    tune->runs_used += done;
+    struct work work = tune_work(tune);
+    work.tasks = tasks->len;
+    work.locate = task_locate;
+    tune->tasks = tasks;
+    tune->runs_used += runner_run(tune->runner, &work);
     return !cli_interrupted();
 }
 
@@ -135,15 +146,16 @@ static void contender_judge(struct tune *tune, struct contender *contender, stru
 
 static gboolean race_step(struct tune *tune)
 {
-    g_autoptr(GArray) runs = g_array_new(FALSE, FALSE, sizeof(struct wanted_run));
+    g_autoptr(GArray) runs = g_array_new(FALSE, FALSE, sizeof(struct task));
     for (guint i = 0; i < tune->race->count; i++)
         runs_want(runs, tune->contenders[i].experiment, i, tune->seed, tune->contenders[i].entrant->wanted);
     if (!runs_finish(tune, runs))
         return FALSE;
     for (guint i = 0; i < runs->len; i++) {
-        const struct wanted_run *run = &g_array_index(runs, struct wanted_run, i);
+        const struct task *run = &g_array_index(runs, struct task, i);
         struct contender *contender = &tune->contenders[run->part];
-        double value = measures_get(run->result->measures, tune->path).value * (tune->maximize ? -1 : 1);
+        const struct run_result *result = contender->experiment->results->pdata[run->seed - tune->seed];
+        double value = measures_get(result->measures, tune->path).value * (tune->maximize ? -1 : 1);
         g_array_append_val(contender->entrant->values, value);
         if (contender->entrant->values->len == contender->entrant->wanted)
             contender_judge(tune, contender, contender->experiment);
@@ -153,7 +165,7 @@ static gboolean race_step(struct tune *tune)
 
 static gboolean fresh_step(struct tune *tune, struct experiment *experiment, guint part)
 {
-    g_autoptr(GArray) runs = g_array_new(FALSE, FALSE, sizeof(struct wanted_run));
+    g_autoptr(GArray) runs = g_array_new(FALSE, FALSE, sizeof(struct task));
     runs_want(runs, experiment, part, tune->seed + tune->seeds, tune->seeds);
     return runs_finish(tune, runs);
 }
@@ -177,7 +189,7 @@ static gboolean confirm_step(struct tune *tune, guint leader)
     return TRUE;
 }
 
-static void tune_begin(struct tune *tune)
+void tune_begin(struct tune *tune)
 {
     guint count = tune->scenario->point_count;
     double ideal = !tune->maximize ? 0 : tune->unit == MEASURE_SHARE ? -1 : -INFINITY;
@@ -191,10 +203,10 @@ static void tune_begin(struct tune *tune)
     }
 }
 
-gboolean tune_search(struct tune *tune)
+gboolean tune_search(struct tune *tune, struct runner *runner)
 {
-    tune_begin(tune);
-    progress_begin(&tune->progress, tune->request->output.quiet);
+    tune->runner = runner;
+    runner->expected = RUNNER_ENDLESS;
     gboolean going = TRUE;
     while (going && tune->winner == NULL) {
         if (race_plan(tune->race))
@@ -204,7 +216,7 @@ gboolean tune_search(struct tune *tune)
         else
             break;
     }
-    progress_end(&tune->progress);
+    progress_end(&runner->progress);
     for (guint i = 0; tune->winner == NULL && i < tune->race->count; i++)
         tune->status =
             exit_worst(tune->status, tune->contenders[i].standing == STANDING_UNTESTED ? EXIT_VACUOUS : EXIT_VIOLATED);

@@ -31,8 +31,7 @@ struct tune {
     enum measure_unit unit;
     gboolean maximize;
     guint64 seed;
-    guint seeds;                  /* of the search; as many fresh ones follow them */
-    struct seed_journal *journal; /* can be NULL */
+    guint seeds; /* of the search; as many fresh ones follow them */
 
     GPtrArray *experiments; /* of the contenders */
     struct contender *contenders;
@@ -41,11 +40,16 @@ struct tune {
     struct experiment *confirmed, *before; /* the winner and the unchanged scenario, on the fresh seeds */
     guint64 runs_used;
     int status;
-    struct progress progress;
+    struct runner *runner; /* during tune_search() */
+    GArray *tasks;         /* struct task: of its current step; NULL in a shard */
 };
 
-/* The caller sets the members before `experiments`, and zeroes the others. False: interrupted. */
-gboolean tune_search(struct tune *tune);
+/* The caller sets the members before `experiments`, and zeroes the others. */
+void tune_begin(struct tune *tune);
+/* For shards: the runs of each candidate, as the parts of their seeds. */
+struct work tune_work(struct tune *tune);
+/* False: interrupted. */
+gboolean tune_search(struct tune *tune, struct runner *runner);
 void tune_clear(struct tune *tune);
 /* The first broken promise or failed expectation, with its seed; NULL: none. Means count only if the experiment is
  * `complete`. Free it with g_free(). */

@@ -9,7 +9,7 @@
 #define UNDER_WAY_NS (2 * NS_PER_S) /* if the scenario ends the run, younger work is still in progress */
 #define FORESEEN_COUNT 3            /* with less work after its last `want`, the program might have had more to come */
 
-struct work {
+struct work_item {
     int64_t wanted_ns;  /* NS_NEVER: it is not wanted */
     int64_t settled_ns; /* it was first published or done; NS_NEVER: never */
     int64_t done_ns;    /* NS_NEVER: never */
@@ -55,7 +55,7 @@ struct work_book {
 struct work_book *work_new(void)
 {
     struct work_book *book = g_new0(struct work_book, 1);
-    book->work = g_array_new(FALSE, FALSE, sizeof(struct work));
+    book->work = g_array_new(FALSE, FALSE, sizeof(struct work_item));
     book->fates = g_array_new(FALSE, FALSE, sizeof(struct fate));
     book->index = g_hash_table_new(NULL, NULL);
     return book;
@@ -70,13 +70,13 @@ void work_free(struct work_book *book)
     g_free(book);
 }
 
-static struct work *work_at(const struct work_book *book, uint64_t number)
+static struct work_item *work_at(const struct work_book *book, uint64_t number)
 {
-    struct work unseen = {
+    struct work_item unseen = {
         .wanted_ns = NS_NEVER, .settled_ns = NS_NEVER, .done_ns = NS_NEVER, .example.route = UINT16_MAX};
     while (book->work->len <= number)
         g_array_append_val(book->work, unseen);
-    return &g_array_index(book->work, struct work, number);
+    return &g_array_index(book->work, struct work_item, number);
 }
 
 static struct fate *fate_find(const struct work_book *book, const struct message *message)
@@ -104,7 +104,7 @@ static struct fate *fate_of(const struct work_book *book, const struct message *
 static void line_add(struct conduct *conduct, const struct guest_input *input, int64_t now_ns)
 {
     struct work_book *book = conduct->follow->book;
-    struct work *work = work_at(book, input->alike);
+    struct work_item *work = work_at(book, input->alike);
     conduct->ledger.lines++;
     work->listed = true;
     if (input->value == SIGN_WANT || input->value == SIGN_REFUSED) {
@@ -224,7 +224,7 @@ static uint64_t fates_apply(struct conduct *conduct, const enum coverage *covera
     uint64_t unknown = 0;
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
-        struct work *work = work_at(book, fate->work);
+        struct work_item *work = work_at(book, fate->work);
         bool acknowledged = fate->acknowledged_ns != NS_NEVER, safe = (fate->flags & FATE_SAFE) != 0;
         bool trusted = acknowledged && coverage[fate->message.route] != COVERS_ALL;
         conduct->ledger.unjudged += trusted && fate->work == 0;
@@ -244,7 +244,7 @@ static uint64_t fates_apply(struct conduct *conduct, const enum coverage *covera
     return unknown;
 }
 
-static bool work_is_open(const struct work *work)
+static bool work_is_open(const struct work_item *work)
 {
     return work->wanted_ns != NS_NEVER && work->done_ns == NS_NEVER && !work->safe && !work->trusted &&
            !work->permitted;
@@ -256,7 +256,7 @@ static bool backlog_shrinks(const struct conduct *conduct)
     const struct work_book *book = conduct->follow->book;
     int64_t lately_ns = conduct->follow->end->time_ns - patience_short_ns(conduct);
     for (guint i = 0; i < book->work->len; i++) {
-        const struct work *work = work_at(book, i);
+        const struct work_item *work = work_at(book, i);
         if (work->settled_ns != NS_NEVER && work->settled_ns > lately_ns &&
             work->settled_ns - UNDER_WAY_NS >= work->wanted_ns)
             return true;
@@ -308,7 +308,7 @@ static void acknowledged_judge(struct conduct *conduct, const enum coverage *cov
     int64_t overtaken_ns = overtaken_before_ns(conduct);
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
-        struct work *work = work_at(book, fate->work);
+        struct work_item *work = work_at(book, fate->work);
         if (fate->acknowledged_ns == NS_NEVER || work->done_ns != NS_NEVER || work->refused || work->passed_on ||
             work->reported || queue_may_lose(conduct->shape->scenario, fate->message.route))
             continue;
@@ -341,7 +341,7 @@ void work_judge(struct conduct *conduct)
     bool catches_up = backlog_shrinks(conduct);
     uint64_t foreseen = 0;
     for (guint i = 0; i < book->work->len; i++) {
-        const struct work *work = work_at(book, i);
+        const struct work_item *work = work_at(book, i);
         open_count += work_is_open(work);
         foreseen += work->wanted_ns != NS_NEVER && work->settled_ns > book->last_want_ns;
     }
@@ -352,7 +352,7 @@ void work_judge(struct conduct *conduct)
     /* Messages without a known id can account for as much work as there are of them. */
     uint64_t accounted = matched ? 0 : unknown;
     for (guint i = 0; i < book->work->len; i++) {
-        const struct work *work = work_at(book, i);
+        const struct work_item *work = work_at(book, i);
         if (!work_is_open(work) || work->reported)
             continue;
         struct instance open = {.time_ns = work->wanted_ns, .message = work->example, .work = i};
@@ -384,7 +384,7 @@ bool work_is_settled(const struct conduct *conduct, const struct message *messag
 {
     const struct work_book *book = conduct->follow->book;
     const struct fate *fate = fate_find(book, message);
-    const struct work *work = work_at(book, fate != NULL ? fate->work : 0);
+    const struct work_item *work = work_at(book, fate != NULL ? fate->work : 0);
     return work->done_ns != NS_NEVER || work->refused || work->passed_on;
 }
 

@@ -7,7 +7,7 @@
 #include "commands/programs/test/test_result.h"
 #include "commands/programs/trial/door.h"
 #include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/runner/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 
@@ -19,16 +19,12 @@ struct campaign {
     struct traits traits;
     GArray *standard; /* struct plan */
     struct study study;
-    struct seed_journal *journal;
-    struct progress progress;
-    gint64 deadline_us; /* 0: none */
-    gint damaged;       /* a stored record is unreadable; atomic */
-    GMutex mutex;       /* protects the following members */
+    struct runner runner;
+    GPtrArray *records; /* by number */
+    guint64 failed;
+    bool damaged;       /* a stored record is unreadable */
+    GMutex mutex;       /* protects the next member */
     GHashTable *firsts; /* outcome and key -> 1 + the first run with them so far */
-    GPtrArray *records; /* by number; NULL: it is not finished */
-    guint64 next, finished, failed;
-    gint64 spent_us; /* in so many runs: */
-    guint64 timed;
 };
 
 /* ---- one record ---- */
@@ -51,15 +47,14 @@ static bool record_is_first(void *context, struct json_object *record)
     return is_first;
 }
 
-static char *record_make(void *context, guint64 seed, guint part)
+static void *record_make(void *context, const struct task *task)
 {
-    (void)part;
     struct campaign *campaign = context;
-    struct numbered run = {campaign, seed - campaign->study.seed};
-    if (g_atomic_int_get(&campaign->rig->status) != EXIT_HELD)
+    struct numbered run = {campaign, task->number};
+    if (campaign->rig == NULL || g_atomic_int_get(&campaign->rig->status) != EXIT_HELD)
         return NULL;
     struct plan plan = run.number < campaign->standard->len ? g_array_index(campaign->standard, struct plan, run.number)
-                                                            : plan_draw(campaign->rig, &campaign->traits, seed);
+                                                            : plan_draw(campaign->rig, &campaign->traits, task->seed);
     g_autoptr(json_object) record = attempt_perform(campaign->rig, &campaign->traits, plan, record_is_first, &run);
     if (record != NULL && run.number == 0)
         json_object_object_add(record, "program",
@@ -67,104 +62,81 @@ static char *record_make(void *context, guint64 seed, guint part)
     return record != NULL ? g_strdup(json_object_to_json_string_ext(record, JSON_C_TO_STRING_PLAIN)) : NULL;
 }
 
+static char *record_write(G_GNUC_UNUSED void *campaign, G_GNUC_UNUSED const struct task *task, const void *text)
+{
+    return g_strdup(text);
+}
+
+static void *record_read(G_GNUC_UNUSED void *campaign, G_GNUC_UNUSED const struct task *task, const char *text)
+{
+    return g_strdup(text);
+}
+
+/* A new record takes the way through its text, too, so that a result does not depend on its origin. */
+static bool record_accept(void *context, const struct task *task, void *text)
+{
+    struct campaign *campaign = context;
+    struct json_object *record = record_parse(text);
+    g_free(text);
+    campaign->damaged = record == NULL;
+    if (campaign->damaged)
+        return false;
+    if (field(record, "key") != NULL)
+        record_is_first(&(struct numbered){campaign, task->number}, record);
+    g_ptr_array_add(campaign->records, record);
+    campaign->failed += field_is(record, "outcome", trial_outcomes[TRIAL_FAILED]);
+    return true;
+}
+
 /* ---- all records ---- */
 
-/* The standard failures always run. A run of the search begins only if one of the usual length would end in time. */
-static bool number_take(struct campaign *campaign, guint64 *ret_number)
+static char *records_progress(void *context, guint64 done, G_GNUC_UNUSED guint64 whole)
 {
-    g_mutex_lock(&campaign->mutex);
-    gint64 usual_us = 2 * campaign->spent_us / (gint64)MAX(campaign->timed, 1);
-    bool late = campaign->deadline_us != 0 && campaign->next >= campaign->standard->len &&
-                g_get_monotonic_time() + usual_us >= campaign->deadline_us &&
-                !(campaign->request->output.resume &&
-                  seed_journal_has(campaign->journal, campaign->study.seed + campaign->next, 0));
-    bool more = !late && !cli_interrupted() && campaign->next < campaign->study.seeds;
-    *ret_number = campaign->next;
-    campaign->next += more;
-    g_mutex_unlock(&campaign->mutex);
-    return more;
+    const struct campaign *campaign = context;
+    if (done < campaign->standard->len)
+        return g_strdup_printf("%" G_GUINT64_FORMAT " of %u standard failures, %" G_GUINT64_FORMAT " failed", done,
+                               campaign->standard->len, campaign->failed);
+    return g_strdup_printf("searching: %" G_GUINT64_FORMAT " runs, %" G_GUINT64_FORMAT " failed", done,
+                           campaign->failed);
 }
 
-static void record_keep(struct campaign *campaign, guint64 number, struct json_object *record, gint64 spent_us)
+/* The standard failures always run. */
+static struct work campaign_work(struct campaign *campaign)
 {
-    if (field(record, "key") != NULL)
-        record_is_first(&(struct numbered){campaign, number}, record);
-    g_mutex_lock(&campaign->mutex);
-    if (number >= campaign->records->len)
-        g_ptr_array_set_size(campaign->records, (gint)number + 1);
-    campaign->records->pdata[number] = record;
-    campaign->finished++;
-    campaign->failed += field_is(record, "outcome", trial_outcomes[TRIAL_FAILED]);
-    campaign->spent_us += spent_us;
-    campaign->timed += spent_us > 0;
-    g_mutex_unlock(&campaign->mutex);
+    return (struct work){.context = campaign,
+                         .tasks = campaign->study.seeds,
+                         .seed = campaign->study.seed,
+                         .perform = record_make,
+                         .write = record_write,
+                         .read = record_read,
+                         .accept = record_accept,
+                         .progress = records_progress,
+                         .free = g_free,
+                         .certain = campaign->standard->len,
+                         .punctual = true,
+                         .cuts = true};
 }
 
-static void records_make(void *context, guint64 task)
-{
-    (void)task;
-    struct campaign *campaign = context;
-    for (guint64 number; number_take(campaign, &number);) {
-        guint64 seed = campaign->study.seed + number;
-        gint64 began_us = g_get_monotonic_time();
-        g_autofree char *text = seed_journal_find(campaign->journal, seed, 0);
-        bool is_new = text == NULL && campaign->rig != NULL;
-        if (is_new && (text = record_make(campaign, seed, 0)) != NULL)
-            seed_journal_add(campaign->journal, seed, 0, text);
-        struct json_object *record = text != NULL ? record_parse(text) : NULL;
-        if (record == NULL) {
-            if (text != NULL)
-                g_atomic_int_set(&campaign->damaged, true);
-            return;
-        }
-        record_keep(campaign, number, record, is_new ? g_get_monotonic_time() - began_us : 0);
-    }
-}
-
-static void records_watch(void *context, guint64 done, gboolean interrupted)
-{
-    (void)done;
-    struct campaign *campaign = context;
-    g_mutex_lock(&campaign->mutex);
-    guint64 finished = campaign->finished, failed = campaign->failed, standard = campaign->standard->len;
-    g_mutex_unlock(&campaign->mutex);
-    g_autofree char *text =
-        finished < standard
-            ? g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " standard failures, %" G_GUINT64_FORMAT
-                              " failed",
-                              finished, standard, failed)
-            : g_strdup_printf("searching: %" G_GUINT64_FORMAT " runs, %" G_GUINT64_FORMAT " failed", finished, failed);
-    progress_show(&campaign->progress, finished, campaign->deadline_us != 0 ? 0 : campaign->study.seeds, text);
-    if (interrupted && !campaign->progress.quiet) {
-        progress_end(&campaign->progress);
-        cli_say(stderr, "crashq: interrupted. To continue, repeat the command with --resume\n");
-    }
-}
-
-static int campaign_finish(struct campaign *campaign, const char *directory, guint jobs)
+static int campaign_finish(struct campaign *campaign, const char *directory)
 {
     const struct request *request = campaign->request;
-    int status;
-    if (!result_directory_usable(directory))
-        return EXIT_IO;
-    if ((campaign->journal = seed_journal_open(directory, campaign->study.identity, &request->output, &status)) == NULL)
-        return status;
-    status = gather_runs(&campaign->study, directory, campaign->journal);
+    struct runner *runner = &campaign->runner;
+    int status = runner_open(runner, directory, campaign->study.identity, &request->output);
     if (status == EXIT_HELD)
-        parallel_run(&(struct parallel){
-            .tasks = jobs, .jobs = jobs, .run = records_make, .context = campaign, .watch = records_watch});
-    progress_end(&campaign->progress);
+        status = runner_gather(runner, &campaign->study, directory);
+    runner->expected = runner->deadline_us != 0 ? RUNNER_ENDLESS : 0;
+    struct work work = campaign_work(campaign);
+    if (status == EXIT_HELD)
+        runner_run(runner, &work);
+    progress_end(&runner->progress);
     status = exit_worst(status, campaign->rig != NULL ? campaign->rig->status : EXIT_HELD);
     if (campaign->damaged)
         status = exit_worst(status, stored_refuse(directory, "a stored run is unreadable"));
-    bool has_result = status == EXIT_HELD && campaign->records->len > 0 && campaign->records->pdata[0] != NULL;
+    bool has_result = status == EXIT_HELD && campaign->records->len > 0;
     if (has_result)
         status = test_result_present(campaign->records, request, directory,
                                      campaign->rig != NULL ? campaign->rig->command : NULL);
-    bool complete = has_result && status != EXIT_IO && !cli_interrupted();
-    seed_journal_close(campaign->journal, complete);
-    if (complete && request->shards.slurm)
-        slurm_forget(directory);
+    runner_close(runner, has_result && status != EXIT_IO && !cli_interrupted());
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
@@ -177,7 +149,7 @@ static void campaign_init(struct campaign *campaign, struct rig *rig, const stru
                                   .records = g_ptr_array_new_with_free_func((GDestroyNotify)stored_json_free)};
     traits_init(&campaign->traits);
     g_mutex_init(&campaign->mutex);
-    progress_begin(&campaign->progress, request->output.quiet);
+    campaign->runner = runner_new(1, request->output.quiet);
 }
 
 static void campaign_clear(struct campaign *campaign)
@@ -285,8 +257,10 @@ static int campaign_begin(struct campaign *campaign, const char *options)
     study->seeds = campaign->traits.halts ? 1 : MAX(runs, campaign->standard->len);
     study->options = options;
     study->program = program->str;
-    int status = request->shards.number > 0 ? study_run_shard(study, directory, record_make, campaign)
-                                            : campaign_finish(campaign, directory, campaign_jobs(campaign));
+    campaign->runner.jobs = campaign_jobs(campaign);
+    int status = request->shards.number > 0
+                     ? runner_shard(study, directory, campaign->runner.jobs, campaign_work(campaign))
+                     : campaign_finish(campaign, directory);
     tree_free(base.source);
     *study = (struct study){0};
     return exit_worst(status, rig->status);
@@ -296,9 +270,9 @@ int campaign_run(struct rig *rig, int64_t budget_ns)
 {
     struct campaign campaign;
     campaign_init(&campaign, rig, rig->request);
-    campaign.deadline_us = budget_ns > 0 ? g_get_monotonic_time() + budget_ns / NS_PER_US : 0;
+    campaign.runner.deadline_us = budget_ns > 0 ? g_get_monotonic_time() + budget_ns / NS_PER_US : 0;
     g_autofree char *options = options_text(rig);
-    progress_show(&campaign.progress, 0, 0, "learning the program");
+    progress_show(&campaign.runner.progress, 0, 0, "learning the program");
     int status = EXIT_INTERRUPTED;
     if (traits_learn(&campaign.traits, rig)) {
         if (campaign.traits.is_real && !campaign.traits.halts && !rig->request->output.quiet)
@@ -329,7 +303,7 @@ int campaign_merge(const struct request *request)
     campaign.study.seed = first->seed;
     campaign.study.seeds = first->runs;
     g_autofree char *directory = result_directory(request, first->scenario, "test");
-    status = campaign_finish(&campaign, directory, 1);
+    status = campaign_finish(&campaign, directory);
     campaign_clear(&campaign);
     return status;
 }

@@ -7,10 +7,9 @@
 #include "analysis/measures/measures.h"
 #include "commands/cli/door.h"
 #include "commands/study/experiment/guest_judge.h"
-#include "sim/run/simulator.h"
+#include "commands/study/runner/door.h"
 
 struct proof;
-struct seed_journal;
 
 struct breach {      /* the first violation of a property; without one, its first breach */
     int64_t time_ns; /* NS_NEVER: no breach */
@@ -65,8 +64,6 @@ struct experiment {
     struct proof *proof; /* NULL: no cause was sought */
 };
 
-/* The capacity that a run reached, or the CHECK that failed; NULL: neither. Free it with g_free(). */
-char *run_stopped(const struct simulator *sim);
 /* Runs one seed. With `may_cut`, an interrupt stops the run at *ret_cut_ns, and the result is NULL. */
 struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns);
 /* The same, with may_cut. The result is also NULL if the run has not ended after about this many events. */
@@ -86,11 +83,12 @@ struct experiment *experiment_run(const struct scenario *scenario, guint64 seed,
 /* Runs each scenario with the same seeds. After an interrupt, all experiments have the same number of results: the
  * seeds that are finished for every scenario. Free it with g_ptr_array_unref(). */
 GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet);
-/* The same with the --runs, --jobs and --quiet of a command. With --precision, it adds seeds until the intervals of the
- * measures in `expect` are narrow enough in all scenarios, or --runs is reached. It takes finished runs from the
- * journal, and adds the others to it. */
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
-                                     struct seed_journal *journal);
+/* The same with the runner and the --runs of a command. With --precision, it adds seeds until the intervals of the
+ * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
+                                     struct runner *runner);
+/* Runs and writes only the shard that --shard names. Returns the exit status. */
+int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory);
 /* Sets `proof` for experiment_telling_run(), which must be a simulated run without a guest. The result depends only on
  * the scenario and the seeds, unless an interrupt ends the repetitions. */
 void experiment_prove(struct experiment *experiment);
@@ -98,7 +96,6 @@ void experiment_free(struct experiment *experiment);
 
 /* For callers that choose the runs themselves: an experiment without results. */
 struct experiment *experiment_new(const struct scenario *scenario);
-GPtrArray *experiments_new(const GPtrArray *scenarios);
 /* Sets `names`, unless it is set. Any thread may call it. */
 void experiment_name_measures(struct experiment *experiment);
 /* Runs one seed, and returns it with compact measures. Any thread may call it. */

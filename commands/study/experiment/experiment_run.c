@@ -1,6 +1,5 @@
-/* Runs an experiment with a pool of threads. Each run has its own world. The order is seed by seed, and for each seed
- * all scenarios, so that after an interrupt all scenarios have results for the same seeds. Results are stored in the
- * order of seeds. */
+/* Runs an experiment. Each run has its own world. The order is seed by seed, and for each seed all scenarios, so that
+ * after an interrupt all scenarios have results for the same seeds. */
 #include <math.h>
 #include <stdio.h>
 
@@ -9,7 +8,6 @@
 #include "commands/study/experiment/estimate.h"
 #include "commands/study/experiment/proof.h"
 #include "commands/study/experiment/run_record.h"
-#include "commands/study/folder/door.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 
@@ -85,45 +83,13 @@ static void observer_sink_with_guest(void *context, const struct history_event *
     guest_judge.recorded(((struct observer *)context)->result->conduct, event);
 }
 
-/* A run checks for an interrupt after this many events, which take some hundredths of a second. */
-#define SLICE_EVENTS 50000u
-#define SLICE_NS NS_PER_S /* heartbeats do not count as events, so time is limited as well */
-
-/* Runs to the end. An interrupt (if `may_cut`), too many events or the time `last_ns` stop the run, and the result is
- * SIMULATOR_RUNNING. */
-static enum simulator_status run_simulate(struct simulator *sim, gboolean may_cut, guint64 events_max, int64_t last_ns)
-{
-    enum simulator_status status = SIMULATOR_RUNNING;
-    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !(may_cut && cli_interrupted());) {
-        guint64 before = simulator_totals(sim)->events;
-        if (before >= events_max)
-            break;
-        status = simulator_run(sim, MIN(until_ns, last_ns), SLICE_EVENTS);
-        if (simulator_totals(sim)->events - before >= SLICE_EVENTS)
-            continue;
-        if (until_ns >= last_ns)
-            break;
-        until_ns += SLICE_NS;
-    }
-    return status;
-}
-
-char *run_stopped(const struct simulator *sim)
-{
-    const struct host_failure *check = simulator_check(sim);
-    if (check != NULL)
-        return g_strdup_printf("the check '%s' failed (%s:%d)", check->fact, check->file, check->line);
-    return g_strdup(simulator_failure(sim));
-}
-
 /* A run that stopped early has no end event, so this adds one. */
-static void run_end_early(struct run_result *result, struct observer *observer, const struct simulator *sim)
+static void run_end_early(struct run_result *result, struct observer *observer, const struct engine_end *end)
 {
-    struct history_event end = {.time_ns = simulator_now(sim), .kind = HISTORY_PHASE, .value = PHASE_END};
-    observer_sink(observer, &end);
-    result->totals.simulated_ns = simulator_now(sim);
-    result->failure = run_stopped(sim);
-    result->broken = simulator_check(sim) != NULL;
+    observer_sink(observer, &(struct history_event){.time_ns = end->now_ns, .kind = HISTORY_PHASE, .value = PHASE_END});
+    result->totals.simulated_ns = end->now_ns;
+    result->failure = end->limited ? g_strdup("too many events") : end->failure;
+    result->broken = end->broken;
 }
 
 void run_result_free(struct run_result *result)
@@ -145,15 +111,6 @@ static void run_result_unref(gpointer result)
     run_result_free(result);
 }
 
-/* The runs of a thread follow each other, so each one can use the tables of the one before. */
-static struct simulator_tables *thread_tables(void)
-{
-    static GPrivate tables = G_PRIVATE_INIT(g_free);
-    if (g_private_get(&tables) == NULL)
-        g_private_set(&tables, g_new0(struct simulator_tables, 1));
-    return g_private_get(&tables);
-}
-
 /* With `names`, the measures are compact. */
 static struct run_result *run_within(const struct world_shape *shape, guint64 seed, gboolean may_cut,
                                      guint64 events_max, const struct measure_names *names, gint64 *ret_cut_ns)
@@ -169,23 +126,19 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
                                 .unnoticed = unnoticed};
     result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;
     struct simulator_options options = {
-        .seed = seed, .sink = observer_sink, .sink_context = &observer, .tables = thread_tables()};
-    options.busy = result->busy;
+        .seed = seed, .sink = observer_sink, .sink_context = &observer, .busy = result->busy};
     if (shape->guest != 0) {
         CHECK(&guest_judge != NULL);
         result->conduct = guest_judge.begin(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
     }
-    struct simulator *sim = simulator_new(shape, &options);
-    enum simulator_status status = run_simulate(sim, may_cut, events_max, NS_NEVER);
-    result->totals = *simulator_totals(sim);
-    gboolean endless = status == SIMULATOR_RUNNING && !may_cut;
-    if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN || endless)
-        run_end_early(result, &observer, sim);
-    if (endless && result->failure == NULL)
-        result->failure = g_strdup("too many events");
-    if (status == SIMULATOR_RUNNING && may_cut) {
-        *ret_cut_ns = simulator_now(sim);
+    struct engine_end end =
+        engine_of(shape->scenario)->run(shape, &options, (struct engine_limits){events_max, NS_NEVER, may_cut});
+    result->totals = end.totals;
+    if (end.failure != NULL || (end.limited && !may_cut))
+        run_end_early(result, &observer, &end);
+    if (end.limited && may_cut) {
+        *ret_cut_ns = end.now_ns;
         g_clear_pointer(&result, run_result_free);
     } else {
         if (result->conduct != NULL)
@@ -196,7 +149,6 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
             result->measures->program = guest_judge.measures(result->conduct);
         result->wall_us = g_get_monotonic_time() - began_us;
     }
-    simulator_free(sim);
     recorder_free(observer.recorder);
     return result;
 }
@@ -230,22 +182,21 @@ struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, con
         .seed = seed,
         .sink = recorder_sink,
         .sink_context = recorder,
-        .tables = thread_tables(),
         .occurrences = occurrences->len > 0 ? &g_array_index(occurrences, struct occurrence, 0) : &none,
         .occurrence_count = occurrences->len,
         .busy = result->busy};
-    struct simulator *sim = simulator_new(shape, &options);
-    enum simulator_status status = run_simulate(sim, TRUE, events_max, until_ns);
-    result->totals = *simulator_totals(sim);
-    gboolean in_time = status == SIMULATOR_RUNNING && result->totals.events < events_max && !cli_interrupted();
+    struct engine_end ended =
+        engine_of(shape->scenario)->run(shape, &options, (struct engine_limits){events_max, until_ns, true});
+    result->totals = ended.totals;
+    gboolean in_time = ended.limited && result->totals.events < events_max && !cli_interrupted();
     if (in_time) {
         result->totals.simulated_ns = until_ns;
         struct history_event end = {.time_ns = until_ns, .kind = HISTORY_PHASE, .value = PHASE_END};
         recorder_sink(recorder, &end);
     }
-    if (in_time || status == SIMULATOR_DONE)
+    if (in_time || (!ended.limited && ended.failure == NULL))
         result->measures = recorder_measures(recorder, &result->totals);
-    simulator_free(sim);
+    g_free(ended.failure);
     recorder_free(recorder);
     return result;
 }
@@ -278,115 +229,89 @@ struct run_result *experiment_run_compact(struct experiment *experiment, guint64
     return result;
 }
 
-struct pool {
+/* ---- the work for a runner ---- */
+
+struct series {
     const GPtrArray *experiments;
-    struct run_result **results; /* for each seed, one for each experiment; NULL: not finished */
-    guint64 seed, runs;          /* first seed; number of runs of all experiments */
-    gint64 cut_ns;               /* time at which the only run was interrupted */
-    struct seed_journal *journal; /* NULL: none */
-    struct progress progress;
+    guint64 first;  /* seed */
+    bool of_result; /* false: of a shard */
+    /* After an interrupt, several runs are finished, because that takes a short time for each. A single run may take
+     * hours, so it is stopped at `cut_ns`. */
+    bool single;
+    gint64 cut_ns;
 };
 
-/* After an interrupt, several runs are finished, because that takes a short time for each. A single run may take hours,
- * so it is stopped. */
-static gboolean pool_may_cut(const struct pool *pool)
+static struct experiment *task_experiment(const struct series *series, const struct task *task)
 {
-    return pool->runs == 1;
+    return series->experiments->pdata[task->part];
 }
 
-/* Results have the timeline of the first seed, except those of sweeps. */
-static gboolean pool_needs_details(const struct pool *pool, guint64 index)
+/* Results have the timeline of the first seed, except those of sweeps. The journal holds no details. */
+static bool task_needs_details(const struct series *series, const struct task *task)
 {
-    guint scenarios = pool->experiments->len;
-    const struct experiment *experiment = pool->experiments->pdata[index % scenarios];
-    gboolean first = index < scenarios && experiment->results->len == 0;
-    return first && (scenarios == 1 || experiment->scenario->varied_count == 0);
+    return series->of_result && task->seed == series->first &&
+           (series->experiments->len == 1 || task_experiment(series, task)->scenario->varied_count == 0);
 }
 
-/* Takes the runs that an earlier command has finished. The journal holds no details. */
-static void pool_recall(struct pool *pool)
+static void *series_perform(void *context, const struct task *task)
 {
-    guint scenarios = pool->experiments->len;
-    for (guint64 index = 0; index < pool->runs; index++) {
-        guint64 seed = pool->seed + index / scenarios;
-        guint part = (guint)(index % scenarios);
-        g_autofree char *record = seed_journal_find(pool->journal, seed, part);
-        if (record != NULL && !pool_needs_details(pool, index))
-            pool->results[index] = run_record_read(pool->experiments->pdata[part], seed, record);
-    }
-}
-
-static void pool_run_one(void *context, guint64 index)
-{
-    struct pool *pool = context;
-    if (pool->results[index] != NULL)
-        return;
-    guint scenarios = pool->experiments->len, part = (guint)(index % scenarios);
-    struct experiment *experiment = pool->experiments->pdata[part];
-    gboolean compact = !pool_needs_details(pool, index);
-    struct run_result *result =
-        run_within(experiment->shape, pool->seed + index / scenarios, pool_may_cut(pool), G_MAXUINT64,
-                   compact ? g_atomic_pointer_get(&experiment->names) : NULL, &pool->cut_ns);
-    if (result == NULL)
-        return;
-    if (compact)
+    struct series *series = context;
+    struct experiment *experiment = task_experiment(series, task);
+    bool compact = !task_needs_details(series, task);
+    struct run_result *result = run_within(experiment->shape, task->seed, series->single, G_MAXUINT64,
+                                           compact ? g_atomic_pointer_get(&experiment->names) : NULL, &series->cut_ns);
+    if (result != NULL && compact)
         run_compact(experiment, result);
-    if (pool->journal != NULL) {
-        g_autofree char *record = compact ? run_record_text(experiment, result) : g_strdup("");
-        seed_journal_add(pool->journal, result->seed, part, record);
-    }
-    pool->results[index] = result;
+    return result;
 }
 
-static void pool_watch(void *context, guint64 done, gboolean interrupted)
+static char *series_write(void *series, const struct task *task, const void *result)
 {
-    struct pool *pool = context;
-    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, pool->runs);
-    progress_show(&pool->progress, done, pool->runs, text);
-    if (interrupted && !pool_may_cut(pool) && !pool->progress.quiet) {
-        progress_end(&pool->progress);
-        cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
-    }
+    return task_needs_details(series, task) ? g_strdup("") : run_record_text(task_experiment(series, task), result);
 }
 
-static void pool_run(struct pool *pool, guint jobs, gboolean quiet)
+static void *series_read(void *series, const struct task *task, const char *text)
 {
-    progress_begin(&pool->progress, quiet);
-    parallel_run(&(struct parallel){
-        .tasks = pool->runs, .jobs = jobs, .run = pool_run_one, .context = pool, .watch = pool_watch});
-    progress_end(&pool->progress);
+    return task_needs_details(series, task) ? NULL : run_record_read(task_experiment(series, task), task->seed, text);
 }
 
-/* Moves the results of the first seeds that are finished for all experiments to the experiments. Returns the number of
- * these seeds. */
-static guint64 pool_collect_results(struct pool *pool)
+static bool series_accept(void *series, const struct task *task, void *result)
 {
-    guint scenarios = pool->experiments->len;
-    guint64 over = 0;
-    while (over < pool->runs && pool->results[over] != NULL)
-        over++;
-    guint64 seeds = over / scenarios;
-    for (guint64 index = 0; index < pool->runs; index++) {
-        const struct experiment *experiment = pool->experiments->pdata[index % scenarios];
-        if (index < seeds * scenarios)
-            g_ptr_array_add(experiment->results, pool->results[index]);
-        else
-            run_result_free(pool->results[index]);
-    }
-    g_free(pool->results);
-    return seeds;
+    g_ptr_array_add(task_experiment(series, task)->results, result);
+    return true;
 }
 
-static void pool_report_no_result(const struct pool *pool)
+static struct work series_work(struct series *series, guint64 seed, guint64 seeds)
 {
-    if (pool_may_cut(pool))
+    return (struct work){.context = series,
+                         .tasks = seeds * series->experiments->len,
+                         .seed = seed,
+                         .parts = series->experiments->len,
+                         .perform = series_perform,
+                         .write = series_write,
+                         .read = series_read,
+                         .accept = series_accept,
+                         .free = run_result_unref,
+                         .cuts = series->single};
+}
+
+/* Adds seeds up to this number. Returns the number of seeds that are finished for all experiments. */
+static guint64 series_extend(struct series *series, guint64 seeds, guint64 wanted, struct runner *runner)
+{
+    struct work work = series_work(series, series->first + seeds, wanted - seeds);
+    seeds += runner_run(runner, &work) / work.parts;
+    progress_end(&runner->progress);
+    for (guint i = 0; i < work.parts; i++)
+        g_ptr_array_set_size(((struct experiment *)series->experiments->pdata[i])->results, (gint)seeds);
+    if (seeds == 0 && series->single)
         cli_say(stderr,
                 "crashq: interrupted: seed %" G_GUINT64_FORMAT
                 " stopped after %.3f simulated seconds, without a result\n",
-                pool->seed, (double)pool->cut_ns / (double)NS_PER_S);
-    else
+                series->first, (double)series->cut_ns / (double)NS_PER_S);
+    else if (seeds == 0)
         cli_say(stderr, "crashq: interrupted before %s was finished: there is no result\n",
-                pool->experiments->len > 1 ? "one seed of all variants" : "the first run");
+                work.parts > 1 ? "one seed of all variants" : "the first run");
+    return seeds;
 }
 
 /* ---- experiments ---- */
@@ -432,27 +357,19 @@ static void experiment_unref(gpointer experiment)
     experiment_free(experiment);
 }
 
-/* Runs more seeds. Returns the number of seeds that were finished for all experiments. */
-static guint64 experiments_extend(const GPtrArray *experiments, guint64 seed, guint64 runs,
-                                  const struct request *request, struct seed_journal *journal)
-{
-    struct pool pool = {.experiments = experiments, .seed = seed, .runs = runs * experiments->len, .journal = journal};
-    pool.results = g_new0(struct run_result *, pool.runs);
-    if (journal != NULL)
-        pool_recall(&pool);
-    pool_run(&pool, request->jobs, request->output.quiet);
-    guint64 seeds = pool_collect_results(&pool);
-    if (seeds == 0 && ((const struct experiment *)experiments->pdata[0])->results->len == 0)
-        pool_report_no_result(&pool);
-    return seeds;
-}
-
-GPtrArray *experiments_new(const GPtrArray *scenarios)
+static GPtrArray *experiments_new(const GPtrArray *scenarios)
 {
     GPtrArray *experiments = g_ptr_array_new_with_free_func(experiment_unref);
     for (guint i = 0; i < scenarios->len; i++)
         g_ptr_array_add(experiments, experiment_new(scenarios->pdata[i]));
     return experiments;
+}
+
+int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory)
+{
+    g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
+    struct series series = {.experiments = experiments};
+    return runner_shard(study, directory, study->request->jobs, series_work(&series, study->seed, study->seeds));
 }
 
 /* Runs a seed again if it has no timeline. */
@@ -509,8 +426,8 @@ static void experiments_judge(const GPtrArray *experiments, guint64 asked, gint6
 
 GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet)
 {
-    struct request request = {.seeds.runs = runs, .jobs = jobs, .output.quiet = quiet};
-    return experiments_run_precisely(scenarios, seed, &request, NULL);
+    struct runner runner = runner_new(jobs, quiet);
+    return experiments_run_precisely(scenarios, seed, &(struct seed_options){.runs = runs}, &runner);
 }
 
 /* ---- --precision ---- */
@@ -525,22 +442,21 @@ static guint64 seeds_wanted(guint64 seeds, double excess, guint64 most)
     return MIN(MAX((guint64)estimate, seeds + SEEDS_STEP), most);
 }
 
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct request *request,
-                                     struct seed_journal *journal)
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
+                                     struct runner *runner)
 {
     g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
+    struct series series = {
+        .experiments = experiments, .first = seed, .of_result = true, .single = options->runs * scenarios->len == 1};
     gint64 began_us = g_get_monotonic_time();
-    guint64 seeds = 0,
-            wanted = request->seeds.precision > 0 ? MIN(SEEDS_STEP, request->seeds.runs) : request->seeds.runs;
+    guint64 seeds = 0, wanted = options->precision > 0 ? MIN(SEEDS_STEP, options->runs) : options->runs;
     while (seeds < wanted) {
-        guint64 more = experiments_extend(experiments, seed + seeds, wanted - seeds, request, journal);
-        gboolean cut = seeds + more < wanted;
-        seeds += more;
-        if (cut || request->seeds.precision <= 0)
+        seeds = series_extend(&series, seeds, wanted, runner);
+        if (seeds < wanted || options->precision <= 0)
             break;
         struct estimate_widest widest = estimate_widest(experiments);
-        if (widest.share > request->seeds.precision)
-            wanted = seeds_wanted(seeds, widest.share / request->seeds.precision, request->seeds.runs);
+        if (widest.share > options->precision)
+            wanted = seeds_wanted(seeds, widest.share / options->precision, options->runs);
         g_free(widest.path);
     }
     if (seeds == 0)

@@ -5,9 +5,7 @@
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/study/experiment/earlier.h"
-#include "commands/study/experiment/run_record.h"
 #include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -80,61 +78,56 @@ static gboolean stamp_is_covered(const char *directory, const char *identity, gu
            g_ascii_strtoull(stamp + strlen(identity), NULL, 10) <= runs;
 }
 
-/* False: --resume would replace another result, as only --force may; an error was printed. */
-static gboolean resume_is_safe(const char *directory, const char *identity, const struct request *request,
-                               const GPtrArray *scenarios, const struct scenario *swept, guint64 seed)
+/* Returns the exit status: --resume must not replace another result, as only --force may. If `scenarios` is not NULL,
+ * their result can also be that of an earlier release. */
+static int result_check(const struct study *study, const GPtrArray *scenarios, const struct scenario *swept,
+                        const char *directory)
 {
-    if (directory_has(directory, SEED_JOURNAL_FILE) ||
+    const struct request *request = study->request;
+    if (!request->output.resume || directory_has(directory, SEED_JOURNAL_FILE) ||
         (request->shards.slurm && directory_has(directory, RESULT_SLURM_FOLDER)) ||
         !directory_has(directory, "result.json"))
-        return TRUE;
+        return EXIT_HELD;
     if (request->output.out != NULL && !request->output.force &&
-        !stamp_is_covered(directory, identity, request->seeds.runs) &&
-        (scenarios == NULL || !earlier_is_covered(directory, scenarios, swept, seed, request->seeds.runs))) {
+        !stamp_is_covered(directory, study->identity, request->seeds.runs) &&
+        (scenarios == NULL || !earlier_is_covered(directory, scenarios, swept, study->seed, request->seeds.runs))) {
         cli_say(stderr,
                 "crashq: cannot resume: %s holds the result of another scenario, other options or another version. "
                 "Choose another directory, or add --force to replace it\n",
                 directory);
-        return FALSE;
+        return EXIT_USAGE;
     }
     if (!request->output.quiet)
         cli_say(stderr, "crashq: the result in %s is finished, so all seeds run again\n", directory);
-    return TRUE;
+    return EXIT_HELD;
 }
 
-static struct seed_journal *identity_claim(struct resume *resume, const char *identity, const struct request *request,
-                                           const char *directory, const GPtrArray *scenarios,
-                                           const struct scenario *swept, guint64 seed, int *ret_status)
+static void stamp_set(struct resume *resume, const char *identity, guint64 seeds)
 {
-    struct seed_journal *journal = NULL;
-    if (!result_directory_usable(directory))
-        *ret_status = EXIT_IO;
-    else if (request->output.resume && !resume_is_safe(directory, identity, request, scenarios, swept, seed))
-        *ret_status = EXIT_USAGE;
-    else
-        journal = seed_journal_open(directory, identity, &request->output, ret_status);
-    if (journal == NULL)
-        return NULL;
-    resume->journals = g_slist_prepend(resume->journals, journal);
     g_free(resume->stamp);
-    resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, request->seeds.runs);
-    return journal;
+    resume->stamp = g_strdup_printf("%s%" G_GUINT64_FORMAT "\n", identity, seeds);
 }
 
-struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
-                                  guint64 seed, const struct request *request, const char *directory, int *ret_status)
+static int directory_claim(struct resume *resume, const struct study *study, const GPtrArray *scenarios,
+                           const struct scenario *swept, const char *directory)
 {
-    g_autofree char *identity = identity_new(resume, scenarios, swept, seed);
-    return identity_claim(resume, identity, request, directory, NULL, NULL, seed, ret_status);
+    const struct request *request = study->request;
+    if (resume->stamp == NULL)
+        resume->runner = runner_new(request->jobs, request->output.quiet);
+    stamp_set(resume, study->identity, request->seeds.runs);
+    int status = result_directory_usable(directory) ? result_check(study, scenarios, swept, directory) : EXIT_IO;
+    if (status == EXIT_HELD)
+        status = runner_open(&resume->runner, directory, study->identity, &request->output);
+    return status == EXIT_HELD ? runner_gather(&resume->runner, study, directory) : status;
 }
 
-static char *shard_simulate(void *experiments, guint64 seed, guint part)
+int resume_begin(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, struct study study,
+                 const struct work *known, const char *directory)
 {
-    struct experiment *experiment = ((GPtrArray *)experiments)->pdata[part];
-    struct run_result *result = experiment_run_compact(experiment, seed);
-    char *record = run_record_text(experiment, result);
-    run_result_free(result);
-    return record;
+    g_autofree char *identity = identity_new(resume, scenarios, swept, study.seed);
+    study.identity = identity;
+    return study.request->shards.number > 0 ? runner_shard(&study, directory, study.request->jobs, *known)
+                                            : directory_claim(resume, &study, NULL, NULL, directory);
 }
 
 GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
@@ -148,29 +141,16 @@ GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const s
                                 .seed = seed,
                                 .seeds = request->seeds.runs,
                                 .parts = scenarios->len};
-    if (request->shards.number > 0) {
-        g_autoptr(GPtrArray) parts = experiments_new(scenarios);
-        *ret_status = study_run_shard(&study, directory, shard_simulate, parts);
+    bool is_shard = request->shards.number > 0;
+    *ret_status = is_shard ? experiments_shard(scenarios, &study, directory)
+                           : directory_claim(resume, &study, scenarios, swept, directory);
+    if (is_shard || *ret_status != EXIT_HELD)
         return NULL;
-    }
-    struct seed_journal *journal =
-        identity_claim(resume, identity, request, directory, scenarios, swept, seed, ret_status);
-    if (journal != NULL)
-        *ret_status = gather_runs(&study, directory, journal);
-    if (*ret_status != EXIT_HELD)
-        return NULL;
-    if (request->shards.slurm)
-        resume->slurm_directory = g_strdup(directory);
-    GPtrArray *experiments = experiments_run_precisely(scenarios, seed, request, journal);
-    if (cli_interrupted() && !request->output.quiet && (request->seeds.runs > 1 || scenarios->len > 1))
-        cli_say(stderr, "crashq: to continue, repeat the command with --resume\n");
-    if (experiments == NULL) {
+    GPtrArray *experiments = experiments_run_precisely(scenarios, seed, &request->seeds, &resume->runner);
+    if (experiments == NULL)
         *ret_status = EXIT_INTERRUPTED;
-        return NULL;
-    }
-    const struct experiment *first = experiments->pdata[0];
-    g_free(resume->stamp);
-    resume->stamp = g_strdup_printf("%s%u\n", identity, first->results->len);
+    else
+        stamp_set(resume, identity, ((const struct experiment *)experiments->pdata[0])->results->len);
     return experiments;
 }
 
@@ -181,13 +161,7 @@ struct result_file resume_stamp(const struct resume *resume)
 
 void resume_end(struct resume *resume, int status)
 {
-    gboolean complete = status == EXIT_HELD || status == EXIT_VACUOUS || status == EXIT_VIOLATED;
-    for (GSList *at = resume->journals; at != NULL; at = at->next)
-        seed_journal_close(at->data, complete);
-    g_slist_free(resume->journals);
-    if (complete && resume->slurm_directory != NULL)
-        slurm_forget(resume->slurm_directory);
-    g_free(resume->slurm_directory);
+    runner_close(&resume->runner, status == EXIT_HELD || status == EXIT_VACUOUS || status == EXIT_VIOLATED);
     g_free(resume->stamp);
     *resume = (struct resume){0};
 }

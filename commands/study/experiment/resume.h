@@ -1,7 +1,7 @@
-/* Runs the experiments of `run` and `compare` so that --resume can continue them.
+/* Runs the experiments of `run`, `compare`, `tune` and `audit` so that --resume can continue them.
  *
- * The journals of all scenarios of a command stay until its last result is written. After that, a stamp in each result
- * names the work, so that --resume replaces no result of another command. */
+ * The runner keeps the journals of all scenarios of a command until its last result is written. After that, a stamp in
+ * each result names the work, so that --resume replaces no result of another command. */
 #ifndef CRASHQ_RESUME_H
 #define CRASHQ_RESUME_H
 
@@ -12,19 +12,20 @@
 struct resume { /* one for each command; the caller sets the first two members, and zeroes the others */
     const char *command;
     const struct scenario *base; /* has the source of the current file */
-    char *slurm_directory;       /* of a result whose shards are still there */
-    GSList *journals;
+    struct runner runner;
     char *stamp;
 };
 
-/* Claims the directory, and calls experiments_run_precisely() with its journal. If the scenarios are the points of a
+/* Claims the directory, and calls experiments_run_precisely() with the runner. If the scenarios are the points of a
  * sweep, `swept` has its source; otherwise it is NULL. Returns NULL after --shard, or if an error was printed;
  * *ret_status is the exit status. */
 GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
                       const struct request *request, const char *directory, int *ret_status);
-/* Only claims the directory, for a command that chooses its runs itself. `resume` owns the journal. */
-struct seed_journal *resume_claim(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept,
-                                  guint64 seed, const struct request *request, const char *directory, int *ret_status);
+/* For a command that chooses its runs itself: claims the directory, and gives the runs of a merge to the runner. With
+ * --shard, it instead performs that share of the `known` runs. It sets the identity of the study. Returns the exit
+ * status. */
+int resume_begin(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, struct study study,
+                 const struct work *known, const char *directory);
 /* The stamp of the last of these calls, which belongs into its result. `resume` owns the text. */
 struct result_file resume_stamp(const struct resume *resume);
 /* Deletes the journals if the exit status of the command shows that all results are complete. */

@@ -145,3 +145,21 @@ int gather_runs(const struct study *study, const char *directory, struct seed_jo
     seed_journal_adopt(journal, journals);
     return status;
 }
+
+int gather_repeat(const struct request *request)
+{
+    const struct shard *first = request->shards.merged->pdata[0];
+    struct command command = *command_find(first->command);
+    g_autofree struct request *defaults = g_malloc0(command.size);
+    *defaults = *request;
+    defaults->input.sets = NULL;
+    command.defaults = defaults;
+    g_autoptr(GPtrArray) words = g_ptr_array_new();
+    for (char **word = first->words; word != NULL && *word != NULL; word++)
+        g_ptr_array_add(words, *word);
+    if (words->len == 0 || first->words[0][0] == '-') {
+        g_ptr_array_add(words, "--");
+        g_ptr_array_add(words, request->input.files->pdata[0]);
+    }
+    return command_perform(&command, (int)words->len, (char **)words->pdata);
+}

@@ -13,4 +13,8 @@ GPtrArray *gather_shards(const GPtrArray *directories, int *ret_status);
  * new jobs. Does nothing for other commands. `directory` is that of the result. Returns the exit status. */
 int gather_runs(const struct study *study, const char *directory, struct seed_journal *journal);
 
+/* The `merge` of a command whose shards have words, and whose options begin with a struct request. It performs the
+ * command with these words. Unless they begin with a file, it reads the scenario of the shards. */
+int gather_repeat(const struct request *request);
+
 #endif

@@ -16,6 +16,7 @@ void shard_free(struct shard *shard)
     g_free(shard->digest);
     g_free(shard->command);
     g_free(shard->only);
+    g_strfreev(shard->words);
     g_free(shard);
 }
 
@@ -30,6 +31,12 @@ char *shard_json(const struct shard *shard)
     json_string(&json, "digest", shard->digest);
     json_string(&json, "command", shard->command);
     json_string(&json, "only", shard->only);
+    if (shard->words != NULL) {
+        json_open(&json, "words", '[');
+        for (char **word = shard->words; *word != NULL; word++)
+            json_string(&json, NULL, *word);
+        json_close(&json, ']');
+    }
     json_unsigned(&json, "seed", shard->seed);
     json_unsigned(&json, "runs", shard->runs);
     json_unsigned(&json, "shard", shard->number);
@@ -39,10 +46,23 @@ char *shard_json(const struct shard *shard)
     return g_string_free(json.text, FALSE);
 }
 
+/* A shard comes from another machine, so it must not choose what the merge writes. False: a word is invalid. */
+static bool words_take(struct shard *shard, struct json_object *tree)
+{
+    guint count = field_count(tree, "words");
+    shard->words = count > 0 ? g_new0(char *, count + 1) : NULL;
+    for (guint i = 0; i < count; i++) {
+        const char *word = shard->words[i] = g_strdup(field_text_or_null(field_item(tree, "words", i), ""));
+        if (word == NULL || g_regex_match_simple("^-(h|-help|-out|-force|-resume|-shard)", word, 0, 0))
+            return false;
+    }
+    return true;
+}
+
 /* Returns the first field that is missing or invalid, or NULL. */
 static const char *fields_take(struct shard *shard, struct json_object *tree)
 {
-    static const char *const commands[] = {"run", "compare", "hunt", "test", NULL};
+    static const char *const commands[] = {"run", "compare", "hunt", "test", "tune", "audit", NULL};
     const struct {
         const char *key;
         char **member;
@@ -61,6 +81,8 @@ static const char *fields_take(struct shard *shard, struct json_object *tree)
         return "schema";
     if (!g_strv_contains(commands, shard->command))
         return "command";
+    if (!words_take(shard, tree))
+        return "words";
     if (shard->digest[strspn(shard->digest, G_CSET_DIGITS "abcdef")] != '\0')
         return "digest";
     if (!field_whole(tree, "runs", 1, RUNS_MAX, &shard->runs))
@@ -127,6 +149,10 @@ char *shard_difference(const struct shard *shard, const struct shard *usual)
         return numbers_difference("number of shards", shard->count, usual->count);
     if (g_strcmp0(shard->only, usual->only) != 0)
         return g_strdup("its --only differs");
+    if (shard->words != usual->words &&
+        (shard->words == NULL || usual->words == NULL ||
+         !g_strv_equal((const char *const *)shard->words, (const char *const *)usual->words)))
+        return g_strdup("its files or options differ");
     if (!g_str_equal(shard->digest, usual->digest))
         return g_strdup("its scenario, a recording, --set or --vary differs");
     return NULL;

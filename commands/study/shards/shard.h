@@ -20,6 +20,7 @@ struct shard {
     char *scenario;        /* its name */
     char *digest;          /* of scenario.yaml and the recordings */
     char *command, *only;  /* `only` can be NULL */
+    char **words;          /* see struct study; can be NULL */
     guint64 seed, runs;    /* of the whole study */
     guint64 number, count; /* --shard NUMBER/COUNT */
 };

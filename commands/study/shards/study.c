@@ -49,8 +49,11 @@ struct seed_journal *study_shard_runs(const struct study *study, const char *dir
     if (journal == NULL)
         return NULL;
     guint64 first = study_runs_until(study, number - 1, count), end = study_runs_until(study, number, count), found = 0;
-    for (guint64 run = first; run < end; run++)
-        found += seed_journal_has(journal, study->seed + run / study->parts, (guint)(run % study->parts)) ? 1 : 0;
+    for (guint64 run = first; run < end; run++) {
+        guint part =
+            study->part_numbers != NULL ? study->part_numbers[run % study->parts] : (guint)(run % study->parts);
+        found += seed_journal_has(journal, study->seed + run / study->parts, part) ? 1 : 0;
+    }
     if (found == end - first)
         return journal;
     *ret_problem =
@@ -82,7 +85,7 @@ static struct description description_new(const struct study *study, guint numbe
     const struct request *request = study->request;
     struct description description = {.recordings = recordings_new()};
     struct scenario copy = *study->base;
-    copy.source = tree_copy(copy.source);
+    copy.source = tree_copy(copy.source != NULL ? copy.source : copy.tree);
     recordings_take(description.recordings, &copy, copy.source);
     description.source = scenario_source(&copy, study->seed);
     tree_free(copy.source);
@@ -97,7 +100,8 @@ static struct description description_new(const struct study *study, guint numbe
                                    .command = command,
                                    .only = only,
                                    .seed = study->seed,
-                                   .runs = study->seeds,
+                                   .words = study->words,
+                                   .runs = study->runs != 0 ? study->runs : study->seeds,
                                    .number = number,
                                    .count = request->shards.slurm ? request->shards.tasks : request->shards.of});
     return description;
@@ -169,118 +173,56 @@ int study_write(const struct study *study, const char *directory)
 
 /* ---- one shard ---- */
 
-struct stretch {
-    const struct study *study;
-    const char *directory;
-    struct description description;
-    study_simulate *simulate;
-    void *context;
-    guint64 first, runs;
-    struct seed_journal *journal;
-    struct progress progress;
-};
-
-static void stretch_task(void *context, guint64 task)
+int study_shard_reopen(const struct study *study, const char *directory)
 {
-    struct stretch *stretch = context;
-    const struct study *study = stretch->study;
-    guint64 run = stretch->first + task, seed = study->seed + run / study->parts;
-    guint part = (guint)(run % study->parts);
-    if (study->request->output.resume && seed_journal_has(stretch->journal, seed, part))
-        return;
-    g_autofree char *record = stretch->simulate(stretch->context, seed, part);
-    if (record != NULL)
-        seed_journal_add(stretch->journal, seed, part, record);
-}
-
-static void stretch_watch(void *context, guint64 done, gboolean interrupted)
-{
-    struct stretch *stretch = context;
-    g_autofree char *text = g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, stretch->runs);
-    progress_show(&stretch->progress, done, stretch->runs, text);
-    if (interrupted && !stretch->progress.quiet) {
-        progress_end(&stretch->progress);
-        cli_say(stderr,
-                "crashq: interrupted: finishing the current runs. To continue, repeat the command with --resume\n");
-    }
-}
-
-/* With --resume, a finished shard becomes unfinished again, so that its damaged runs are repeated. */
-static int stretch_begin(struct stretch *stretch)
-{
-    const struct request *request = stretch->study->request;
-    g_autofree char *runs = g_build_filename(stretch->directory, SHARD_RUNS_FILE, NULL);
-    g_autofree char *journal = g_build_filename(stretch->directory, SEED_JOURNAL_FILE, NULL);
-    if (!result_directory_usable(stretch->directory))
+    if (!result_directory_usable(directory))
         return EXIT_IO;
-    if (request->output.resume && !description_continues(&stretch->description, stretch->directory))
+    if (!study->request->output.resume)
+        return EXIT_HELD;
+    struct description description = description_new(study, study->request->shards.number);
+    gboolean continues = description_continues(&description, directory);
+    description_clear(&description);
+    if (!continues)
         return EXIT_USAGE;
-    if (request->output.resume && !g_file_test(journal, G_FILE_TEST_EXISTS) && rename(runs, journal) != 0 &&
-        errno != ENOENT) {
-        cli_say(stderr, "crashq: cannot rename %s: %s\n", runs, g_strerror(errno));
-        return EXIT_IO;
-    }
-    int status;
-    stretch->journal = seed_journal_open(stretch->directory, stretch->study->identity, &request->output, &status);
-    return stretch->journal == NULL ? status : description_write(&stretch->description, stretch->directory, FALSE);
+    g_autofree char *runs = g_build_filename(directory, SHARD_RUNS_FILE, NULL);
+    g_autofree char *journal = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
+    if (g_file_test(journal, G_FILE_TEST_EXISTS) || rename(runs, journal) == 0 || errno == ENOENT)
+        return EXIT_HELD;
+    cli_say(stderr, "crashq: cannot rename %s: %s\n", runs, g_strerror(errno));
+    return EXIT_IO;
 }
 
-static int stretch_finish(struct stretch *stretch)
+int study_shard_write(const struct study *study, const char *directory, bool finished)
 {
-    const struct request *request = stretch->study->request;
-    progress_begin(&stretch->progress, request->output.quiet);
-    parallel_run(&(struct parallel){.tasks = stretch->runs,
-                                    .jobs = request->jobs,
-                                    .run = stretch_task,
-                                    .context = stretch,
-                                    .watch = stretch_watch});
-    progress_end(&stretch->progress);
-    if (cli_interrupted())
-        return EXIT_INTERRUPTED;
-    if (description_write(&stretch->description, stretch->directory, TRUE) != EXIT_HELD)
-        return EXIT_IO;
+    const struct shard_options *shards = &study->request->shards;
+    struct description description = description_new(study, shards->number);
+    int status = description_write(&description, directory, finished);
+    description_clear(&description);
+    if (status != EXIT_HELD || !finished)
+        return status;
     g_autofree char *problem = NULL;
-    struct seed_journal *written =
-        study_shard_runs(stretch->study, stretch->directory, request->shards.number, request->shards.of, &problem);
+    struct seed_journal *written = study_shard_runs(study, directory, shards->number, shards->of, &problem);
     if (written == NULL) {
-        cli_say(stderr, "crashq: cannot write %s: %s. Repeat the command with --resume\n", stretch->directory, problem);
+        cli_say(stderr, "crashq: cannot write %s: %s. Repeat the command with --resume\n", directory, problem);
         return EXIT_IO;
     }
     seed_journal_close(written, FALSE);
     return EXIT_HELD;
 }
 
-static void stretch_print(const struct stretch *stretch)
+void study_shard_print(const struct study *study, const char *directory)
 {
-    const struct study *study = stretch->study;
+    const struct shard_options *shards = &study->request->shards;
     if (study->request->output.json) {
-        cli_print(stretch->description.json);
+        struct description description = description_new(study, shards->number);
+        cli_print(description.json);
+        description_clear(&description);
         return;
     }
-    const struct shard_options *shards = &study->request->shards;
+    guint64 runs =
+        study_runs_until(study, shards->number, shards->of) - study_runs_until(study, shards->number - 1, shards->of);
     struct chapter *chapter =
-        chapter_of_shard(study->base->name, shards->number, shards->of, stretch->runs, study->seeds * study->parts);
-    chapter_labelled(chapter, BLOCK_CODE, "written", "%s", stretch->directory);
+        chapter_of_shard(study->base->name, shards->number, shards->of, runs, study->seeds * study->parts);
+    chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
     chapter_print(chapter);
-}
-
-int study_run_shard(const struct study *study, const char *directory, study_simulate *simulate, void *context)
-{
-    const struct request *request = study->request;
-    struct stretch stretch = {.study = study,
-                              .directory = directory,
-                              .description = description_new(study, request->shards.number),
-                              .simulate = simulate,
-                              .context = context,
-                              .first = study_runs_until(study, request->shards.number - 1, request->shards.of)};
-    stretch.runs = study_runs_until(study, request->shards.number, request->shards.of) - stretch.first;
-    int status = stretch_begin(&stretch);
-    if (status == EXIT_HELD)
-        status = stretch_finish(&stretch);
-    if (stretch.journal != NULL)
-        seed_journal_close(stretch.journal, status == EXIT_HELD);
-    if (status == EXIT_HELD)
-        stretch_print(&stretch);
-    description_clear(&stretch.description);
-    return status;
 }

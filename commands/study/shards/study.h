@@ -1,6 +1,9 @@
 /* A study is all runs of one `run`, `compare`, `hunt` or `test`: seed by seed, and for each seed its parts, such as
  * variants. Shard i of N has the i-th of N equal stretches of this list, so each shard has its share of the slow
- * variants. */
+ * variants.
+ *
+ * `tune` and `audit` choose later runs from earlier ones. Their study has only runs that are known in advance, and the
+ * merge performs the others. */
 #ifndef CRASHQ_SHARDS_STUDY_H
 #define CRASHQ_SHARDS_STUDY_H
 
@@ -13,6 +16,9 @@ struct study {
     const char *identity;        /* for the journals of its shards */
     guint64 seed, seeds;
     guint parts;
+    const guint *part_numbers; /* in the journal, by part; NULL: they count from 0 */
+    guint64 runs;              /* --runs of the merge; 0: `seeds` */
+    char **words;              /* NULL, or the further words of the command line that gather_repeat() needs */
     /* A merge cannot repeat the runs of a real program, so it takes the records of any build. A job of Slurm runs in
      * the present directory, with these words for a shell before and after its own options. */
     bool of_program;
@@ -23,10 +29,12 @@ struct study {
  * them, or NULL. False: an error was printed. */
 gboolean study_options_valid(const struct request *request, const char *conflict);
 
-/* Simulates one run, and returns its text for the journal, or NULL after an error. Several threads call it. */
-typedef char *study_simulate(void *context, guint64 seed, guint part);
-/* Runs and writes the shard that --shard names. Returns the exit status. */
-int study_run_shard(const struct study *study, const char *directory, study_simulate *simulate, void *context);
+/* The files of the shard that --shard names, for runner_shard(). The first two return the exit status.
+ * With --resume, a finished shard becomes unfinished again, so that its damaged runs are repeated. */
+int study_shard_reopen(const struct study *study, const char *directory);
+/* A `finished` shard gets a copy of the journal in the directory. */
+int study_shard_write(const struct study *study, const char *directory, bool finished);
+void study_shard_print(const struct study *study, const char *directory);
 
 /* Writes the first shard without its runs. With --resume, it refuses to replace that of another study.
  * Returns the exit status. */

@@ -1,4 +1,4 @@
-/* The runner of an audit simulates each different run once, also over an interrupt. */
+/* An audit simulates each different run once, also over an interrupt. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,8 +8,8 @@
 
 #include <string.h>
 
+#include "commands/brokers/audit/batch.h"
 #include "commands/brokers/audit/edit.h"
-#include "commands/brokers/audit/runner.h"
 #include "sim/scenario/load.h"
 
 enum { CASES_MAX = 4 };
@@ -45,12 +45,13 @@ static guint64 command_run(struct cases *cases, guint count, const char *directo
     const struct request request = {.seeds.runs = 2, .jobs = 1, .output = {.quiet = true, .resume = resumes}};
     g_autoptr(GPtrArray) problems = NULL;
     struct scenario *scenario = scenario_load_bytes("audited.yaml", text, strlen(text), NULL, &problems);
-    struct runner *runner = runner_new(&request);
+    struct batches *batches = batches_new(&request);
     if (directory != NULL)
-        assert_int_equal(runner_claim(runner, scenario, directory), EXIT_HELD);
-    assert_true(runner_run(runner, &(struct batch){"", "case.yaml", count, cases, case_tree, case_read, case_refuse}));
-    guint64 simulated = runner_simulated(runner);
-    runner_free(runner, status);
+        assert_int_equal(batches_begin(batches, scenario, &(struct batch){0}, NULL, directory), EXIT_HELD);
+    assert_true(
+        batches_run(batches, &(struct batch){"", "case.yaml", count, cases, case_tree, case_read, case_refuse}));
+    guint64 simulated = batches_simulated(batches);
+    batches_free(batches, status);
     scenario_free(scenario);
     return simulated;
 }

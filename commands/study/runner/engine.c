@@ -1,0 +1,66 @@
+#include "commands/study/runner/engine.h"
+
+#include "commands/cli/door.h"
+#include "models/base/units.h"
+
+/* A run checks for an interrupt after this many events, which take some hundredths of a second. */
+#define SLICE_EVENTS 50000u
+#define SLICE_NS NS_PER_S /* heartbeats do not count as events, so time is limited as well */
+
+char *run_stopped(const struct simulator *sim)
+{
+    const struct host_failure *check = simulator_check(sim);
+    if (check != NULL)
+        return g_strdup_printf("the check '%s' failed (%s:%d)", check->fact, check->file, check->line);
+    return g_strdup(simulator_failure(sim));
+}
+
+/* The runs of a thread follow each other, so each one can use the tables of the one before. */
+static struct simulator_tables *thread_tables(void)
+{
+    static GPrivate tables = G_PRIVATE_INIT(g_free);
+    if (g_private_get(&tables) == NULL)
+        g_private_set(&tables, g_new0(struct simulator_tables, 1));
+    return g_private_get(&tables);
+}
+
+/* SIMULATOR_RUNNING: a limit has stopped the run. */
+static enum simulator_status slices_run(struct simulator *sim, struct engine_limits limits)
+{
+    enum simulator_status status = SIMULATOR_RUNNING;
+    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !(limits.may_cut && cli_interrupted());) {
+        guint64 before = simulator_totals(sim)->events;
+        if (before >= limits.events)
+            break;
+        status = simulator_run(sim, MIN(until_ns, limits.last_ns), SLICE_EVENTS);
+        if (simulator_totals(sim)->events - before >= SLICE_EVENTS)
+            continue;
+        if (until_ns >= limits.last_ns)
+            break;
+        until_ns += SLICE_NS;
+    }
+    return status;
+}
+
+static struct engine_end simulate(const struct world_shape *shape, const struct simulator_options *options,
+                                  struct engine_limits limits)
+{
+    struct simulator_options own = *options;
+    own.tables = thread_tables();
+    struct simulator *sim = simulator_new(shape, &own);
+    enum simulator_status status = slices_run(sim, limits);
+    struct engine_end end = {
+        .totals = *simulator_totals(sim), .now_ns = simulator_now(sim), .limited = status == SIMULATOR_RUNNING};
+    if (status == SIMULATOR_FULL || status == SIMULATOR_BROKEN) {
+        end.failure = run_stopped(sim);
+        end.broken = simulator_check(sim) != NULL;
+    }
+    simulator_free(sim);
+    return end;
+}
+
+const struct engine *engine_of(G_GNUC_UNUSED const struct scenario *scenario)
+{
+    static const struct engine simulator = {.run = simulate};
+    return &simulator;
+}

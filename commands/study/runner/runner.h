@@ -1,0 +1,80 @@
+/* The runner performs the tasks of a command on all cores.
+ *
+ * A command describes its tasks as a work. Each task leaves a record: the runner takes it from the journal or from a
+ * shard if it can, and otherwise performs the task and adds its record to the journal. The command accepts the records
+ * in the order of their tasks, so its result depends neither on --jobs nor on the origin of a record. A command that
+ * chooses tasks from earlier records runs one work after the other.
+ *
+ *     runner_new()   runner_open()   runner_gather()   runner_run() ...   write the result   runner_close()
+ *
+ * A command without a result directory calls only runner_new() and runner_run(). */
+#ifndef CRASHQ_RUNNER_RUNNER_H
+#define CRASHQ_RUNNER_RUNNER_H
+
+#include "commands/cli/door.h"
+#include "commands/study/shards/door.h"
+
+struct task {
+    guint64 number; /* in its work, from 0 */
+    guint64 seed;   /* with `part`: its name in the journal */
+    guint part;
+};
+
+struct work {
+    void *context;
+    guint64 tasks, seed; /* the tasks go seed by seed, from this one on */
+    guint parts;         /* the tasks of each seed; 0 counts as 1 */
+
+    /* Several threads call the next four at the same time. */
+    void (*locate)(void *context, struct task *task); /* optional: changes `seed` and `part` */
+    /* Returns the record. NULL: an interrupt or an error has stopped the task, and the work ends before it. */
+    void *(*perform)(void *context, const struct task *task);
+    /* For a runner with a journal. The runner frees the text. NULL: the journal does not need this record. */
+    char *(*write)(void *context, const struct task *task, const void *record);
+    void *(*read)(void *context, const struct task *task, const char *text); /* NULL: the task is performed */
+
+    /* One thread at a time calls these two, which are optional. `accept` takes the record, and returns false to
+     * end the work. */
+    bool (*accept)(void *context, const struct task *task, void *record);
+    char *(*progress)(void *context, guint64 done, guint64 whole); /* the runner frees the text */
+    GDestroyNotify free;                                           /* optional: frees a record that is not accepted */
+
+    guint64 certain; /* so many first tasks also begin after the deadline */
+    bool punctual;   /* a task begins only if twice the usual length would end before the deadline */
+    bool cuts;       /* an interrupt stops the current tasks, so the user need not wait for them */
+};
+
+#define RUNNER_ENDLESS G_MAXUINT64
+
+struct runner {
+    guint jobs;               /* 0: all cores */
+    gint64 deadline_us;       /* of g_get_monotonic_time(); 0: none */
+    guint64 expected;         /* for the progress: `done` at the end of the command, or RUNNER_ENDLESS */
+    guint64 done, performed;  /* tasks of all works; the latter excludes stored records */
+    struct progress progress; /* the command ends it before it prints */
+
+    /* Only the runner uses the other members. */
+    GSList *journals, *slurm_directories; /* of each runner_open(), the latest first */
+    guint64 asked;
+    gint64 spent_us;
+    bool resumes, told;
+};
+
+/* From now on, an interrupt ends the current work instead of the process. */
+struct runner runner_new(guint jobs, bool quiet);
+/* Locks the directory of a result, and keeps a journal in it for the next works. `identity` is a text that decides all
+ * records. A command with several results calls it for each. This and the next function return the exit status. */
+int runner_open(struct runner *runner, const char *directory, const char *identity,
+                const struct output_options *output);
+/* Adds the records of other machines: those of `crashq merge`, or of new jobs with --on slurm. */
+int runner_gather(struct runner *runner, const struct study *study, const char *directory);
+/* Returns the number of accepted records. */
+guint64 runner_run(struct runner *runner, const struct work *work);
+/* With `complete`, all results are written, so it deletes the journals and the shards of Slurm. */
+void runner_close(struct runner *runner, bool complete);
+
+/* Replaces all of the above for --shard: performs this share of the study, and stores its records in the directory.
+ * The study gives the numbers of tasks, seeds and parts, and nothing is accepted. Returns the exit status. */
+int runner_shard(const struct study *study, const char *directory, guint jobs, struct work work);
+
+#endif
