@@ -19,9 +19,9 @@
 struct filming {
     struct recorder *recorder;
     struct film *film;
-    int64_t step_ns;        /* between samples of the queues */
+    int64_t step_ns;              /* between samples of the queues */
     struct property_set violated; /* the properties whose promise broke first */
-    struct message message; /* the first lost one, or else that of this violation */
+    struct message message;       /* the first lost one, or else that of this violation */
 };
 
 static void filming_recorded(void *context, const struct history_event *event)
