@@ -5,8 +5,6 @@
 #include "analysis/measures/measures.h"
 #include "analysis/text/judgement.h"
 
-#define EXPECTATION_FAILED OUTCOME_FAILED
-
 struct expectation_result {
     const struct scenario_expectation *expectation; /* owned by the scenario */
     enum outcome_kind verdict;                      /* untested: not measured, too few runs, or see `gap` */

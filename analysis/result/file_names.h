@@ -19,6 +19,4 @@ enum outcome_kind hunt_cause_outcome(const char *cause);
 /* The name of the folder with the reduced run of a cause. Free it with g_free(). */
 char *hunt_cause_folder(const char *cause, gboolean swarm);
 
-#define hunt_cause_is_failure(cause) (hunt_cause_outcome(cause) == OUTCOME_FAILED)
-
 #endif

@@ -107,7 +107,7 @@ static void each_kind_has_its_backlog_at_the_failure_on_a_busy_node(G_GNUC_UNUSE
     assert_true(trials_run(trials, batches, ""));
     assert_int_equal(table->kinds->count, 10);
     assert_true(trial->cases[1].backlog);
-    assert_string_equal(trial->sound ? "" : trial->cases[1].problem, "");
+    assert_string_equal(trial->sound ? "" : trial->cases[1].problem.text, "");
     trial_free(trial);
     batches_free(batches, EXIT_HELD);
     table_free(table);

@@ -33,8 +33,7 @@ static struct interval sweep_best(const struct tune *tune, guint *ret_qualified)
     for (uint32_t i = 0; i < tune->scenario->point_count; i++) {
         struct experiment *experiment = experiment_run(tune->scenario->points[i], tune->seed, tune->seeds, 0, TRUE);
         struct interval interval = estimate_interval(experiment, MEASURE);
-        g_autofree char *vacuous = NULL;
-        if (experiment_status(experiment, &vacuous) == EXIT_HELD) {
+        if (experiment_status(experiment) == EXIT_HELD) {
             ++*ret_qualified;
             best = interval.centre < best.centre ? interval : best;
         }

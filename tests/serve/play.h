@@ -212,7 +212,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     pass_ms(play, 0);
     struct scenario *live = play->scenario;
     live->guest->end = (struct guest_end){.how = how, .time_ns = play->stage->now_ns};
-    g_autofree char *json = served_json(live), *vacuous = NULL;
+    g_autofree char *json = served_json(live);
     play->scenario = scenario_served(play->yaml);
     assert_null(served_read(play->scenario, json, live->guest->inputs, live->guest->input_bytes));
     play->experiment = experiment_new(play->scenario);
@@ -226,7 +226,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     assert_true(digest_equal(live->guest->fingerprint, play->scenario->guest->fingerprint));
     stage_free(play->stage);
     scenario_free(live);
-    return experiment_status(play->experiment, &vacuous);
+    return experiment_status(play->experiment);
 }
 
 /* The program gets a reset, and closes its connection. */

@@ -254,7 +254,7 @@ static void cases_add(GPtrArray *cases, const GPtrArray *trials, bool all)
     for (guint i = 0; i < trials->len; i++) {
         const struct trial *trial = trials->pdata[i];
         for (guint one = 0; one < trial->case_count; one++)
-            if (all || trial->cases[one].problem != NULL)
+            if (all || trial->cases[one].problem.text != NULL)
                 g_ptr_array_add(cases, &trial->cases[one]);
     }
 }
@@ -276,9 +276,8 @@ GPtrArray *audit_cases(const struct audit *audit)
 int audit_status(const struct audit *audit)
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit);
-    int status = audit->gate != NULL ? audit->gate->status : EXIT_HELD;
-    status = exit_worst(status, notices_status(audit->input.notices));
+    enum outcome_kind worst = audit->gate != NULL ? audit->gate->outcome : OUTCOME_HELD;
     for (guint i = 0; i < cases->len; i++)
-        status = exit_worst(status, ((const struct audit_case *)cases->pdata[i])->status);
-    return status;
+        worst = outcome_worst(worst, ((const struct audit_case *)cases->pdata[i])->problem.outcome);
+    return exit_worst(outcome_rows[worst].status, notices_status(audit->input.notices));
 }

@@ -371,7 +371,7 @@ static void json_gate(struct json *json, const struct gate_result *gate)
     if (gate == NULL)
         return;
     json_open(json, "gate", '{');
-    json_string(json, "verdict", status_verdict(gate->status));
+    json_string(json, "verdict", outcome_rows[gate->outcome].verdict);
     json_texts(json, "fail_on", gate->harms);
     json_bool(json, "baseline", gate->compares);
     json_unsigned(json, "known", gate->known);
@@ -401,9 +401,9 @@ static void json_problems(struct json *json, const struct audit *audit)
     g_autoptr(GPtrArray) cases = audit_cases(audit), problems = g_ptr_array_new(), verdicts = g_ptr_array_new();
     for (guint i = 0; i < cases->len; i++) {
         const struct audit_case *one = cases->pdata[i];
-        if (one->problem != NULL) {
-            g_ptr_array_add(problems, one->problem);
-            g_ptr_array_add(verdicts, (char *)status_verdict(one->status));
+        if (one->problem.text != NULL) {
+            g_ptr_array_add(problems, one->problem.text);
+            g_ptr_array_add(verdicts, (char *)outcome_rows[one->problem.outcome].verdict);
         }
     }
     json_texts(json, "problems", problems);

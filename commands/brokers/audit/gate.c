@@ -218,7 +218,9 @@ struct gate_result *gate_judge(const struct gate *gate, const struct audit *audi
     if ((gate->harms & GATE_ANY) != 0)
         g_ptr_array_add(result->harms, "any");
     input_judge(result, audit);
-    result->status = result->failed->len > 0 ? EXIT_VIOLATED : result->undecided->len > 0 ? EXIT_VACUOUS : EXIT_HELD;
+    result->outcome = result->failed->len > 0      ? OUTCOME_FAILED
+                      : result->undecided->len > 0 ? OUTCOME_UNTESTED
+                                                   : OUTCOME_HELD;
     return result;
 }
 

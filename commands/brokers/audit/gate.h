@@ -11,7 +11,7 @@ struct gate_options {
 };
 
 struct gate_result {
-    int status;           /* EXIT_HELD, EXIT_VIOLATED or EXIT_VACUOUS */
+    enum outcome_kind outcome;
     GPtrArray *harms;     /* char*: the names of those that it judges */
     bool compares;        /* with a baseline */
     GArray *failed;       /* struct gate_failure */

@@ -87,36 +87,37 @@ static void figures_read(const struct reading *reading)
 }
 
 /* Keeps the worst problem, and of equal ones that of the first seed. Takes ownership of `text`. */
-static void problem_offer(struct audit_case *one, guint64 seed, int status, char *text)
+static void problem_offer(struct audit_case *one, guint64 seed, enum outcome_kind outcome, char *text)
 {
     g_autofree char *problem = text;
     one->trial->sound = false;
-    if (status == one->status ? seed >= one->problem_seed : exit_worst(status, one->status) != status)
+    if (outcome == one->problem.outcome ? seed >= one->problem_seed : outcome < one->problem.outcome)
         return;
-    g_free(one->problem);
-    one->problem = g_strdup_printf("%s, seed %" G_GUINT64_FORMAT ": %s", one->file, seed, problem);
+    g_free(one->problem.text);
+    one->problem.text = g_strdup_printf("%s, seed %" G_GUINT64_FORMAT ": %s", one->file, seed, problem);
     one->problem_seed = seed;
-    one->status = status;
+    one->problem.outcome = outcome;
 }
 
 static void run_read(struct audit_case *one, const struct experiment *experiment, const struct run_result *run)
 {
     const struct scenario *scenario = experiment->scenario;
     if (properties_any(run_violated(experiment, run)))
-        problem_offer(one, run->seed, EXIT_VIOLATED,
+        problem_offer(one, run->seed, OUTCOME_FAILED,
                       g_strdup_printf("the promised property '%s' was violated", run_broken_property(experiment, run)));
     if (run->failure != NULL) {
-        problem_offer(one, run->seed, run->broken ? EXIT_INTERNAL : EXIT_VACUOUS,
+        problem_offer(one, run->seed, run->broken ? OUTCOME_BUG : OUTCOME_UNTESTED,
                       g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));
         return;
     }
     if (scenario->fault_count > 0 && !run->faults[0].struck) {
-        problem_offer(one, run->seed, EXIT_VACUOUS, g_strdup("the failure never struck, so the table lacks this run"));
+        problem_offer(one, run->seed, OUTCOME_UNTESTED,
+                      g_strdup("the failure never struck, so the table lacks this run"));
         return;
     }
     for (struct reading reading = {one, scenario, run, 0}; reading.queue < scenario->queue_count; reading.queue++) {
         if (one->backlog && all_use_confirms(scenario, reading.queue) && measure_of(&reading, "messages.at_risk") == 0)
-            problem_offer(one, run->seed, EXIT_VACUOUS,
+            problem_offer(one, run->seed, OUTCOME_UNTESTED,
                           g_strdup_printf("%s had no backlog at the failure", scenario->queues[reading.queue].name));
         if (!one->unsynced || queue_is_unsynced(one->trial->setup->scenario, reading.queue))
             figures_read(&reading);
@@ -141,7 +142,7 @@ static void case_read(void *cases, guint index, const struct experiment *experim
 static void case_refuse(void *cases, guint index, const char *problem)
 {
     struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
-    problem_offer(one, one->trial->setup->scenario->seed, EXIT_VACUOUS, g_strdup(problem));
+    problem_offer(one, one->trial->setup->scenario->seed, OUTCOME_UNTESTED, g_strdup(problem));
 }
 
 struct batch trials_batch(const GPtrArray *trials, const char *title)

@@ -15,8 +15,7 @@ struct audit_case {
     bool backlog;
     bool unsynced; /* no queue has an fsync; only the losses of those without one of their own count */
     char *evidence;
-    int status;    /* enum exit_status of its worst run */
-    char *problem; /* why that is not EXIT_HELD */
+    struct judgement problem; /* of its worst run; its text is NULL if no run had a problem */
     guint64 problem_seed;
 };
 

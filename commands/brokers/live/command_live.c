@@ -77,7 +77,7 @@ static int runs_conclude(struct live_runs *runs, const struct request *request, 
     GString *timeline = g_string_new(TIMELINE_CSV_HEAD), *faults = g_string_new(FAULTS_CSV_HEAD);
     char *measurement = measurement_text(&runs->plan, experiment, runs->machines);
     struct prediction prediction;
-    g_autofree char *problem = prediction_read(&prediction, experiment->scenario, measurement), *vacuous = NULL;
+    g_autofree char *problem = prediction_read(&prediction, experiment->scenario, measurement);
     g_assert(problem == NULL);
     prediction_simulate(&prediction, request);
     char *json = live_json(runs, &prediction);
@@ -89,7 +89,7 @@ static int runs_conclude(struct live_runs *runs, const struct request *request, 
     live_runs_add_file(runs, g_strdup(MEASURED_FILE), measurement);
     live_runs_add_file(runs, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
     live_runs_add_file(runs, g_strdup("faults.csv"), g_string_free(faults, FALSE));
-    return experiment_status(experiment, &vacuous);
+    return experiment_status(experiment);
 }
 
 static void runs_csv_write(FILE *to, const void *experiment)

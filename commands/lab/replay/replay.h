@@ -43,6 +43,4 @@ char *replay_json(const struct replay *replay);
 /* After replay_changed(), names that release on standard error, and says whether the same failure still occurs. */
 void replay_change_say(const struct replay *replay);
 
-#define replay_status(replay) (replay_rank(replay)->status)
-
 #endif

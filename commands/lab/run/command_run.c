@@ -53,8 +53,7 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
         return status;
     struct experiment *experiment = experiments->pdata[0];
     experiment->precision = request->seeds.precision;
-    g_autofree char *vacuous = NULL;
-    status = experiment_status(experiment, &vacuous);
+    status = experiment_status(experiment);
     experiment_prove(experiment);
     run_tell(experiment, request, file, directory);
     status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
@@ -66,8 +65,7 @@ static int run_judge(const GPtrArray *experiments)
 {
     int status = EXIT_HELD;
     for (guint i = 0; i < experiments->len; i++) {
-        g_autofree char *vacuous = NULL;
-        status = exit_worst(status, experiment_status(experiments->pdata[i], &vacuous));
+        status = exit_worst(status, experiment_status(experiments->pdata[i]));
     }
     return status;
 }

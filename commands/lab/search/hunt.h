@@ -77,10 +77,4 @@ int hunt_search(struct hunt *hunt);
 /* Runs and writes only the shard that --shard names. Returns the exit status. */
 int hunt_shard(struct hunt *hunt);
 
-static inline int hunt_status(const struct hunt *hunt)
-{
-    g_autoptr(GArray) judged = hunt_judgements(hunt);
-    return judgements_rank(judged)->status;
-}
-
 #endif

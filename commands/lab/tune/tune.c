@@ -89,10 +89,10 @@ char *tune_failure(const struct experiment *experiment, gboolean complete)
     }
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (one->verdict == EXPECTATION_FAILED && one->expectation->over == EXPECT_EVERY_RUN)
+        if (one->verdict == OUTCOME_FAILED && one->expectation->over == EXPECT_EVERY_RUN)
             return g_strdup_printf("'%s' got %s in seed %" G_GUINT64_FORMAT, one->expectation->text, one->actual,
                                    one->seed);
-        if (one->verdict == EXPECTATION_FAILED && complete)
+        if (one->verdict == OUTCOME_FAILED && complete)
             return g_strdup_printf("'%s' got %s", one->expectation->text, one->actual);
     }
     return NULL;
@@ -122,9 +122,10 @@ static char *candidate_refusal(const struct tune *tune, const struct scenario *p
 static void contender_judge(struct tune *tune, struct contender *contender, struct experiment *experiment)
 {
     gboolean complete = experiment->results->len == tune->seeds, stopped = some_run_stopped(experiment);
-    g_autofree char *vacuous = NULL;
     experiment_judge(experiment);
-    if (experiment_status(experiment, &vacuous) == EXIT_INTERNAL)
+    g_autoptr(GArray) judged = experiment_judgements(experiment);
+    g_autofree char *vacuous = g_strdup(judgements_untested(judged));
+    if (judgements_rank(judged)->outcome == OUTCOME_BUG)
         tune->status = EXIT_INTERNAL;
     if (complete && vacuous == NULL && estimate_interval(experiment, tune->path).count == 0)
         vacuous = g_strdup_printf("no run measured %s", tune->path);

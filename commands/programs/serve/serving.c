@@ -80,8 +80,8 @@ static char *directory_choose(const struct request *request, const struct scenar
 
 static int result_print(const struct experiment *experiment, const struct request *request, const char *directory)
 {
-    g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE), *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
+    g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE);
+    int status = experiment_status(experiment);
     struct page_wishes wishes = {.verbose = request->output.verbose,
                                  .retell = &failure_reteller,
                                  .scenario = experiment->scenario,
@@ -148,8 +148,7 @@ static int serve_judge(struct scenario *scenario, const struct server_options *s
     g_ptr_array_add(experiment->results, result);
     experiment->asked = 1;
     experiment_judge(experiment);
-    g_autofree char *vacuous = NULL;
-    int status = experiment_status(experiment, &vacuous);
+    int status = experiment_status(experiment);
     if (server->virtual_run != NULL && status == EXIT_VIOLATED)
         virtual_run_repeat(server->virtual_run, served);
     status = server->watcher != NULL ? server->watcher->judged(server->watcher->context, experiment, status)

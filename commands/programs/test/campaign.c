@@ -84,7 +84,7 @@ static bool record_accept(void *context, const struct task *task, void *text)
     if (field(record, "key") != NULL)
         record_is_first(&(struct numbered){campaign, task->number}, record);
     g_ptr_array_add(campaign->records, record);
-    campaign->failed += field_is(record, "outcome", trial_outcomes[TRIAL_FAILED]);
+    campaign->failed += field_is(record, "outcome", trial_word(OUTCOME_FAILED));
     return true;
 }
 

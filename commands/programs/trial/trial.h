@@ -25,7 +25,4 @@
 #define TRIAL_NO_LOGIN "no_login" /* another one */
 #define TRIAL_EVENTS_MAX 400000U  /* publishes, confirms, deliveries and acknowledgements in one run */
 
-#define TRIAL_FAILED 0
-static const char *const trial_outcomes[] = {"failed"};
-
 #endif

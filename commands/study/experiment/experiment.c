@@ -317,10 +317,9 @@ GArray *experiment_judgements(const struct experiment *experiment)
     return list;
 }
 
-int experiment_status(const struct experiment *experiment, char **ret_vacuous)
+int experiment_status(const struct experiment *experiment)
 {
     g_autoptr(GArray) judged = experiment_judgements(experiment);
-    *ret_vacuous = g_strdup(judgements_untested(judged));
     return judgements_rank(judged)->status;
 }
 

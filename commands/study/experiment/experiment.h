@@ -103,12 +103,13 @@ struct run_result *experiment_run_compact(struct experiment *experiment, guint64
 /* Sets `expectations` from the results so far. */
 void experiment_judge(struct experiment *experiment);
 
-/* The exit status for this experiment. *ret_vacuous is the reason why it is vacuous, or NULL; free it with g_free(). */
-int experiment_status(const struct experiment *experiment, char **ret_vacuous);
+#define JUDGED_PROMISES "promises" /* the key of the judgement on the promised properties of all runs */
+/* A list of struct judgement. If something was not tested, it has the reason also beside a failure. */
+GArray *experiment_judgements(const struct experiment *experiment);
+/* The exit status for that list. */
+int experiment_status(const struct experiment *experiment);
 /* Why this run alone does not test a promise or an expectation, whatever its faults did; NULL: it tests all. */
 char *run_untested(const struct experiment *experiment, const struct run_result *result);
-/* "held", "violated", "vacuous" or "bug": the verdict in a result.json. */
-const char *status_verdict(int status);
 /* The properties that are broken although promised, or (run_findings) broken but not promised. */
 struct property_set run_violated(const struct experiment *experiment, const struct run_result *result);
 struct property_set run_findings(const struct experiment *experiment, const struct run_result *result);

@@ -406,7 +406,7 @@ static void runs_restore(const struct experiment *experiment)
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (result->verdict == EXPECTATION_FAILED && result->expectation->over == EXPECT_EVERY_RUN &&
+        if (result->verdict == OUTCOME_FAILED && result->expectation->over == EXPECT_EVERY_RUN &&
             experiment->names != NULL)
             run_restore(experiment, result->seed);
     }

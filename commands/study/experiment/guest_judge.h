@@ -27,8 +27,4 @@ struct guest_judge {
 
 extern const struct guest_judge guest_judge __attribute__((weak));
 
-#define JUDGED_PROMISES "promises"
-struct experiment;
-GArray *experiment_judgements(const struct experiment *experiment);
-
 #endif
