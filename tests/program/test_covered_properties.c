@@ -21,6 +21,15 @@ static struct scenario *scenario;
 static struct experiment *experiment;
 static struct run_result *run;
 
+static void fencing_violate(struct run_result *result)
+{
+    properties_add(&result->totals.violated, PROPERTY_FENCING);
+    result->totals.exercised[PROPERTY_FENCING] = 3;
+    result->totals.breaches[PROPERTY_FENCING] = 2;
+    *run_breach_entry(result, PROPERTY_FENCING) =
+        (struct breach){.time_ns = NS_PER_S / 2, .violations = 2, .mismatch = *MISMATCH(FENCED_IN_VAIN, 1)};
+}
+
 static int fencing_is_violated(void **state)
 {
     (void)state;
@@ -34,11 +43,7 @@ static int fencing_is_violated(void **state)
     assert_non_null(scenario);
     experiment = experiment_run(scenario, 1, 1, 1, TRUE);
     run = experiment->results->pdata[0];
-    properties_add(&run->totals.violated, PROPERTY_FENCING);
-    run->totals.exercised[PROPERTY_FENCING] = 3;
-    run->totals.breaches[PROPERTY_FENCING] = 2;
-    *run_breach_entry(run, PROPERTY_FENCING) =
-        (struct breach){.time_ns = NS_PER_S / 2, .violations = 2, .mismatch = *MISMATCH(FENCED_IN_VAIN, 1)};
+    fencing_violate(run);
     return 0;
 }
 
@@ -91,14 +96,18 @@ static void the_test_cases_of_both_properties_fail(void **state)
 static void a_record_keeps_a_property_beyond_its_head(void **state)
 {
     (void)state;
-    properties_add(&run->totals.pending, PROPERTY_COUNT - 1);
-    g_autofree char *record = run_record_text(experiment, run);
+    struct run_result *stored = experiment_run_compact(experiment, 1);
+    fencing_violate(stored);
+    properties_add(&stored->totals.pending, PROPERTY_COUNT - 1);
+    g_autofree char *record = run_record_text(experiment, stored);
     struct run_result *again = run_record_read(experiment, 1, record);
     assert_non_null(again);
-    assert_memory_equal(&again->totals, &run->totals, sizeof run->totals);
-    assert_properties(again->breached, run->breached);
-    assert_memory_equal(run_breach(again, PROPERTY_FENCING), run_breach(run, PROPERTY_FENCING), sizeof(struct breach));
+    assert_memory_equal(&again->totals, &stored->totals, sizeof stored->totals);
+    assert_properties(again->breached, stored->breached);
+    assert_memory_equal(run_breach(again, PROPERTY_FENCING), run_breach(stored, PROPERTY_FENCING),
+                        sizeof(struct breach));
     run_result_free(again);
+    run_result_free(stored);
 
     g_autofree char *unknown = g_strdup_printf("%s%x 1 0 0 ", record, PROPERTY_COUNT);
     assert_null(run_record_read(experiment, 1, unknown));
