@@ -239,7 +239,7 @@ static void the_next_round_prefers_relatives_of_a_seed_with_a_rare_mark(void **s
     for (uint64_t seed = 1; seed <= GUIDE_ROUND_SEEDS; seed++) {
         struct recipe recipe = guide_recipe(&guide, seed);
         assert_int_equal(recipe.count, 1);
-        guide_learn(&guide, &recipe, (struct mark_set){.of_steps = 1, .of_rules = seed == 7}, 1000);
+        guide_learn(&guide, &recipe, (struct mark_set){.of_steps = {{1}}, .of_rules = {{seed == 7}}}, 1000);
     }
     for (uint64_t seed = 1000; seed < 2000; seed++) {
         struct recipe recipe = guide_recipe(&guide, seed);
