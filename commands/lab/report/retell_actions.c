@@ -13,7 +13,23 @@ struct retelling {
     struct trace_source source;
 };
 
-/* False: the actions do not lead to the stored state. It needs retelling_close() in any case. */
+static char *story_tell(const struct retelling *retelling)
+{
+    struct json json = {.text = g_string_new(NULL)};
+    counterexample_json(&json, NULL, retelling->run.shape, retelling->start, &retelling->trace);
+    return g_string_free(json.text, FALSE);
+}
+
+/* The fingerprint of a state depends on its layout, so another release can have the same events with another one. */
+static bool story_is_stored(const struct retelling *retelling, struct json_object *stored)
+{
+    g_autofree char *text = story_tell(retelling);
+    g_autoptr(json_object) story = json_tokener_parse(text);
+    return field(stored, "story") != NULL && json_object_equal(story, field(stored, "story"));
+}
+
+/* False: the actions lead neither to the stored state nor to the stored story.
+ * It needs retelling_close() in any case. */
 static bool retelling_open(struct retelling *ret, const struct subject *subject, struct json_object *stored)
 {
     guint count = field_count(stored, "actions");
@@ -35,7 +51,8 @@ static bool retelling_open(struct retelling *ret, const struct subject *subject,
             return false;
     struct repetition repetition = {0};
     g_free(repetition_run(&repetition, &ret->source));
-    return repetition.fingerprint[0] != '\0' && field_is(stored, "fingerprint", repetition.fingerprint);
+    return repetition.fingerprint[0] != '\0' &&
+           (field_is(stored, "fingerprint", repetition.fingerprint) || story_is_stored(ret, stored));
 }
 
 static void retelling_close(struct retelling *retelling)
@@ -48,12 +65,7 @@ static void retelling_close(struct retelling *retelling)
 char *retell_actions(const struct subject *subject, struct json_object *trace)
 {
     struct retelling retelling;
-    char *story = NULL;
-    if (retelling_open(&retelling, subject, trace)) {
-        struct json json = {.text = g_string_new(NULL)};
-        counterexample_json(&json, NULL, retelling.run.shape, retelling.start, &retelling.trace);
-        story = g_string_free(json.text, FALSE);
-    }
+    char *story = retelling_open(&retelling, subject, trace) ? story_tell(&retelling) : NULL;
     retelling_close(&retelling);
     return story;
 }
