@@ -102,11 +102,10 @@ const char *status_verdict(int status)
 
 const struct trial_row *trial_row_named(const char *word)
 {
-    const struct trial_row *found = NULL;
-    for (const struct trial_row *row = trial_rows; row < trial_rows + TRIAL_ROWS; row++)
-        if (g_str_equal(row->word, word) || (found == NULL && row->outcome == OUTCOME_UNTESTED))
-            found = row;
-    return found;
+    const struct trial_row *row = trial_rows;
+    while (row->outcome != OUTCOME_FAILED && !g_str_equal(row->word, word))
+        row++;
+    return row;
 }
 
 const char *trial_word(enum outcome_kind outcome)

@@ -65,7 +65,7 @@ struct trial_row {
     const char *skipped;      /* the reason; NULL: it was not skipped */
 };
 extern const struct trial_row trial_rows[TRIAL_ROWS];
-/* An unknown word is undecided. */
+/* An unknown word gives the last row, which has failed. */
 const struct trial_row *trial_row_named(const char *word);
 /* For an outcome that is held, untested or failed. */
 const char *trial_word(enum outcome_kind outcome);

@@ -85,10 +85,10 @@ static void a_failure_keeps_the_first_reason_why_something_was_not_tested(void *
 static void only_the_word_held_is_read_as_held(void **state)
 {
     (void)state;
-    const char *const others[] = {"vacuous", "not judged", "HELD", "held ", "undecided", ""};
+    const char *const others[] = {"vacuous", "not judged", "HELD", "held ", "passed", ""};
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
         assert_int_equal(verdict_outcome(others[i]), OUTCOME_UNTESTED);
-        assert_int_equal(trial_row_named(others[i])->outcome, OUTCOME_UNTESTED);
+        assert_int_equal(trial_row_named(others[i])->outcome, OUTCOME_FAILED);
     }
     assert_int_equal(verdict_outcome(NULL), OUTCOME_UNTESTED);
     for (enum outcome_kind outcome = OUTCOME_HELD; outcome < OUTCOME_KINDS; outcome++)
