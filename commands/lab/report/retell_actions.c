@@ -23,9 +23,12 @@ static char *story_tell(const struct retelling *retelling)
 /* The fingerprint of a state depends on its layout, so another release can have the same events with another one. */
 static bool story_is_stored(const struct retelling *retelling, struct json_object *stored)
 {
-    g_autofree char *text = story_tell(retelling);
-    g_autoptr(json_object) story = json_tokener_parse(text);
-    return field(stored, "story") != NULL && json_object_equal(story, field(stored, "story"));
+    g_autofree char *text = story_tell(retelling), *problem = NULL;
+    g_autoptr(json_object) story = stored_json_parse(text, &problem);
+    g_autoptr(GString) ours = g_string_new(NULL), theirs = g_string_new(NULL);
+    json_copy(&(struct json){.text = ours}, NULL, story);
+    json_copy(&(struct json){.text = theirs}, NULL, field(stored, "story"));
+    return field(stored, "story") != NULL && g_string_equal(ours, theirs);
 }
 
 /* False: the actions lead neither to the stored state nor to the stored story.
