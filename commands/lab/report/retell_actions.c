@@ -38,6 +38,10 @@ static bool retelling_open(struct retelling *ret, const struct subject *subject,
     guint count = field_count(stored, "actions");
     *ret = (struct retelling){.actions = g_new0(struct action, count)};
     ret->trace = (struct check_trace){.actions = ret->actions, .length = count};
+    struct json_object *first = field_item(stored, "story.steps", 0);
+    guint64 settled = 0;
+    if (field_is(first, "kind", "start") && field_whole(first, "last", 0, count, &settled))
+        ret->trace.settled = (uint32_t)settled;
     while (ret->trace.property < PROPERTY_COUNT && !field_is(stored, "property", trace_name(&ret->trace)))
         ret->trace.property++;
     if (!subject->wishes.stories || count == 0 || ret->trace.property == PROPERTY_COUNT ||
