@@ -1,4 +1,6 @@
-#include "analysis/figure/figure_files.h"
+/* From a script to the files of a figure. gnuplot does not notice a full disk, so it draws into a pipe, and crashq
+ * writes the files. */
+#include "analysis/figure/door.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* The figure of runs over time, with one column for each variant. */
-#include "analysis/figure/figure_timeline.h"
+#include "analysis/figure/door.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/figure/figure_timeline.h"
+#include "analysis/figure/door.h"
 #include "analysis/measures/measures.h"
 #include "analysis/text/numbers.h"
 

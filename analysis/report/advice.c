@@ -4,8 +4,8 @@
  * the variants that held. The first such aim is the worst harm, so later advice says if it brings that harm back. */
 #include <math.h>
 
-#include "analysis/report/conclusion.h"
-#include "analysis/report/entries.h"
+#include "analysis/report/door.h"
+#include "analysis/report/private.h"
 
 struct aim {
     const struct harm_kind *harm; /* NULL: fast confirms */

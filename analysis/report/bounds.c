@@ -1,4 +1,6 @@
-#include "analysis/report/bounds.h"
+/* Words the member `struck` of a result, a variant or a point: in how many runs the faults struck, and the bound that
+ * these runs give. The caller frees each text. */
+#include "analysis/report/door.h"
 
 #include <math.h>
 

@@ -1,4 +1,6 @@
-#include "analysis/report/causes.h"
+/* The causes of losses and outages in words. Only `summary.proof` names a fault as a cause. Without it, the words say
+ * which fault was active, and that the cause was not proved. */
+#include "analysis/report/door.h"
 
 #include <math.h>
 

@@ -1,9 +1,8 @@
 /* The chapter of `crashq compare`. */
 #include "analysis/figure/door.h"
-#include "analysis/report/bounds.h"
-#include "analysis/report/conclusion.h"
-#include "analysis/report/entries.h"
+#include "analysis/report/door.h"
 #include "analysis/report/parts.h"
+#include "analysis/report/private.h"
 
 enum { COLUMNS_MAX = 5, STORIES_MAX = 3 };
 

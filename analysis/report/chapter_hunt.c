@@ -1,7 +1,7 @@
 /* The chapter of `crashq hunt`. */
 #include <math.h>
 
-#include "analysis/report/bounds.h"
+#include "analysis/report/door.h"
 #include "analysis/report/parts.h"
 
 enum { REDUCED_MAX = 10 };

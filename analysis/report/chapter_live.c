@@ -5,7 +5,7 @@
 
 #include "analysis/measures/agreement.h"
 #include "analysis/report/parts.h"
-#include "analysis/report/run_answers.h"
+#include "analysis/report/private.h"
 #include "models/base/check.h"
 
 static struct compared_measure measure_of(struct json_object *row)

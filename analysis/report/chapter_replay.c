@@ -1,6 +1,6 @@
 /* The chapter of `crashq replay`, from the text of its --json. */
-#include "analysis/report/entries.h"
 #include "analysis/report/parts.h"
+#include "analysis/report/private.h"
 
 /* Such as "durability broken, expectation 'lost = 0' failed", or "nothing broken". */
 static char *outcome_words(struct json_object *outcome)

@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "analysis/report/parts.h"
-#include "analysis/report/run_answers.h"
+#include "analysis/report/private.h"
 
 /* An earlier release kept only the intervals and one run in the folder of a variant. */
 static void stored_run_answer_add(const struct subject *subject)

@@ -1,7 +1,7 @@
 /* The chapter of a sweep: a section for each of the main measures that the parameters change. */
 #include <math.h>
 
-#include "analysis/report/conclusion.h"
+#include "analysis/report/door.h"
 #include "analysis/report/parts.h"
 
 enum { MAIN_MAX = 4, COLUMNS_MAX = 5, LINES_MAX = 100, VERDICTS_MAX = 5 };

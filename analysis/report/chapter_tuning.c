@@ -1,8 +1,7 @@
 /* The chapter of `crashq tune`. */
-#include "analysis/report/bounds.h"
-#include "analysis/report/conclusion.h"
-#include "analysis/report/entries.h"
+#include "analysis/report/door.h"
 #include "analysis/report/parts.h"
+#include "analysis/report/private.h"
 
 enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };
 

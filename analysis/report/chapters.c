@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-#include "analysis/report/bounds.h"
+#include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/text_file.h"

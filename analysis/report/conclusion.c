@@ -1,9 +1,12 @@
-#include "analysis/report/conclusion.h"
+/* The answer of a comparison or a sweep in a few sentences, from its result.json alone.
+ *
+ * A variant is called the lowest only if its interval lies below those of all others, and their values are over
+ * 2 % higher. Variants without a verdict, whose fault may never have struck, are named and not ranked. */
+#include "analysis/report/door.h"
 
 #include <math.h>
 
-#include "analysis/report/bounds.h"
-#include "analysis/report/entries.h"
+#include "analysis/report/private.h"
 
 /* All are times, and less is better. */
 static const struct ranked_measure {

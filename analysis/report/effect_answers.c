@@ -1,8 +1,8 @@
 /* Statements about the effects of a run that are neither losses nor outages. */
 #include <math.h>
 
-#include "analysis/report/causes.h"
-#include "analysis/report/run_answers.h"
+#include "analysis/report/door.h"
+#include "analysis/report/private.h"
 
 struct effect {
     const char *count;         /* a measure of the run, or only of each queue if it has no dot */

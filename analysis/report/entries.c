@@ -1,4 +1,5 @@
-#include "analysis/report/entries.h"
+/* An entry is a variant of a comparison, a point of a sweep or the winner of a tuning, in result.json. */
+#include "analysis/report/private.h"
 
 #include <math.h>
 

@@ -1,4 +1,17 @@
-#include "analysis/report/film.h"
+/* The cluster over time, for the player in plots/report/report.js. Its size does not depend on the number of messages.
+ *
+ * The JSON has the `nodes`, `clients`, `queues` and `faults` (one for each target), the `outages` of result.json, the
+ * `events` in words, and the `changes` in the order of time. A change is [seconds, kind, subject, detail, value]:
+ *
+ *   down     actor    -                       1 or 0
+ *   role     queue    node                    0: none, 1: leader, 2: candidate, 3: follower
+ *   link     client   its connection slot     1 or 0
+ *   fault    fault    -                       1 or 0
+ *   length   queue    with consumers, or -1   waiting messages
+ *
+ * A repeated run also has the members of film_logs.c. The player goes from 0 to `end`, and is paused at `start` first,
+ * which is the moment that a printed page shows. */
+#include "analysis/report/door.h"
 
 #include <math.h>
 

@@ -1,4 +1,14 @@
-#include "analysis/report/film_logs.h"
+/* The logs of the replicas of one queue, and the frames on their way, for the player (film.c).
+ *
+ * Only the end of a run shows which messages are lost. So this part of a film listens to a second repetition. It keeps
+ * a bounded number of messages around the first loss, or around a given time. Its members in the JSON of the film:
+ *
+ *   logs      {queue, replicas, until, more, followed, messages}. A message is [name, lost, steps], in the order in
+ *             which the first replica appended it. A step is [seconds, row, enum cell]. The rows are the nodes, then
+ *             the confirm, then the delivery. `more`: later messages are left out. `until`: later steps are, or null
+ *   flights   [sent, ended, from, to, arrived, followed, text]: votes, and the frames of the followed message
+ *   losses    [from, to, messages] */
+#include "analysis/report/door.h"
 
 #include <math.h>
 
@@ -311,7 +321,7 @@ static bool logs_are_closed(const struct film_logs *logs)
 }
 
 /* NULL: it comes too late. The messages that are lost together with the followed one still belong to the middle. */
-static struct column *column_add(struct film_logs *logs, const struct event *event, const struct gone *gone)
+static struct column *log_column_add(struct film_logs *logs, const struct event *event, const struct gone *gone)
 {
     if (event->message.sequence <= logs->dropped[event->message.producer])
         return NULL;
@@ -353,7 +363,7 @@ static void message_note(struct film_logs *logs, const struct event *event)
     struct column *column = g_hash_table_lookup(logs->column_of, &key);
     if (column == NULL &&
         (event->kind == EVENT_APPENDED || (gone != NULL && gone->ever == 0 && event->kind == EVENT_CONFIRMED)))
-        column = column_add(logs, event, gone);
+        column = log_column_add(logs, event, gone);
     if (column == NULL)
         return;
     if (adds || (removes && column->copies[event->actor] > 0))

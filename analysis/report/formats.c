@@ -1,4 +1,5 @@
-#include "analysis/report/formats.h"
+/* The formats of `crashq report`. */
+#include "analysis/report/door.h"
 
 const struct page_format page_formats[] = {
     {"html", ".html", page_html, .stories = true, .pictures = true},

@@ -2,9 +2,8 @@
  * each outage below the deadline. */
 #include <math.h>
 
-#include "analysis/report/causes.h"
-#include "analysis/report/entries.h"
-#include "analysis/report/run_answers.h"
+#include "analysis/report/door.h"
+#include "analysis/report/private.h"
 
 static double outage_length(struct json_object *outage)
 {

@@ -1,8 +1,9 @@
-#include "analysis/report/outcomes.h"
+/* The outcomes of expectations and properties, as statements, tables and test cases. */
+#include "analysis/report/door.h"
 
 #include <math.h>
 
-#include "analysis/report/run_answers.h"
+#include "analysis/report/private.h"
 #include "models/oracle/oracle.h"
 
 #define NOTICEABLE_S 1.0 /* a delivery always resumes a little later than publishing */

@@ -23,7 +23,7 @@ enum block_kind {
     BLOCK_CODE,
     BLOCK_TABLE,
     BLOCK_FIGURE,
-    BLOCK_FILM,   /* the JSON of film.h */
+    BLOCK_FILM,   /* the JSON of film.c */
     BLOCK_POSTER, /* a sentence about the start of the film, which a page shows with that picture at its top */
 };
 

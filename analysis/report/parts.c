@@ -3,9 +3,8 @@
 #include <math.h>
 
 #include "analysis/figure/door.h"
-#include "analysis/report/bounds.h"
-#include "analysis/report/conclusion.h"
-#include "analysis/report/entries.h"
+#include "analysis/report/door.h"
+#include "analysis/report/private.h"
 
 /* ---- figures ---- */
 

@@ -3,7 +3,7 @@
 #define CRASHQ_PAGE_PARTS_H
 
 #include "analysis/report/chapters.h"
-#include "analysis/report/outcomes.h"
+#include "analysis/report/door.h"
 #include "analysis/report/run_tables.h"
 
 struct figure_wish {

@@ -1,10 +1,9 @@
-#include "analysis/report/run_answers.h"
+/* The conclusion of a run: its losses, its outages, and other effects on clients. The statements cover all seeds. */
+#include "analysis/report/private.h"
 
 #include <math.h>
 
-#include "analysis/report/bounds.h"
-#include "analysis/report/causes.h"
-#include "analysis/report/outcomes.h"
+#include "analysis/report/door.h"
 
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
 {

@@ -2,7 +2,7 @@
 
 #include <math.h>
 
-#include "analysis/report/causes.h"
+#include "analysis/report/door.h"
 #include "analysis/report/parts.h"
 
 static char *mean_words(struct json_object *result, const char *path)

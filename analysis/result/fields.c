@@ -1,11 +1,11 @@
-#include "analysis/result/fields.h"
+/* Reads the tree of a result.json. Every function accepts NULL and values of another type, because releases differ in
+ * their fields. A path is a key, or keys separated by dots; "" is the value itself. Results belong to the tree. */
+#include "analysis/result/door.h"
 
 #include <math.h>
 #include <string.h>
 
 #include <json-c/json.h>
-
-#include "analysis/result/stored.h"
 
 struct json_object *field(struct json_object *object, const char *path)
 {

@@ -1,4 +1,5 @@
-#include "analysis/result/file_names.h"
+/* Names of files and folders in a result. */
+#include "analysis/result/door.h"
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 

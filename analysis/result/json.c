@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/result/fields.h"
+#include "analysis/result/door.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
 #include "models/base/units.h"

@@ -25,7 +25,7 @@ void json_number(struct json *json, const char *key, double value); /* NAN: null
 void json_decimal(struct json *json, const char *key, gint64 value, guint digits);
 void json_bool(struct json *json, const char *key, gboolean value);
 struct json_object;
-/* Writes a value that was read (fields.h), with all that it contains. */
+/* Writes a value that was read (fields.c), with all that it contains. */
 void json_copy(struct json *json, const char *key, struct json_object *value);
 /* Writes all measures. Dotted paths become nested objects. The object `availability` also contains the lists of
  * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. */

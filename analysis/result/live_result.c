@@ -1,8 +1,8 @@
-#include "analysis/result/live_result.h"
+/* The files and the measures in a result of real runs. */
+#include "analysis/result/door.h"
 
 #include <math.h>
 
-#include "analysis/result/stored_json.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/load.h"
 

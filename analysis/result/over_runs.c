@@ -1,4 +1,5 @@
-#include "analysis/result/over_runs.h"
+/* One measure over the runs of a result. */
+#include "analysis/result/door.h"
 
 #include <math.h>
 

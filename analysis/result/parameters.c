@@ -1,4 +1,5 @@
-#include "analysis/result/parameters.h"
+/* The parameters of a stored sweep. A parameter is an index of results->varied, and 0 is the variant. */
+#include "analysis/result/door.h"
 
 #include "analysis/text/words.h"
 #include "sim/scenario/load.h"

@@ -1,15 +1,11 @@
 /* Reads and writes reproducers, and copies the recorded traffic that their scenarios name. The scenario is a literal
  * block in the file, so it can be copied out. */
-#include "analysis/result/repro.h"
+#include "analysis/result/door.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/fields.h"
-#include "analysis/result/live_result.h"
 #include "analysis/result/served.h"
-#include "analysis/result/stored.h"
-#include "analysis/result/stored_json.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

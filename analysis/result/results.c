@@ -1,15 +1,11 @@
-#include "analysis/result/results.h"
+/* Results of runs and comparisons, read from their files. */
+#include "analysis/result/door.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "analysis/measures/comparison.h"
-#include "analysis/result/live_result.h"
-#include "analysis/result/parameters.h"
-#include "analysis/result/stored.h"
-#include "analysis/result/stored_csv.h"
-#include "analysis/result/stored_json.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/say.h"
 #include "analysis/text/words.h"

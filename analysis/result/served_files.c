@@ -4,10 +4,9 @@
 
 #include <glib/gstdio.h>
 
+#include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "analysis/result/served.h"
-#include "analysis/result/stored.h"
-#include "analysis/result/stored_json.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/version.h"
 

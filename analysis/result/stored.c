@@ -1,9 +1,9 @@
-#include "analysis/result/stored.h"
+/* Rules for all files that crashq reads back: their version, and their text. */
+#include "analysis/result/door.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/file_names.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/text_file.h"
 

@@ -2,12 +2,11 @@
  *
  * Formats 1 and 2 wrote the names of faults and queues as they were, with commas, quotes and line breaks. Only one
  * column of each file has such names, so it gets all that the other columns leave of a row. */
-#include "analysis/result/stored_csv.h"
+#include "analysis/result/door.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "analysis/result/stored.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/say.h"
 

@@ -1,11 +1,10 @@
-#include "analysis/result/stored_json.h"
+/* The reader of all JSON files that crashq stores. It gives a tree, which fields.c reads. */
+#include "analysis/result/door.h"
 
 #include <string.h>
 
 #include <json-c/json.h>
 
-#include "analysis/result/file_names.h"
-#include "analysis/result/stored.h"
 #include "analysis/text/say.h"
 
 void stored_json_free(struct json_object *tree)

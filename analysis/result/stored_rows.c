@@ -4,10 +4,7 @@
 
 #include <math.h>
 
-#include "analysis/result/fields.h"
-#include "analysis/result/stored.h"
-#include "analysis/result/stored_csv.h"
-#include "analysis/result/stored_json.h"
+#include "analysis/result/door.h"
 
 #define OLD_FAULT_ROWS_MAX 10000 /* later faults got no row */
 #define ROUNDING 1e-7            /* of the numbers in the files */

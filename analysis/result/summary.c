@@ -1,11 +1,12 @@
-#include "analysis/result/summary.h"
+/* The measures in the result.json of `crashq run` are those of one run. Its `summary` covers all runs: it has an entry
+ * for each measure that differs between them, their longest outages, and the number of tests of each property. */
+#include "analysis/result/door.h"
 
 #include <math.h>
 
 #include <json-c/json.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/result/stored_json.h"
 
 double summary_runs(struct json_object *result)
 {

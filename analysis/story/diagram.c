@@ -1,4 +1,10 @@
-#include "analysis/story/diagram.h"
+/* A space-time diagram of a trace, as SVG.
+ *
+ * Time runs down. Each node and client has a vertical line, and frames are arrows between the lines. Each event has a
+ * row with its time on the left and its text on the right, so texts never overlap. Distances are not to scale, because
+ * rows need room and long pauses are cut out. A break in the lines marks a pause. Colours differ in brightness, too, so
+ * the diagram can be printed in grey. */
+#include "analysis/story/door.h"
 #include "models/contract/quorum_entry.h"
 
 #include <math.h>

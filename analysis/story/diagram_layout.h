@@ -2,8 +2,7 @@
 #ifndef CRASHQ_DIAGRAM_LAYOUT_H
 #define CRASHQ_DIAGRAM_LAYOUT_H
 
-#include "analysis/story/diagram.h"
-#include "analysis/story/trace_formats.h"
+#include "analysis/story/door.h"
 
 #define DIAGRAM_EVENTS_MAX 20000u
 

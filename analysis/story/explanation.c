@@ -1,7 +1,10 @@
-#include "analysis/story/explanation.h"
-
-#include "analysis/story/mismatch_text.h"
-#include "analysis/story/protocol.h"
+/* Selects the few events that explain a broken property.
+ *
+ * An explanation collects the events of a run, with the steps of replication, until the property breaks. The mismatch
+ * then names the messages, nodes, terms and entries that matter. If it names no message although clients wait, the
+ * message that has waited longest takes its place. The story begins with the first event of these things, and with the
+ * leader and the faults of that moment. */
+#include "analysis/story/door.h"
 
 enum { KEPT_MAX = 200000, WITHOUT_SUBJECT_EVENTS = 18, REPEATS_MAX = 3 };
 

@@ -1,4 +1,6 @@
-#include "analysis/story/live_history.h"
+/* history.csv: the events of a real run. A trace reads them, because it cannot repeat the run. Each run of a live
+ * result has a directory seed-N with this file. */
+#include "analysis/story/door.h"
 
 #include <math.h>
 

@@ -1,7 +1,7 @@
-#include "analysis/story/mismatch_text.h"
+/* Words the expected and the observed values of a broken property. */
+#include "analysis/story/door.h"
 
 #include "analysis/result/json.h"
-#include "analysis/story/story.h"
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
 

@@ -1,6 +1,8 @@
-#include "analysis/story/protocol.h"
-
-#include "analysis/story/story.h"
+/* The steps of replication as events of the kind EVENT_PROTOCOL: votes, entries, snapshots, repairs of logs, and the
+ * sessions between nodes. They follow from the frames that nodes send, and from their reports about their logs.
+ *
+ * A position is a term (upper half) and an index (lower half). The operations of a passive queue count as entries. */
+#include "analysis/story/door.h"
 
 struct replica {
     uint64_t last, committed;   /* a position and an index */

@@ -1,8 +1,12 @@
-#include "analysis/story/story.h"
+/* Tells the events of a world (sim/world/event.h) in words, for `crashq trace`, counterexamples and replays.
+ *
+ * A story follows a world from its first action. It keeps only what it needs to name the messages of an event: the
+ * publishes that wait for a confirm, and the records that wait for an fsync. It also finds the fault that caused a
+ * crash, and tells the faults and the broken properties. */
+#include "analysis/story/door.h"
 
 #include <string.h>
 
-#include "analysis/story/protocol.h"
 #include "models/base/check.h"
 
 /* A publish that waits for its confirm, or a record that waits for an fsync. */

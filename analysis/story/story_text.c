@@ -1,9 +1,8 @@
 /* The words of a story: the texts of events and frames, and the names of messages. */
 #include <string.h>
 
-#include "analysis/story/protocol.h"
+#include "analysis/story/door.h"
 #include "analysis/story/rule_text.h"
-#include "analysis/story/story.h"
 #include "models/base/check.h"
 #include "models/contract/quorum_entry.h"
 #include "sim/scenario/keys.h"

@@ -1,10 +1,10 @@
-#include "analysis/story/trace_formats.h"
+/* The formats in which `crashq trace` prints events. All except the diagram are written event by event. */
+#include "analysis/story/door.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "analysis/result/json.h"
-#include "analysis/story/diagram.h"
 #include "analysis/story/rule_text.h"
 #include "models/base/units.h"
 

@@ -1,5 +1,5 @@
 /* The build ID is an ELF note, see elf(5). */
-#include "commands/cli/build_id.h"
+#include "commands/cli/door.h"
 
 #include <link.h>
 

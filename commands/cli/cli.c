@@ -1,12 +1,10 @@
 /* Functions that several commands share: the end of a command, and progress. */
-#include "commands/cli/cli.h"
+#include "commands/cli/door.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-#include "commands/cli/process.h"
 
 void cli_print(const char *text)
 {

@@ -1,6 +1,6 @@
-#include "commands/cli/commands.h"
-
+/* The list of all commands. */
 #include "commands/cli/door.h"
+
 #include "sim/scenario/keys.h"
 
 /* The commands in the order of the help. ROW(x) stands for `const struct command command_x`, in any folder.

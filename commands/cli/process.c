@@ -1,4 +1,5 @@
-#include "commands/cli/process.h"
+/* The process in its surroundings: signals, closed streams, and the limits that batch systems set. */
+#include "commands/cli/door.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,7 +12,6 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "commands/cli/cli.h"
 #include "models/base/host.h"
 #include "models/base/host_guard.h"
 

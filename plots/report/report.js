@@ -1,4 +1,4 @@
-// The player of `crashq report`, which copies this file into each page. analysis/report/film.h and film_logs.h describe
+// The player of `crashq report`, which copies this file into each page. analysis/report/film.c and film_logs.c describe
 // the data. Names come from users, so they enter the page only as text nodes.
 
 /**

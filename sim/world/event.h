@@ -94,7 +94,7 @@ enum event_kind {
     EVENT_DUE,
     EVENT_DECLINED,
     EVENT_UNSUBSCRIBED,
-    EVENT_PROTOCOL, /* analysis/story/protocol.h */
+    EVENT_PROTOCOL, /* analysis/story/protocol.c */
     /* only of a guest (HISTORY_GUEST_EVENT) */
     EVENT_SUBSCRIBED,
     EVENT_RECONNECTED,

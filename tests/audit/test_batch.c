@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "commands/brokers/audit/batch.h"
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "sim/scenario/load.h"
 
 enum { CASES_MAX = 4 };

@@ -1,5 +1,5 @@
 /* The mistakes that an audit finds in definitions, and the correct files that look like them. */
-#include "commands/brokers/audit/mistakes.h"
+#include "commands/brokers/audit/parts.h"
 #include "tests/audit/audited.h"
 
 /* `expected` is a pattern for all texts, with a newline after each. */

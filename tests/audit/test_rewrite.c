@@ -1,7 +1,5 @@
 /* The changed definitions of a plan. Each test imports their text again, as a broker would. */
-#include "commands/brokers/audit/export.h"
-#include "commands/brokers/audit/mistakes.h"
-#include "commands/brokers/audit/rewrite.h"
+#include "commands/brokers/audit/parts.h"
 #include "tests/audit/audited.h"
 
 typedef struct changed {

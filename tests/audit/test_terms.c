@@ -1,5 +1,5 @@
 /* Each change that a plan simulates stands in its files, in the terms of its broker. These tests simulate nothing. */
-#include "commands/brokers/audit/gate.h"
+#include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
 #include "sim/scenario/profile.h"
 #include "tests/audit/audited.h"

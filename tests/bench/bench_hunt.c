@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/lab/search/failure.h"
+#include "commands/lab/search/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "commands/brokers/import/convert.h"
+#include "commands/brokers/import/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"

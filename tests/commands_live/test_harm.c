@@ -3,7 +3,7 @@
 
 #include "analysis/report/door.h"
 #include "commands/brokers/live/broker.h"
-#include "commands/brokers/live/live_runs.h"
+#include "commands/brokers/live/door.h"
 #include "commands/study/experiment/door.h"
 
 enum { NODE, PRODUCER, CONSUMER };

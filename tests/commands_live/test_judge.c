@@ -6,8 +6,7 @@
 #include "analysis/measures/agreement.h"
 #include "analysis/measures/expect.h"
 #include "commands/brokers/live/broker.h"
-#include "commands/brokers/live/judge.h"
-#include "commands/brokers/live/tally.h"
+#include "commands/brokers/live/parts.h"
 #include "tests/support/assert_properties.h"
 
 enum { NODE, PRODUCER, CONSUMER };

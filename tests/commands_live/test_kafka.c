@@ -1,7 +1,7 @@
 /* The parts of a live run on Kafka that need no broker. */
 #include "tests/sim_scenario/loaded.h"
 
-#include "commands/brokers/live/kafka.h"
+#include "commands/brokers/live/parts.h"
 
 /* Asserts each "NAME=VALUE" by what the library has read. */
 static void library_has(char *settings, const char *const *wanted)

@@ -2,7 +2,7 @@
  * fits into a message. */
 #include <string.h>
 
-#include "commands/programs/amqp/bodies.h"
+#include "commands/programs/amqp/door.h"
 #include "commands/programs/amqp/limits.h"
 #include "models/base/check.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/result/served.h"
-#include "commands/programs/serve/work_ledger.h"
+#include "commands/programs/serve/door.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,10 +2,9 @@
  * Kafka, or an error. */
 #include <unistd.h>
 
-#include "analysis/story/live_history.h"
-#include "analysis/story/trace_formats.h"
-#include "commands/brokers/live/kafka.h"
-#include "commands/brokers/live/prediction.h"
+#include "analysis/story/door.h"
+#include "commands/brokers/live/door.h"
+#include "commands/brokers/live/parts.h"
 #include "commands/study/trace/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"

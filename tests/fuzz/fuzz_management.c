@@ -5,7 +5,7 @@
  * first one also serves as the definitions at the start. */
 #include <json.h>
 
-#include "commands/brokers/import/json_tree.h"
+#include "commands/brokers/import/door.h"
 #include "tests/management/api_rig.h"
 
 enum { REQUESTS_MAX = 24 };

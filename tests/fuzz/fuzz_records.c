@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "analysis/report/door.h"
-#include "commands/programs/test/test_result.h"
-#include "commands/programs/trial/run_story.h"
+#include "commands/programs/test/parts.h"
+#include "commands/programs/trial/parts.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,9 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/study/experiment/run_record.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
-#include "commands/study/folder/seed_journal.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "commands/brokers/import/convert.h"
+#include "commands/brokers/import/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_TESTS_API_RIG_H
 #define CRASHQ_TESTS_API_RIG_H
 
-#include "commands/programs/management/management.h"
+#include "commands/programs/management/door.h"
 #include "tests/amqp/rig.h"
 
 #define API_SLOT 2 /* the socket of the API's own connections */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "commands/brokers/monitor/tap.h"
+#include "commands/brokers/monitor/parts.h"
 
 struct lab {
     struct tap *tap;

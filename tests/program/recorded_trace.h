@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/story/trace_formats.h"
+#include "analysis/story/door.h"
 #include "commands/study/trace/door.h"
 #include "sim/scenario/load.h"
 

@@ -8,7 +8,6 @@
 #include <cmocka.h>
 #include <json-c/json.h>
 
-#include "analysis/report/conclusion.h"
 #include "analysis/report/door.h"
 
 #define MEASURES(value, width)                                                                                         \

@@ -9,10 +9,9 @@
 #include <json.h>
 #include <string.h>
 
-#include "analysis/report/outcomes.h"
-#include "commands/lab/replay/replay.h"
-#include "commands/study/experiment/experiment_json.h"
-#include "commands/study/experiment/run_record.h"
+#include "analysis/report/door.h"
+#include "commands/lab/replay/door.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "tests/support/assert_properties.h"

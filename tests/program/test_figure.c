@@ -5,7 +5,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "analysis/figure/figure_timeline.h"
+#include "analysis/figure/door.h"
 
 #define LIVELY_S 30 /* the visible time */
 

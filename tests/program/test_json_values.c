@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/result/stored_json.h"
+#include "analysis/result/door.h"
 
 static struct json_object *parsed(const char *text)
 {

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
-#include "commands/study/experiment/struck.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

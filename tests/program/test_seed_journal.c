@@ -8,9 +8,8 @@
 
 #include <cmocka.h>
 
-#include "commands/study/experiment/run_record.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
-#include "commands/study/folder/seed_journal.h"
 #include "sim/scenario/load.h"
 
 static const struct output_options resuming = {.resume = TRUE, .quiet = TRUE};

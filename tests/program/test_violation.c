@@ -12,8 +12,8 @@
 
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
-#include "commands/lab/check/checked.h"
-#include "commands/lab/run/tell.h"
+#include "commands/lab/check/door.h"
+#include "commands/lab/run/parts.h"
 #include "models/broker/broker.h"
 #include "sim/scenario/load.h"
 

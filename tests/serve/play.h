@@ -13,7 +13,7 @@
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "commands/programs/conduct/door.h"
-#include "commands/programs/serve/stage.h"
+#include "commands/programs/serve/door.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "commands/cli/door.h"
-#include "commands/programs/serve/control.h"
-#include "commands/programs/serve/port.h"
+#include "commands/programs/serve/door.h"
+#include "commands/programs/serve/parts.h"
 
 static uid_t disguise;
 
@@ -33,7 +33,7 @@ static int requests_performed(void)
     int requests = 0, caller = socket(AF_UNIX, SOCK_SEQPACKET, 0);
     struct port port = {0}; /* reserves a number */
     assert_true(port_address_read("127.0.0.1", &port.address) && port_open(&port));
-    struct control *control = control_open(port.number, answer, &requests);
+    struct control_port *control = control_open(port.number, answer, &requests);
     assert_non_null(control);
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int length = g_snprintf(address.sun_path + 1, 100, "crashq-serve/%u/%u", geteuid(), port.number);

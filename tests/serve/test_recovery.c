@@ -1,5 +1,5 @@
 /* The verdict on recoveries that look complete and are not, and the words that name their causes. */
-#include "commands/programs/serve/work_ledger.h"
+#include "commands/programs/serve/door.h"
 #include "tests/serve/play.h"
 
 #define CLUSTER "cluster: {nodes: 3}, queues: {q: {replication: quorum}, r: {replication: quorum}}"

@@ -1,5 +1,5 @@
 /* The ledger of a program: its lines, and the verdict on its work. */
-#include "commands/programs/serve/work_ledger.h"
+#include "commands/programs/serve/door.h"
 #include "tests/serve/play.h"
 
 #define THREE "{cluster: {nodes: 3}, queues: {q: {replication: quorum}, r: {replication: quorum}}}"

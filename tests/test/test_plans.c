@@ -7,8 +7,7 @@
 #include <cmocka.h>
 
 #include "commands/programs/serve/door.h"
-#include "commands/programs/test/needs.h"
-#include "commands/programs/test/plan.h"
+#include "commands/programs/test/parts.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

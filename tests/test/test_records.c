@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "commands/programs/test/test_result.h"
-#include "commands/programs/trial/run_story.h"
+#include "commands/programs/test/parts.h"
+#include "commands/programs/trial/parts.h"
 #include "models/base/units.h"
 
 #define FIRST(more) "{'name': 'none', 'outcome': 'held', 'program': {'name': 'p', 'standard': 2, " more "}}"

@@ -3,12 +3,8 @@
 
 #include <math.h>
 
-#include "commands/brokers/audit/gate.h"
-#include "commands/brokers/audit/mistakes.h"
-#include "commands/brokers/audit/notices.h"
+#include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
-#include "commands/brokers/audit/rewrite.h"
-#include "commands/brokers/audit/search.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 

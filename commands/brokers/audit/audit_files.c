@@ -1,6 +1,6 @@
 /* The directory of an audit: result.json, a scenario for each case, and the folder of the plan. */
 #include "analysis/result/door.h"
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "commands/brokers/audit/plan.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"

@@ -3,11 +3,8 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/brokers/audit/gate.h"
-#include "commands/brokers/audit/mistakes.h"
-#include "commands/brokers/audit/notices.h"
+#include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
-#include "commands/brokers/audit/rewrite.h"
 #include "commands/study/experiment/door.h"
 
 enum { SIBLINGS_MAX = 100 };

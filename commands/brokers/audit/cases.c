@@ -2,7 +2,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "commands/brokers/audit/trial.h"
 #include "models/base/check.h"
 

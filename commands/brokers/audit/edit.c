@@ -1,4 +1,5 @@
-#include "commands/brokers/audit/edit.h"
+/* Builds parts of a scenario from YAML. */
+#include "commands/brokers/audit/door.h"
 
 #include <string.h>
 

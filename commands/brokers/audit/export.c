@@ -1,8 +1,8 @@
-#include "commands/brokers/audit/export.h"
+/* Writes definitions for review: JSON with one entry on each line, and the diff of two such texts. */
+#include "commands/brokers/audit/parts.h"
 
 #include <string.h>
 
-#include "commands/brokers/audit/entries.h"
 #include "commands/brokers/import/door.h"
 
 /* ---- JSON ---- */

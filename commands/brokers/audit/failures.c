@@ -1,8 +1,7 @@
 /* A dead machine stays away for longer than three heartbeats of RabbitMQ, and a partition lasts longer than its
  * net_ticktime. Otherwise the end of the fault would hide those timeouts. */
-#include "commands/brokers/audit/failures.h"
+#include "commands/brokers/audit/door.h"
 
-#include "commands/brokers/audit/edit.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"

@@ -1,10 +1,10 @@
-#include "commands/brokers/audit/gate.h"
+/* Turns the risks of an audit into an exit status, for CI. A gate passes only if the audit could have failed it. */
+#include "commands/brokers/audit/parts.h"
 
 #include <math.h>
 
 #include "analysis/result/door.h"
 #include "commands/brokers/audit/auditing.h"
-#include "commands/brokers/audit/mistakes.h"
 
 /* Further bits beside those of enum harm. A harm that only `any` names counts only where it is a risk. */
 enum { GATE_MISTAKES = 1 << HARMS, GATE_ANY = GATE_MISTAKES << 1 };

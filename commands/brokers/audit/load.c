@@ -1,8 +1,10 @@
-#include "commands/brokers/audit/load.h"
+/* The load of an audit. It must be dense enough to meet each failure, and light enough that outages show the failure
+ * and not the capacity of the consumers. All other settings of the clients stay. */
+#include "commands/brokers/audit/parts.h"
 
 #include <math.h>
 
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

@@ -1,9 +1,7 @@
 /* The mistakes in policies and arguments. RabbitMQ 4.2.5 has refused each key that counts as refused here. */
-#include "commands/brokers/audit/mistakes.h"
+#include "commands/brokers/audit/parts.h"
 
 #include <string.h>
-
-#include "commands/brokers/audit/entries.h"
 
 const char *mistake_kind_name(enum mistake_kind kind)
 {

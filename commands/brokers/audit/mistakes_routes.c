@@ -5,8 +5,7 @@
  * reported only if no key of such a binding can reach a queue. */
 #include <string.h>
 
-#include "commands/brokers/audit/entries.h"
-#include "commands/brokers/audit/mistakes.h"
+#include "commands/brokers/audit/parts.h"
 
 enum { WORDS_MAX = 128 }; /* a routing key has at most 255 bytes */
 

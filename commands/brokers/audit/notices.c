@@ -1,8 +1,13 @@
-#include "commands/brokers/audit/notices.h"
+/* Would an alert report each failure? The cases without a backlog run again, for as long before and after the failure
+ * as the user's rules need, and promtool evaluates the rules on their metrics.
+ *
+ * A short failure can fall between two scrapes. So a failure is reported only if an alert fires for each of its nodes,
+ * and for each of three timings of the scrapes. A rule with an obstacle (alert_rules.c) counts neither way: it makes
+ * the verdict on a failure that the others miss "unknown". */
+#include "commands/brokers/audit/parts.h"
 
 #include <math.h>
 
-#include "commands/brokers/audit/watched.h"
 #include "models/base/units.h"
 
 #define EVERY_NS (15 * NS_PER_S)

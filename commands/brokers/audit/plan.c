@@ -1,7 +1,7 @@
 #include "commands/brokers/audit/plan.h"
 
-#include "commands/brokers/audit/edit.h"
-#include "commands/brokers/audit/rewrite.h"
+#include "commands/brokers/audit/door.h"
+#include "commands/brokers/audit/parts.h"
 #include "sim/scenario/profile.h"
 
 static void step_clear(void *data)

@@ -3,10 +3,8 @@
 #include <string.h>
 
 #include "analysis/text/words.h"
-#include "commands/brokers/audit/entries.h"
-#include "commands/brokers/audit/export.h"
+#include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
-#include "commands/brokers/audit/rewrite.h"
 #include "sim/scenario/text_file.h"
 
 #define DEFINITIONS "definitions.json"

@@ -3,8 +3,8 @@
 #include <math.h>
 
 #include "analysis/text/words.h"
+#include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
-#include "commands/brokers/audit/rewrite.h"
 
 #define SLOWER_MIN 1.1
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "analysis/measures/measures.h"
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "models/client/client.h"

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_AUDIT_REMEDIES_H
 #define CRASHQ_AUDIT_REMEDIES_H
 
-#include "commands/brokers/audit/failures.h"
+#include "commands/brokers/audit/door.h"
 #include "commands/brokers/audit/harm.h"
 #include "sim/scenario/setting_names.h"
 

@@ -4,12 +4,10 @@
  *   1. It changes the declaration of each queue, and computes the policy that the queue should have.
  *   2. It removes keys from a policy if all its queues want that.
  *   3. A queue that still gets another policy than the wanted one gets a new policy with a higher priority. */
-#include "commands/brokers/audit/rewrite.h"
+#include "commands/brokers/audit/parts.h"
 
 #include <string.h>
 
-#include "commands/brokers/audit/entries.h"
-#include "commands/brokers/audit/mistakes.h"
 #include "sim/scenario/yaml_tree.h"
 
 enum { NAMES_IN_PATTERN_MAX = 40 };

@@ -1,7 +1,7 @@
 #include "commands/brokers/audit/table.h"
 
-#include "commands/brokers/audit/edit.h"
-#include "commands/brokers/audit/load.h"
+#include "commands/brokers/audit/door.h"
+#include "commands/brokers/audit/parts.h"
 #include "sim/scenario/load.h"
 
 /* By queue of the whole scenario: its model in the reduced one, which has the same order. The caller frees it. */

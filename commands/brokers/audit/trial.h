@@ -3,7 +3,7 @@
 #define CRASHQ_AUDIT_TRIAL_H
 
 #include "commands/brokers/audit/batch.h"
-#include "commands/brokers/audit/failures.h"
+#include "commands/brokers/audit/door.h"
 #include "commands/brokers/audit/harm.h"
 #include "commands/brokers/audit/setup.h"
 #include "commands/cli/door.h"

@@ -1,6 +1,7 @@
-#include "commands/brokers/audit/watched.h"
+/* A case of an audit, as a Prometheus would have scraped it. */
+#include "commands/brokers/audit/parts.h"
 
-#include "commands/brokers/audit/edit.h"
+#include "commands/brokers/audit/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"

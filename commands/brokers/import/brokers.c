@@ -1,8 +1,8 @@
-#include "commands/brokers/import/brokers.h"
+/* The brokers of an import: which one the files describe, its profile and its nodes. */
+#include "commands/brokers/import/parts.h"
 
 #include <string.h>
 
-#include "commands/brokers/import/parts.h"
 #include "models/base/check.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"

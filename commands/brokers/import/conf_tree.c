@@ -1,4 +1,5 @@
-#include "commands/brokers/import/conf_tree.h"
+/* Reads rabbitmq.conf, which has a `key = value` on each line, into a mapping of texts. */
+#include "commands/brokers/import/parts.h"
 
 #include <string.h>
 

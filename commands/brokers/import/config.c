@@ -5,7 +5,6 @@
  * passwords. */
 #include <string.h>
 
-#include "commands/brokers/import/conf_tree.h"
 #include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"

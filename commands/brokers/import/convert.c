@@ -1,9 +1,8 @@
 /* The steps of an import: it recognises and reads the files, chooses the profile, and writes the scenario. */
-#include "commands/brokers/import/convert.h"
+#include "commands/brokers/import/door.h"
 
 #include <string.h>
 
-#include "commands/brokers/import/brokers.h"
 #include "commands/brokers/import/parts.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"

@@ -3,7 +3,6 @@
  * Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
 #include <string.h>
 
-#include "commands/brokers/import/brokers.h"
 #include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "commands/brokers/import/json_tree.h"
+#include "commands/brokers/import/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/text_file.h"

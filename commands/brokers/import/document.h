@@ -3,7 +3,7 @@
 #ifndef CRASHQ_IMPORT_DOCUMENT_H
 #define CRASHQ_IMPORT_DOCUMENT_H
 
-#include "commands/brokers/import/formats.h"
+#include "commands/brokers/import/door.h"
 
 struct document {
     const char *name;

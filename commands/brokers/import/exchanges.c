@@ -1,7 +1,7 @@
 /* The exchanges and bindings of the definitions as those of a scenario. */
 #include <string.h>
 
-#include "commands/brokers/import/json_tree.h"
+#include "commands/brokers/import/door.h"
 #include "commands/brokers/import/parts.h"
 #include "sim/scenario/yaml_tree.h"
 

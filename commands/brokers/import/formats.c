@@ -1,7 +1,9 @@
-#include "commands/brokers/import/formats.h"
+/* The formats of the files that crashq imports. Each has a row in formats.c, and a file read_NAME.c. The formats that
+ * crashq only knows by name have a row in refused.c. */
+#include "commands/brokers/import/door.h"
 
 #include "commands/brokers/import/document.h"
-#include "commands/brokers/import/refused.h"
+#include "commands/brokers/import/parts.h"
 #include "sim/scenario/keys.h"
 
 /* clang-format off */

@@ -1,4 +1,6 @@
-#include "commands/brokers/import/imported.h"
+/* The input files of the commands that import. A function that returns NULL has printed the problem, and has set the
+ * exit status. */
+#include "commands/brokers/import/door.h"
 
 #include "sim/scenario/text_file.h"
 

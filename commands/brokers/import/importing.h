@@ -2,8 +2,8 @@
 #ifndef CRASHQ_IMPORT_IMPORTING_H
 #define CRASHQ_IMPORT_IMPORTING_H
 
-#include "commands/brokers/import/convert.h"
 #include "commands/brokers/import/document.h"
+#include "commands/brokers/import/door.h"
 #include "commands/brokers/import/names.h"
 #include "commands/brokers/import/notes.h"
 #include "sim/scenario/load.h"

@@ -6,7 +6,6 @@
  * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4.1.0. */
 #include <string.h>
 
-#include "commands/brokers/import/brokers.h"
 #include "commands/brokers/import/parts.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"

@@ -2,7 +2,10 @@
 #ifndef CRASHQ_IMPORT_PARTS_H
 #define CRASHQ_IMPORT_PARTS_H
 
+#include "commands/brokers/import/document.h"
 #include "commands/brokers/import/facts.h"
+#include "commands/brokers/import/importing.h"
+#include "sim/scenario/tree.h"
 
 /* ---- definitions.c ---- */
 
@@ -158,5 +161,52 @@ void resources_read(struct import *import, const struct document *document, cons
 unsigned image_broker(const char *image);
 /* Sets the version of the import from an image of its broker, or notes that the tag has none. */
 void image_version_put(struct import *import, const char *image, struct place at);
+
+/* ---- brokers.c ---- */
+
+struct broker_row {
+    enum import_broker broker;
+    const char *title; /* that of its profiles */
+    /* Fills the queues, the clients and the cluster of an import that has read all files, and has a profile. */
+    void (*convert)(struct import *import);
+};
+
+/* The first of these brokers. */
+const struct broker_row *broker_row_of(unsigned brokers);
+/* "RabbitMQ and Kafka". The caller frees it. */
+char *brokers_named(unsigned brokers);
+/* The broker of --set profile=NAME, or 0. */
+unsigned broker_wanted(const struct import *import);
+
+/* Sets `profile`, `version` and `version_guessed`. */
+void profile_choose(struct import *import);
+/* Sets `nodes` and `nodes_known`, from --set, the files and the settings. */
+void nodes_choose(struct import *import);
+/* The replicas that a stream or a topic gets. A cluster of unknown size grows to hold them. */
+uint32_t replicas_fit(struct import *import, gint64 wanted, const char *kind, const char *name);
+/* After the queues: says how the number of nodes was chosen, unless a file or --set names it. */
+void nodes_note(struct import *import);
+/* Whether a scenario has room for so many streams or topics, and the import has no problem. */
+bool queues_fit(struct import *import, guint count, const char *kinds);
+
+/* ---- conf_tree.c ---- */
+
+/* Adds the lines of a valid UTF-8 text to `map`; of two values for a key, the last one counts. The text begins at
+ * `origin`. Unless it `spans` the lines of its file, all its settings have that place. */
+void conf_tree_read(struct tree_node *map, const char *text, struct place origin, bool spans,
+                    struct problems *problems);
+
+/* ---- refused.c ----
+ * The formats that crashq knows by name, but does not read. */
+
+struct refusal {
+    const char *title;
+    const char *signs;  /* a regular expression for document_matches() */
+    const char *remedy; /* the way to a file that crashq reads */
+    bool is_source;     /* a tool makes a readable file from it, so it has wrong syntax and the signs of that format */
+};
+
+/* NULL: the format is unknown. */
+const struct refusal *refusal_find(const struct document *document, bool only_sources);
 
 #endif

@@ -1,5 +1,5 @@
 /* The first row that matches names the file, so the narrow signs come first. No message quotes the file. */
-#include "commands/brokers/import/refused.h"
+#include "commands/brokers/import/parts.h"
 
 #include <string.h>
 

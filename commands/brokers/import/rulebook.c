@@ -1,5 +1,5 @@
 /* An import that has only its policies, and whose notes are never read. */
-#include "commands/brokers/import/rulebook.h"
+#include "commands/brokers/import/door.h"
 
 #include "commands/brokers/import/parts.h"
 

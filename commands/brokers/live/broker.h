@@ -91,7 +91,7 @@ extern const struct live_broker *const live_brokers[]; /* ends with NULL */
 
 void installation_clear(struct installation *installation);
 
-/* Whether the nodes form no cluster, because the clients replicate. Then all queues are active (support.h). */
+/* Whether the nodes form no cluster, because the clients replicate. Then all queues are active (support.c). */
 static inline bool live_is_active(const struct scenario *scenario)
 {
     return scenario->queue_count > 0 && scenario->queues[0].replication == REPLICATION_ACTIVE;

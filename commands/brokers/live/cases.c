@@ -1,8 +1,10 @@
-#include "commands/brokers/live/cases.h"
+/* Each queue of a measurement as a case: whether the faults had an effect on it, and the facts that were really
+ * measured (sim/scenario/facts.h). `make fidelity` turns the cases of all recordings into the table of the evidence. */
+#include "analysis/result/json.h"
+#include "commands/brokers/live/parts.h"
 
 #include <math.h>
 
-#include "commands/brokers/live/support.h"
 #include "sim/scenario/facts.h"
 #include "sim/scenario/value.h"
 

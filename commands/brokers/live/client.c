@@ -1,4 +1,5 @@
-#include "commands/brokers/live/client.h"
+/* The process of a producer or consumer: steps models/client by the real clock, over sessions with real nodes. */
+#include "commands/brokers/live/parts.h"
 
 #include <poll.h>
 #include <signal.h>
@@ -7,8 +8,6 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-#include "commands/brokers/live/connecting.h"
-#include "commands/brokers/live/pace.h"
 #include "models/base/host.h"
 
 #define SLEEP_MAX_NS (50 * NS_PER_MS) /* the libraries send heartbeats only when they are called */

@@ -6,9 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "commands/brokers/live/client.h"
-#include "commands/brokers/live/program.h"
-#include "commands/brokers/live/sandbox.h"
+#include "commands/brokers/live/parts.h"
 #include "commands/supervisor/door.h"
 #include "models/base/bits.h"
 

@@ -2,8 +2,8 @@
 #ifndef CRASHQ_LIVE_CLUSTER_H
 #define CRASHQ_LIVE_CLUSTER_H
 
+#include "commands/brokers/live/door.h"
 #include "commands/brokers/live/lan.h"
-#include "commands/brokers/live/live.h"
 
 #define CLUSTER_LOG "node%u.log" /* in the sandbox; nodes count from 1 */
 

@@ -1,4 +1,6 @@
-#include "commands/brokers/live/connecting.h"
+/* A connection attempt in a thread of its own. The client libraries connect synchronously, and a client with several
+ * connections must not wait for one silent node. */
+#include "commands/brokers/live/parts.h"
 
 #include <stdatomic.h>
 #include <sys/eventfd.h>

@@ -1,12 +1,8 @@
 /* The oracle of the simulator needs reports from inside the nodes, so it cannot judge a real broker. These rules need
  * only the clients. Liveness holds if everything was done when the run ended. Otherwise it stays untested, because
  * the scenario does not say how long a real broker may take. */
-#include "commands/brokers/live/judge.h"
+#include "commands/brokers/live/parts.h"
 
-#include "commands/brokers/live/recovery.h"
-#include "commands/brokers/live/removals.h"
-#include "commands/brokers/live/schedule.h"
-#include "commands/brokers/live/tally.h"
 #include "sim/run/faults/kinds.h"
 
 struct link_view {

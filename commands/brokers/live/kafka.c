@@ -1,9 +1,8 @@
 /* The parts of a scenario that a live run on Kafka refuses or does not apply. */
-#include "commands/brokers/live/kafka.h"
+#include "commands/brokers/live/parts.h"
 
 #include <signal.h>
 
-#include "commands/brokers/live/support.h"
 #include "sim/scenario/profile.h"
 
 #define OF_LIBRARY "librdkafka keeps its own behaviour"

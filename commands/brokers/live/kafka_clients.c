@@ -5,8 +5,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "commands/brokers/live/kafka.h"
-#include "commands/brokers/live/pace.h"
+#include "commands/brokers/live/parts.h"
 
 #define POLL_MS 100
 #define GLANCE_NS (2 * NS_PER_MS)

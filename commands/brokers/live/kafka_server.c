@@ -1,6 +1,5 @@
 /* The processes of Kafka. They are started without the scripts of the distribution, from the jars in its libs/. */
-#include "commands/brokers/live/kafka.h"
-#include "commands/brokers/live/program.h"
+#include "commands/brokers/live/parts.h"
 
 #define CONTROLLER_PORT 9093 /* of a node that is also a broker */
 #define CLUSTER_ID "Y3Jhc2hxY3Jhc2hxY3Jhcw"

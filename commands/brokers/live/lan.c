@@ -8,8 +8,7 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-#include "commands/brokers/live/program.h"
-#include "commands/brokers/live/sandbox.h"
+#include "commands/brokers/live/parts.h"
 #include "models/base/check.h"
 
 #define SUBNET "10.77.0."

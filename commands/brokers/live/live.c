@@ -1,12 +1,9 @@
 /* The stages of a real run. Everything here except the last functions runs in process 1 of the sandbox, whose memory
  * and children end with it. */
-#include "commands/brokers/live/live.h"
 
 #include <signal.h>
 
-#include "commands/brokers/live/machine.h"
-#include "commands/brokers/live/schedule.h"
-#include "commands/brokers/live/tally.h"
+#include "commands/brokers/live/parts.h"
 #include "models/base/draw.h"
 
 #define TICK_NS (5 * NS_PER_MS)

@@ -1,4 +1,5 @@
-#include "commands/brokers/live/live_profile.h"
+/* The profile with which a real broker is predicted. */
+#include "commands/brokers/live/door.h"
 
 #include "commands/cli/door.h"
 #include "sim/scenario/load.h"

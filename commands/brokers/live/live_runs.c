@@ -1,8 +1,8 @@
-#include "commands/brokers/live/live_runs.h"
+/* Real runs of a scenario, one after the other, as an experiment. */
 
 #include "analysis/result/door.h"
 #include "analysis/story/door.h"
-#include "commands/brokers/live/judge.h"
+#include "commands/brokers/live/parts.h"
 #include "commands/study/folder/door.h"
 #include "sim/scenario/load.h"
 

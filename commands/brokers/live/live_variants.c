@@ -1,4 +1,6 @@
-#include "commands/brokers/live/live_variants.h"
+/* Several variants of a scenario as one result. Each variant has a directory, as in a comparison. The result.json above
+ * them repeats their results in the list `live_variants`, so that it suffices for the table and the figure. */
+#include "commands/brokers/live/door.h"
 
 #include <json.h>
 

@@ -1,4 +1,5 @@
-#include "commands/brokers/live/machine.h"
+/* Measures the machine. Only in a sandbox, unless a function reads a log. */
+#include "commands/brokers/live/parts.h"
 
 #include <fcntl.h>
 #include <sched.h>

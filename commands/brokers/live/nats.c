@@ -7,7 +7,7 @@
 #include <nats/nats.h>
 
 #include "commands/brokers/live/cluster.h"
-#include "commands/brokers/live/program.h"
+#include "commands/brokers/live/parts.h"
 #include "models/base/bits.h"
 
 #define PORT 4222

@@ -1,4 +1,6 @@
-#include "commands/brokers/live/pace.h"
+/* When the messages of a real producer are due, and how long a real consumer works. A seed gives the times that it
+ * gives in the simulator. */
+#include "commands/brokers/live/parts.h"
 
 #include "models/base/intmath.h"
 

@@ -1,10 +1,13 @@
-#include "commands/brokers/live/prediction.h"
+/* The simulator's prediction beside the measurement of real runs.
+ *
+ * A measurement is the text of measured.json: the broker, the machine, and a few measures of each queue in each run.
+ * So a fresh and a stored measurement take the same way to their comparison. */
 
 #include <math.h>
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/brokers/live/cases.h"
+#include "commands/brokers/live/parts.h"
 #include "sim/scenario/profile.h"
 
 #define SEEDS 200

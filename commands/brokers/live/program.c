@@ -1,4 +1,5 @@
-#include "commands/brokers/live/program.h"
+/* Finds and starts other programs. A child lives in the network namespace that its parent is in at that moment. */
+#include "commands/brokers/live/parts.h"
 
 #include <errno.h>
 #include <fcntl.h>

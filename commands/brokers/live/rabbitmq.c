@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <sys/time.h>
 
+#include "commands/brokers/live/parts.h"
 #include "commands/brokers/live/rabbitmq_rules.h"
-#include "commands/brokers/live/rabbitmq_server.h"
 
 /* ---- sessions ---- */
 

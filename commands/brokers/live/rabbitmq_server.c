@@ -1,6 +1,7 @@
-#include "commands/brokers/live/rabbitmq_server.h"
+/* The nodes of RabbitMQ: their processes and settings, and the questions that AMQP cannot ask. These go to erl_call,
+ * which answers in milliseconds; rabbitmqctl takes seconds. */
+#include "commands/brokers/live/parts.h"
 
-#include "commands/brokers/live/program.h"
 #include "commands/brokers/live/rabbitmq_rules.h"
 #include "sim/scenario/tree.h"
 

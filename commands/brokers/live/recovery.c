@@ -1,4 +1,8 @@
-#include "commands/brokers/live/recovery.h"
+/* Finds the queues that no client saw return after a fault.
+ *
+ * An outage ends with the last message that waited, so its measure says nothing about a queue that stays down. The
+ * simulator looks into the nodes. A real run has only the last message of each producer as its proof. */
+#include "commands/brokers/live/parts.h"
 
 struct ending {
     bool struck;                      /* a fault has begun */

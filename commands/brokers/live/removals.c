@@ -1,5 +1,5 @@
-/* See removals.h. */
-#include "commands/brokers/live/removals.h"
+/* See removals.c. */
+#include "commands/brokers/live/parts.h"
 
 #include <glib.h>
 

@@ -1,4 +1,9 @@
-#include "commands/brokers/live/sandbox.h"
+/* Runs a function as process 1 of new user, network, PID, mount, UTS and IPC namespaces.
+ *
+ * The network has no device of the host, so nothing inside reaches anything outside. When process 1 ends, the kernel
+ * kills all others. A keeper between crashq and process 1 ends it and deletes the files, also if crashq was killed.
+ * If the keeper is killed, process 1 dies with it. */
+#include "commands/brokers/live/door.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,8 @@
-#include "commands/brokers/live/schedule.h"
+/* Applies the faults of a scenario to real processes and links. A seed gives the times that it gives in the simulator.
+ *
+ * The schedule keeps a list of hits: a fault and one of its targets. After each change it derives the state of all
+ * lanes and processes from this list, so faults can overlap in any way. */
+#include "commands/brokers/live/parts.h"
 
 #include <signal.h>
 

@@ -1,6 +1,6 @@
-#include "commands/brokers/live/support.h"
+/* The parts of a scenario that a real run cannot follow. Both functions return an array that owns its texts. */
 
-#include "commands/brokers/live/schedule.h"
+#include "commands/brokers/live/parts.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"

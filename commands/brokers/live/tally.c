@@ -1,4 +1,5 @@
-#include "commands/brokers/live/tally.h"
+/* The state of each message in each of its queues, as far as the clients have seen it. */
+#include "commands/brokers/live/parts.h"
 
 struct tally *tally_new(const struct world_shape *shape)
 {

@@ -1,4 +1,8 @@
-#include "commands/brokers/monitor/alert_rules.h"
+/* The user's rules of Prometheus, from rule files and from resources of the kind PrometheusRule.
+ *
+ * A rule that reads a series which crashq lacks would look silent, or with absent() would fire. So each rule whose
+ * result says nothing about a real cluster has an obstacle. */
+#include "commands/brokers/monitor/door.h"
 
 #include <string.h>
 

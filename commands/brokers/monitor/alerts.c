@@ -4,13 +4,12 @@
  *
  * promtool gets a file of crashq's own. It has one group, so that the order of the rules is fixed, and a label tells
  * the position of each alert. */
-#include "commands/brokers/monitor/alerts.h"
+#include "commands/brokers/monitor/door.h"
 
 #include <math.h>
 #include <string.h>
 
 #include "analysis/launch/door.h"
-#include "commands/brokers/monitor/exposition.h"
 #include "commands/study/folder/door.h"
 #include "models/base/units.h"
 

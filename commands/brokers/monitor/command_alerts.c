@@ -5,7 +5,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/shipped.h"
-#include "commands/brokers/monitor/scraped.h"
+#include "commands/brokers/monitor/parts.h"
 #include "commands/cli/door.h"
 #include "models/base/units.h"
 

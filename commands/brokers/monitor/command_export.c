@@ -3,7 +3,7 @@
 
 #include "analysis/figure/door.h"
 #include "analysis/report/door.h"
-#include "commands/brokers/monitor/scraped.h"
+#include "commands/brokers/monitor/parts.h"
 #include "commands/cli/door.h"
 #include "models/base/host.h"
 #include "models/base/units.h"

@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/exposition.h"
+/* Reads the text format in which Prometheus scrapes metrics. */
+#include "commands/brokers/monitor/door.h"
 
 #include <stdbool.h>
 #include <string.h>

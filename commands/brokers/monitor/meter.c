@@ -1,6 +1,7 @@
-#include "commands/brokers/monitor/meter.h"
+/* The counters of each node of a run. A node reports only things that it can know itself: the frames of its own
+ * clients, and the queues that it serves. Its counters begin at 0 after a restart. */
 
-#include "commands/brokers/monitor/tap.h"
+#include "commands/brokers/monitor/parts.h"
 #include "models/base/units.h"
 #include "models/contract/declaration.h"
 #include "sim/scenario/profile.h"

@@ -1,10 +1,11 @@
-#include "commands/brokers/monitor/metrics_ports.h"
+/* An HTTP port with /metrics for each node. The port of a dead process refuses connections, and that of a silent node
+ * leaves requests unanswered. GLib's default main context drives the ports. */
+#include "commands/brokers/monitor/door.h"
 
 #include <errno.h>
 #include <event2/buffer.h>
 #include <event2/http.h>
 
-#include "commands/brokers/monitor/http_port.h"
 #include "models/base/check.h"
 
 enum { PATIENCE_S = 10 };

@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/probe.h"
+/* One number about a cluster, from the metrics of its nodes. */
+#include "commands/brokers/monitor/door.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,4 +1,6 @@
-#include "commands/brokers/monitor/promql.h"
+/* Finds out which series a query of Prometheus reads, and how far back. It only scans the words of the query: promtool
+ * checks the grammar. */
+#include "commands/brokers/monitor/door.h"
 
 #include <string.h>
 

@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/scrape.h"
+/* Fetches the metrics of several nodes at the same time. It uses no proxy, and follows no redirect. */
+#include "commands/brokers/monitor/door.h"
 
 #include <event2/buffer.h>
 #include <event2/event.h>

@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/scraped.h"
+/* Repeats a stored run, and scrapes its nodes on the way. */
+#include "commands/brokers/monitor/parts.h"
 
 #include "analysis/result/door.h"
 #include "commands/study/trace/door.h"

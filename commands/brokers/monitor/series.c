@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/series.h"
+/* The time series that a Prometheus would have collected from the nodes of a run, with the labels job and instance. */
+#include "commands/brokers/monitor/door.h"
 
 #include <math.h>
 #include <string.h>

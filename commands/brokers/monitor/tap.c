@@ -1,4 +1,6 @@
-#include "commands/brokers/monitor/tap.h"
+/* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a tap
+ * remembers the open ones. */
+#include "commands/brokers/monitor/parts.h"
 
 #include "models/base/units.h"
 

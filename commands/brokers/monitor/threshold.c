@@ -1,4 +1,5 @@
-#include "commands/brokers/monitor/threshold.h"
+/* A threshold of a Nagios plugin: 10 (alerts outside 0 to 10), 10:, ~:10, 10:20, or @10:20 (alerts inside). */
+#include "commands/brokers/monitor/door.h"
 
 #include <glib.h>
 #include <math.h>

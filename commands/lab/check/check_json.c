@@ -1,8 +1,7 @@
 /* The result.json of a check. */
 #include "analysis/measures/measures.h"
 #include "analysis/result/json.h"
-#include "commands/lab/check/checked.h"
-#include "commands/lab/check/counterexample.h"
+#include "commands/lab/check/door.h"
 #include "commands/lab/replay/door.h"
 
 static bool group_may_skip(const struct scenario *scenario, uint32_t queue)

@@ -5,7 +5,7 @@
 
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
-#include "commands/lab/check/checked.h"
+#include "commands/lab/check/door.h"
 #include "commands/cli/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/lab/replay/door.h"

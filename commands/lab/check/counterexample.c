@@ -1,4 +1,9 @@
-#include "commands/lab/check/counterexample.h"
+/* The story of a counterexample: a step for each action, with its events.
+ *
+ * The start of the cluster is one step, and so is an election that nothing disturbs. Such an election consists of
+ * actions of nodes without a fault, which concern no message, with one candidate. The last action is always a step of
+ * its own, and so are all actions of two elections in the same term, because their details are the counterexample. */
+#include "commands/lab/check/door.h"
 
 #include "analysis/result/json.h"
 #include "analysis/story/door.h"

@@ -2,7 +2,42 @@
 #ifndef CRASHQ_CHECK_DOOR_H
 #define CRASHQ_CHECK_DOOR_H
 
-#include "commands/lab/check/checked.h"
-#include "commands/lab/check/counterexample.h"
+#include <glib.h>
+
+#include "sim/check/check.h"
+
+/* A check and its result. */
+
+struct checked {
+    const struct scenario *scenario;
+    const struct world_shape *shape;
+    struct check_result result;
+    struct world_snapshot *start; /* the first state; NULL: a new world */
+    struct property_set expected; /* see properties_expected() */
+    bool running;                 /* `result` has only the rounds and traces so far */
+    gint64 began_us;
+    double seconds;
+};
+
+/* A list of struct judgement. A failed CHECK in a model counts as a violation. */
+GArray *checked_judgements(const struct checked *checked);
+/* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
+ * files. Free it with g_free(). */
+char *checked_json(const struct checked *checked, gboolean wall);
+/* Writes the result folder. False: an error was printed. */
+struct output_options;
+gboolean checked_write(const struct checked *checked, const struct output_options *output, const char *directory);
+
+/* ---- counterexample.c ---- */
+
+struct json;
+
+/* Repeats the actions from `start` (NULL: a new world), and writes their story as the object `key`. It does not read
+ * the fingerprints of the trace. */
+void counterexample_json(struct json *json, const char *key, const struct world_shape *shape,
+                         const struct world_snapshot *start, const struct check_trace *trace);
+/* What the broken property of a trace expected, and what happened. */
+struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
+                                        const struct check_trace *trace);
 
 #endif

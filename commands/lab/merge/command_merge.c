@@ -1,4 +1,4 @@
-/* crashq merge: gives the runs of all shards to the command that they are a part of (commands/study/shards/shard.h). */
+/* crashq merge: gives the runs of all shards to the command that they are a part of (commands/study/shards/shard.c). */
 #include "commands/cli/door.h"
 #include "commands/study/shards/door.h"
 

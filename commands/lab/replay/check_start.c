@@ -3,7 +3,7 @@
 
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
-#include "commands/lab/replay/check_start.h"
+#include "commands/lab/replay/door.h"
 
 bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start)
 {

@@ -1,4 +1,5 @@
-#include "commands/lab/replay/check_terms.h"
+/* The properties and traces of a check, as its result, its reproducer and its repetition name them. */
+#include "commands/lab/replay/door.h"
 
 #include "analysis/measures/expect.h"
 

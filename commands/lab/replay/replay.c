@@ -1,11 +1,14 @@
-#include "commands/lab/replay/replay.h"
+/* Repeats a reproducer, and compares the outcome with the stored one.
+ *
+ * The release that wrote a reproducer repeats it event by event. Another release may simulate differently, so there
+ * only the failure counts, and a list of actions that no longer leads to it is replaced by a new search. */
+#include "commands/lab/replay/door.h"
 
 #include <string.h>
 
 #include "analysis/result/door.h"
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
-#include "commands/lab/replay/check_start.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/host.h"
 

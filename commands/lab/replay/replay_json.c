@@ -2,7 +2,7 @@
 #include "analysis/report/door.h"
 #include "analysis/result/json.h"
 #include "analysis/story/door.h"
-#include "commands/lab/replay/replay.h"
+#include "commands/lab/replay/door.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 

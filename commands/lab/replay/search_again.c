@@ -1,7 +1,7 @@
-#include "commands/lab/replay/search_again.h"
+/* Finds a new counterexample for a reproducer whose actions belong to another release. */
+#include "commands/lab/replay/door.h"
 
 #include "commands/cli/door.h"
-#include "commands/lab/replay/check_start.h"
 
 struct searching {
     const struct world_shape *shape;

@@ -2,6 +2,24 @@
 #ifndef CRASHQ_RETELL_DOOR_H
 #define CRASHQ_RETELL_DOOR_H
 
-#include "commands/lab/report/retell.h"
+#include "analysis/report/door.h"
+#include "commands/study/trace/door.h"
+
+/* ---- retell.c ---- */
+
+extern const struct reteller reteller;
+
+/* False: there is none that this release loads. The stored numbers still make a report. `run` needs
+ * stored_run_close() in any case. */
+bool reproducer_open(struct stored_run *run, const struct subject *subject, enum repro_scheduler scheduler);
+/* States the cause of the largest loss of this run. */
+void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed);
+char *retell_actions(const struct subject *subject, struct json_object *trace);
+void retell_diagram(const struct subject *subject, struct json_object *trace, struct page_table *table);
+
+struct film;
+/* `film` and `recorder` have seen the whole run. `lost` is its first lost message, or has the sequence 0. */
+void logs_retell(struct film *film, const struct trace_source *source, struct recorder *recorder,
+                 const struct message *lost);
 
 #endif

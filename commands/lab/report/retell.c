@@ -1,4 +1,6 @@
-#include "commands/lab/report/retell.h"
+/* The parts of a chapter that need the events of a run, which a result does not store. They repeat its reproducer, and
+ * use the repetition only if its fingerprint is the stored one. A real run has its events in history.csv. */
+#include "commands/lab/report/door.h"
 
 #include <math.h>
 

@@ -2,7 +2,7 @@
 #include "analysis/result/json.h"
 #include "commands/lab/check/door.h"
 #include "commands/lab/replay/door.h"
-#include "commands/lab/report/retell.h"
+#include "commands/lab/report/door.h"
 #include "commands/study/trace/door.h"
 
 struct retelling {

@@ -1,6 +1,6 @@
 /* A comparison makes no repetitions, so its report proves the cause of a loss whose story it tells. */
 #include "analysis/result/door.h"
-#include "commands/lab/report/retell.h"
+#include "commands/lab/report/door.h"
 #include "commands/study/experiment/door.h"
 
 void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed)

@@ -2,7 +2,7 @@
 #include "analysis/measures/measures.h"
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
-#include "commands/lab/report/retell.h"
+#include "commands/lab/report/door.h"
 #include "commands/study/trace/door.h"
 #include "models/base/units.h"
 

@@ -8,9 +8,7 @@
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
-#include "commands/lab/run/compare.h"
-#include "commands/lab/run/sweep.h"
-#include "commands/lab/run/tell.h"
+#include "commands/lab/run/parts.h"
 #include "commands/study/shards/door.h"
 #include "sim/scenario/load.h"
 

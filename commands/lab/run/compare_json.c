@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
-#include "commands/lab/run/compare.h"
+#include "commands/lab/run/parts.h"
 #include "sim/scenario/evidence.h"
 
 /* Counts for which the report shows the probability of a value above 0. */

@@ -1,6 +1,6 @@
 /* Two child processes write their events (time, action, fingerprint so far) to pipes. The parent reads both pipes in
  * parallel and compares the events. */
-#include "commands/lab/run/determinism.h"
+#include "commands/lab/run/parts.h"
 
 #include <fcntl.h>
 #include <stdio.h>

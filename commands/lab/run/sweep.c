@@ -1,4 +1,5 @@
-#include "commands/lab/run/sweep.h"
+/* A sweep: runs every combination of `vary`, of one or more variants, with the same seeds. */
+#include "commands/lab/run/parts.h"
 
 #include <stdio.h>
 
@@ -6,7 +7,6 @@
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
-#include "commands/lab/run/tell.h"
 #include "sim/scenario/load.h"
 
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)

@@ -1,6 +1,6 @@
 /* The result.json of a sweep. */
 #include "analysis/result/json.h"
-#include "commands/lab/run/sweep.h"
+#include "commands/lab/run/parts.h"
 #include "sim/scenario/evidence.h"
 
 /* Why a point did not hold, and the seed that shows it. */

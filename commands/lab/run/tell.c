@@ -1,4 +1,5 @@
-#include "commands/lab/run/tell.h"
+/* Shows the result of `crashq run` or `crashq compare`, and stores it. */
+#include "commands/lab/run/parts.h"
 
 #include "analysis/report/door.h"
 #include "commands/study/trace/door.h"

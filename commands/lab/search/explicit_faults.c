@@ -1,4 +1,6 @@
-#include "commands/lab/search/explicit_faults.h"
+/* The faults of a run as a list for `faults:`, each with a fixed time, fixed targets and a fixed duration. A fault that
+ * waited for an event (`when`) still does, and then strikes after a fixed time. */
+#include "commands/lab/search/door.h"
 
 #include <string.h>
 

@@ -1,10 +1,12 @@
-#include "commands/lab/search/failure.h"
+/* The cause of a failure, by which `hunt` groups runs and `shrink` recognises them: the property, the expectation or
+ * the CHECK in the code that failed, and the action of the last fault that began before. Faults of clients count only
+ * if no node was hit. */
+#include "commands/lab/search/door.h"
 
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
 #include "analysis/story/door.h"
-#include "commands/lab/search/explicit_faults.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 

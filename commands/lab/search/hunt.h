@@ -1,5 +1,5 @@
 /* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
- * its own. If the run of such a seed holds, every `check_every`th seed also draws a check (small_check.h).
+ * its own. If the run of such a seed holds, every `check_every`th seed also draws a check (small_check.c).
  *
  * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
  * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */

@@ -1,14 +1,10 @@
 /* Reduces a failing run. First, the faults of the run are recorded, and replaced by explicit ones at fixed times. Then
  * parts of the scenario are removed and values are simplified, again and again, as long as the scenario still fails for
  * the same cause (delta debugging). */
-#include "commands/lab/search/shrink.h"
 
 #include <string.h>
 
-#include "commands/lab/search/explicit_faults.h"
-#include "commands/lab/search/shrink_try.h"
-#include "commands/lab/search/simpler.h"
-#include "commands/lab/search/small_check.h"
+#include "commands/lab/search/parts.h"
 #include "commands/lab/search/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"

@@ -1,4 +1,5 @@
-#include "commands/lab/search/simpler.h"
+/* Simpler values for the keys of a scenario, with which a failing run is reduced. */
+#include "commands/lab/search/parts.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/value.h"

@@ -1,10 +1,8 @@
-/* See small_check.h. */
-#include "commands/lab/search/small_check.h"
+/* See small_check.c. */
+#include "commands/lab/search/parts.h"
 
 #include "analysis/result/door.h"
 #include "commands/lab/replay/door.h"
-#include "commands/lab/search/shrink.h"
-#include "commands/lab/search/shrink_try.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -3,8 +3,6 @@
 #include <inttypes.h>
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/readers.h"
-#include "commands/programs/amqp/replies.h"
 
 static void refuse_tag(struct channel *channel, uint64_t tag)
 {

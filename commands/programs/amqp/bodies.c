@@ -1,4 +1,6 @@
-#include "commands/programs/amqp/bodies.h"
+/* The bodies of a simulated producer, from the file that its key `bodies` names: one on each line. Lines with only
+ * spaces are skipped. A result does not need the file, because the simulation knows only the `size` of a message. */
+#include "commands/programs/amqp/door.h"
 
 #include <errno.h>
 #include <glib/gstdio.h>

@@ -1,8 +1,5 @@
 /* Channels: their life, their commands in order, and their requests to the node. */
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/readers.h"
-#include "commands/programs/amqp/replies.h"
 
 #define UPDATE_SECRET_METHOD 0x000A0046U
 

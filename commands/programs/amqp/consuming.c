@@ -2,9 +2,6 @@
 #include <string.h>
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/readers.h"
-#include "commands/programs/amqp/replies.h"
 
 #define QUORUM_PREFETCH 2000 /* in place of none: UNLIMITED_PREFETCH_COUNT in rabbit_fifo_client.erl */
 

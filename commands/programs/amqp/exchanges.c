@@ -1,7 +1,5 @@
 /* The class `exchange`, and the bindings of queues. */
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/replies.h"
 
 #define ALTERNATE "alternate-exchange"
 

@@ -1,8 +1,6 @@
 #include "commands/programs/amqp/gateway.h"
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/readers.h"
 
 #define POOL_PAGE_BYTES 16384
 

@@ -3,7 +3,6 @@
 
 #include "commands/programs/amqp/operator.h"
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/replies.h"
 #include "sim/scenario/version.h"
 
 static amqp_table_t server_properties(amqp_pool_t *pool, const char *version)

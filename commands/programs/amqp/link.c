@@ -2,8 +2,6 @@
 #include <string.h>
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/replies.h"
 
 #define SPARE_BYTES_MAX 65536 /* that an empty backlog keeps */
 

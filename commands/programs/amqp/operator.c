@@ -1,8 +1,6 @@
 #include "commands/programs/amqp/operator.h"
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/queues.h"
-#include "commands/programs/amqp/readers.h"
 
 struct directory *gateway_directory(struct gateway *gateway)
 {

@@ -172,4 +172,106 @@ void dead_letter_answer(struct gateway *gateway, const struct observation *death
  * to the size of the message. NULL: no simulated producer has published it. */
 struct payload *simulated_payload(struct gateway *gateway, const struct message *message);
 
+/* ---- queues.c ---- */
+
+void on_queue_declare(struct channel *channel, const void *arguments);
+void on_queue_purge(struct channel *channel, const void *arguments);
+void on_queue_delete(struct channel *channel, const void *arguments);
+
+/* If one of these six returns NULL or false, it has refused the command. */
+/* An empty name stands for the queue that the channel has declared last. */
+const char *queues_name(struct channel *channel, amqp_bytes_t name);
+/* A queue that the client may read. */
+struct named_queue *queues_find(struct channel *channel, amqp_bytes_t name);
+bool queues_may_use(struct channel *channel, const struct named_queue *queue);
+struct named_queue *queues_create(struct channel *channel, const char *name, const amqp_queue_declare_t *declare);
+/* Finds or creates the queue of a queue.declare. */
+struct named_queue *queues_declare(struct channel *channel, amqp_queue_declare_t declare);
+/* Whether the queue itself has answered channel_ask_queue(). */
+bool queues_answered(struct channel *channel, const struct frame *answer);
+
+/* The arguments of a declaration, with the default type of the virtual host. They lie in the pool. */
+amqp_table_t queues_typed_arguments(amqp_pool_t *pool, const struct virtual_host *host,
+                                    const amqp_queue_declare_t *declare);
+
+/* Its time of x-expires begins anew. */
+void queues_use(struct gateway *gateway, struct named_queue *queue);
+
+/* These four only mark queues, and call no hook. queues_bury() deletes them. */
+void queues_doom(struct gateway *gateway, const struct named_queue *queue);
+void queues_disown(struct link *link);
+void queues_lose_node(struct gateway *gateway, uint16_t node);
+void queues_expire(struct gateway *gateway);
+void queues_bury(struct gateway *gateway);
+
+/* ---- readers.c ---- */
+
+#define READER_NONE UINT16_MAX /* in place of a number: basic.get */
+
+struct reader {
+    int number; /* on its link */
+    char *tag;
+    struct channel *channel;
+    struct named_queue *queue; /* NULL: it is deleted, or the node has crashed */
+    uint32_t queue_number;
+    uint16_t prefetch;
+    uint32_t holds; /* deliveries whose answers were not sent to the node */
+    GList in_queue;
+    GList in_ended; /* data: NULL until it has ended */
+    bool no_ack, takes_replies;
+    bool owed_ok;   /* its consume-ok waits until the queue has it */
+    bool cancelled; /* by the node, while the channel waits for an answer about it */
+};
+
+/* Can continue one that has ended, which `holds` then shows. */
+struct reader *reader_new(struct channel *channel, struct named_queue *queue, const char *tag);
+/* NULL: the channel has none, or it has ended. */
+struct reader *reader_numbered(const struct channel *channel, int number);
+/* `deserts`: it leaves a queue that works, which may then delete itself. */
+void reader_end(struct reader *reader, bool deserts);
+
+/* These two take the number of a delivery's reader, also of one that has ended. NULL: READER_NONE. */
+const char *reader_tag(const struct channel *channel, int number);
+void reader_release(struct channel *channel, int number); /* the answer to one delivery is sent */
+
+/* Its leader has lost a consumer. RabbitMQ deletes a queue with `auto_delete` before the messages of the last one
+ * return, so they cannot overflow it. `queue` can be NULL. */
+void readers_review(struct named_queue *queue);
+
+void readers_forget(struct channel *channel);
+/* Its consumers leave their queues, although the socket may stay open for long. */
+void readers_lose_node(struct link *link);
+/* The queue will be deleted. Its consumers stay until their nodes cancel them. */
+void readers_lose_queue(struct named_queue *queue);
+
+/* ---- replies.c ---- */
+
+#define THE_QUEUE "queue '%s' in vhost '%s'"
+#define THE_EXCHANGE "exchange '%s' in vhost '%s'"
+
+/* `method` can be NULL if it has no arguments. Nothing follows a connection.close. */
+void reply(struct channel *channel, amqp_method_number_t id, void *method);
+void reply_content(struct channel *channel, amqp_bytes_t properties, amqp_bytes_t body);
+
+/* Closes the channel, or the connection if the code demands it. All return false. */
+bool refuse(struct channel *channel, uint16_t code, const char *format, ...) G_GNUC_PRINTF(3, 4);
+bool refuse_missing(struct channel *channel, const char *name, bool is_exchange);
+bool refuse_for_room(struct channel *channel);
+/* `feature` is RabbitMQ's name for it. */
+bool refuse_deprecated(struct channel *channel, const char *feature);
+
+/* Refuses a second declaration of `subject` whose argument differs. The values can be NULL. */
+bool demand_same(struct channel *channel, const char *subject, const char *name, const amqp_field_value_t *received,
+                 const amqp_field_value_t *current);
+bool demand_same_flag(struct channel *channel, const char *subject, const char *name, bool received, bool current);
+
+/* `link` can be NULL. */
+void note_once(struct gateway *gateway, const struct link *link, const char *format, ...) G_GNUC_PRINTF(3, 4);
+/* Says that the arguments, except `used` if it is not NULL, have no effect on `subject`, such as "a binding". */
+void note_unused(struct channel *channel, const char *subject, const amqp_table_t *arguments, const char *used);
+
+/* The name of a queue or exchange in a declaration, from which RabbitMQ removes line breaks. It lies in the pool. */
+char *name_declared(const struct channel *channel, amqp_bytes_t name);
+char *name_invented(const struct channel *channel, const char *prefix);
+
 #endif

@@ -1,8 +1,5 @@
-#include "commands/programs/amqp/queues.h"
-
+/* The class `queue` without bindings, and queues that delete themselves. */
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/readers.h"
-#include "commands/programs/amqp/replies.h"
 
 const char *queues_name(struct channel *channel, amqp_bytes_t name)
 {

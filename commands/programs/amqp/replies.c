@@ -1,9 +1,8 @@
-#include "commands/programs/amqp/replies.h"
+/* Methods and errors for the client, and notes for the user. Errors have the codes and texts of RabbitMQ 4.2. */
+#include "commands/programs/amqp/parts.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-#include "commands/programs/amqp/parts.h"
 
 #define NOTES_MAX 1000
 

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "commands/programs/amqp/bodies.h"
+#include "commands/programs/amqp/door.h"
 #include "commands/programs/amqp/parts.h"
 
 static char *exchange_name(const struct scenario *scenario, uint32_t exchange)

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "commands/programs/amqp/parts.h"
-#include "commands/programs/amqp/replies.h"
 
 /* An uncommitted publish. */
 struct routed {

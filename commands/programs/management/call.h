@@ -4,8 +4,7 @@
 
 #include <json.h>
 
-#include "commands/programs/management/entries.h"
-#include "commands/programs/management/management.h"
+#include "commands/programs/management/door.h"
 
 enum status {
     STATUS_OK = 200,

@@ -1,4 +1,5 @@
-#include "commands/programs/management/entries.h"
+/* Users and permissions in JSON: an entry of a file of definitions, or the body of a request. */
+#include "commands/programs/management/door.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* The way of a request: login, route, authorisation, body, answer. The statuses and texts are those of RabbitMQ 4.2. */
-#include "commands/programs/management/management.h"
+#include "commands/programs/management/door.h"
 
 #include <string.h>
 

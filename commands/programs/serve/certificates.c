@@ -1,4 +1,6 @@
-#include "commands/programs/serve/certificates.h"
+/* The certificate with which the nodes speak TLS: the user's, or one that a generated authority has signed. Generated
+ * keys stay in memory. */
+#include "commands/programs/serve/door.h"
 
 #include <errno.h>
 #include <glib/gstdio.h>

@@ -1,4 +1,6 @@
-#include "commands/programs/serve/child.h"
+/* The command that `crashq serve` runs, with all processes that it starts. A keeper (keeper.c) is their parent,
+ * or in virtual time the supervisor. */
+#include "commands/programs/serve/parts.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -8,7 +10,6 @@
 #include <unistd.h>
 
 #include "commands/cli/door.h"
-#include "commands/programs/serve/keeper.h"
 #include "models/base/units.h"
 
 #define GRACE_NS (5 * NS_PER_S) /* at the end of the run */

@@ -1,4 +1,7 @@
-#include "commands/programs/serve/control.h"
+/* The way of `crashq fault` to `crashq serve`: a Unix socket in Linux's abstract namespace, which is named after the
+ * user and the first AMQP port. Such a socket has no permissions, so each side asks the kernel for the other's user.
+ * A request is one packet with a text. The answer is one packet with an exit status as its first byte, and a line. */
+#include "commands/programs/serve/door.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -12,12 +15,12 @@
 #define ANSWER_S 60
 
 struct caller {
-    struct control *control;
+    struct control_port *control;
     int socket;
     guint watch; /* 0: there is no caller */
 };
 
-struct control {
+struct control_port {
     int listener;
     guint watch, calls;
     control_answer answer;
@@ -68,7 +71,7 @@ static gboolean caller_answer(int socket, GIOCondition condition, gpointer conte
 static gboolean control_accept(int listener, GIOCondition condition, gpointer context)
 {
     (void)condition;
-    struct control *control = context;
+    struct control_port *control = context;
     int socket = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (socket >= 0 && peer_is_same_user(socket)) {
         struct caller *caller = &control->callers[control->calls++ % CALLERS_MAX];
@@ -81,7 +84,7 @@ static gboolean control_accept(int listener, GIOCondition condition, gpointer co
     return G_SOURCE_CONTINUE;
 }
 
-struct control *control_open(uint16_t port, control_answer answer, void *context)
+struct control_port *control_open(uint16_t port, control_answer answer, void *context)
 {
     struct sockaddr_un address;
     socklen_t bytes = address_of(port, &address);
@@ -94,13 +97,13 @@ struct control *control_open(uint16_t port, control_answer answer, void *context
         errno = error;
         return NULL;
     }
-    struct control *control = g_new(struct control, 1);
-    *control = (struct control){.listener = listener, .answer = answer, .context = context};
+    struct control_port *control = g_new(struct control_port, 1);
+    *control = (struct control_port){.listener = listener, .answer = answer, .context = context};
     control->watch = g_unix_fd_add(listener, G_IO_IN, control_accept, control);
     return control;
 }
 
-void control_close(struct control *control)
+void control_close(struct control_port *control)
 {
     for (size_t i = 0; i < CALLERS_MAX; i++)
         caller_close(&control->callers[i]);

@@ -1,4 +1,5 @@
-#include "commands/programs/serve/definitions.h"
+/* The files of a RabbitMQ or LavinMQ broker, from which `crashq serve` starts. */
+#include "commands/programs/serve/door.h"
 
 #include "commands/programs/management/door.h"
 #include "sim/scenario/text_file.h"

@@ -1,4 +1,9 @@
-#include "commands/programs/serve/keeper.h"
+/* The keeper: the process between `crashq serve` and its command.
+ *
+ * It starts the command and adopts the command's orphans (PR_SET_CHILD_SUBREAPER). So its descendants are exactly the
+ * processes of the program, whichever group or session they have joined, and it signals no others. When its socket
+ * closes, it ends them all. This also happens if crashq is killed. */
+#include "commands/programs/serve/parts.h"
 
 #include <dirent.h>
 #include <errno.h>

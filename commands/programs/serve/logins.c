@@ -1,4 +1,6 @@
-#include "commands/programs/serve/logins.h"
+/* The users and virtual hosts with which `crashq serve` starts: from its options, from the variables of RabbitMQ's
+ * container image, and from definitions. */
+#include "commands/programs/serve/door.h"
 
 #include <string.h>
 #include <unistd.h>

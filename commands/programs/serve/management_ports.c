@@ -1,4 +1,5 @@
-#include "commands/programs/serve/management_ports.h"
+/* The HTTP ports of the management API. Faults reach them as they reach the AMQP ports of their nodes. */
+#include "commands/programs/serve/parts.h"
 
 #include <errno.h>
 #include <event2/buffer.h>

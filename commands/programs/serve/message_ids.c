@@ -1,4 +1,8 @@
-#include "commands/programs/serve/message_ids.h"
+/* The ids of messages. They tell which publishes repeat an earlier one, and which work of the ledger a message carries.
+ *
+ * An id can be the message-id, the correlation-id, a header, a field of a JSON body, a short body, or its last word.
+ * Only digests are kept, and only in memory, because a short text could be guessed from one. */
+#include "commands/programs/serve/door.h"
 
 #include <json-c/json.h>
 #include <string.h>

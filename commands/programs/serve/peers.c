@@ -1,4 +1,6 @@
-#include "commands/programs/serve/peers.h"
+/* Tells the processes of a program apart. The kernel names the inode of the client's socket, and /proc the process that
+ * has it open. Only descendants of crashq are examined. */
+#include "commands/programs/serve/parts.h"
 
 #include <glib.h>
 #include <linux/inet_diag.h>

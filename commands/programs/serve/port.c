@@ -1,4 +1,5 @@
-#include "commands/programs/serve/port.h"
+/* The AMQP port of a node on one address. It treats new connections as the machine of that node would. */
+#include "commands/programs/serve/parts.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

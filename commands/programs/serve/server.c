@@ -1,7 +1,6 @@
 /* The loop of `crashq serve`. Each turn advances the simulator to the real time, serves the sockets, and then waits in
  * GLib's main context for a socket or the next event. A simulator that is too slow advances in slices, so that clients
  * are still served; its time then runs slower than the clock. In virtual time, the supervisor is the clock. */
-#include "commands/programs/serve/server.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -11,13 +10,7 @@
 #include "analysis/result/door.h"
 #include "commands/brokers/monitor/door.h"
 #include "commands/cli/door.h"
-#include "commands/programs/serve/child.h"
-#include "commands/programs/serve/control.h"
-#include "commands/programs/serve/management_ports.h"
-#include "commands/programs/serve/port.h"
-#include "commands/programs/serve/sockets.h"
-#include "commands/programs/serve/strike.h"
-#include "commands/programs/serve/work_ledger.h"
+#include "commands/programs/serve/parts.h"
 #include "models/base/units.h"
 
 #define LOOPBACK "127.0.0.1"
@@ -34,7 +27,7 @@ struct server {
     GArray *listeners; /* struct listener: the ports of all services, without those on ::1 */
     struct certificates certificates;
     struct management_ports *management;
-    struct control *control;
+    struct control_port *control;
     struct meter *meter;
     struct metrics_ports *metrics;
     struct strikes strikes;

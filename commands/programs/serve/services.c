@@ -1,4 +1,5 @@
-#include "commands/programs/serve/services.h"
+/* The kinds of ports that each node of `crashq serve` can have, and the options that ask for them. */
+#include "commands/programs/serve/door.h"
 
 const struct service_row service_rows[SERVICES] = {
     [SERVICE_AMQP] = {"amqp", "amqp", "port", "AMQP_URL", "AMQP_URLS", .tls = false},

@@ -1,4 +1,6 @@
-#include "commands/programs/serve/serving.h"
+/* One run with real clients, from the options to the result. After the run, crashq repeats it from the recorded inputs
+ * with oracle and measures, as `crashq run` would, and prints and writes that result. */
+#include "commands/programs/serve/door.h"
 
 #include <errno.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  *
  * While a node is silent, the gateway still reads from its clients, so that the verdict knows their publishes. Their
  * frames wait in the wires, and the gateway's own output, such as heartbeats, waits here. */
-#include "commands/programs/serve/sockets.h"
+#include "commands/programs/serve/parts.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -11,9 +11,6 @@
 #include <sys/epoll.h>
 
 #include "analysis/result/door.h"
-#include "commands/programs/serve/peers.h"
-#include "commands/programs/serve/port.h"
-#include "commands/programs/serve/tls.h"
 #include "commands/supervisor/door.h"
 #include "models/base/units.h"
 

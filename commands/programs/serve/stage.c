@@ -1,4 +1,9 @@
-#include "commands/programs/serve/stage.h"
+/* The stage: a running simulator, and the conversion of the guest's deeds into its inputs (sim/world/guest_input.h).
+ * An input gets the time of the last stage_advance(), and takes effect in the next one.
+ *
+ * The cluster has one table of exchanges and bindings. A message is routed when its client publishes it, so that the
+ * measures know its queues even if it never reaches a node. The stage has no oracle; the repetition of the run has. */
+#include "commands/programs/serve/door.h"
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"

@@ -1,4 +1,6 @@
-#include "commands/programs/serve/strike.h"
+/* Tells the user the faults of a running cluster, performs those of the program's processes, and takes the requests of
+ * `crashq fault`. */
+#include "commands/programs/serve/parts.h"
 
 #include <signal.h>
 

@@ -1,4 +1,5 @@
-#include "commands/programs/serve/tls.h"
+/* TLS between a socket and its link. It only converts bytes, so that a silent node can also withhold the handshake. */
+#include "commands/programs/serve/parts.h"
 
 #include <openssl/err.h>
 

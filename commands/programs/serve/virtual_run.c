@@ -1,4 +1,8 @@
-#include "commands/programs/serve/virtual_run.h"
+/* `crashq serve --virtual-time`: the isolation of a run, its limits, and the second run that tests a failure.
+ *
+ * The second run is a copy of this process, which is made before the first run and waits until it is needed. So both
+ * begin with the same scenario, users and date. */
+#include "commands/programs/serve/door.h"
 
 #include <errno.h>
 #include <fcntl.h>

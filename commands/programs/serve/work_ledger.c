@@ -1,4 +1,6 @@
-#include "commands/programs/serve/work_ledger.h"
+/* The ledger of a program: a file to which it appends the lines `want ID`, `refused ID`, `done ID` and `once ID`. Each
+ * line becomes an input of the stage, in which a number stands for the id. */
+#include "commands/programs/serve/door.h"
 
 #include <errno.h>
 #include <fcntl.h>

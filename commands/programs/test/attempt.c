@@ -1,5 +1,14 @@
-#include "commands/programs/test/attempt.h"
+/* From a plan to its record, which is all that a result, --resume and a shard know of it.
+ *
+ * A record is the answer of a run (commands/programs/trial/door.h) without story and files, and with these members:
+ *
+ *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
+ *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same key,
+ *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
+ *
+ * Later releases merge these records, so their members keep their meanings. */
 #include "commands/programs/conduct/door.h"
+#include "commands/programs/test/parts.h"
 
 #include <json-c/json.h>
 

@@ -1,10 +1,10 @@
-#include "commands/programs/test/campaign.h"
+/* All runs of `crashq test`. Run i has the seed `seed + i`: the standard failures come first, and the search follows.
+ * A record depends only on its number, so --jobs, --resume and shards do not change a result. */
 
 #include <json-c/json.h>
 
 #include "analysis/report/door.h"
-#include "commands/programs/test/attempt.h"
-#include "commands/programs/test/test_result.h"
+#include "commands/programs/test/parts.h"
 #include "commands/programs/trial/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/runner/door.h"

@@ -1,5 +1,5 @@
 /* crashq test: runs an unchanged program in virtual time under the standard failures, and searches for more. */
-#include "commands/programs/test/campaign.h"
+#include "commands/programs/test/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/shards/door.h"
 #include "models/base/units.h"

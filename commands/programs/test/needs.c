@@ -1,4 +1,5 @@
-#include "commands/programs/test/needs.h"
+/* Adds the things that a program lacks to its scenario. */
+#include "commands/programs/test/parts.h"
 
 #include "commands/brokers/audit/door.h"
 #include "sim/scenario/text_file.h"

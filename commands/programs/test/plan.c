@@ -1,8 +1,7 @@
 /* The standard plans, the simplifications of a plan, and its scenario. */
-#include "commands/programs/test/plan.h"
+#include "commands/programs/test/parts.h"
 
 #include "commands/brokers/audit/door.h"
-#include "commands/programs/test/needs.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"

@@ -2,7 +2,7 @@
  * recovery. The seed also orders the threads of the program.
  *
  * A program that crashq has ended gets no further fault, because it may refuse to start without its broker. */
-#include "commands/programs/test/plan.h"
+#include "commands/programs/test/parts.h"
 
 #include "commands/brokers/audit/door.h"
 #include "models/base/draw.h"

@@ -1,4 +1,5 @@
-#include "commands/programs/test/rig.h"
+/* The things that all runs of one `crashq test` share, and the start of a run (commands/programs/trial/door.h). */
+#include "commands/programs/test/door.h"
 
 #include <errno.h>
 #include <glib-unix.h>

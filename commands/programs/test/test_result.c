@@ -1,4 +1,5 @@
-#include "commands/programs/test/test_result.h"
+/* The result of `crashq test`, from its records (attempt.c). docs/reference/results.md describes its files. */
+#include "commands/programs/test/parts.h"
 
 #include <math.h>
 
@@ -25,8 +26,8 @@ struct summary {
     const GPtrArray *records;
     struct json_object *program;
     GArray *findings;
-    guint runs, standard, outcomes[TRIAL_ROWS];     /* the last ones: of the search */
-    guint touched;                                  /* runs in which a fault has reached the program */
+    guint runs, standard, outcomes[TRIAL_ROWS]; /* the last ones: of the search */
+    guint touched;                              /* runs in which a fault has reached the program */
 };
 
 /* ---- the program ---- */

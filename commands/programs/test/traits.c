@@ -1,7 +1,11 @@
-#include "commands/programs/test/traits.h"
+/* The traits of a program, from runs without faults.
+ *
+ * Each such run shows things that the program lacks: queues, exchanges, bindings for its messages, and messages for its
+ * consumers. They are added to the scenario of the rig, until a run needs nothing more. That run gives the moments at
+ * which faults can strike. */
+#include "commands/programs/test/parts.h"
 
 #include "commands/brokers/audit/door.h"
-#include "commands/programs/test/needs.h"
 #include "commands/programs/trial/door.h"
 #include "models/base/units.h"
 

@@ -1,13 +1,12 @@
-/* crashq trial: runs a command as `serve --virtual-time` does, and answers `crashq test` (trial.h). */
+/* crashq trial: runs a command as `serve --virtual-time` does, and answers `crashq test` (door.h). */
 #include <fcntl.h>
 #include <math.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
 #include "commands/programs/conduct/door.h"
-#include "commands/programs/trial/run_story.h"
-#include "commands/programs/trial/survey.h"
-#include "commands/programs/trial/trial.h"
+#include "commands/programs/trial/door.h"
+#include "commands/programs/trial/parts.h"
 #include "commands/study/experiment/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

@@ -1,4 +1,9 @@
-#include "commands/programs/trial/run_story.h"
+/* The story of a run, in a few lines: its faults, the program as the broker saw it, and the program's own output.
+ *
+ * Messages are only counted, and stack frames and debug lines are left out. A line that repeats an earlier one, apart
+ * from its numbers, is counted there until the next fault. The member `story` of the JSON is a list of {time, source,
+ * text}; the sources are fault, broker, output and end. */
+#include "commands/programs/trial/parts.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,4 +1,16 @@
-#include "commands/programs/trial/survey.h"
+/* Collects the facts from which `crashq test` makes its scenarios: when the program does its work, and which queues,
+ * exchanges and messages it lacks. Names are those of a scenario, so some have the form HOST:NAME.
+ *
+ *     node, heartbeat    of its first connection; the longest one of all, in seconds
+ *     times              by the name of an event, the seconds of the first SURVEY_TIMES_MAX ones
+ *     events, worked     the number of its publishes, confirms, deliveries and acknowledgements; the time of the last
+ *     completed          the deliveries that it has not rejected
+ *     hosts              all virtual hosts, if it has logged in to a new one
+ *     missing_queues     that it has used, and that never existed; missing_exchanges are the same
+ *     unbound            exchanges without bindings to which it has published, with `type` and `keys`
+ *     starved            queues from which it got no message, with `temporary`, and `exchange`, `type` and `key` of a
+ *                        binding if a scenario can name one */
+#include "commands/programs/trial/parts.h"
 
 #include "analysis/result/door.h"
 #include "models/base/units.h"

@@ -2,14 +2,182 @@
 #ifndef CRASHQ_EXPERIMENT_DOOR_H
 #define CRASHQ_EXPERIMENT_DOOR_H
 
-#include "commands/study/experiment/doubts.h"
-#include "commands/study/experiment/estimate.h"
+#include "analysis/result/door.h"
+#include "analysis/statistics/statistics.h"
+#include "analysis/text/severity.h"
 #include "commands/study/experiment/experiment.h"
-#include "commands/study/experiment/experiment_json.h"
-#include "commands/study/experiment/resume.h"
-#include "commands/study/experiment/risk.h"
-#include "commands/study/experiment/run_record.h"
-#include "commands/study/experiment/struck.h"
-#include "commands/study/experiment/violation.h"
+#include "commands/study/folder/door.h"
+
+/* ---- doubts.c ---- */
+
+struct json;
+
+/* Writes the member `doubts`: the sentences of evidence_doubts() for the events of these runs. */
+void doubts_json(struct json *json, const struct experiment *experiment);
+
+/* ---- estimate.c ---- */
+
+struct json; /* analysis/result/json.h, whose names collide with those of json-c */
+
+/* The measures that reports show (char*, ends with NULL): first those in `expect`, which are *ret_expected, then the
+ * usual ones. Lists such as failover.recovery are omitted. Free it with g_strfreev(). */
+char **estimate_paths(const GPtrArray *experiments, guint *ret_expected);
+struct interval estimate_interval(const struct experiment *experiment, const char *path);
+void estimate_json(struct json *json, const char *key, const struct interval *interval);
+/* The intervals of one experiment with several runs. Nothing for a single run. */
+void estimate_json_all(struct json *json, const struct experiment *experiment);
+
+/* harm_json.c: the amount of harm_kinds[kind] in a run, or NAN; the member `harm`, with each harm that occurred or was
+ * not measured. */
+double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind);
+void harm_json(struct json *json, const struct experiment *experiment);
+
+/* Whether --precision applies to one of the scenarios. False: an error was printed. */
+gboolean estimate_possible(const GPtrArray *scenarios);
+struct estimate_widest {
+    char *path; /* NULL: `expect` has no measure with a value. Free it with g_free() */
+    const struct experiment *experiment;
+    double share; /* the half-width relative to the mean or median; INFINITY: there is none */
+};
+/* The widest interval of the measures in `expect`. */
+struct estimate_widest estimate_widest(const GPtrArray *experiments);
+/* Writes the member `precision`, unless `wanted` is 0. */
+void precision_json(struct json *json, const GPtrArray *experiments, double wanted);
+
+/* ---- experiment_json.c ---- */
+
+struct fault_span;
+struct json;
+
+/* The text of result.json, with the measures of `result`. `wall` adds wall-clock times, which are not written to files.
+ * Free it with g_free(). */
+char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall);
+/* The members `expectations` and `broken`, which cover all runs. */
+void failures_json(struct json *json, const struct experiment *experiment);
+
+/* Writes runs.csv of all experiments: variant, one column for each varied path, seed, measure and value. */
+void result_runs_csv(FILE *to, const void *experiments);
+void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
+void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
+/* The files in the directory of a run (struct result_file, with owned texts). Free it with g_array_unref(). */
+GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result);
+
+/* ---- parts of report_json() ---- */
+
+void summary_json(struct json *json, const struct experiment *experiment);
+void outages_json(struct json *json, const struct experiment *experiment);
+void proof_json(struct json *json, const struct experiment *experiment);
+/* Such as "stall1 (stall worker.1, worker.2)"; without a span, it has no targets. Free it with g_free(). */
+char *span_text(const struct experiment *experiment, uint32_t fault, const struct fault_span *span);
+void faults_json(struct json *json, const struct experiment *experiment);
+bool scenario_has_headers(const struct scenario *scenario);
+bool queue_has_consumers(const struct scenario *scenario, uint32_t queue);
+/* Such as "queues.orders.messages.lost". Free it with g_free(). */
+char *queue_measure_path(const struct scenario *scenario, uint32_t queue, const char *measure);
+
+/* ---- resume.c ---- */
+
+struct resume { /* one for each command; the caller sets the first two members, and zeroes the others */
+    const char *command;
+    const struct scenario *base; /* has the source of the current file */
+    struct runner runner;
+    char *stamp;
+};
+
+/* Claims the directory, and calls experiments_run_precisely() with the runner. If the scenarios are the points of a
+ * sweep, `swept` has its source; otherwise it is NULL. Returns NULL after --shard, or if an error was printed;
+ * *ret_status is the exit status. */
+GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
+                      const struct request *request, const char *directory, int *ret_status);
+/* For a command that chooses its runs itself: claims the directory, and gives the runs of a merge to the runner. With
+ * --shard, it instead performs that share of the `known` runs. It sets the identity of the study. Returns the exit
+ * status. */
+int resume_begin(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, struct study study,
+                 const struct work *known, const char *directory);
+/* The stamp of the last of these calls, which belongs into its result. `resume` owns the text. */
+struct result_file resume_stamp(const struct resume *resume);
+/* Deletes the journals if the exit status of the command shows that all results are complete. */
+void resume_end(struct resume *resume, int status);
+
+/* The recordings of a whole file, with the names that they have beside scenario.yaml. */
+GPtrArray *resume_recordings(const struct scenario *base);
+/* A digest of all settings of a scenario and of its recorded traffic. Free it with g_free(). */
+char *resume_scenario_digest(const struct scenario *scenario);
+
+/* ---- risk.c ----
+ * Counts the runs in which a queue had no confirmed message to lose when a fault struck, and those with harm. */
+
+struct json;
+
+struct queue_risk {
+    guint64 struck; /* runs in which it confirmed messages and a fault hit one of its nodes */
+    guint64 empty;  /* those of them in which no confirmed message was waiting then */
+};
+
+struct risk {
+    guint64 runs, runs_with_loss;
+    guint64 runs_with_harm[HARM_KINDS];
+    uint32_t queue_count;
+    struct queue_risk queues[];
+};
+
+/* Free it with g_free(). */
+struct risk *risk_new(uint32_t queue_count);
+/* One run as a word, which a journal can hold. Free it with g_free(). */
+char *risk_word(const struct scenario *scenario, const struct run_result *result);
+void risk_add(struct risk *risk, const char *word);
+/* Writes the member `idle`: the queues that were empty in most runs, unless a run lost a message. */
+void risk_json(struct json *json, const struct scenario *scenario, const struct risk *risk);
+/* The same for the runs of an experiment. */
+void idle_json(struct json *json, const struct experiment *experiment);
+
+/* ---- run_record.c ----
+ * A finished run as one line of text, for the journal of seeds. It holds all that reports read of a compact run, to the
+ * last bit. Only the build that wrote a record can read it. */
+
+/* The measures of the run must be compact. Free the text with g_free(). */
+char *run_record_text(const struct experiment *experiment, const struct run_result *result);
+/* Sets the experiment's names of measures if it has none yet. NULL: the text is no record of this scenario. */
+struct run_result *run_record_read(struct experiment *experiment, guint64 seed, const char *text);
+
+/* ---- struck.c ---- */
+
+struct json;
+struct json_object;
+
+struct struck {
+    guint64 runs, any, counted; /* all; those in which a fault struck; those that count */
+    GArray *by_fault;           /* guint64: the runs in which each listed fault struck; may end early, or be NULL */
+};
+
+void struck_clear(struct struck *struck);
+
+bool run_counts(const struct scenario *scenario, const struct run_result *result);
+/* One run as a word, which a journal can hold: a digit for each listed fault, 1 if it struck. Free it with g_free(). */
+char *struck_word(const struct scenario *scenario, const struct run_result *result);
+void struck_add(struct struck *struck, const char *word, bool counts);
+struct struck struck_of(const struct experiment *experiment);
+/* The position of the first fault that struck in no run; -1: there is none. */
+int struck_never(const struct scenario *scenario, const struct struck *struck);
+
+/* Writes the member `struck`. Without a scenario, each run had its own faults. */
+void struck_json(struct json *json, const struct scenario *scenario, const struct struck *struck);
+void experiment_struck_json(struct json *json, const struct experiment *experiment);
+/* Reads that member, which results of earlier releases lack. False: it is damaged. */
+bool struck_read(struct json_object *result, const struct scenario *scenario, struct struck *ret);
+
+/* ---- violation.c ---- */
+
+/* The first violation of a property in a run; without one, its first breach. A loss that only the analysis found has
+ * no time. */
+struct breach violation_first(const struct experiment *experiment, const struct run_result *result,
+                              enum property property);
+/* Such as "message web.1/7, queue orders" or "consumer worker.2, queue orders"; "" for a property of a node. Free it
+ * with g_free(). */
+char *violation_subject(const struct world_shape *shape, const struct message *subject);
+/* A message or a time that shows why the expectation failed; NULL: there is none. */
+const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result);
+/* Such as "web.1/2013"; NULL: no message. Free it with g_free(). */
+char *report_message(const struct experiment *experiment, const struct message *message);
 
 #endif

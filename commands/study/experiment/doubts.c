@@ -1,4 +1,5 @@
-#include "commands/study/experiment/doubts.h"
+/* The figures of an experiment that may be wrong for the real broker of its profile. */
+#include "commands/study/experiment/door.h"
 
 #include "analysis/result/json.h"
 #include "models/base/units.h"

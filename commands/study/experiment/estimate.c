@@ -1,4 +1,5 @@
-#include "commands/study/experiment/estimate.h"
+/* Estimates of measures over the runs of an experiment, with their 95 % intervals. */
+#include "commands/study/experiment/door.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "commands/study/experiment/struck.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"

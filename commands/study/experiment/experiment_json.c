@@ -1,15 +1,11 @@
-#include "commands/study/experiment/experiment_json.h"
+/* An experiment as result.json, and as the other files of its folder. */
 #include "analysis/story/door.h"
+#include "commands/study/experiment/door.h"
 
 #include <math.h>
 
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
-#include "commands/study/experiment/doubts.h"
-#include "commands/study/experiment/estimate.h"
-#include "commands/study/experiment/risk.h"
-#include "commands/study/experiment/struck.h"
-#include "commands/study/experiment/violation.h"
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
 

@@ -5,9 +5,8 @@
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
-#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
-#include "commands/study/experiment/run_record.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 

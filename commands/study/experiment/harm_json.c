@@ -3,7 +3,7 @@
 
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
-#include "commands/study/experiment/estimate.h"
+#include "commands/study/experiment/door.h"
 #include "sim/world/models.h"
 
 static double value_of_run(const void *run, const char *path)

@@ -3,8 +3,7 @@
 
 #include "analysis/measures/timeline.h"
 #include "analysis/text/severity.h"
-#include "commands/study/experiment/estimate.h"
-#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
 

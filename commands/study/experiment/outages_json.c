@@ -5,7 +5,7 @@
 #include "analysis/measures/timeline.h"
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 

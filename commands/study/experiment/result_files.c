@@ -3,7 +3,7 @@
 #include "analysis/result/door.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/digits.h"
-#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
 #include "models/base/check.h"
 #include "models/base/digest.h"

@@ -1,4 +1,8 @@
-#include "commands/study/experiment/resume.h"
+/* Runs the experiments of `run`, `compare`, `tune` and `audit` so that --resume can continue them.
+ *
+ * The runner keeps the journals of all scenarios of a command until its last result is written. After that, a stamp in
+ * each result names the work, so that --resume replaces no result of another command. */
+#include "commands/study/experiment/door.h"
 
 #include <string.h>
 

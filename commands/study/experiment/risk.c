@@ -1,11 +1,10 @@
 /* A word has one letter for the run, one for each queue, a colon, and the bits of its harm_kinds in hexadecimal. */
-#include "commands/study/experiment/risk.h"
+#include "commands/study/experiment/door.h"
 
 #include <math.h>
 #include <string.h>
 
 #include "analysis/result/json.h"
-#include "commands/study/experiment/estimate.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 

@@ -2,7 +2,7 @@
  * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length.
  *
  * The head of a record has places for 32 properties. Each later one that the run has touched follows at the end. */
-#include "commands/study/experiment/run_record.h"
+#include "commands/study/experiment/door.h"
 
 #include <string.h>
 

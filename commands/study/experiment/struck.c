@@ -1,4 +1,6 @@
-#include "commands/study/experiment/struck.h"
+/* Counts the runs in which the faults of a scenario struck. A run counts for a bound only if each listed fault struck
+ * in it, and if it did not stop early. The parts of a random fault are one fault. */
+#include "commands/study/experiment/door.h"
 
 #include <string.h>
 

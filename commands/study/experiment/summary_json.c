@@ -1,10 +1,9 @@
-/* The `summary` in the result.json of a run, which covers all its seeds (analysis/result/summary.h). */
+/* The `summary` in the result.json of a run, which covers all its seeds (analysis/result/summary.c). */
 #include <math.h>
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/estimate.h"
-#include "commands/study/experiment/experiment_json.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/world/models.h"
 

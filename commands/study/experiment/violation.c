@@ -1,4 +1,5 @@
-#include "commands/study/experiment/violation.h"
+/* The message, client or queue that a broken property or a failed expectation is about. */
+#include "commands/study/experiment/door.h"
 
 #include "models/base/units.h"
 

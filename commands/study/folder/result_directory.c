@@ -12,8 +12,7 @@
 
 #include "commands/cli/door.h"
 #include "commands/study/folder/directory_lock.h"
-#include "commands/study/folder/result_directory.h"
-#include "commands/study/folder/seed_journal.h"
+#include "commands/study/folder/door.h"
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
 

@@ -1,5 +1,5 @@
-/* See seed_journal.h. Only the positions of the records stay in memory. */
-#include "commands/study/folder/seed_journal.h"
+/* See seed_journal.c. Only the positions of the records stay in memory. */
+#include "commands/study/folder/door.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,38 @@
 #ifndef CRASHQ_RUNNER_DOOR_H
 #define CRASHQ_RUNNER_DOOR_H
 
-#include "commands/study/runner/engine.h"
+#include <glib.h>
+
 #include "commands/study/runner/runner.h"
+#include "sim/run/simulator.h"
+
+/* ---- engine.c ---- */
+
+struct engine_limits {
+    guint64 events; /* a run stops after about so many */
+    int64_t last_ns;
+    bool may_cut; /* an interrupt stops it */
+};
+
+struct engine_end {
+    struct history_totals totals;
+    int64_t now_ns;
+    bool limited;  /* one of the engine_limits has stopped the run */
+    char *failure; /* why the engine could not go on; NULL: it could. The caller frees it */
+    bool broken;   /* ... because a CHECK failed */
+};
+
+struct engine {
+    /* Sends the history of `options->seed` to `options->sink`. After a limit or a failure, the history lacks the event
+     * of its end. Several threads call it at the same time. */
+    struct engine_end (*run)(const struct world_shape *shape, const struct simulator_options *options,
+                             struct engine_limits limits);
+};
+
+/* The engine that runs a scenario. The simulator is the only one. */
+const struct engine *engine_of(const struct scenario *scenario);
+
+/* The capacity that a run reached, or the CHECK that failed; NULL: neither. Free it with g_free(). */
+char *run_stopped(const struct simulator *sim);
 
 #endif

@@ -1,4 +1,6 @@
-#include "commands/study/runner/engine.h"
+/* An engine turns a scenario and a seed into a history. Measures and verdicts read only this history, so they do not
+ * depend on the engine. */
+#include "commands/study/runner/door.h"
 
 #include "commands/cli/door.h"
 #include "models/base/units.h"

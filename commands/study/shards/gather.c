@@ -1,7 +1,7 @@
-#include "commands/study/shards/gather.h"
+/* Brings the shards of a study together. */
+#include "commands/study/shards/door.h"
 
 #include "commands/study/folder/door.h"
-#include "commands/study/shards/slurm.h"
 
 static void shard_release(void *shard)
 {

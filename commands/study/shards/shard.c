@@ -1,4 +1,13 @@
-#include "commands/study/shards/shard.h"
+/* A shard is a directory with a part of the runs of a study (study.c):
+ *
+ *     shard.json      the study, and the number of this shard; the members of struct shard
+ *     scenario.yaml   the scenario with every --set and --vary, beside copies of its recordings
+ *     shard.runs      a journal of seeds (seed_journal.c). It comes last, so a shard without it is unfinished
+ *
+ * A merge is the study's own command, whose journal knows all runs already. Its files therefore equal those of one
+ * process. Every later release reads the first two files. The third one serves only the build that wrote it: a result
+ * also has runs that the merge repeats for their details, and it must not mix two simulators. */
+#include "commands/study/shards/door.h"
 
 #include <string.h>
 

@@ -1,4 +1,9 @@
-#include "commands/study/shards/slurm.h"
+/* --on slurm: runs the shards of a study as a job array.
+ *
+ * The result directory gets a folder with a copy of the scenario, the script, and for each task its log and its shard.
+ * Slurm only tells whether a task has ended; the shard tells whether it succeeded. So no accounting database is needed.
+ * A task passes --resume, and thus continues the runs of the one that it repeats. */
+#include "commands/study/shards/door.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,10 @@
-#include "commands/study/shards/study.h"
+/* A study is all runs of one `run`, `compare`, `hunt` or `test`: seed by seed, and for each seed its parts, such as
+ * variants. Shard i of N has the i-th of N equal stretches of this list, so each shard has its share of the slow
+ * variants.
+ *
+ * `tune` and `audit` choose later runs from earlier ones. Their study has only runs that are known in advance, and the
+ * merge performs the others. */
+#include "commands/study/shards/door.h"
 
 #include <errno.h>
 #include <string.h>

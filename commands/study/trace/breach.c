@@ -1,4 +1,5 @@
-#include "commands/study/trace/breach.h"
+/* Repeats a run or a counterexample for the events that explain a broken property (analysis/story/explanation.c). */
+#include "commands/study/trace/door.h"
 
 static struct trace_filter filter_of(const struct sought_breach *breach)
 {

@@ -1,4 +1,5 @@
-#include "commands/study/trace/listed.h"
+/* Applies the listed actions of a counterexample, in the same way for `check` and `trace`. */
+#include "commands/study/trace/door.h"
 
 #include <glib.h>
 

@@ -1,8 +1,8 @@
-#include "commands/study/trace/repetition.h"
+/* A result stores no events, only a reproducer. So traces, stories, films and metrics repeat the run, and listen. */
+#include "commands/study/trace/door.h"
 
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
-#include "commands/study/trace/listed.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

@@ -1,8 +1,8 @@
-#include "commands/study/trace/stories.h"
+/* Stories in the chapter of a run: tables of the events that led to a failure. */
+#include "commands/study/trace/door.h"
 
 #include <math.h>
 
-#include "commands/study/trace/breach.h"
 #include "models/base/units.h"
 
 enum { STORY_HEAD = 30, STORY_TAIL = 30 };

@@ -1,4 +1,6 @@
-#include "commands/study/trace/trace.h"
+/* Repeats a run or a counterexample, selects events, and passes them on while it runs. So a trace needs little memory,
+ * however long the run is. */
+#include "commands/study/trace/door.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,0 +1,49 @@
+/* The functions that the files of this folder share. Other folders do not include this header. */
+#ifndef CRASHQ_TRIAL_PARTS_H
+#define CRASHQ_TRIAL_PARTS_H
+
+#include "analysis/result/json.h"
+#include "commands/programs/serve/door.h"
+
+/* ---- run_story.c ---- */
+
+struct run_story;
+
+/* `output` is the descriptor of the file to which the program writes. The story frees the space that it has read. */
+struct run_story *run_story_new(int output);
+void run_story_free(struct run_story *story);
+
+void run_story_recorded(struct run_story *story, const struct stage *stage, const struct history_event *event);
+void run_story_noted(struct run_story *story, int64_t time_ns, const char *text, bool of_fault);
+/* Reads the new output, which gets this time. */
+void run_story_listen(struct run_story *story, int64_t now_ns);
+/* Takes bytes in place of the file. */
+void run_story_hear(struct run_story *story, int64_t now_ns, const char *bytes, size_t count);
+
+/* Ends the story, and writes it. */
+void run_story_json(struct json *json, struct run_story *story, const struct guest_end *end);
+/* The last lines of the output up to then, each with its time. */
+const char *run_story_output(const struct run_story *story);
+
+/* ---- survey.c ---- */
+
+#define SURVEY_TIMES_MAX 1000U
+#define SURVEY_NAMES_MAX 20U /* in each list */
+
+struct survey;
+
+struct survey *survey_new(void);
+void survey_free(struct survey *survey);
+
+/* The hooks of a watcher. */
+void survey_recorded(struct survey *survey, const struct stage *stage, const struct history_event *event);
+void survey_published(struct survey *survey, const struct publication *publication, uint32_t queues);
+void survey_missed(struct survey *survey, const char *virtual_host, const char *name, bool is_exchange);
+void survey_turned(struct survey *survey, const struct stage *stage, struct gateway *gateway);
+
+uint64_t survey_events(const struct survey *survey);
+/* Whether a longer run would teach little more. */
+bool survey_suffices(const struct survey *survey, const struct stage *stage);
+void survey_json(struct json *json, const struct survey *survey, const struct scenario *scenario);
+
+#endif
