@@ -89,7 +89,7 @@ static void costs_may_be_zero(void **state)
 static void a_check_widens_in_rounds_for_a_minute_with_any_fault(void **state)
 {
     (void)state;
-    static const struct scenario_check defaults = {
+    const struct scenario_check defaults = {
         .messages = 2,
         .clients = 1,
         .kills = CHECK_UNLIMITED,
