@@ -54,11 +54,6 @@ struct film {
     double full_at; /* later changes did not fit; INFINITY: all did */
 };
 
-static double in_seconds(int64_t time_ns)
-{
-    return (double)time_ns / (double)NS_PER_S;
-}
-
 static void change_clear(void *change)
 {
     g_free(((struct change *)change)->text);

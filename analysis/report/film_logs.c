@@ -66,11 +66,6 @@ struct film_logs {
     GArray *flights;            /* struct transfer */
 };
 
-static double in_seconds(int64_t time_ns)
-{
-    return (double)time_ns / (double)NS_PER_S;
-}
-
 static uint64_t film_key(const struct message *message)
 {
     return message->sequence << 16 | (uint16_t)message->producer;

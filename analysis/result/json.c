@@ -171,11 +171,6 @@ void json_copy(struct json *json, const char *key, struct json_object *value)
     }
 }
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 /* The causes of `periods` are in the summary. */
 static void json_outages(struct json *json, const GArray *outages, bool windows)
 {
@@ -183,8 +178,8 @@ static void json_outages(struct json *json, const GArray *outages, bool windows)
     for (guint i = 0; i < outages->len; i++) {
         const struct outage *outage = &g_array_index(outages, struct outage, i);
         json_open(json, NULL, '{');
-        json_number(json, "start", seconds(outage->start_ns));
-        json_number(json, "end", seconds(outage->end_ns));
+        json_number(json, "start", in_seconds(outage->start_ns));
+        json_number(json, "end", in_seconds(outage->end_ns));
         if (windows)
             json_string(json, "cause", outage->cause);
         json_close(json, '}');
@@ -212,7 +207,7 @@ static void json_failovers(struct json *json, const struct measures *measures)
         const struct failover *failover = &g_array_index(measures->failovers, struct failover, i);
         json_open(json, NULL, '{');
         json_string(json, "fault", failover->fault);
-        json_number(json, "at", seconds(failover->at_ns));
+        json_number(json, "at", in_seconds(failover->at_ns));
         for (guint list = 0; list < lists->len; list++) {
             const struct measure_entries *entries = lists->pdata[list];
             json_number(json, entries->path + strlen("failover."), g_array_index(entries->values, double, i));

@@ -5,11 +5,17 @@
 #include <glib.h>
 
 #include "analysis/statistics/statistics.h"
+#include "models/base/units.h"
 #include "sim/scenario/measure.h"
 
 /* For printf(): seconds since the start of a run, of a fault or an outage, and of a single event. */
 #define MOMENT "%.3f s"
 #define EVENT_MOMENT "%.6f s"
+
+static inline double in_seconds(int64_t ns)
+{
+    return (double)ns / (double)NS_PER_S;
+}
 
 /* The unit for values of this size, such as {1000, "ms"}. The name of a plain number is "". */
 struct unit_scale {

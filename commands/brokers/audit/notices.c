@@ -40,17 +40,12 @@ static struct alert_rule *rule_at(const struct notices *notices, guint index)
     return notices->rules->pdata[index];
 }
 
-static double seconds(int64_t length_ns)
-{
-    return (double)length_ns / (double)NS_PER_S;
-}
-
 /* ---- the rules ---- */
 
 static void limit_check(struct alert_rule *rule, const char *words, int64_t length_ns, int64_t limit_ns)
 {
     if (length_ns > limit_ns)
-        alert_rule_obstruct(rule, g_strdup_printf("%s more than %.0f minutes", words, seconds(limit_ns) / 60));
+        alert_rule_obstruct(rule, g_strdup_printf("%s more than %.0f minutes", words, in_seconds(limit_ns) / 60));
 }
 
 static void limits_check(const struct notices *notices)
@@ -61,7 +56,7 @@ static void limits_check(const struct notices *notices)
         limit_check(rule, "it waits for", rule->for_ns, FOR_NS_MAX);
         if (rule->every_ns > notices->watching.every_ns)
             alert_rule_obstruct(rule, g_strdup_printf("its group has a longer interval: add --every %.0fs",
-                                                      ceil(seconds(rule->every_ns))));
+                                                      ceil(in_seconds(rule->every_ns))));
     }
     alert_rules_spread(notices->rules);
 }
@@ -402,7 +397,7 @@ static void json_failure(struct json *json, const struct notices *notices, const
     json_open(json, NULL, '{');
     json_string(json, "name", trial->failure->name);
     json_string(json, "verdict", latest_ns != NS_NEVER ? "reported" : doubt ? "unknown" : "missed");
-    json_number(json, "after", latest_ns != NS_NEVER ? seconds(latest_ns) : NAN);
+    json_number(json, "after", latest_ns != NS_NEVER ? in_seconds(latest_ns) : NAN);
     json_names(json, "fired", fired);
     json_names(json, "missed", missed);
     json_string(json, "problem", problem);
@@ -414,7 +409,7 @@ void notices_json(struct json *json, const struct notices *notices)
     if (notices == NULL || notices->table == NULL)
         return;
     json_open(json, "alerts", '{');
-    json_number(json, "every", seconds(notices->watching.every_ns));
+    json_number(json, "every", in_seconds(notices->watching.every_ns));
     json_unsigned(json, "evaluated", usable_count(notices));
     json_open(json, "unevaluated", '[');
     for (guint i = 0; i < notices->rules->len; i++) {

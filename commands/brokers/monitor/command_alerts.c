@@ -16,11 +16,6 @@ struct alerts_options {
     bool json;
 };
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 /* The one that began last; NULL: none. */
 static const struct scraped_fault *fault_before(const GArray *faults, const struct alert *alert)
 {
@@ -32,7 +27,7 @@ static const struct scraped_fault *fault_before(const GArray *faults, const stru
 
 static char *time_words(int64_t ns)
 {
-    return value_words(MEASURE_SECONDS, seconds(ns));
+    return value_words(MEASURE_SECONDS, in_seconds(ns));
 }
 
 static void table_print(const struct scraped *scraped, const GArray *alerts)
@@ -66,9 +61,9 @@ static void json_print(const struct scraped *scraped, const GArray *alerts)
         json_open(&json, NULL, '{');
         json_string(&json, "alert", alert->name);
         json_string(&json, "of", alert->subject);
-        json_number(&json, "at", seconds(alert->fired_ns));
+        json_number(&json, "at", in_seconds(alert->fired_ns));
         json_string(&json, "fault", fault != NULL ? fault->name : NULL);
-        json_number(&json, "after", fault != NULL ? seconds(alert->fired_ns - fault->began_ns) : NAN);
+        json_number(&json, "after", fault != NULL ? in_seconds(alert->fired_ns - fault->began_ns) : NAN);
         json_close(&json, '}');
     }
     json_close(&json, ']');

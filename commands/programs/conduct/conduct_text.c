@@ -115,11 +115,6 @@ static const char *const doubts[DEEDS] = {
     [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
 };
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 /* ---- remarks ---- */
 
 static struct judgement *remark_add(struct conduct *conduct, enum outcome_kind weight, char *text)
@@ -159,8 +154,8 @@ static void instance_describe(const struct conduct *conduct, const struct instan
     if (name != NULL)
         g_string_append_printf(text, "%s%s", instance->work != 0 ? ", " : "", name);
     else if (instance->work == 0)
-        g_string_append_printf(text, "at " MOMENT " of " MOMENT, seconds(instance->time_ns),
-                               seconds(scenario->guest->end.time_ns));
+        g_string_append_printf(text, "at " MOMENT " of " MOMENT, in_seconds(instance->time_ns),
+                               in_seconds(scenario->guest->end.time_ns));
     if (message->route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
     if (instance->process != 0 && conduct->processes > 1)
@@ -183,7 +178,7 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
     const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
     GString *text = g_string_new(NULL);
     if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
-        g_string_printf(text, "the %s after " MOMENT, row->one, seconds(count->first.time_ns));
+        g_string_printf(text, "the %s after " MOMENT, row->one, in_seconds(count->first.time_ns));
     } else {
         g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest,
                         count->gravest == 1 ? row->one : row->many, count->gravest == 1 ? "" : "first: ");
@@ -243,7 +238,7 @@ static void ledger_tell(struct conduct *conduct)
 
 static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
 {
-    g_autofree char *longest = value_words(MEASURE_SECONDS, seconds(absence->longest_ns));
+    g_autofree char *longest = value_words(MEASURE_SECONDS, in_seconds(absence->longest_ns));
     if (absence->returns == 1)
         remark_add(conduct, OUTCOME_HELD, g_strdup_printf("the program %s after %s", verb, longest));
     else if (absence->returns > 1)
@@ -261,14 +256,14 @@ static void end_tell(struct conduct *conduct)
                       g_strdup_printf("the command ended with status %u", end->status));
     if (end->how == GUEST_OUTLASTED)
         remark_add(conduct, OUTCOME_HELD,
-                   g_strdup_printf("the scenario ended the run at " MOMENT, seconds(end->time_ns)));
+                   g_strdup_printf("the scenario ended the run at " MOMENT, in_seconds(end->time_ns)));
     if (end->how == GUEST_TOO_LONG)
         remark_add(
             conduct, OUTCOME_UNTESTED,
             g_strdup_printf("the run ended early, because its recording reached %u MiB", SERVED_INPUT_BYTES_MAX >> 20));
     if (end->behind_ns >= BEHIND_NS)
         remark_add(conduct, OUTCOME_HELD,
-                   g_strdup_printf("the simulation fell behind the clock by up to %.3f s", seconds(end->behind_ns)))
+                   g_strdup_printf("the simulation fell behind the clock by up to %.3f s", in_seconds(end->behind_ns)))
             ->remedy = "The program saw longer delays than the measures show. Lower the load, or free a core.";
 }
 
@@ -342,7 +337,7 @@ static void measure_add(GArray *measures, const char *name, enum measure_unit un
 
 static double absence_longest(const struct absence *absence)
 {
-    return absence->returns > 0 ? seconds(absence->longest_ns) : NAN;
+    return absence->returns > 0 ? in_seconds(absence->longest_ns) : NAN;
 }
 
 /* An undecided deed has no value, unless its expectation accepts any. */
@@ -399,10 +394,10 @@ void conduct_json(struct json *json, const struct conduct *conduct)
     remarks_json(json, "notes", conduct, OUTCOME_HELD);
     json_string(json, "first_lost", example);
     json_string(json, "ended_by", served_endings[end->how]);
-    json_number(json, "ended_at", seconds(end->time_ns));
+    json_number(json, "ended_at", in_seconds(end->time_ns));
     json_number(json, "status", end->how == GUEST_EXITED ? (double)end->status : NAN);
     json_bool(json, "fell_behind", end->behind_ns >= BEHIND_NS);
-    json_number(json, "behind", seconds(end->behind_ns));
+    json_number(json, "behind", in_seconds(end->behind_ns));
     json_unsigned(json, "connections", conduct->connections);
     json_unsigned(json, "messages", conduct->messages);
     json_unsigned(json, "sent_again", conduct->sent_again);

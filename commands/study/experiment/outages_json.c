@@ -9,11 +9,6 @@
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 struct found_outage {
     const struct run_result *run;
     uint32_t queue; /* the number of queues: messages to no queue */
@@ -70,7 +65,7 @@ bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
 /* Rules can stop a queue without a fault. Their counts are those of the whole run. */
 static const char *faultless_text(const struct experiment *experiment, const struct found_outage *found)
 {
-    if (!found->delivery && result_value(found->run, "alarms.serve_limit") >= seconds(found_length(found)) / 2)
+    if (!found->delivery && result_value(found->run, "alarms.serve_limit") >= in_seconds(found_length(found)) / 2)
         return "no fault, but the queues reached the memory limit of crashq serve, which blocks publishers";
     if (!found->delivery && result_value(found->run, "alarms.blocked") > 0)
         return "no fault, but the run had an alarm";
@@ -139,7 +134,7 @@ static void side_json(struct json *json, const struct experiment *experiment, bo
         outages_find_side(found, experiment, run, delivery);
         for (guint at = first; at < found->len; at++)
             most_ns = MAX(most_ns, found_length(&g_array_index(found, struct found_outage, at)));
-        over_runs_add(&longest, run->seed, seconds(most_ns));
+        over_runs_add(&longest, run->seed, in_seconds(most_ns));
     }
     json_open(json, delivery ? "delivery" : "publish", '{');
     json_unsigned(json, "outages", found->len - before);
@@ -166,7 +161,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
     json_open(json, "unserved", '{');
     json_string(json, "queue", experiment->scenario->queues[worst.queue].name);
     json_unsigned(json, "seed", seed);
-    json_number(json, "length", seconds(worst.total_ns));
+    json_number(json, "length", in_seconds(worst.total_ns));
     json_close(json, '}');
 }
 
@@ -187,8 +182,8 @@ void outages_json(struct json *json, const struct experiment *experiment)
         json_string(json, "of", one->delivery ? "delivery" : "publish");
         json_string(json, "queue", queue_label(experiment, one->queue));
         json_unsigned(json, "seed", one->run->seed);
-        json_number(json, "start", seconds(one->outage.start_ns));
-        json_number(json, "end", seconds(one->outage.end_ns));
+        json_number(json, "start", in_seconds(one->outage.start_ns));
+        json_number(json, "end", in_seconds(one->outage.end_ns));
         json_string(json, "cause", cause);
         json_close(json, '}');
     }
@@ -202,8 +197,8 @@ static void span_json(struct json *json, const char *key, const struct experimen
     g_autofree char *text = span_text(experiment, span->fault, span);
     json_open(json, key, '{');
     json_string(json, "fault", text);
-    json_number(json, "start", seconds(span->begin_ns));
-    json_number(json, "end", seconds(span->end_ns));
+    json_number(json, "start", in_seconds(span->begin_ns));
+    json_number(json, "end", in_seconds(span->end_ns));
     json_close(json, '}');
 }
 
@@ -258,7 +253,7 @@ static void cut_short_json(struct json *json, const struct experiment *experimen
         json_open(json, key, '{');
         json_string(json, "fault", text);
         json_unsigned(json, "seed", run->seed);
-        json_number(json, "length", seconds(span->end_ns - span->begin_ns));
+        json_number(json, "length", in_seconds(span->end_ns - span->begin_ns));
         json_close(json, '}');
         return;
     }

@@ -6,11 +6,6 @@
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 /* An occurrence with several spans is named without targets. */
 static void occurrence_json(struct json *json, const char *key, const struct experiment *experiment, guint index)
 {
@@ -28,21 +23,21 @@ static void occurrence_json(struct json *json, const char *key, const struct exp
     json_open(json, key, '{');
     json_string(json, "name", experiment->scenario->faults[occurrence->fault].name);
     json_string(json, "fault", text);
-    json_number(json, "start", seconds(occurrence->begin_ns));
+    json_number(json, "start", in_seconds(occurrence->begin_ns));
     json_close(json, '}');
 }
 
 static void finding_json(struct json *json, const struct experiment *experiment, const struct harm *harm)
 {
     static const char *const resources[RESOURCES] = {"consumers", "cpu", "disk", "network"};
-    json_number(json, "remaining", harm_is_period(harm) ? seconds(harm->remaining) : (double)harm->remaining);
+    json_number(json, "remaining", harm_is_period(harm) ? in_seconds(harm->remaining) : (double)harm->remaining);
     json_open(json, "faults", '[');
     for (guint i = 0; i < harm->faults->len; i++)
         occurrence_json(json, NULL, experiment, g_array_index(harm->faults, guint, i));
     json_close(json, ']');
     if (harm->aggravating != 0) {
         occurrence_json(json, "aggravating", experiment, harm->aggravating - 1);
-        json_number(json, "milder", harm_is_period(harm) ? seconds(harm->milder) : (double)harm->milder);
+        json_number(json, "milder", harm_is_period(harm) ? in_seconds(harm->milder) : (double)harm->milder);
     }
     json_open(json, "too_slow", '[');
     for (uint32_t resource = 0; resource < RESOURCES; resource++)
@@ -74,10 +69,10 @@ void proof_json(struct json *json, const struct experiment *experiment)
         json_string(json, "of", harm->kind == HARM_MESSAGES ? harm_kinds[harm->row].key : kinds[harm->kind]);
         if (harm->kind != HARM_MESSAGES) {
             json_string(json, "queue", experiment->scenario->queues[harm->queue].name);
-            json_number(json, "start", seconds(harm->start_ns));
-            json_number(json, "end", seconds(harm->end_ns));
+            json_number(json, "start", in_seconds(harm->start_ns));
+            json_number(json, "end", in_seconds(harm->end_ns));
         }
-        json_number(json, "amount", harm_is_period(harm) ? seconds(harm->amount) : (double)harm->amount);
+        json_number(json, "amount", harm_is_period(harm) ? in_seconds(harm->amount) : (double)harm->amount);
         json_unsigned(json, "suspects", harm->suspects);
         json_string(json, "finding", findings[harm->finding]);
         if (harm->finding != FINDING_UNPROVED)

@@ -7,11 +7,6 @@
 #include "models/base/units.h"
 #include "sim/world/models.h"
 
-static double seconds(int64_t ns)
-{
-    return (double)ns / (double)NS_PER_S;
-}
-
 bool scenario_has_headers(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->exchange_count; i++)
@@ -33,10 +28,10 @@ static void settings_json(struct json *json, const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         fans_out = fans_out || scenario->producers[i].further_count > 0;
     json_open(json, "settings", '{');
-    json_number(json, "deadline", seconds(scenario->deadline_ns));
-    json_number(json, "window", seconds(scenario->window_ns));
+    json_number(json, "deadline", in_seconds(scenario->deadline_ns));
+    json_number(json, "window", in_seconds(scenario->window_ns));
     json_number(json, "threshold", scenario->threshold_ppm / 1e6);
-    json_number(json, "warm_up", seconds(scenario->warm_up_ns));
+    json_number(json, "warm_up", in_seconds(scenario->warm_up_ns));
     json_bool(json, "keeps_messages", models[scenario->model].facts.keeps_messages);
     json_bool(json, "dead_letters", scenario->has_dead_letters);
     json_bool(json, "routes_by_headers", scenario_has_headers(scenario));
@@ -83,8 +78,8 @@ static void backlogs_offer(const struct experiment *experiment, uint32_t queue, 
         struct backlog backlog = {run, queue, result_value(run, length), result_value(run, since),
                                   fmin(result_value(run, gone), INFINITY)};
         bool flows = scenario->queues[queue].is_log && isfinite(backlog.gone_s) &&
-                     result_value(run, slowest) <= seconds(scenario->window_ns);
-        if (!flows && backlog.gone_s - backlog.since_s > seconds(scenario->window_ns) && backlog.messages > 1 &&
+                     result_value(run, slowest) <= in_seconds(scenario->window_ns);
+        if (!flows && backlog.gone_s - backlog.since_s > in_seconds(scenario->window_ns) && backlog.messages > 1 &&
             backlog.gone_s > last->gone_s)
             *last = backlog;
     }
