@@ -127,6 +127,14 @@ void json_bool(struct json *json, const char *key, gboolean value)
     g_string_append(json->text, value ? "true" : "false");
 }
 
+void json_texts(struct json *json, const char *key, const GPtrArray *texts)
+{
+    json_open(json, key, '[');
+    for (guint i = 0; texts != NULL && i < texts->len; i++)
+        json_string(json, NULL, texts->pdata[i]);
+    json_close(json, ']');
+}
+
 struct json json_result(const char *scenario)
 {
     struct json json = {.text = g_string_new(NULL)};

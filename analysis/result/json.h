@@ -24,6 +24,7 @@ void json_number(struct json *json, const char *key, double value); /* NAN: null
 /* value / 10^digits without rounding, for example nanoseconds as seconds. */
 void json_decimal(struct json *json, const char *key, gint64 value, guint digits);
 void json_bool(struct json *json, const char *key, gboolean value);
+void json_texts(struct json *json, const char *key, const GPtrArray *texts); /* texts NULL: an empty list */
 struct json_object;
 /* Writes a value that was read (fields.c), with all that it contains. */
 void json_copy(struct json *json, const char *key, struct json_object *value);

@@ -112,10 +112,7 @@ void served_virtual_time_json(struct json *json, const struct scenario *scenario
     if (record->limits == NULL)
         return;
     json_open(json, "virtual_time", '{');
-    json_open(json, "limits", '[');
-    for (guint i = 0; i < record->limits->len; i++)
-        json_string(json, NULL, record->limits->pdata[i]);
-    json_close(json, ']');
+    json_texts(json, "limits", record->limits);
     json_string(json, "network", record->own_network ? "own" : "shared");
     json_string(json, "second_run", second_runs[record->second_run]);
     json_close(json, '}');
@@ -147,10 +144,7 @@ char *served_json(const struct scenario *scenario)
         json_close(&json, '}');
     }
     json_close(&json, ']');
-    json_open(&json, "work", '[');
-    for (guint i = 0; i < served->work->len; i++)
-        json_string(&json, NULL, served->work->pdata[i]);
-    json_close(&json, ']');
+    json_texts(&json, "work", served->work);
     served_virtual_time_json(&json, scenario);
     json_close(&json, '}');
     return g_string_free(json.text, FALSE);

@@ -9,14 +9,6 @@
 
 enum { SIBLINGS_MAX = 100 };
 
-static void json_texts(struct json *json, const char *key, const GPtrArray *texts)
-{
-    json_open(json, key, '[');
-    for (guint i = 0; i < texts->len; i++)
-        json_string(json, NULL, texts->pdata[i]);
-    json_close(json, ']');
-}
-
 static const GArray *kind_members(const struct audit *audit, uint32_t queue)
 {
     return audit->table->kinds->members[audit->table->kinds->of[queue]];

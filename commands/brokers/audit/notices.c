@@ -354,14 +354,6 @@ int notices_status(const struct notices *notices)
 
 /* ---- the result ---- */
 
-static void json_names(struct json *json, const char *key, const GPtrArray *names)
-{
-    json_open(json, key, '[');
-    for (guint i = 0; i < names->len; i++)
-        json_string(json, NULL, names->pdata[i]);
-    json_close(json, ']');
-}
-
 /* An alert without a selector, such as a watchdog, reports nothing in production either. */
 static bool rules_leave_doubt(const struct notices *notices)
 {
@@ -398,8 +390,8 @@ static void json_failure(struct json *json, const struct notices *notices, const
     json_string(json, "name", trial->failure->name);
     json_string(json, "verdict", latest_ns != NS_NEVER ? "reported" : doubt ? "unknown" : "missed");
     json_number(json, "after", latest_ns != NS_NEVER ? in_seconds(latest_ns) : NAN);
-    json_names(json, "fired", fired);
-    json_names(json, "missed", missed);
+    json_texts(json, "fired", fired);
+    json_texts(json, "missed", missed);
     json_string(json, "problem", problem);
     json_close(json, '}');
 }

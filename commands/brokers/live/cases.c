@@ -90,10 +90,7 @@ static void facts_json(struct json *json, const struct prediction *prediction, c
             text_add(texts, fact->name, value);
         machine_add(texts, prediction, fact);
     }
-    json_open(json, "facts", '[');
-    for (guint i = 0; i < texts->len; i++)
-        json_string(json, NULL, texts->pdata[i]);
-    json_close(json, ']');
+    json_texts(json, "facts", texts);
 }
 
 void cases_json(struct json *json, const struct prediction *prediction)

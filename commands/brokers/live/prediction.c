@@ -315,10 +315,7 @@ char *prediction_json(const struct prediction *prediction, const GPtrArray *note
     json_open(&json, "live", '{');
     json_string(&json, "variant", prediction->scenario->variant);
     comparison_json(prediction, &json);
-    json_open(&json, "notes", '[');
-    for (guint i = 0; notes != NULL && i < notes->len; i++)
-        json_string(&json, NULL, notes->pdata[i]);
-    json_close(&json, ']');
+    json_texts(&json, "notes", notes);
     json_close(&json, '}');
     return json_finish(&json);
 }

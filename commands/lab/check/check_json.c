@@ -208,10 +208,7 @@ static void json_trace(struct json *json, const char *name, const struct checked
     json_bool(json, "promised", !failed && properties_has(checked->shape->promised, trace->property));
     json_bool(json, "expected", !failed && properties_has(checked->expected, trace->property));
     json_string(json, "fingerprint", fingerprint);
-    json_open(json, "actions", '[');
-    for (guint action = 0; action < actions->len; action++)
-        json_string(json, NULL, actions->pdata[action]);
-    json_close(json, ']');
+    json_texts(json, "actions", actions);
     if (failed) {
         json_open(json, "failed_check", '{');
         json_string(json, "fact", trace->fact);

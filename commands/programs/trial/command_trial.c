@@ -242,10 +242,7 @@ static void run_json(struct json *json, const struct experiment *experiment)
     for (uint32_t fault = 0; fault < scenario->guest->own_faults; fault++)
         json_bool(json, NULL, result->faults[fault].struck);
     json_close(json, ']');
-    json_open(json, "limits", '[');
-    for (guint i = 0; i < limits->len; i++)
-        json_string(json, NULL, limits->pdata[i]);
-    json_close(json, ']');
+    json_texts(json, "limits", limits);
     expectations_json(json, "held", experiment, true);
     expectations_json(json, "untested", experiment, false);
     numbers_json(json, experiment);

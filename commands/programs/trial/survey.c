@@ -298,14 +298,6 @@ bool survey_suffices(const struct survey *survey, const struct stage *stage)
            lacks_last(survey->queues, stage) || lacks_last(survey->exchanges, stage);
 }
 
-static void texts_json(struct json *json, const char *key, const GPtrArray *texts)
-{
-    json_open(json, key, '[');
-    for (guint i = 0; i < texts->len; i++)
-        json_string(json, NULL, texts->pdata[i]);
-    json_close(json, ']');
-}
-
 static void missing_json(struct json *json, const char *key, const GPtrArray *list, const struct scenario *scenario)
 {
     json_open(json, key, '[');
@@ -325,7 +317,7 @@ static void unbound_json(struct json *json, const struct survey *survey)
         json_open(json, NULL, '{');
         json_string(json, "exchange", lack->label);
         json_string(json, "type", lack->type);
-        texts_json(json, "keys", lack->keys);
+        json_texts(json, "keys", lack->keys);
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -365,7 +357,7 @@ void survey_json(struct json *json, const struct survey *survey, const struct sc
         json_close(json, ']');
     }
     json_close(json, '}');
-    texts_json(json, "hosts", survey->hosts);
+    json_texts(json, "hosts", survey->hosts);
     missing_json(json, "missing_queues", survey->queues, scenario);
     missing_json(json, "missing_exchanges", survey->exchanges, scenario);
     unbound_json(json, survey);
