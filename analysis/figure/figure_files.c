@@ -114,10 +114,9 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
 bool figure_file_is_of_result(const char *path)
 {
     g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
-    g_autofree char *result = g_build_filename(directory, "result.json", NULL);
     static const char *const files[] = {"timeline.csv",  "faults.csv", "runs.csv",      "result.json",
                                         "scenario.yaml", "repro.yaml", "measured.json", NULL};
-    return g_strv_contains(files, name) && g_file_test(result, G_FILE_TEST_EXISTS);
+    return g_strv_contains(files, name) && directory_has(directory, "result.json");
 }
 
 bool figure_directory_exists(const char *file)

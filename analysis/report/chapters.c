@@ -37,10 +37,7 @@ void subject_fail(const struct subject *subject, int status)
 
 bool subject_has(const struct subject *subject, const char *file)
 {
-    if (subject->directory == NULL)
-        return false;
-    g_autofree char *path = g_build_filename(subject->directory, file, NULL);
-    return g_file_test(path, G_FILE_TEST_EXISTS);
+    return subject->directory != NULL && directory_has(subject->directory, file);
 }
 
 /* NULL: the text is no mapping. */

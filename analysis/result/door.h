@@ -52,6 +52,7 @@ enum outcome_kind hunt_cause_outcome(const char *cause);
 
 /* The name of the folder with the reduced run of a cause. Free it with g_free(). */
 char *hunt_cause_folder(const char *cause, gboolean swarm);
+bool directory_has(const char *directory, const char *name);
 
 /* ---- live_result.c ---- */
 

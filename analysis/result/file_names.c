@@ -21,3 +21,9 @@ char *hunt_cause_folder(const char *cause, gboolean swarm)
     g_string_truncate(name, MIN(name->len, NAME_BYTES_MAX));
     return g_strdup(name->str);
 }
+
+bool directory_has(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL);
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}

@@ -31,21 +31,15 @@ const char *live_entry_name(struct json_object *result)
     return *field_text(result, "live.variant") != '\0' ? field_text(result, "live.variant") : SCENARIO_BASE;
 }
 
-static bool file_is_in(const char *directory, const char *name)
-{
-    g_autofree char *path = g_build_filename(directory, name, NULL);
-    return g_file_test(path, G_FILE_TEST_EXISTS);
-}
-
 bool live_result_is(const char *directory)
 {
-    return !file_is_in(directory, "repro.yaml") &&
-           (file_is_in(directory, MEASURED_FILE) || file_is_in(directory, LIVE_HISTORY_FILE));
+    return !directory_has(directory, "repro.yaml") &&
+           (directory_has(directory, MEASURED_FILE) || directory_has(directory, LIVE_HISTORY_FILE));
 }
 
 struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status)
 {
-    bool of_run = file_is_in(directory, LIVE_HISTORY_FILE), io_error = false;
+    bool of_run = directory_has(directory, LIVE_HISTORY_FILE), io_error = false;
     g_autofree char *result = g_build_filename(directory, of_run ? ".." : NULL, NULL);
     g_autofree char *file = g_build_filename(result, "scenario.yaml", NULL);
     g_autoptr(json_object) tree = stored_json_tree(result, ret_status);

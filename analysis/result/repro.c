@@ -195,12 +195,6 @@ struct repro *repro_load_bytes(const char *file, const char *bytes, gsize length
 
 /* ---- finding the file ---- */
 
-static gboolean directory_has(const char *directory, const char *name)
-{
-    g_autofree char *path = g_build_filename(directory, name, NULL);
-    return g_file_test(path, G_FILE_TEST_EXISTS);
-}
-
 /* The first directory of a variant with a reproducer, by name; NULL: none. Free it with g_free(). */
 static char *variant_with_repro(const char *directory)
 {

@@ -10,11 +10,9 @@
 static void unfinished_note(const char *path)
 {
     g_autofree char *directory = g_path_get_dirname(path);
-    g_autofree char *journal = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
-    g_autofree char *shard = g_build_filename(directory, "shard.json", NULL);
-    if (g_file_test(shard, G_FILE_TEST_EXISTS))
+    if (directory_has(directory, "shard.json"))
         cli_say(stderr, "crashq: %s is one shard. Join all shards with 'crashq merge' first\n", directory);
-    else if (g_file_test(journal, G_FILE_TEST_EXISTS))
+    else if (directory_has(directory, SEED_JOURNAL_FILE))
         cli_say(stderr, "crashq: %s is unfinished. If its command has ended, repeat it with --resume\n", directory);
 }
 

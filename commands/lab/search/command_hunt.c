@@ -33,8 +33,8 @@ static char *group_directory(const struct hunt *hunt, const struct group *group)
 
 static gboolean group_is_reduced(const struct hunt *hunt, const struct group *group)
 {
-    g_autofree char *directory = group_directory(hunt, group), *repro = g_build_filename(directory, "repro.yaml", NULL);
-    return g_file_test(repro, G_FILE_TEST_EXISTS);
+    g_autofree char *directory = group_directory(hunt, group);
+    return directory_has(directory, "repro.yaml");
 }
 
 static gboolean group_reduce(const struct hunt *hunt, const struct group *group, const struct request *request)

@@ -309,14 +309,12 @@ gboolean hunt_write(const struct hunt *hunt)
 
 void hunt_forget(const struct hunt *hunt)
 {
-    g_autofree char *state = g_build_filename(hunt->directory, "result.json", NULL);
-    if (!hunt->request->output.quiet && g_file_test(state, G_FILE_TEST_EXISTS))
+    if (!hunt->request->output.quiet && directory_has(hunt->directory, "result.json"))
         cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
     g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
     for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
         g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
-        g_autofree char *shard = g_build_filename(inside, RESULT_SHARD_FILE, NULL);
-        if (g_file_test(inside, G_FILE_TEST_IS_DIR) && !g_file_test(shard, G_FILE_TEST_EXISTS))
+        if (g_file_test(inside, G_FILE_TEST_IS_DIR) && !directory_has(inside, RESULT_SHARD_FILE))
             result_remove(inside);
     }
 }

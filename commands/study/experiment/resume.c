@@ -68,12 +68,6 @@ static char *identity_new(const struct resume *resume, const GPtrArray *scenario
     return g_strdup_printf("%s %" G_GUINT64_FORMAT " ", g_checksum_get_string(checksum), seed);
 }
 
-static gboolean directory_has(const char *directory, const char *name)
-{
-    g_autofree char *path = g_build_filename(directory, name, NULL);
-    return g_file_test(path, G_FILE_TEST_EXISTS);
-}
-
 /* Whether the command runs all the seeds of the result in the directory. */
 static gboolean stamp_is_covered(const char *directory, const char *identity, guint64 runs)
 {

@@ -79,12 +79,6 @@ char *result_directory(const struct request *request, const char *scenario, cons
 #define STAGE ".crashq-stage" /* a directory that holds the files of a result until all are written */
 #define SUMMARY "result.json"
 
-static gboolean directory_has(const char *directory, const char *name)
-{
-    g_autofree char *path = g_build_filename(directory, name, NULL);
-    return g_file_test(path, G_FILE_TEST_EXISTS);
-}
-
 /* A directory with files that no earlier command wrote: --force could destroy them. */
 static gboolean directory_is_foreign(const char *path)
 {
