@@ -3,15 +3,6 @@
 
 enum { RULES_SHOWN_MAX = 8 };
 
-/* The texts of a list. They belong to the result. */
-static GPtrArray *names_of(struct json_object *object, const char *path)
-{
-    GPtrArray *names = g_ptr_array_new();
-    for (guint i = 0; i < field_count(object, path); i++)
-        g_ptr_array_add(names, (char *)field_text(field_item(object, path, i), ""));
-    return names;
-}
-
 static char *failures_words(struct json_object *alerts, const char *verdict, guint *ret_count)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
@@ -45,7 +36,7 @@ void audit_alerts_answer_add(const struct subject *subject)
 
 static char *verdict_words(struct json_object *failure)
 {
-    g_autoptr(GPtrArray) missed = names_of(failure, "missed");
+    g_autoptr(GPtrArray) missed = field_texts(failure, "missed");
     g_autofree char *after = value_words(MEASURE_SECONDS, field_number(failure, "after")), *list = list_words(missed);
     if (field_is(failure, "verdict", "reported"))
         return g_strdup_printf("within %s", after);
@@ -75,7 +66,7 @@ void audit_alerts_add(const struct subject *subject)
     chapter_add(subject->chapter, BLOCK_SECTION, "Alerts");
     struct page_table *table = chapter_table(subject->chapter, "", "k:failure|t:reported|t:alerts");
     for (guint i = 0; (failure = field_item(alerts, "failures", i)) != NULL; i++) {
-        g_autoptr(GPtrArray) fired = names_of(failure, "fired");
+        g_autoptr(GPtrArray) fired = field_texts(failure, "fired");
         cell_add(table, field_text(failure, "name"));
         cell_take(table, verdict_words(failure));
         cell_take(table, list_words(fired));

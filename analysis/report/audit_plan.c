@@ -87,9 +87,7 @@ static void gain_append(GString *text, struct json_object *gain)
 
 static void step_add(const struct subject *subject, struct json_object *step, guint number)
 {
-    g_autoptr(GPtrArray) queues = g_ptr_array_new();
-    for (guint i = 0; i < field_count(step, "queues"); i++)
-        g_ptr_array_add(queues, (char *)field_text(field_item(step, "queues", i), ""));
+    g_autoptr(GPtrArray) queues = field_texts(step, "queues");
     g_autofree char *names = names_words(queues, 4);
     const char *advice = field_text(step, "text");
     chapter_add(subject->chapter, BLOCK_TEXT, "%u. %c%s%s%s.", number, *advice != '\0' ? g_ascii_toupper(*advice) : '?',

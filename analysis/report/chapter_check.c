@@ -81,9 +81,7 @@ static guint steps_skip(guint count)
 
 static void start_add(struct page_table *table, struct json_object *result, struct json_object *story)
 {
-    g_autoptr(GPtrArray) down = g_ptr_array_new();
-    for (guint i = 0; i < field_count(story, "down"); i++)
-        g_ptr_array_add(down, (char *)field_text(field_item(story, "down", i), ""));
+    g_autoptr(GPtrArray) down = field_texts(story, "down");
     g_autofree char *names = list_words(down);
     cell_add(table, "start");
     cell_take(table, g_strdup_printf("the run at " MOMENT, field_number(result, "bounds.from")));

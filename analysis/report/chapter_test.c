@@ -8,9 +8,7 @@ enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones on
 
 static char *list_text(struct json_object *object, const char *path)
 {
-    g_autoptr(GPtrArray) texts = g_ptr_array_new();
-    for (guint i = 0; i < field_count(object, path); i++)
-        g_ptr_array_add(texts, (char *)field_text(field_item(object, path, i), ""));
+    g_autoptr(GPtrArray) texts = field_texts(object, path);
     return list_words(texts);
 }
 

@@ -33,6 +33,8 @@ struct interval field_interval(struct json_object *object, const char *path);
 /* Entries of a list. NULL: after the last one. */
 struct json_object *field_item(struct json_object *object, const char *path, guint index);
 guint field_count(struct json_object *object, const char *path);
+/* The texts of a list, which belong to `object`. The caller frees the array. */
+GPtrArray *field_texts(struct json_object *object, const char *path);
 /* The keys (const char*) in the order of the file. The caller frees the array. */
 GPtrArray *field_keys(struct json_object *object, const char *path);
 

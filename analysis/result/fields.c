@@ -98,3 +98,11 @@ GPtrArray *field_keys(struct json_object *object, const char *path)
         g_ptr_array_add(keys, lh_entry_k(member));
     return keys;
 }
+
+GPtrArray *field_texts(struct json_object *object, const char *path)
+{
+    GPtrArray *texts = g_ptr_array_new();
+    for (guint i = 0; i < field_count(object, path); i++)
+        g_ptr_array_add(texts, (char *)field_text(field_item(object, path, i), ""));
+    return texts;
+}
