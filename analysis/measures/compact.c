@@ -39,17 +39,10 @@ void measure_names_free(struct measure_names *names)
     g_free(names);
 }
 
-static void entries_clear(void *entries)
-{
-    g_free(((struct measure_entries *)entries)->path);
-    g_array_unref(((struct measure_entries *)entries)->values);
-}
-
 /* The lists that the scenario's expectations need. */
 static GArray *lists_expected(const struct measures *measures, const struct scenario *scenario)
 {
-    GArray *lists = g_array_new(FALSE, FALSE, sizeof(struct measure_entries));
-    g_array_set_clear_func(lists, entries_clear);
+    GArray *lists = measure_lists_new();
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         const char *path = scenario->expectations[i].path;
         const GArray *values = scenario->expectations[i].list != EXPECT_VALUE ? measures_entries(measures, path) : NULL;

@@ -131,6 +131,9 @@ struct measures {
 /* Once for each recorder, after the end of the run. */
 struct measures *recorder_measures(struct recorder *recorder, const struct history_totals *totals);
 void measures_free(struct measures *measures);
+/* Empty arrays for `lists` and for `outages`, which own their entries. */
+GArray *measure_lists_new(void);
+GArray *outage_lists_new(void);
 
 /* These functions also work for compact measures, and so does measures_outages() for a queue. A measure without a
  * value has the unit MEASURE_NULL and the value NAN. If there is no such path, the path is NULL. */

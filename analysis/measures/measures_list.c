@@ -378,17 +378,28 @@ static void outages_clear(void *outages)
     g_array_unref(((struct outages *)outages)->list);
 }
 
+GArray *measure_lists_new(void)
+{
+    GArray *lists = g_array_new(FALSE, TRUE, sizeof(struct measure_entries));
+    g_array_set_clear_func(lists, entries_clear);
+    return lists;
+}
+
+GArray *outage_lists_new(void)
+{
+    GArray *lists = g_array_new(FALSE, TRUE, sizeof(struct outages));
+    g_array_set_clear_func(lists, outages_clear);
+    return lists;
+}
+
 static struct measures *measures_new(bool named)
 {
     struct measures *measures = g_new0(struct measures, 1);
     measures->list = g_array_new(FALSE, TRUE, sizeof(struct measure));
     measures->paths = named ? g_string_chunk_new(4096) : NULL;
-    measures->lists = g_array_new(FALSE, TRUE, sizeof(struct measure_entries));
-    g_array_set_clear_func(measures->lists, entries_clear);
-    measures->outages = g_array_new(FALSE, TRUE, sizeof(struct outages));
-    g_array_set_clear_func(measures->outages, outages_clear);
-    measures->failed_windows = g_array_new(FALSE, TRUE, sizeof(struct outages));
-    g_array_set_clear_func(measures->failed_windows, outages_clear);
+    measures->lists = measure_lists_new();
+    measures->outages = outage_lists_new();
+    measures->failed_windows = outage_lists_new();
     measures->by_path = g_hash_table_new(g_str_hash, g_str_equal);
     measures->witnesses = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     return measures;

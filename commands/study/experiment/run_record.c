@@ -215,17 +215,6 @@ static struct outages outages_take(struct reader *reader, const struct scenario 
     return outages;
 }
 
-static void entries_clear(void *entries)
-{
-    g_free(((struct measure_entries *)entries)->path);
-    g_array_unref(((struct measure_entries *)entries)->values);
-}
-
-static void outages_clear(void *outages)
-{
-    g_array_unref(((struct outages *)outages)->list);
-}
-
 static guint names_count(const struct measure_names *names)
 {
     return measures_count(&(struct measures){.names = names, .values = &(double){0}});
@@ -241,15 +230,13 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     measures->downtimes = array_take(reader, sizeof(struct downtime));
     if (measures->downtimes->len == 0)
         g_clear_pointer(&measures->downtimes, g_array_unref);
-    measures->lists = g_array_new(FALSE, FALSE, sizeof(struct measure_entries));
-    g_array_set_clear_func(measures->lists, entries_clear);
+    measures->lists = measure_lists_new();
     for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
         struct measure_entries entries = {.path = string_take(reader)};
         entries.values = array_take(reader, sizeof(double));
         g_array_append_val(measures->lists, entries);
     }
-    measures->outages = g_array_new(FALSE, FALSE, sizeof(struct outages));
-    g_array_set_clear_func(measures->outages, outages_clear);
+    measures->outages = outage_lists_new();
     for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
         struct outages outages = outages_take(reader, experiment->scenario);
         g_array_append_val(measures->outages, outages);
