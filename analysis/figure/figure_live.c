@@ -13,11 +13,6 @@ static struct interval side_read(struct json_object *side)
         .centre = field_number(side, "median"), .low = field_number(side, "low"), .high = field_number(side, "high")};
 }
 
-static const struct result_variant *variant_at(const struct results *results, guint index)
-{
-    return results->variants->pdata[index];
-}
-
 static bool entry_is_zero(struct json_object *entry)
 {
     return field_number(entry, "predicted.high") == 0 && field_number(entry, "measured.high") == 0;

@@ -10,11 +10,6 @@
 #define PANELS_MAX 4
 #define ROWS_MAX 50 /* of all panels together: a page */
 
-static const struct result_variant *variant_at(const struct results *results, guint index)
-{
-    return results->variants->pdata[index];
-}
-
 static int not_measured(const struct drawing *drawing, const char *path)
 {
     figure_refuse(drawing, "the results have no values of %s", path);

@@ -13,11 +13,6 @@
 static const char *const prices[] = {"latency.confirm.p50",    "latency.confirm.p99",     "latency.delivery.p99",
                                      "latency.completion.p99", "cost.frames_per_message", "cost.fsyncs"};
 
-static const struct result_variant *variant_at(const struct results *results, guint index)
-{
-    return results->variants->pdata[index];
-}
-
 /* The path of a harm, or its noun if no single measure counts it. */
 static const char *harm_path(const struct harm_kind *kind)
 {

@@ -122,6 +122,11 @@ struct results {
     GStrv only;             /* names of the chosen variants; NULL: all */
 };
 
+static inline const struct result_variant *variant_at(const struct results *results, guint index)
+{
+    return results->variants->pdata[index];
+}
+
 /* Reads results directories. `only` lists names of variants, separated by commas; NULL: all. Returns NULL if an error
  * was printed; *ret_status is the exit status. */
 struct results *results_read(const GPtrArray *directories, const char *only, int *ret_status);
