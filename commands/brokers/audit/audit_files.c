@@ -19,32 +19,24 @@ static char *stored_text(const struct audit *audit, struct tree_node *tree, GPtr
     return text;
 }
 
-/* `owned` takes the name and the text. */
-static void file_add(GArray *files, GPtrArray *owned, char *name, char *text)
-{
-    g_ptr_array_add(owned, name);
-    g_ptr_array_add(owned, text);
-    g_array_append_vals(files, &(struct result_file){.name = name, .text = text}, 1);
-}
-
 bool audit_write(const struct audit *audit, const char *json, const char *directory)
 {
     g_autoptr(GPtrArray) cases = audit_cases(audit), recordings = recordings_new();
-    g_autoptr(GPtrArray) owned = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GArray) files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
+    g_autoptr(GArray) files = result_files_new();
     for (guint i = 0; i < cases->len; i++)
-        file_add(files, owned, g_strdup(((const struct audit_case *)cases->pdata[i])->file),
-                 stored_text(audit, audit_case_tree(cases->pdata[i]), recordings));
+        result_files_add(files, g_strdup(((const struct audit_case *)cases->pdata[i])->file),
+                         stored_text(audit, audit_case_tree(cases->pdata[i]), recordings));
     for (guint i = 0; audit->plan != NULL && i < audit->plan->files->len; i++) {
         const struct plan_file *file = &g_array_index(audit->plan->files, struct plan_file, i);
-        file_add(files, owned, g_strconcat("plan/", file->name, NULL), g_strdup(file->text));
+        result_files_add(files, g_strconcat("plan/", file->name, NULL), g_strdup(file->text));
     }
     if (audit->plan != NULL)
-        file_add(files, owned, g_strdup("scenario+plan.yaml"),
-                 stored_text(audit, tree_copy(plan_setup(audit->plan)->tree), recordings));
-    file_add(files, owned, g_strdup("scenario.yaml"), stored_text(audit, tree_copy(audit->input.tree), recordings));
-    g_array_append_vals(files, (struct result_file[]){batches_stamp(audit->batches)}, 1);
-    g_array_append_vals(files, &(struct result_file){.name = "result.json", .text = json}, 1);
+        result_files_add(files, g_strdup("scenario+plan.yaml"),
+                         stored_text(audit, tree_copy(plan_setup(audit->plan)->tree), recordings));
+    result_files_add(files, g_strdup("scenario.yaml"), stored_text(audit, tree_copy(audit->input.tree), recordings));
+    struct result_file stamp = batches_stamp(audit->batches);
+    result_files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
+    result_files_add(files, g_strdup("result.json"), g_strdup(json));
     return result_write(&audit->request->output, directory, (const struct result_file *)(void *)files->data, files->len,
                         recordings);
 }

@@ -85,10 +85,10 @@ static int runs_conclude(struct live_runs *runs, const struct request *request, 
     prediction_clear(&prediction);
     result_timeline_csv(timeline, experiment, experiment_telling_run(experiment));
     result_faults_csv(faults, experiment, experiment_telling_run(experiment));
-    live_runs_add_file(runs, g_strdup("result.json"), json);
-    live_runs_add_file(runs, g_strdup(MEASURED_FILE), measurement);
-    live_runs_add_file(runs, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
-    live_runs_add_file(runs, g_strdup("faults.csv"), g_string_free(faults, FALSE));
+    result_files_add(runs->files, g_strdup("result.json"), json);
+    result_files_add(runs->files, g_strdup(MEASURED_FILE), measurement);
+    result_files_add(runs->files, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
+    result_files_add(runs->files, g_strdup("faults.csv"), g_string_free(faults, FALSE));
     return experiment_status(experiment);
 }
 
@@ -118,7 +118,7 @@ static int runs_measure(struct live_runs *runs, const struct request *request, c
                                 .write = runs->experiment->results->len > 1 ? runs_csv_write : NULL};
     g_array_append_val(runs->files, table);
     recordings_take(runs->recordings, scenario, scenario->source);
-    live_runs_add_file(runs, g_strdup("scenario.yaml"), scenario_source(scenario, plan->seed));
+    result_files_add(runs->files, g_strdup("scenario.yaml"), scenario_source(scenario, plan->seed));
     return complete ? status : EXIT_IO;
 }
 

@@ -116,8 +116,6 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario);
 /* Replaces the scenario before the first run, and takes ownership of the new one. */
 void live_runs_use(struct live_runs *runs, struct scenario *scenario);
 void live_runs_clear(struct live_runs *runs);
-/* Takes ownership of both texts. */
-void live_runs_add_file(struct live_runs *runs, char *name, char *text);
 /* Adds the run whose log is complete; after the last one, sets the verdicts of the expectations. */
 void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const struct live_log *log);
 void live_runs_judge(struct live_runs *runs);

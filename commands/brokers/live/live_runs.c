@@ -8,12 +8,6 @@
 
 #define PROGRESS_EVERY_MS 100
 
-static void file_clear(void *file)
-{
-    g_free((char *)((struct result_file *)file)->name);
-    g_free((char *)((struct result_file *)file)->text);
-}
-
 static void result_free(void *result)
 {
     run_result_free(result);
@@ -26,10 +20,9 @@ void live_runs_init(struct live_runs *runs, const struct scenario *scenario)
                                .experiment = g_new(struct experiment, 1),
                                .machines = g_array_new(FALSE, FALSE, sizeof(struct live_machine)),
                                .recordings = recordings_new(),
-                               .files = g_array_new(FALSE, FALSE, sizeof(struct result_file))};
+                               .files = result_files_new()};
     *runs->experiment = (struct experiment){
         .scenario = scenario, .shape = shape, .results = g_ptr_array_new_with_free_func(result_free)};
-    g_array_set_clear_func(runs->files, file_clear);
 }
 
 void live_runs_use(struct live_runs *runs, struct scenario *scenario)
@@ -48,12 +41,6 @@ void live_runs_clear(struct live_runs *runs)
     g_array_unref(runs->files);
     g_ptr_array_unref(runs->recordings);
     scenario_free(runs->replaced);
-}
-
-void live_runs_add_file(struct live_runs *runs, char *name, char *text)
-{
-    struct result_file file = {.name = name, .text = text};
-    g_array_append_val(runs->files, file);
 }
 
 static void breaches_note(const struct live_plan *plan, const GArray *events, struct run_result *result)
@@ -102,8 +89,8 @@ void live_runs_keep(struct live_runs *runs, const struct live_plan *plan, const 
     breaches_note(plan, judgement.events, result);
     g_ptr_array_add(runs->experiment->results, result);
     g_array_append_val(runs->machines, log->machine);
-    live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/" LIVE_HISTORY_FILE, plan->seed),
-                       live_history_text(plan->shape, judgement.events));
+    result_files_add(runs->files, g_strdup_printf(LIVE_RUN_DIRECTORY "/" LIVE_HISTORY_FILE, plan->seed),
+                     live_history_text(plan->shape, judgement.events));
     g_array_unref(judgement.events);
 }
 
@@ -141,8 +128,8 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
             if (plan.shape->actors[node].lane > 0)
                 continue;
             g_autofree char *name = g_uri_escape_string(plan.shape->actors[node].name, NULL, TRUE);
-            live_runs_add_file(runs, g_strdup_printf(LIVE_RUN_DIRECTORY "/%s.log", plan.seed, name),
-                               live_node_output(&sandbox, node));
+            result_files_add(runs->files, g_strdup_printf(LIVE_RUN_DIRECTORY "/%s.log", plan.seed, name),
+                             live_node_output(&sandbox, node));
         }
         sandbox_close(&sandbox);
     }

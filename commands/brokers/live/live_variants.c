@@ -34,12 +34,6 @@ static bool variant_choose(struct live_variants *variants, const char *name)
     return false;
 }
 
-static void file_clear(void *file)
-{
-    g_free((char *)((struct result_file *)file)->name);
-    g_free((char *)((struct result_file *)file)->text);
-}
-
 int live_variants_load(struct live_variants *variants, const struct input_options *input)
 {
     g_autoptr(GPtrArray) problems = NULL;
@@ -48,8 +42,7 @@ int live_variants_load(struct live_variants *variants, const struct input_option
         (struct live_variants){.loaded = scenario_load_all(input->files->pdata[0], input->sets, &problems, &io_error),
                                .chosen = g_ptr_array_new(),
                                .results = json_object_new_array(),
-                               .files = g_array_new(FALSE, FALSE, sizeof(struct result_file))};
-    g_array_set_clear_func(variants->files, file_clear);
+                               .files = result_files_new()};
     cli_problems_print(problems);
     if (variants->loaded == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;

@@ -44,19 +44,6 @@ static void compare_end(struct comparing *comparing)
 
 /* ---- files ---- */
 
-static void files_add(GArray *files, char *name, char *text)
-{
-    struct result_file file = {.name = name, .text = text};
-    g_array_append_val(files, file);
-}
-
-static void file_clear(void *data)
-{
-    struct result_file *file = data;
-    g_free((char *)(guintptr)file->name);
-    g_free((char *)(guintptr)file->text);
-}
-
 /* A recording has the same name as beside scenario.yaml, so that this file gives the same result again. */
 static void files_add_variant(GArray *files, const struct experiment *experiment, const struct scenario *base)
 {
@@ -66,13 +53,13 @@ static void files_add_variant(GArray *files, const struct experiment *experiment
     g_autoptr(GArray) own = result_files_of_run(experiment, experiment_telling_run(experiment));
     for (guint i = 0; i < own->len; i++) {
         const struct result_file *file = &g_array_index(own, struct result_file, i);
-        files_add(files, g_strdup_printf("%s/%s", variant, file->name), g_strdup(file->text));
+        result_files_add(files, g_strdup_printf("%s/%s", variant, file->name), g_strdup(file->text));
     }
     for (guint i = 0; i < recordings->len; i++) {
         const struct recording *recording = recordings->pdata[i];
         for (guint at = 0; at < used->len; at++)
             if (g_str_equal(((const struct recording *)used->pdata[at])->source, recording->source))
-                files_add(files, g_strdup_printf("%s/%s", variant, recording->name), g_strdup(recording->text));
+                result_files_add(files, g_strdup_printf("%s/%s", variant, recording->name), g_strdup(recording->text));
     }
 }
 
@@ -83,24 +70,23 @@ static int compare_write(const struct comparing *comparing, const struct request
 {
     GString *timeline = g_string_new(TIMELINE_CSV_HEAD),
             *faults = g_string_new(FAULTS_CSV_HEAD);
-    g_autoptr(GArray) files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
-    g_array_set_clear_func(files, file_clear);
+    g_autoptr(GArray) files = result_files_new();
     for (guint variant = 0; variant < comparing->experiments->len; variant++) {
         const struct experiment *experiment = comparing->experiments->pdata[variant];
         result_timeline_csv(timeline, experiment, experiment->results->pdata[0]);
         result_faults_csv(faults, experiment, experiment->results->pdata[0]);
         files_add_variant(files, experiment, comparing->base);
     }
-    files_add(files, g_strdup("result.json"), g_strdup(json));
-    files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
+    result_files_add(files, g_strdup("result.json"), g_strdup(json));
+    result_files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
     struct result_file runs = {
         .name = g_strdup("runs.csv"), .write = result_runs_csv, .content = comparing->experiments};
     g_array_append_val(files, runs);
-    files_add(files, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
-    files_add(files, g_strdup("faults.csv"), g_string_free(faults, FALSE));
+    result_files_add(files, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
+    result_files_add(files, g_strdup("faults.csv"), g_string_free(faults, FALSE));
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, comparing->base, comparing->base->source);
-    files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));
+    result_files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));
     return files_store(request, directory, (const struct result_file *)(void *)files->data, files->len, recordings);
 }
 

@@ -14,6 +14,9 @@ struct result_file {
     void (*write)(FILE *to, const void *content); /* writes a long text, instead of `text` */
     const void *content;
 };
+/* A list of struct result_file, which owns their names and texts. */
+GArray *result_files_new(void);
+void result_files_add(GArray *files, char *name, char *text);
 /* The directory for a result: --out, or out/NAME-SUFFIX with additions for --runs and --set. Free it with
  * g_free(). */
 char *result_directory(const struct request *request, const char *scenario, const char *suffix);

@@ -343,3 +343,23 @@ gboolean result_write(const struct output_options *output, const char *directory
         latest_link(directory);
     return written;
 }
+
+static void file_clear(void *data)
+{
+    struct result_file *file = data;
+    g_free((char *)(guintptr)file->name);
+    g_free((char *)(guintptr)file->text);
+}
+
+GArray *result_files_new(void)
+{
+    GArray *files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
+    g_array_set_clear_func(files, file_clear);
+    return files;
+}
+
+void result_files_add(GArray *files, char *name, char *text)
+{
+    struct result_file file = {.name = name, .text = text};
+    g_array_append_val(files, file);
+}
