@@ -82,7 +82,7 @@ static void policy_inspect(struct inspection *inspection, const struct tree_node
 {
     const struct profile *profile = inspection->scenario->profile;
     const struct tree_node *definition = entry_member(policy, "definition");
-    const char *name = entry_text(policy, "name", ""), *key;
+    const char *name = text_of(policy, "name", ""), *key;
     for (guint i = 0; (key = entry_key(definition, i)) != NULL; i++) {
         if (is_mirroring(profile, key))
             mistake_add(inspection, MISTAKE_DROPPED, policy, name, "ha-",
@@ -115,7 +115,7 @@ static void skipped_inspect(struct inspection *inspection, const struct imported
     }
     if (cause == NULL || missed == NULL)
         return;
-    const char *own = entry_text(policy, "name", "");
+    const char *own = text_of(policy, "name", "");
     mistake_add(inspection, MISTAKE_IGNORED, policy, queue->name, own,
                 g_strdup_printf("The %s queue %s gets no '%s': it skips the whole policy '%s' because of '%s'",
                                 queue->type, name, missed, own, cause),

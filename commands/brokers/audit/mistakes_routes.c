@@ -112,12 +112,12 @@ static GPtrArray *queue_find(const struct routes *routes, const char *host, cons
 
 static bool ends_in_queue(const struct tree_node *binding)
 {
-    return g_str_equal(entry_text(binding, "destination_type", "queue"), "queue");
+    return g_str_equal(text_of(binding, "destination_type", "queue"), "queue");
 }
 
 static bool is_durable(const struct tree_node *entry)
 {
-    return g_ascii_strcasecmp(entry_text(entry, "durable", ""), "false") != 0;
+    return g_ascii_strcasecmp(text_of(entry, "durable", ""), "false") != 0;
 }
 
 static void routes_read(struct routes *routes)
@@ -127,21 +127,21 @@ static void routes_read(struct routes *routes)
     for (guint i = 0; (entry = entry_at(definitions, "exchanges", i)) != NULL; i++) {
         const struct tree_node *arguments = entry_member(entry, "arguments");
         const struct tree_node *policy = entry_member(rulebook_policy(book, entry, "exchange"), "definition");
-        const char *type = entry_text(entry, "type", "direct");
-        type = g_str_equal(type, "x-delayed-message") ? entry_text(arguments, "x-delayed-type", type) : type;
-        exchange_put(routes, rulebook_host(book, entry), entry_text(entry, "name", ""), type)->alternate =
-            entry_text(arguments, "alternate-exchange", entry_text(policy, "alternate-exchange", NULL));
+        const char *type = text_of(entry, "type", "direct");
+        type = g_str_equal(type, "x-delayed-message") ? text_of(arguments, "x-delayed-type", type) : type;
+        exchange_put(routes, rulebook_host(book, entry), text_of(entry, "name", ""), type)->alternate =
+            text_of(arguments, "alternate-exchange", text_of(policy, "alternate-exchange", NULL));
     }
     for (guint i = 0; (entry = entry_at(definitions, "queues", i)) != NULL; i++) {
-        char *identity = identity_of(rulebook_host(book, entry), entry_text(entry, "name", ""));
+        char *identity = identity_of(rulebook_host(book, entry), text_of(entry, "name", ""));
         if (is_durable(entry))
             g_hash_table_add(routes->durable, g_strdup(identity));
         g_hash_table_insert(routes->queues, identity, g_ptr_array_new());
     }
     for (guint i = 0; (entry = entry_at(definitions, "bindings", i)) != NULL; i++) {
-        const char *host = rulebook_host(book, entry), *source = entry_text(entry, "source", "");
+        const char *host = rulebook_host(book, entry), *source = text_of(entry, "source", "");
         struct exchange *exchange = *source != '\0' ? exchange_find(routes, host, source) : NULL;
-        GPtrArray *queue = ends_in_queue(entry) ? queue_find(routes, host, entry_text(entry, "destination", "")) : NULL;
+        GPtrArray *queue = ends_in_queue(entry) ? queue_find(routes, host, text_of(entry, "destination", "")) : NULL;
         if (exchange != NULL)
             g_ptr_array_add(exchange->bindings, (void *)entry);
         if (exchange != NULL && queue != NULL)
@@ -154,7 +154,7 @@ static struct key key_of(const struct exchange *exchange, const struct tree_node
 {
     bool topic = g_str_equal(exchange->type, "topic");
     if (topic || g_str_equal(exchange->type, "direct"))
-        return (struct key){entry_text(binding, "routing_key", ""), topic};
+        return (struct key){text_of(binding, "routing_key", ""), topic};
     return (struct key){"#", true};
 }
 
@@ -170,7 +170,7 @@ static bool default_exchange_reaches(const struct routes *routes, const char *ho
 {
     const struct tree_node *entry;
     for (guint i = 0; key.pattern && (entry = entry_at(routes->inspection->imported->definitions, "queues", i)); i++)
-        if (keys_overlap(key, (struct key){entry_text(entry, "name", ""), false}))
+        if (keys_overlap(key, (struct key){text_of(entry, "name", ""), false}))
             return true;
     return queue_find(routes, host, key.text) != NULL;
 }
@@ -191,7 +191,7 @@ static bool key_reaches(struct routes *routes, const char *host, const char *nam
         bool matched = false;
         for (guint i = 0; i < exchange->bindings->len; i++) {
             const struct tree_node *binding = exchange->bindings->pdata[i];
-            const char *destination = entry_text(binding, "destination", "");
+            const char *destination = text_of(binding, "destination", "");
             if (!binding_takes(exchange, binding, key))
                 continue;
             matched = true;
@@ -260,8 +260,7 @@ static void letters_inspect(struct routes *routes, uint32_t index, const struct 
     if (own != NULL || bindings->len == 0)
         key_inspect(routes, index, queue, exchange, (struct key){own != NULL ? own : queue->name, false});
     for (guint i = 0; own == NULL && i < bindings->len; i++) {
-        const struct exchange *source =
-            exchange_find(routes, queue->host, entry_text(bindings->pdata[i], "source", ""));
+        const struct exchange *source = exchange_find(routes, queue->host, text_of(bindings->pdata[i], "source", ""));
         key_inspect(routes, index, queue, exchange, key_of(source, bindings->pdata[i]));
     }
 }
@@ -271,8 +270,8 @@ static void letters_inspect(struct routes *routes, uint32_t index, const struct 
 /* NULL: it can match. Otherwise the caller frees the reason. */
 static char *binding_fault(struct routes *routes, const struct tree_node *binding, const char **ret_remedy)
 {
-    const char *host = rulebook_host(routes->inspection->book, binding), *source = entry_text(binding, "source", "");
-    const char *destination = entry_text(binding, "destination", ""), *key = entry_text(binding, "routing_key", "");
+    const char *host = rulebook_host(routes->inspection->book, binding), *source = text_of(binding, "source", "");
+    const char *destination = text_of(binding, "destination", ""), *key = text_of(binding, "routing_key", "");
     const struct exchange *exchange = exchange_find(routes, host, source);
     *ret_remedy = "declare it, or remove the binding";
     if (exchange == NULL || (!ends_in_queue(binding) && exchange_find(routes, host, destination) == NULL))
@@ -289,7 +288,7 @@ static char *binding_fault(struct routes *routes, const struct tree_node *bindin
     }
     const struct tree_node *arguments = entry_member(binding, "arguments");
     *ret_remedy = "name a header";
-    if (g_str_equal(exchange->type, "headers") && g_str_has_prefix(entry_text(arguments, "x-match", ""), "any") &&
+    if (g_str_equal(exchange->type, "headers") && g_str_has_prefix(text_of(arguments, "x-match", ""), "any") &&
         entry_key(arguments, 1) == NULL)
         return g_strdup("it demands any one of no headers");
     return NULL;
@@ -297,12 +296,12 @@ static char *binding_fault(struct routes *routes, const struct tree_node *bindin
 
 static void binding_inspect(struct routes *routes, const struct tree_node *binding)
 {
-    const char *source = entry_text(binding, "source", ""), *destination = entry_text(binding, "destination", "");
+    const char *source = text_of(binding, "source", ""), *destination = text_of(binding, "destination", "");
     const char *remedy;
     g_autofree char *reason = *source != '\0' ? binding_fault(routes, binding, &remedy) : NULL;
     g_autofree char *subject = identity_of(source, destination);
     if (reason != NULL)
-        mistake_add(routes->inspection, MISTAKE_BINDING, binding, subject, entry_text(binding, "routing_key", ""),
+        mistake_add(routes->inspection, MISTAKE_BINDING, binding, subject, text_of(binding, "routing_key", ""),
                     g_strdup_printf("The binding from '%s' to '%s' does not work: %s", source, destination, reason),
                     g_strdup(remedy));
 }
@@ -312,7 +311,7 @@ static bool feeds_durable(const struct routes *routes, const char *host, const s
 {
     for (guint i = 0; i < exchange->bindings->len; i++) {
         const struct tree_node *binding = exchange->bindings->pdata[i];
-        g_autofree char *identity = identity_of(host, entry_text(binding, "destination", ""));
+        g_autofree char *identity = identity_of(host, text_of(binding, "destination", ""));
         if (!ends_in_queue(binding) || g_hash_table_contains(routes->durable, identity))
             return true;
     }
@@ -321,7 +320,7 @@ static bool feeds_durable(const struct routes *routes, const char *host, const s
 
 static void exchange_inspect(struct routes *routes, const struct tree_node *entry)
 {
-    const char *host = rulebook_host(routes->inspection->book, entry), *name = entry_text(entry, "name", "");
+    const char *host = rulebook_host(routes->inspection->book, entry), *name = text_of(entry, "name", "");
     if (is_durable(entry) || !feeds_durable(routes, host, exchange_find(routes, host, name)))
         return;
     mistake_add(routes->inspection, MISTAKE_BINDING, entry, name, "durable",

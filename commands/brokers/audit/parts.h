@@ -16,18 +16,6 @@
 
 /* Reads the entries of RabbitMQ's definitions. Each function accepts NULL, and values of another type. */
 
-static inline struct tree_node *entry_member(const struct tree_node *map, const char *key)
-{
-    struct tree_node *node = map != NULL ? tree_get(map, key) : NULL;
-    return node != NULL && !tree_null(node) ? node : NULL;
-}
-
-static inline const char *entry_text(const struct tree_node *map, const char *key, const char *otherwise)
-{
-    const struct tree_node *node = entry_member(map, key);
-    return node != NULL && node->kind == TREE_TEXT ? node->text : otherwise;
-}
-
 /* An entry of a section such as `queues`; NULL after the last one. */
 static inline struct tree_node *entry_at(const struct tree_node *root, const char *section, guint index)
 {

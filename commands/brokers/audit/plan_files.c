@@ -169,7 +169,7 @@ static bool is_export(const struct rewrite *rewrite)
 /* The export of one virtual host does not name it. */
 static char *host_word(const struct tree_node *entry)
 {
-    const char *host = entry_text(entry, "vhost", NULL);
+    const char *host = text_of(entry, "vhost", NULL);
     return host != NULL ? text_shell_quoted(host) : g_strdup("\"${VHOST:?}\"");
 }
 
@@ -195,7 +195,7 @@ static void definitions_commands_write(GString *commands, const struct rewrite *
         g_string_append(commands, "# Import " DEFINITIONS " into its virtual host in the management UI.\n");
     for (guint i = 0; i < rewrite->cleared->len; i++) {
         g_autofree char *host = host_word(rewrite->cleared->pdata[i]);
-        g_autofree char *name = text_shell_quoted(entry_text(rewrite->cleared->pdata[i], "name", ""));
+        g_autofree char *name = text_shell_quoted(text_of(rewrite->cleared->pdata[i], "name", ""));
         g_string_append_printf(commands, "rabbitmqctl clear_policy --vhost=%s -- %s\n", host, name);
     }
 }

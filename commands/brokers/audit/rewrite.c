@@ -49,7 +49,7 @@ bool rewrite_is_possible(const struct scenario *scenario, const struct imported 
 
 static bool is_true(const struct tree_node *entry, const char *key)
 {
-    return g_ascii_strcasecmp(entry_text(entry, key, ""), "true") == 0;
+    return g_ascii_strcasecmp(text_of(entry, key, ""), "true") == 0;
 }
 
 /* A temporary queue and a stream are so on purpose, and no policy of a user lifts the limit of an operator. */
@@ -119,7 +119,7 @@ static void line_add(GArray *lines, unsigned remedy, char *text)
 /* Sets a key, or removes it if `value` is NULL. Returns the change in words, which the caller frees; NULL: none. */
 static char *key_change(struct tree_node *map, const char *key, const char *value)
 {
-    if (value == NULL ? entry_member(map, key) == NULL : g_strcmp0(entry_text(map, key, NULL), value) == 0)
+    if (value == NULL ? entry_member(map, key) == NULL : g_strcmp0(text_of(map, key, NULL), value) == 0)
         return NULL;
     if (value == NULL)
         tree_remove(map, key);
@@ -180,7 +180,7 @@ static void quorum_policy_join(const struct rewriting *rewriting, struct draft *
 {
     const struct tree_node *policy = rulebook_policy(rewriting->book, draft->queue->origin->entry, "quorum");
     const struct tree_node *definition = entry_member(policy, "definition");
-    bool only_quorum = g_str_equal(entry_text(policy, "apply-to", ""), "quorum_queues");
+    bool only_quorum = g_str_equal(text_of(policy, "apply-to", ""), "quorum_queues");
     const char *key;
     for (guint i = 0; (key = entry_key(definition, i)) != NULL; i++)
         only_quorum |= !rulebook_key_applies(rewriting->book, "classic", key);
@@ -228,7 +228,7 @@ static void remedies_write(const struct rewriting *rewriting, struct draft *draf
     if (draft_takes(draft, "quorum"))
         quorum_make(rewriting, draft);
     if ((draft_takes(draft, "quorum") || draft_takes(draft, "durable")) &&
-        g_ascii_strcasecmp(entry_text(draft->entry, "durable", ""), "false") == 0)
+        g_ascii_strcasecmp(text_of(draft->entry, "durable", ""), "false") == 0)
         declaration_change(draft, draft->entry, "durable", "true");
     if (draft_takes(draft, "catch-up"))
         policy_change(draft, "ha-sync-mode", "automatic", "");
@@ -329,7 +329,7 @@ static void policy_reduce(struct rewriting *rewriting, const struct tree_node *o
     if (wanted == NULL || !is_subset(wanted, definition) ||
         (entry_member(definition, "ha-mode") != NULL && entry_member(wanted, "ha-mode") == NULL))
         return;
-    g_autofree char *name = g_strdup_printf("policy '%s'", entry_text(policy, "name", ""));
+    g_autofree char *name = g_strdup_printf("policy '%s'", text_of(policy, "name", ""));
     tree_put(policy, "definition", tree_copy(wanted));
     for (struct draft *draft = rewriting->drafts; draft < rewriting->drafts + count; draft++)
         if (draft->policy == old)
@@ -343,7 +343,7 @@ static void policies_reduce(struct rewriting *rewriting)
     const struct tree_node *old;
     for (guint i = 0, at = 0; (old = entry_at(rewrite->before, "policies", i)) != NULL; i++) {
         struct tree_node *policy = entry_at(rewrite->after, "policies", at);
-        g_autofree char *owner = g_strdup_printf("policy '%s'", entry_text(old, "name", ""));
+        g_autofree char *owner = g_strdup_printf("policy '%s'", text_of(old, "name", ""));
         refused_remove(rewriting, entry_member(policy, "definition"), NULL, owner);
         policy_reduce(rewriting, old, policy);
         if (entry_key(entry_member(policy, "definition"), 0) != NULL ||
@@ -363,7 +363,7 @@ static char *unused_name(const struct rewrite *rewrite, const char *stem)
     char *name = g_strdup(stem);
     guint number = 1;
     for (guint i = 0; entry_at(rewrite->after, "policies", i) != NULL; i++) {
-        if (!g_str_equal(entry_text(entry_at(rewrite->after, "policies", i), "name", ""), name))
+        if (!g_str_equal(text_of(entry_at(rewrite->after, "policies", i), "name", ""), name))
             continue;
         g_free(name);
         name = g_strdup_printf("%s-%u", stem, ++number);
@@ -377,7 +377,7 @@ static gint64 priority_above_all(const struct tree_node *definitions)
     gint64 highest = 0;
     const struct tree_node *policy;
     for (guint i = 0; (policy = entry_at(definitions, "policies", i)) != NULL; i++)
-        highest = MAX(highest, g_ascii_strtoll(entry_text(policy, "priority", "0"), NULL, 10));
+        highest = MAX(highest, g_ascii_strtoll(text_of(policy, "priority", "0"), NULL, 10));
     return MIN(highest, G_MAXINT64 - 1) + 1;
 }
 
@@ -386,7 +386,7 @@ static void policy_add_for(struct rewriting *rewriting, const GPtrArray *group)
 {
     struct rewrite *rewrite = rewriting->rewrite;
     const struct draft *first = group->pdata[0];
-    const char *old = entry_text(first->policy, "name", NULL);
+    const char *old = text_of(first->policy, "name", NULL);
     g_autofree char *stem = g_strdup_printf("%s-%s", old != NULL ? old : "plan", first->type);
     g_autofree char *name = unused_name(rewrite, stem);
     g_autofree char *priority = g_strdup_printf("%" G_GINT64_FORMAT, priority_above_all(rewrite->before));
@@ -406,7 +406,7 @@ static void policy_add_for(struct rewriting *rewriting, const GPtrArray *group)
         tree_put(definition, "queue-leader-locator", string_new("client-local"));
     else if (entry_key(definition, 0) == NULL)
         tree_put(definition, "overflow",
-                 string_new(entry_text(entry_member(first->entry, "arguments"), "x-overflow", "drop-head")));
+                 string_new(text_of(entry_member(first->entry, "arguments"), "x-overflow", "drop-head")));
     if (entry_member(first->entry, "vhost") != NULL)
         tree_put(policy, "vhost", string_new(first->queue->origin->host));
     tree_put(policy, "name", string_new(name));
@@ -429,8 +429,8 @@ static void policies_add(struct rewriting *rewriting)
         if (draft_is_served(book, draft))
             continue;
         g_autofree char *wanted = tree_inline(draft->wanted);
-        char *key = g_strjoin("\n", draft->queue->origin->host, draft->type, entry_text(draft->policy, "name", ""),
-                              entry_text(entry_member(draft->entry, "arguments"), "x-overflow", ""), wanted, NULL);
+        char *key = g_strjoin("\n", draft->queue->origin->host, draft->type, text_of(draft->policy, "name", ""),
+                              text_of(entry_member(draft->entry, "arguments"), "x-overflow", ""), wanted, NULL);
         GPtrArray *group = g_hash_table_lookup(open, key);
         if (group == NULL || group->len == NAMES_IN_PATTERN_MAX)
             g_ptr_array_add(groups, group = g_ptr_array_new());
@@ -468,7 +468,7 @@ static struct tree_node *sections_copy(const struct tree_node *definitions)
     struct tree_node *operators = tree_collection(TREE_LIST, NOWHERE);
     const struct tree_node *entry;
     for (guint i = 0; (entry = entry_at(copy, "parameters", i)) != NULL; i++)
-        if (g_str_equal(entry_text(entry, "component", ""), "operator_policy"))
+        if (g_str_equal(text_of(entry, "component", ""), "operator_policy"))
             g_ptr_array_add(operators->items, tree_copy(entry));
     tree_put(copy, "parameters", operators);
     if (operators->items->len == 0)
@@ -487,7 +487,7 @@ static void drafts_place(struct rewriting *rewriting)
     struct tree_node *entry;
     for (guint i = 0; (entry = entry_at(rewriting->rewrite->after, "queues", i)) != NULL; i++) {
         g_autofree char *key =
-            g_strconcat(rulebook_host(rewriting->book, entry), "\n", entry_text(entry, "name", ""), NULL);
+            g_strconcat(rulebook_host(rewriting->book, entry), "\n", text_of(entry, "name", ""), NULL);
         struct draft *draft = g_hash_table_lookup(drafts, key);
         if (draft == NULL)
             continue;

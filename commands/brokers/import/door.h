@@ -6,6 +6,20 @@
 #include "sim/scenario/profile.h"
 #include "sim/scenario/tree.h"
 
+/* The value under a key; NULL: it is missing or null. `map` can be NULL, or a value of another type. */
+static inline struct tree_node *entry_member(const struct tree_node *map, const char *key)
+{
+    struct tree_node *node = map != NULL ? tree_get(map, key) : NULL;
+    return node != NULL && !tree_null(node) ? node : NULL;
+}
+
+/* Its text; `otherwise`: there is none. */
+static inline const char *text_of(const struct tree_node *map, const char *key, const char *otherwise)
+{
+    const struct tree_node *node = entry_member(map, key);
+    return node != NULL && node->kind == TREE_TEXT ? node->text : otherwise;
+}
+
 /* ---- formats.c ---- */
 
 enum import_broker {

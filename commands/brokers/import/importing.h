@@ -79,13 +79,6 @@ struct import {
 
 #define NOWHERE ((struct place){0})
 
-/* The text of a value; `otherwise`: there is none. `map` can be NULL. */
-static inline const char *text_of(const struct tree_node *map, const char *key, const char *otherwise)
-{
-    const struct tree_node *node = map != NULL ? tree_get(map, key) : NULL;
-    return node != NULL && node->kind == TREE_TEXT && !tree_null(node) ? node->text : otherwise;
-}
-
 /* The export of a single virtual host does not name it in its entries. */
 static inline const char *host_of(const struct import *import, const struct tree_node *entry)
 {

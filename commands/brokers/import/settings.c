@@ -73,12 +73,6 @@ bool settings_has_row(const char *name)
     return row_find(name) != NULL;
 }
 
-static const struct tree_node *value_in(const struct tree_node *map, const char *key)
-{
-    const struct tree_node *value = map != NULL ? tree_get(map, key) : NULL;
-    return value != NULL && !tree_null(value) ? value : NULL;
-}
-
 /* A value that is no number ranks lowest, so that it is seen. */
 static guint64 rank_of(const struct tree_node *value)
 {
@@ -100,9 +94,9 @@ const struct tree_node *settings_value(const struct settings *settings, const ch
 {
     enum precedence precedence = row_find(name)->precedence;
     g_autofree char *key = g_strconcat("x-", name, NULL);
-    const struct tree_node *argument = value_in(settings->arguments, key);
+    const struct tree_node *argument = entry_member(settings->arguments, key);
     const struct tree_node *policy =
-        merged(precedence, value_in(settings->policy, name), value_in(settings->operator_policy, name));
+        merged(precedence, entry_member(settings->policy, name), entry_member(settings->operator_policy, name));
     if (argument == NULL && policy == NULL)
         return tree_get(settings->import->defaults.settings, name);
     if (precedence == ONLY_ARGUMENT || precedence == ONLY_POLICY)

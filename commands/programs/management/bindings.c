@@ -127,7 +127,7 @@ static enum status binding_change(struct call *call, const char *key, amqp_table
 
 enum status api_binding_post(struct call *call)
 {
-    const char *key = entry_text(call->body, "routing_key", "");
+    const char *key = text_of(call->body, "routing_key", "");
     amqp_table_t arguments;
     if (*key != '\0' && !accounts_name_is_valid(key))
         return call_fail(call, STATUS_BAD_REQUEST, "'routing_key' has at most 255 bytes, and no NUL");

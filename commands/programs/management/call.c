@@ -79,7 +79,7 @@ bool call_asks(const struct call *call, const char *parameter)
 
 bool call_flag(struct call *call, const char *key, amqp_boolean_t *flag)
 {
-    const char *text = entry_text(call->body, key, *flag ? "true" : "false");
+    const char *text = text_of(call->body, key, *flag ? "true" : "false");
     *flag = g_str_equal(text, "true");
     if (*flag || g_str_equal(text, "false"))
         return true;

@@ -108,7 +108,7 @@ enum status api_queues_get(struct call *call)
 /* Exports of definitions have the type beside the arguments. */
 bool queue_declaration_read(struct call *call, amqp_queue_declare_t *ret_declare)
 {
-    const char *type = entry_text(call->body, "type", "undefined");
+    const char *type = text_of(call->body, "type", "undefined");
     *ret_declare = (amqp_queue_declare_t){.queue = amqp_cstring_bytes(call->names[0])};
     if (!call_flag(call, "durable", &ret_declare->durable) ||
         !call_flag(call, "auto_delete", &ret_declare->auto_delete) || !call_arguments(call, &ret_declare->arguments))
@@ -223,7 +223,7 @@ enum status api_exchanges_get(struct call *call)
 bool exchange_declaration_read(struct call *call, amqp_exchange_declare_t *ret_declare)
 {
     *ret_declare = (amqp_exchange_declare_t){.exchange = amqp_cstring_bytes(exchange_in_path(call->names[0])),
-                                             .type = amqp_cstring_bytes(entry_text(call->body, "type", "direct"))};
+                                             .type = amqp_cstring_bytes(text_of(call->body, "type", "direct"))};
     return call_flag(call, "durable", &ret_declare->durable) &&
            call_flag(call, "auto_delete", &ret_declare->auto_delete) &&
            call_flag(call, "internal", &ret_declare->internal) && call_arguments(call, &ret_declare->arguments);

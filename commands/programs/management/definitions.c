@@ -27,8 +27,8 @@ static enum status exchange_load(struct call *call)
 
 static enum status binding_load(struct call *call)
 {
-    call->names[1] = g_str_equal(entry_text(call->body, "destination_type", "queue"), "queue") ? "q" : "e";
-    call->names[2] = entry_text(call->body, "destination", "");
+    call->names[1] = g_str_equal(text_of(call->body, "destination_type", "queue"), "queue") ? "q" : "e";
+    call->names[2] = text_of(call->body, "destination", "");
     if (!accounts_name_is_valid(call->names[2]))
         return call_fail(call, STATUS_BAD_REQUEST, "a binding needs a 'destination' of 1 to 255 bytes");
     return api_binding_post(call);
@@ -47,8 +47,8 @@ static enum status section_load(struct call *call, const struct tree_node *root,
 {
     for (guint i = 0; (call->body = entry_at(root, section->key, i)) != NULL; i++) {
         enum status status;
-        call->names[0] = entry_text(call->body, section->name, "");
-        call->host = directory_host(call->directory, entry_text(call->body, "vhost", usual));
+        call->names[0] = text_of(call->body, section->name, "");
+        call->host = directory_host(call->directory, text_of(call->body, "vhost", usual));
         if (*call->names[0] == '\0' && section->skips_nameless)
             continue; /* the default exchange, and its bindings */
         if (!accounts_name_is_valid(call->names[0]))

@@ -2,14 +2,13 @@
 #ifndef CRASHQ_MANAGEMENT_DOOR_H
 #define CRASHQ_MANAGEMENT_DOOR_H
 
+#include "commands/brokers/import/door.h"
 #include "commands/programs/amqp/door.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/tree.h"
 
 /* ---- entries.c ---- */
 
-/* The text under a key; `otherwise`: there is none. `entry` can be NULL. */
-const char *entry_text(const struct tree_node *entry, const char *key, const char *otherwise);
 /* The entry at `index` of the list under a key, or NULL. */
 const struct tree_node *entry_at(const struct tree_node *root, const char *key, guint index);
 

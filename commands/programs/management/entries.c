@@ -5,12 +5,6 @@
 
 enum { TAGS_MAX = 32 };
 
-const char *entry_text(const struct tree_node *entry, const char *key, const char *otherwise)
-{
-    const struct tree_node *node = entry != NULL ? tree_get(entry, key) : NULL;
-    return node != NULL && node->kind == TREE_TEXT && !tree_null(node) ? node->text : otherwise;
-}
-
 const struct tree_node *entry_at(const struct tree_node *root, const char *key, guint index)
 {
     const struct tree_node *list = root != NULL ? tree_get(root, key) : NULL;
@@ -20,7 +14,7 @@ const struct tree_node *entry_at(const struct tree_node *root, const char *key, 
 /* A list, or a text with commas. NULL: they are invalid. */
 static char **tags_read(const struct tree_node *entry)
 {
-    g_autoptr(GString) text = g_string_new(entry_text(entry, "tags", ""));
+    g_autoptr(GString) text = g_string_new(text_of(entry, "tags", ""));
     const struct tree_node *item;
     for (guint i = 0; (item = entry_at(entry, "tags", i)) != NULL; i++) {
         if (item->kind != TREE_TEXT)
@@ -41,7 +35,7 @@ static char **tags_read(const struct tree_node *entry)
 
 const char *entry_put_user(struct accounts *accounts, const char *name, const struct tree_node *entry)
 {
-    const char *password = entry_text(entry, "password", NULL), *hashed = entry_text(entry, "password_hash", NULL);
+    const char *password = text_of(entry, "password", NULL), *hashed = text_of(entry, "password_hash", NULL);
     g_auto(GStrv) tags = tags_read(entry);
     if (!accounts_name_is_valid(name))
         return "a user needs a 'name' of 1 to 255 bytes of UTF-8";
@@ -53,8 +47,7 @@ const char *entry_put_user(struct accounts *accounts, const char *name, const st
     if (password != NULL)
         hash = password_hash_of(password);
     else if (hashed != NULL)
-        flaw =
-            password_hash_read(hashed, entry_text(entry, "hashing_algorithm", "rabbit_password_hashing_sha256"), &hash);
+        flaw = password_hash_read(hashed, text_of(entry, "hashing_algorithm", "rabbit_password_hashing_sha256"), &hash);
     if (flaw == NULL && accounts_put_user(accounts, name, &hash, (const char *const *)tags) == NULL)
         return "crashq has no room for more users";
     return flaw;
@@ -65,7 +58,7 @@ const char *entry_put_permission(struct accounts *accounts, struct user *user, c
 {
     const char *patterns[RIGHTS];
     for (enum right right = 0; right < RIGHTS; right++) {
-        patterns[right] = entry_text(entry, right_names[right], NULL);
+        patterns[right] = text_of(entry, right_names[right], NULL);
         if (patterns[right] == NULL)
             return "a permission needs 'configure', 'write' and 'read'";
     }

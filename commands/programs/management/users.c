@@ -142,9 +142,9 @@ enum status api_hosts_get(struct call *call)
 enum status api_host_put(struct call *call)
 {
     const struct tree_node *metadata = call->body != NULL ? tree_get(call->body, "metadata") : NULL;
-    const char *type = entry_text(metadata, "default_queue_type", "undefined");
+    const char *type = text_of(metadata, "default_queue_type", "undefined");
     if (g_str_equal(type, "undefined"))
-        type = entry_text(call->body, "default_queue_type", type);
+        type = text_of(call->body, "default_queue_type", type);
     if (!g_str_equal(type, "undefined") && !g_str_equal(type, "classic") && !g_str_equal(type, "quorum"))
         return call_fail(call, STATUS_BAD_REQUEST, "crashq has the queue types classic and quorum");
     struct virtual_host *old = directory_host(call->directory, call->names[0]);

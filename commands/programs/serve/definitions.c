@@ -59,8 +59,8 @@ static void tree_fill(struct tree_node *own, const struct tree_node *imported)
 bool definitions_merge(const struct definitions *definitions, struct tree_node *scenario, const char *const *hosts,
                        bool quiet)
 {
-    const char *profile = entry_text(scenario, "profile", NULL),
-               *nodes = entry_text(tree_get(scenario, "cluster"), "nodes", NULL);
+    const char *profile = text_of(scenario, "profile", NULL),
+               *nodes = text_of(tree_get(scenario, "cluster"), "nodes", NULL);
     g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free), problems = NULL;
     if (profile != NULL)
         g_ptr_array_add(sets, g_strconcat("profile=", profile, NULL));

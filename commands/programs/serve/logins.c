@@ -121,7 +121,7 @@ static bool defined_hosts_add(struct logins *logins, const struct definitions *d
     const struct tree_node *entry;
     for (size_t place = 0; place < G_N_ELEMENTS(places); place++)
         for (guint i = 0; (entry = entry_at(definitions->root, places[place][0], i)) != NULL; i++) {
-            const char *name = entry_text(entry, places[place][1], NULL);
+            const char *name = text_of(entry, places[place][1], NULL);
             if (name != NULL && !accounts_name_is_valid(name))
                 return entry_refuse(definitions, entry, "the name of a virtual host has 1 to 255 bytes of UTF-8");
             if (name != NULL && !host_add(logins, name))
@@ -134,7 +134,7 @@ static bool defined_users_add(struct logins *logins, const struct definitions *d
 {
     const struct tree_node *entry;
     for (guint i = 0; (entry = entry_at(definitions->root, "users", i)) != NULL; i++) {
-        const char *flaw = entry_put_user(logins->accounts, entry_text(entry, "name", ""), entry);
+        const char *flaw = entry_put_user(logins->accounts, text_of(entry, "name", ""), entry);
         if (flaw != NULL)
             return entry_refuse(definitions, entry, flaw);
     }
@@ -145,11 +145,11 @@ static bool defined_permissions_add(struct logins *logins, const struct definiti
 {
     const struct tree_node *entry;
     for (guint i = 0; (entry = entry_at(definitions->root, "permissions", i)) != NULL; i++) {
-        struct user *user = accounts_user(logins->accounts, entry_text(entry, "user", ""));
+        struct user *user = accounts_user(logins->accounts, text_of(entry, "user", ""));
         const char *flaw =
             user == NULL
                 ? "the 'user' of this permission does not exist: add it to 'users', or with --user"
-                : entry_put_permission(logins->accounts, user, entry_text(entry, "vhost", logins->hosts[0]), entry);
+                : entry_put_permission(logins->accounts, user, text_of(entry, "vhost", logins->hosts[0]), entry);
         if (flaw != NULL)
             return entry_refuse(definitions, entry, flaw);
     }
@@ -162,7 +162,7 @@ static bool defined_user_choose(struct logins *logins, struct login_wishes wishe
     const struct tree_node *entry;
     const char *first = NULL;
     for (guint i = 0; (entry = entry_at(wishes.definitions->root, "users", i)) != NULL; i++) {
-        const char *name = entry_text(entry, "name", ""), *password = entry_text(entry, "password", GUEST);
+        const char *name = text_of(entry, "name", ""), *password = text_of(entry, "password", GUEST);
         if (user_permission(accounts_user(logins->accounts, name), logins->hosts[0]) == NULL)
             continue;
         first = first != NULL ? first : name;
