@@ -150,14 +150,9 @@ static bool run_perform(struct live_runs *runs, struct progress *progress)
 void live_runs_judge(struct live_runs *runs)
 {
     struct experiment *experiment = runs->experiment;
-    guint count = experiment->results->len;
-    g_autofree const struct measures **measures = g_new(const struct measures *, count);
-    g_autofree uint64_t *seeds = g_new(uint64_t, count);
     struct property_set untested = {0};
-    for (guint i = 0; i < count; i++) {
+    for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        measures[i] = result->measures;
-        seeds[i] = result->seed;
         for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
             if (result->totals.exercised[property] == 0)
                 properties_add(&untested, property);
@@ -168,7 +163,7 @@ void live_runs_judge(struct live_runs *runs)
         if (runs->plan.broker->unpromised[property])
             properties_remove(&runs->promised, property);
     experiment->shape->promised = properties_without(runs->promised, untested);
-    experiment->expectations = expect_judge(experiment->scenario, measures, seeds, count);
+    experiment_judge(experiment);
 }
 
 bool live_runs_perform(struct live_runs *runs, const struct request *request)
