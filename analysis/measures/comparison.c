@@ -29,7 +29,7 @@ static bool path_is_a_percentile(const char *path)
     return last != NULL && last[1] == 'p' && g_ascii_isdigit(last[2]);
 }
 
-static struct interval interval_of(const char *path, const double *values, size_t count)
+struct interval comparison_interval_of(const char *path, const double *values, size_t count)
 {
     return path_is_a_percentile(path) ? statistics_median(values, count, REPORT_CONFIDENCE)
                                       : statistics_mean(values, count, REPORT_CONFIDENCE);
@@ -39,7 +39,7 @@ struct interval comparison_interval(const char *path, const struct measures *con
 {
     g_autofree double *values = g_new(double, seeds + 1);
     size_t count = values_gather(values, path, runs, NULL, seeds);
-    return interval_of(path, values, count);
+    return comparison_interval_of(path, values, count);
 }
 
 static void compare_cell(struct compared *cell, const char *path, const struct measures *const *runs,
@@ -47,12 +47,12 @@ static void compare_cell(struct compared *cell, const char *path, const struct m
 {
     g_autofree double *values = g_new(double, seeds + 1);
     cell->value = comparison_interval(path, runs, seeds);
-    cell->difference = interval_of(path, NULL, 0);
+    cell->difference = comparison_interval_of(path, NULL, 0);
     cell->p_value = NAN;
     if (runs == base)
         return;
     size_t count = values_gather(values, path, runs, base, seeds);
-    cell->difference = interval_of(path, values, count);
+    cell->difference = comparison_interval_of(path, values, count);
     cell->p_value =
         path_is_a_percentile(path) ? statistics_median_p_value(values, count) : statistics_mean_p_value(values, count);
 }
@@ -119,9 +119,4 @@ struct rarity comparison_rarity(const char *path, const struct measures *const *
     }
     rarity.bounds = statistics_clopper_pearson(rarity.hits, rarity.runs, REPORT_CONFIDENCE);
     return rarity;
-}
-
-struct interval comparison_interval_of(const char *path, const double *values, size_t count)
-{
-    return interval_of(path, values, count);
 }

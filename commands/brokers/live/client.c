@@ -73,7 +73,7 @@ static bool line_is_open(const struct line *line)
 static void line_close(const struct driver *driver, struct line *line)
 {
     g_clear_pointer(&line->session, driver->broker->close);
-    g_clear_pointer(&line->connecting, connecting_abandon);
+    g_clear_pointer(&line->connecting, connecting_release);
     line->broken = line->blocked = false;
 }
 

@@ -18,7 +18,7 @@ struct connecting {
     _Atomic bool released; /* by the thread or by the caller; the second of them frees it */
 };
 
-static void connecting_release(struct connecting *connecting)
+void connecting_release(struct connecting *connecting)
 {
     if (!atomic_exchange(&connecting->released, true))
         return;
@@ -60,9 +60,4 @@ struct session *connecting_take(struct connecting *connecting)
     struct session *session = connecting->session;
     g_free(connecting);
     return session;
-}
-
-void connecting_abandon(struct connecting *connecting)
-{
-    connecting_release(connecting);
 }

@@ -39,7 +39,7 @@ bool connecting_has_ended(const struct connecting *connecting);
 /* Frees an attempt that has ended, and returns its session. NULL: it has failed. */
 struct session *connecting_take(struct connecting *connecting);
 /* Frees an attempt and closes its session, now or when it ends. */
-void connecting_abandon(struct connecting *connecting);
+void connecting_release(struct connecting *connecting);
 
 /* ---- judge.c ----
  * Turns the log of a real run into measures, verdicts about properties, and the events of its trace. */
