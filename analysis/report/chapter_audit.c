@@ -13,13 +13,13 @@ static struct page_block *leading(struct page_block *block)
     return block;
 }
 
-/* The first texts of a list, or of the member `key` of its entries, with "; " between them. */
-static char *texts_words(struct json_object *list, const char *key, guint most)
+/* The first texts of a list, with "; " between them. */
+static char *texts_words(struct json_object *list, guint most)
 {
     GString *text = g_string_new(NULL);
     guint count = field_count(list, "");
     for (guint i = 0; i < MIN(count, most); i++)
-        g_string_append_printf(text, "%s%s", i > 0 ? "; " : "", field_text(field_item(list, "", i), key));
+        g_string_append_printf(text, "%s%s", i > 0 ? "; " : "", field_text(field_item(list, "", i), ""));
     if (count > most)
         g_string_append_printf(text, "; and %u more", count - most);
     return g_string_free(text, FALSE);
@@ -68,7 +68,7 @@ static void version_answer_add(const struct subject *subject, const struct sheet
 static void limits_answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
-    g_autofree char *unread = texts_words(field(result, "imported.unread"), "", 2);
+    g_autofree char *unread = texts_words(field(result, "imported.unread"), 2);
     guint problems = field_count(result, "problems");
     guint shown = subject->wishes.all ? problems : MIN(problems, STATEMENTS_MAX);
     if (*unread != '\0')
@@ -105,8 +105,8 @@ static void gate_answer_add(const struct subject *subject)
         return;
     guint failed = field_count(gate, "failed"), shown = subject->wishes.all ? failed : MIN(failed, 3);
     const char *new = field_is(gate, "baseline", "true") ? "new " : "";
-    g_autofree char *harms = texts_words(field(gate, "fail_on"), "", G_MAXUINT);
-    g_autofree char *reasons = texts_words(field(gate, "undecided"), "", STATEMENTS_MAX);
+    g_autofree char *harms = texts_words(field(gate, "fail_on"), G_MAXUINT);
+    g_autofree char *reasons = texts_words(field(gate, "undecided"), STATEMENTS_MAX);
     g_autoptr(GString) text = g_string_new(NULL);
     g_string_printf(text, "The gate (%s) ", g_strdelimit(harms, ";", ','));
     if (failed > 0)
@@ -305,7 +305,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
 
 static GString *options_append(const struct subject *subject, GString *line)
 {
-    g_autofree char *harms = texts_words(field(subject->result, "gate.fail_on"), "", G_MAXUINT);
+    g_autofree char *harms = texts_words(field(subject->result, "gate.fail_on"), G_MAXUINT);
     g_autoptr(GString) list = g_string_new(harms);
     g_string_replace(list, "; ", ",", 0);
     if (list->len > 0 && !field_is(subject->result, "gate.baseline", "true"))

@@ -177,9 +177,8 @@ enum trace_format { TRACE_TEXT, TRACE_JSONL, TRACE_SVG, TRACE_PERFETTO, TRACE_FO
 extern const char *const trace_format_names[TRACE_FORMATS];
 
 struct trace_output;
-/* `listed`: the time is the number of an action. TEXT begins each line with `indent` spaces. */
-struct trace_output *trace_output_new(FILE *to, const struct world_shape *shape, enum trace_format format, bool listed,
-                                      int indent);
+/* `listed`: the time is the number of an action. */
+struct trace_output *trace_output_new(FILE *to, const struct world_shape *shape, enum trace_format format, bool listed);
 void trace_output_event(void *output, const struct event *event);
 void trace_output_transfer(void *output, const struct transfer *transfer); /* only SVG and PERFETTO need them */
 /* Writes the rest, and frees the output. False: SVG had too many events, and nothing was written. */

@@ -16,7 +16,6 @@ struct trace_output {
     const struct world_shape *shape;
     enum trace_format format;
     bool listed;
-    int indent;
     struct trace_line line;  /* TEXT: not printed yet */
     struct diagram *diagram; /* SVG */
     guint64 records, flows;  /* PERFETTO: written so far */
@@ -100,10 +99,9 @@ static void text_flush(struct trace_output *output)
     g_autofree char *actors = trace_line_actors(&output->line, output->shape);
     g_autofree char *text = trace_line_text(&output->line, output->shape);
     if (output->listed)
-        fprintf(output->to, "%*s%8" G_GINT64_FORMAT "  %-9s %s\n", output->indent, "", event->time_ns, actors, text);
+        fprintf(output->to, "%8" G_GINT64_FORMAT "  %-9s %s\n", event->time_ns, actors, text);
     else
-        fprintf(output->to, "%*s%12.6f s  %-9s %s\n", output->indent, "", (double)event->time_ns / (double)NS_PER_S,
-                actors, text);
+        fprintf(output->to, "%12.6f s  %-9s %s\n", (double)event->time_ns / (double)NS_PER_S, actors, text);
     output->line = (struct trace_line){0};
 }
 
@@ -291,15 +289,13 @@ static void perfetto_transfer(struct trace_output *output, const struct transfer
 
 /* ---- all formats ---- */
 
-struct trace_output *trace_output_new(FILE *to, const struct world_shape *shape, enum trace_format format, bool listed,
-                                      int indent)
+struct trace_output *trace_output_new(FILE *to, const struct world_shape *shape, enum trace_format format, bool listed)
 {
     struct trace_output *output = g_new0(struct trace_output, 1);
     output->to = to;
     output->shape = shape;
     output->format = format;
     output->listed = listed;
-    output->indent = indent;
     if (format == TRACE_SVG)
         output->diagram = diagram_new(shape, listed);
     if (format == TRACE_PERFETTO)

@@ -19,7 +19,7 @@ static void history_trace(struct world_shape *shape, const GArray *events)
 {
     FILE *nowhere = fopen("/dev/null", "we");
     for (enum trace_format format = 0; format < TRACE_FORMATS; format++) {
-        struct trace_output *output = trace_output_new(nowhere, shape, format, false, 0);
+        struct trace_output *output = trace_output_new(nowhere, shape, format, false);
         trace_play(&(struct trace_source){.shape = shape, .recorded = events},
                    &(struct trace_filter){.scope = TRACE_ALL, .message = {.producer = 1, .sequence = 1}},
                    &(struct trace_listener){.event = trace_output_event, .context = output});

@@ -39,7 +39,7 @@ static inline char *trace_written(const struct scenario *scenario, guint64 seed,
     size_t length;
     FILE *to = open_memstream(&buffer, &length);
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    struct trace_output *output = trace_output_new(to, shape, format, false, 0);
+    struct trace_output *output = trace_output_new(to, shape, format, false);
     assert_null(trace_play(&(struct trace_source){.shape = shape, .seed = seed}, filter,
                            &(struct trace_listener){
                                .event = trace_output_event, .transfer = trace_output_transfer, .context = output}));

@@ -157,7 +157,7 @@ static void printer_transfer(void *context, const struct transfer *transfer)
 
 static int trace_source_print(const struct trace_request *request, const struct trace_source *source)
 {
-    struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed, 0)};
+    struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed)};
     bool arrows = request->format == TRACE_SVG || request->format == TRACE_PERFETTO;
     g_autofree char *failure =
         trace_play(source, &request->filter,

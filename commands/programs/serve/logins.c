@@ -16,10 +16,10 @@
 #define IMAGE_PASSWORD "RABBITMQ_DEFAULT_PASS"
 #define IMAGE_HOST "RABBITMQ_DEFAULT_VHOST"
 
-static const char *variable(const char *name, const char *otherwise)
+static const char *variable(const char *name)
 {
     const char *value = g_getenv(name);
-    return value != NULL && *value != '\0' ? value : otherwise;
+    return value != NULL && *value != '\0' ? value : NULL;
 }
 
 static bool host_add(struct logins *logins, const char *name)
@@ -71,15 +71,15 @@ static bool option_user_add(struct logins *logins, const char *text)
     const char *colon = strchr(text, ':');
     g_autofree char *name = g_strndup(text, strcspn(text, ":"));
     return colon != NULL ? user_add(logins, name, colon + 1, HIDDEN)
-                         : user_add(logins, name, variable(OWN_PASSWORD, NULL), "$" OWN_PASSWORD);
+                         : user_add(logins, name, variable(OWN_PASSWORD), "$" OWN_PASSWORD);
 }
 
 /* As in RabbitMQ, the variables and the users of definitions replace `guest`, and other machines cannot use it with its
  * usual password. */
 static bool default_user_add(struct logins *logins, const struct login_options *options, bool defined, bool is_public)
 {
-    const char *name = variable(IMAGE_USER, NULL), *own = variable(OWN_PASSWORD, NULL);
-    const char *password = own != NULL ? own : variable(IMAGE_PASSWORD, NULL);
+    const char *name = variable(IMAGE_USER), *own = variable(OWN_PASSWORD);
+    const char *password = own != NULL ? own : variable(IMAGE_PASSWORD);
     if (name == NULL && password == NULL && (defined || (is_public && options->users[0] != NULL)))
         return true;
     return user_add(logins, name != NULL ? name : GUEST, password != NULL ? password : GUEST,
@@ -187,7 +187,7 @@ static bool defined_user_choose(struct logins *logins, struct login_wishes wishe
 static bool hosts_fill(struct logins *logins, const struct login_options *options,
                        const struct definitions *definitions)
 {
-    const char *of_image = variable(IMAGE_HOST, NULL);
+    const char *of_image = variable(IMAGE_HOST);
     bool valid = true;
     for (const char **host = options->hosts; valid && *host != NULL; host++)
         valid = host_add(logins, *host);
