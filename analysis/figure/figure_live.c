@@ -13,18 +13,13 @@ static struct interval side_read(struct json_object *side)
         .centre = field_number(side, "median"), .low = field_number(side, "low"), .high = field_number(side, "high")};
 }
 
-static bool entry_is_zero(struct json_object *entry)
-{
-    return field_number(entry, "predicted.high") == 0 && field_number(entry, "measured.high") == 0;
-}
-
 /* Whether any variant has a value of this measure and queue above 0. */
 static bool variants_show(const struct results *results, const char *path, const char *queue)
 {
     struct json_object *entry;
     for (guint variant = 0; variant < results->variants->len; variant++)
         for (guint i = 0; (entry = field_item(variant_at(results, variant)->result, "live.comparison", i)) != NULL; i++)
-            if (field_is(entry, "measure", path) && field_is(entry, "queue", queue) && !entry_is_zero(entry))
+            if (field_is(entry, "measure", path) && field_is(entry, "queue", queue) && !live_row_is_zero(entry))
                 return true;
     return false;
 }

@@ -143,18 +143,13 @@ void live_commands_add(const struct subject *subject)
 
 /* ---- variants: each entry of `live_variants` is a result of its own ---- */
 
-static bool row_is_zero(struct json_object *row)
-{
-    return field_number(row, "predicted.high") == 0 && field_number(row, "measured.high") == 0;
-}
-
 /* Whether any variant has a value of this measure above 0. */
 static bool variants_have(struct json_object *entries, const char *path)
 {
     struct json_object *entry, *row;
     for (guint i = 0; (entry = field_item(entries, "", i)) != NULL; i++)
         for (guint at = 0; (row = field_item(entry, "live.comparison", at)) != NULL; at++)
-            if (field_is(row, "measure", path) && !row_is_zero(row))
+            if (field_is(row, "measure", path) && !live_row_is_zero(row))
                 return true;
     return false;
 }

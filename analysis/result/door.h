@@ -75,6 +75,7 @@ extern const struct compared_measure compared_measures[COMPARED_MEASURES];
 struct json_object;
 /* The variant of a result that has the member `live`. */
 const char *live_entry_name(struct json_object *result);
+bool live_row_is_zero(struct json_object *row); /* of its list `comparison` */
 
 /* Whether this is a live result, or the directory of one of its runs. */
 bool live_result_is(const char *directory);

@@ -58,3 +58,8 @@ struct scenario *live_result_open(const char *directory, char **ret_run, int *re
     *ret_run = of_run ? g_strdup(directory) : g_strdup_printf("%s/" LIVE_RUN_DIRECTORY, directory, seed);
     return scenario;
 }
+
+bool live_row_is_zero(struct json_object *row)
+{
+    return field_number(row, "predicted.high") == 0 && field_number(row, "measured.high") == 0;
+}
