@@ -1,7 +1,6 @@
 /* Figures of the events of single runs: phases of failovers, and outages beside faults. */
 #include <math.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"

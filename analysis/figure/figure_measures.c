@@ -1,7 +1,6 @@
 /* Figures of measures over several variants and seeds: paired differences and distributions. */
 #include <math.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"

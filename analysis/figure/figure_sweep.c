@@ -1,7 +1,6 @@
 /* Figures of sweeps: measures over a varied parameter, or their paired differences. swept.h arranges them. */
 #include <math.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "analysis/figure/swept.h"
 #include "analysis/measures/comparison.h"

@@ -4,7 +4,6 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"
-#include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */

@@ -3,7 +3,6 @@
  * The marks come from timeline.csv, because the result.json of a variant can describe another seed than the timeline of
  * its comparison. Older results have only the outages and failovers of result.json. */
 #include <math.h>
-#include <string.h>
 
 #include "analysis/figure/door.h"
 #include "analysis/measures/measures.h"

@@ -2,7 +2,6 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/recorder.h"
 #include "models/base/bits.h"
-#include "models/base/units.h"
 
 /* The queues that a node with a damaged log must repair, or report as lost. */
 static bool node_has_part(const struct scenario_queue *queue, uint32_t node)

@@ -6,7 +6,6 @@
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/topics.h"
-#include "models/base/check.h"
 
 static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", "completion", "confirm_during_faults",
                                                          "confirm_otherwise"};
@@ -422,7 +421,6 @@ static void traffic_judge(const struct recorder *recorder, struct queue_traffic 
     availability_judge(publish, count, &all->availability[0]);
     availability_judge(delivery, count, &all->availability[1]);
 }
-
 
 /* Measures that are not named have no paths, lists or witnesses. */
 static struct measures *measures_make(struct recorder *recorder, const struct history_totals *totals, bool named)

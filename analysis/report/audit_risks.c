@@ -1,6 +1,5 @@
 /* The single risks of an audit. An audit of crashq 0.4.0 has no plan, but a remedy for each risk. Many risks have the
  * same remedy, so the chapter tells them in groups. */
-#include <math.h>
 
 #include "analysis/report/audit_sheet.h"
 

@@ -4,8 +4,6 @@
 
 #include <math.h>
 
-#include "analysis/report/parts.h"
-
 #define HARMS "summary.proof.harms"
 #define NO_FAULT "no fault"
 

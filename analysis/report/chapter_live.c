@@ -1,5 +1,4 @@
 /* The prediction of the simulator beside the measurement of a real broker: the member `live` of a result. */
-#include <math.h>
 
 #include <json-c/json.h>
 

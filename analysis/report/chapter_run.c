@@ -1,5 +1,4 @@
 /* The chapter of `crashq run`, `shrink`, `live` and `serve`. */
-#include <math.h>
 
 #include "analysis/report/parts.h"
 #include "analysis/report/private.h"

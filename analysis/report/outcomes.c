@@ -4,7 +4,6 @@
 #include <math.h>
 
 #include "analysis/report/private.h"
-#include "models/oracle/oracle.h"
 
 #define NOTICEABLE_S 1.0 /* a delivery always resumes a little later than publishing */
 

@@ -1,6 +1,5 @@
 /* A report as one HTML file. Its content security policy forbids every request and every script except our own. Figures
  * are images, so their identifiers and texts cannot reach the page. */
-#include <string.h>
 
 #include "analysis/figure/door.h"
 #include "analysis/report/page.h"

@@ -6,7 +6,6 @@
 #include "analysis/result/door.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
-#include "models/base/units.h"
 #include "sim/scenario/version.h"
 
 /* Makes the text longer, and returns the new part. Most calls need no call into glib. */

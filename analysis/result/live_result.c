@@ -1,8 +1,6 @@
 /* The files and the measures in a result of real runs. */
 #include "analysis/result/door.h"
 
-#include <math.h>
-
 #include "analysis/text/say.h"
 #include "sim/scenario/load.h"
 

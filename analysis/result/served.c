@@ -1,7 +1,5 @@
 #include "analysis/result/served.h"
 
-#include <string.h>
-
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

@@ -6,7 +6,6 @@
 
 #include "analysis/result/door.h"
 #include "analysis/text/csv.h"
-#include "sim/scenario/load.h"
 
 #define TIME_MAX_S 1e9
 

@@ -5,10 +5,6 @@
  * crash, and tells the faults and the broken properties. */
 #include "analysis/story/door.h"
 
-#include <string.h>
-
-#include "models/base/check.h"
-
 /* A publish that waits for its confirm, or a record that waits for an fsync. */
 struct waiting {
     uint64_t position; /* publish number, or end of the record in the log */

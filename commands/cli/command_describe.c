@@ -1,6 +1,5 @@
 /* crashq describe: prints one of the descriptions of describe.h. */
 #include "commands/cli/describe.h"
-#include "commands/cli/door.h"
 
 struct describe_options {
     GPtrArray *files;

@@ -1,6 +1,5 @@
 /* The life of traced threads. The kernel reports their stops in any order, so a stop is only noted here. schedule.c
  * serves it in the turn of its thread. */
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>

@@ -1,7 +1,6 @@
 /* crashq audit: runs the standard failures against a scenario, or against the definitions of a RabbitMQ broker. */
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
-#include "commands/brokers/audit/door.h"
 #include "commands/brokers/audit/parts.h"
 #include "commands/brokers/import/door.h"
 #include "commands/cli/door.h"

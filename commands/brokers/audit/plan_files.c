@@ -2,7 +2,6 @@
  * commands, and settings of clients. */
 #include <string.h>
 
-#include "analysis/text/words.h"
 #include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
 #include "sim/scenario/text_file.h"

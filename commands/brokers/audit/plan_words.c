@@ -1,6 +1,5 @@
 /* The prices of the steps of a plan, and their settings in the words of the broker. A price that depends on the input
  * comes from a comparison of the scenarios before and after the plan, so it also names side effects. */
-#include <math.h>
 
 #include "analysis/text/words.h"
 #include "commands/brokers/audit/parts.h"

@@ -7,7 +7,6 @@
 #include "commands/brokers/audit/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "models/client/client.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"
 

@@ -4,7 +4,6 @@
  * A stream becomes a queue with one durable consumer, as in the profile. Fields and defaults are those of StreamConfig
  * and ConsumerConfig in nats-server 2.10 (stream.go, consumer.go): a limit of 0 or -1 is no limit. */
 #include "commands/brokers/import/parts.h"
-#include "models/base/limits.h"
 
 enum { REPLICAS_MAX = 5 };
 

@@ -1,7 +1,6 @@
 /* Creates the topics, asks for their state, and reads them at the end. Each function ends the threads of the library
  * before it returns, because this process forks the clients. */
 #include "commands/brokers/live/parts.h"
-#include "models/base/bits.h"
 #include "models/base/check.h"
 
 #define OFFSETS_TOPIC "__consumer_offsets"

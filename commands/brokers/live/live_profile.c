@@ -1,7 +1,6 @@
 /* The profile with which a real broker is predicted. */
 #include "commands/brokers/live/door.h"
 
-#include "commands/cli/door.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/tree.h"

@@ -3,8 +3,6 @@
 
 #include <glib.h>
 
-#include "commands/brokers/live/witness.h"
-
 struct death {
     uint64_t sequence, index;
 };

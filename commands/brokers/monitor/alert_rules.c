@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "commands/brokers/monitor/metric.h"
-#include "commands/cli/door.h"
 #include "models/base/digest.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"

@@ -9,7 +9,6 @@
 #include "commands/cli/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/lab/replay/door.h"
-#include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
 

@@ -8,7 +8,6 @@
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
 #include "sim/scenario/keys.h"
-#include "sim/scenario/text_file.h"
 
 struct plot_options {
     GPtrArray *files;

@@ -1,7 +1,6 @@
 /* Runs a scenario until the moment at which its check starts. */
 #include <stdio.h>
 
-#include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
 #include "commands/lab/replay/door.h"
 

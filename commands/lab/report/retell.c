@@ -9,7 +9,6 @@
 #include "analysis/result/door.h"
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
-#include "commands/lab/replay/door.h"
 #include "commands/study/trace/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"

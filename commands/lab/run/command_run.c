@@ -1,6 +1,5 @@
 /* crashq run: simulates scenarios, prints and writes their results. */
 #include <stdio.h>
-#include <string.h>
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"

@@ -3,10 +3,8 @@
 
 #include "analysis/figure/door.h"
 #include "analysis/report/door.h"
-#include "analysis/story/door.h"
 #include "commands/cli/door.h"
 #include "models/base/marks.h"
-#include "models/oracle/oracle.h"
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/measure.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "commands/study/trace/door.h"
-#include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/tree.h"

@@ -3,8 +3,6 @@
  * if no node was hit. */
 #include "commands/lab/search/door.h"
 
-#include <string.h>
-
 #include "analysis/measures/timeline.h"
 #include "analysis/story/door.h"
 #include "models/base/units.h"

@@ -8,7 +8,6 @@
 #include "commands/lab/search/hunt.h"
 #include "commands/lab/search/parts.h"
 #include "commands/study/experiment/door.h"
-#include "commands/study/runner/door.h"
 #include "models/base/host_guard.h"
 #include "models/base/units.h"
 

@@ -5,7 +5,6 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "analysis/story/door.h"
-#include "commands/cli/door.h"
 #include "commands/lab/search/hunt.h"
 #include "commands/lab/search/parts.h"
 #include "commands/study/folder/door.h"

@@ -2,14 +2,11 @@
  * parts of the scenario are removed and values are simplified, again and again, as long as the scenario still fails for
  * the same cause (delta debugging). */
 
-#include <string.h>
-
 #include "commands/lab/search/parts.h"
 #include "commands/lab/search/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
 
 enum {
     ENDLESS_EVENTS = 200000, /* assumed for a run that does not end, to bound its candidates */

@@ -4,7 +4,6 @@
 #include "analysis/result/door.h"
 #include "commands/lab/replay/door.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
 
 struct search {
     struct small_check *check;

@@ -1,5 +1,4 @@
 /* Consumers, basic.get and basic.qos. Direct reply-to is a consumer of a queue that lives as long as it does. */
-#include <string.h>
 
 #include "commands/programs/amqp/parts.h"
 

@@ -1,5 +1,4 @@
 /* The work of a link: its packets, the frames of its node, its timers and its end. */
-#include <string.h>
 
 #include "commands/programs/amqp/parts.h"
 

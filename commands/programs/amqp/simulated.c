@@ -1,6 +1,5 @@
 /* The scenario as real clients see it: its definitions, and the messages of its producers. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "commands/programs/amqp/door.h"
 #include "commands/programs/amqp/parts.h"

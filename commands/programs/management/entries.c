@@ -1,8 +1,6 @@
 /* Users and permissions in JSON: an entry of a file of definitions, or the body of a request. */
 #include "commands/programs/management/door.h"
 
-#include <string.h>
-
 enum { TAGS_MAX = 32 };
 
 const struct tree_node *entry_at(const struct tree_node *root, const char *key, guint index)

@@ -10,8 +10,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
-
 #define DAY_S (24L * 60 * 60)
 
 enum { VALID_DAYS = 30, SERIAL_BITS = 64 };

@@ -1,5 +1,4 @@
 /* crashq serve: opens the simulated cluster to real clients. */
-#include "commands/cli/door.h"
 #include "commands/programs/amqp/door.h"
 #include "commands/programs/serve/door.h"
 

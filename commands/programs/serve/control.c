@@ -9,8 +9,6 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "commands/cli/door.h"
-
 #define CALLERS_MAX 64 /* that have not sent their request yet; the next one replaces the oldest */
 #define ANSWER_S 60
 

@@ -1,7 +1,6 @@
 /* The files of a RabbitMQ or LavinMQ broker, from which `crashq serve` starts. */
 #include "commands/programs/serve/door.h"
 
-#include "commands/programs/management/door.h"
 #include "sim/scenario/text_file.h"
 
 bool definitions_are_in(const char *path)

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
 #include "commands/programs/management/door.h"
 #include "models/base/check.h"
 

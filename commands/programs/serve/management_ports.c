@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "commands/brokers/monitor/door.h"
-#include "commands/supervisor/door.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
 

@@ -13,8 +13,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "commands/supervisor/door.h"
-
 #define RECENT_MAX 16 /* processes that are tried before all others */
 #define ANCESTORS_MAX 64
 #define MISSES_MAX 100 /* in a row; then the clients are elsewhere, and the search stops */

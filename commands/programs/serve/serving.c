@@ -3,7 +3,6 @@
 #include "commands/programs/serve/door.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include <glib/gstdio.h>
 

@@ -11,7 +11,6 @@
 #include <sys/epoll.h>
 
 #include "analysis/result/door.h"
-#include "commands/supervisor/door.h"
 #include "models/base/units.h"
 
 #define READ_BYTES 65536

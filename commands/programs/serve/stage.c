@@ -6,7 +6,6 @@
 #include "commands/programs/serve/door.h"
 
 #include "analysis/result/door.h"
-#include "commands/cli/door.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
 

@@ -4,7 +4,6 @@
 
 #include <signal.h>
 
-#include "analysis/result/door.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/world/event.h"

@@ -5,7 +5,6 @@
 
 #include "analysis/report/door.h"
 #include "commands/programs/test/parts.h"
-#include "commands/programs/trial/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/runner/door.h"
 #include "models/base/units.h"

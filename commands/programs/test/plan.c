@@ -3,7 +3,6 @@
 
 #include "commands/brokers/audit/door.h"
 #include "models/base/units.h"
-#include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
 
 #define SECONDS(count) ((count)*NS_PER_S)

@@ -5,7 +5,6 @@
 
 #include "analysis/report/door.h"
 #include "analysis/result/json.h"
-#include "commands/programs/trial/door.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
 #include "sim/scenario/profile.h"

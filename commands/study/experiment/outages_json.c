@@ -6,7 +6,6 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "commands/study/experiment/door.h"
-#include "models/base/units.h"
 #include "sim/scenario/keys.h"
 
 struct found_outage {

@@ -14,7 +14,6 @@
 
 #include "analysis/measures/timeline.h"
 #include "models/base/units.h"
-#include "sim/scenario/load.h"
 
 enum {
     REPETITIONS_MAX = 32,

@@ -4,7 +4,6 @@
 #include "analysis/text/severity.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
-#include "models/base/units.h"
 
 /* An occurrence with several spans is named without targets. */
 static void occurrence_json(struct json *json, const char *key, const struct experiment *experiment, guint index)

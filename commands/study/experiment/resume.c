@@ -7,11 +7,9 @@
 #include <string.h>
 
 #include "analysis/result/door.h"
-#include "commands/cli/door.h"
 #include "commands/study/experiment/earlier.h"
 #include "commands/study/folder/door.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
 
 #define STAMP_FILE ".crashq-stamp" /* IDENTITY SEEDS */
 

@@ -4,7 +4,6 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "commands/study/experiment/door.h"
-#include "models/base/units.h"
 #include "sim/world/models.h"
 
 bool scenario_has_headers(const struct scenario *scenario)

@@ -10,11 +10,9 @@
 
 #include <glib/gstdio.h>
 
-#include "commands/cli/door.h"
 #include "commands/study/folder/directory_lock.h"
 #include "commands/study/folder/door.h"
 #include "models/base/digest.h"
-#include "sim/scenario/load.h"
 
 /* Options that change the result are part of the name, so that different results have different directories:
  * "-runs-30-set-1f0c83d2". */

@@ -1,6 +1,5 @@
 #include "commands/study/shards/slurm_tools.h"
 
-#include <string.h>
 #include <unistd.h>
 
 #include "analysis/launch/door.h"

@@ -1,7 +1,6 @@
 /* A result stores no events, only a reproducer. So traces, stories, films and metrics repeat the run, and listen. */
 #include "commands/study/trace/door.h"
 
-#include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
