@@ -195,20 +195,20 @@ setup:
 	@tests/setup test
 
 test: setup
-	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests
+	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
 
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
 	@$< --update
 
 test-long: setup
-	@$(MAKE) $(PARALLEL) crashq tests benches
+	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests benches
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/long.txt)
 	@tests/answers
 
 test-san: setup
 	@$(MAKE) $(PARALLEL) MODE=san CC=clang BUILD=build/clang-san build/clang-san/crashq tests fuzzers
-	@JOBS=$(JOBS) tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
+	@JOBS=$(JOBS) OMIT='^(theory|studies)/' tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
 	@SECONDS_EACH=0 tests/fuzz/run build/clang-san
 
 test-mutants: setup
