@@ -124,7 +124,7 @@ endef
 $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(eval $(call archive,$(room)))))
 
 HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
-$(HOSTED_OBJ): ALL_CPPFLAGS += $(PKG_CFLAGS)
+$(HOSTED_OBJ): private ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(TESTS:%.c=$(BUILD)/%.o): ALL_CFLAGS += -O0# a test takes longer to optimise than to run
 
@@ -132,8 +132,9 @@ $(TESTS:%.c=$(BUILD)/%.o): ALL_CFLAGS += -O0# a test takes longer to optimise th
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
 $(HOSTED_OBJ): private ALL_CPPFLAGS += -I$(BUILD)/pch -include glib.h
 $(HOSTED_OBJ): | $(BUILD)/pch/glib.h.gch
+$(BUILD)/pch/glib.h.gch: ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(BUILD)/pch/glib.h.gch:
-	@mkdir -p $(@D); echo '#include <glib.h>' | $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -x c-header - -o $@
+	@mkdir -p $(@D); echo '#include <glib.h>' >$(@D)/first.h; $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(@D)/first.h -o $@
 endif
 
 $(BUILD)/%.o: %.c
