@@ -40,9 +40,8 @@ static int merge_main(const void *parsed)
 static const char about[] =
     "Joins the directories that 'run', 'compare', 'hunt', 'test', 'tune' or 'audit' wrote with --shard. The files and\n"
     "the exit status are those of the same command without --shard. Missing, repeated, foreign and unfinished shards\n"
-    "are named. 'tune' and 'audit' choose some runs from the results of others, and the merge performs these. An "
-    "audit\n"
-    "reads its files again, under the names that its shards were given.\n"
+    "are named. 'tune' and 'audit' choose some runs from the results of others, and the merge performs these.\n"
+    "An audit reads its files again, under the names that its shards were given.\n"
     "\n"
     "  crashq compare mine.yaml --runs 1000 --shard 1/2 --out shards/1\n"
     "  crashq compare mine.yaml --runs 1000 --shard 2/2 --out shards/2\n"
