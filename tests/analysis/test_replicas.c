@@ -96,7 +96,7 @@ static void node(struct tale *tale, int64_t time_ms, uint16_t actor, enum observ
                  uint64_t position)
 {
     observe(tale, time_ms,
-            (struct observation){.kind = kind,
+            (struct observation){.kind = (uint8_t)kind,
                                  .actor = actor,
                                  .position = position,
                                  .message = {.producer = PRODUCER, .sequence = sequence}});

@@ -93,7 +93,7 @@ static void attempts_make(uint64_t addresses, uint8_t count, enum client_wait wa
     config.address_count = count;
     config.first_node = client_address(&config, 0);
     config.wait = (uint8_t)wait;
-    config.order = order;
+    config.order = (uint8_t)order;
     struct host *host = host_open(config, 10);
     for (size_t length = 0; length < most;) {
         tape_draw(&host->tape, length);

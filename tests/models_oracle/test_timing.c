@@ -286,7 +286,7 @@ static enum mismatch_kind batches_sent(const char *publishes)
                                                 .value = ++attempts[*at - '0'],
                                                 .message = host_message(WEB, (uint64_t)(*at - '0'))});
     }
-    enum mismatch_kind kind = verdict_mismatch(&host->verdict, PROPERTY_ONE_ANSWER, true).kind;
+    enum mismatch_kind kind = (enum mismatch_kind)verdict_mismatch(&host->verdict, PROPERTY_ONE_ANSWER, true).kind;
     host_free(host);
     return kind;
 }

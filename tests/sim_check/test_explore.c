@@ -170,7 +170,7 @@ static void every_property_is_put_to_the_test(void **state)
         PROPERTY_REDUNDANCY_RETURNS, PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE);
     /* Only runs judge the later properties. */
     for (int property = 0; property < PROPERTY_REDELIVERY_CAUSE; property++)
-        assert_true(result.exercised[property] > 0 || properties_has(of_clusters, property));
+        assert_true(result.exercised[property] > 0 || properties_has(of_clusters, (enum property)property));
     check_result_clear(&result);
 }
 

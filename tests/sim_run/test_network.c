@@ -46,7 +46,7 @@ static void a_link_sends_one_frame_after_the_other(void **state)
 static uint64_t bytes_of(enum frame_kind kind, uint8_t flags)
 {
     return network_frame_bytes(&(struct frame){
-        .kind = kind, .flags = flags, .message = {.producer = 1, .sequence = 1, .size_bytes = 1000}});
+        .kind = (uint8_t)kind, .flags = flags, .message = {.producer = 1, .sequence = 1, .size_bytes = 1000}});
 }
 
 static void what_a_primary_ships_weighs_as_much_as_it_did_when_it_was_published(void **state)

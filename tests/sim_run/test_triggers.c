@@ -8,7 +8,8 @@ static struct scenario_trigger *kill_when(struct run *run, enum event_kind event
     struct scenario_fault *fault = small_scenario_fault(&run->small, &fault_kill, after_ns, 100 * MS);
     fault->target = (struct scenario_selector){.kind = SELECT_NODES, .nodes = 1};
     fault->when =
-        (struct scenario_trigger){.given = true, .event = event, .anywhere = true, .queue = UINT32_MAX, .nth = 1};
+        (struct scenario_trigger){.given = true, .event = (uint8_t)event, .anywhere = true, .queue = UINT32_MAX,
+                                  .nth = 1};
     return &fault->when;
 }
 

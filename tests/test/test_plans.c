@@ -64,10 +64,11 @@ static struct scenario *plan_loaded(const struct setting *setting, const struct 
     tree_free(tree);
     tree = tree_read(yaml, strlen(yaml), (struct place){0, 1, 1}, &problems);
     problems_clear(&problems);
-    struct scenario *scenario = serve_inspect(
-        &(struct serve_options){
-            .request.input.files = setting->request.input.files, .logins = {none, none}, .tree = tree},
-        &status);
+    struct scenario *scenario =
+        serve_inspect(&(struct serve_options){.request.input.files = setting->request.input.files,
+                                              .logins = {.users = none, .hosts = none},
+                                              .tree = tree},
+                      &status);
     tree_free(tree);
     if (scenario == NULL)
         fail_msg("this scenario does not load:\n%s", yaml);
