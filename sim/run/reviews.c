@@ -307,7 +307,7 @@ static uint64_t backoff_reviews(const struct simulator *sim)
         if (config->kind == CLIENT_PRODUCER && attempt_ns > longest_ns)
             longest_ns = attempt_ns;
     }
-    return (uint64_t)(longest_ns / (review_interval_ns(sim) / sim->shape->node_count + 1));
+    return (uint64_t)longest_ns / ((uint64_t)(review_interval_ns(sim) / sim->shape->node_count) + 1);
 }
 
 static void review(struct simulator *sim, uint32_t flags)

@@ -18,6 +18,7 @@ struct rulebook *rulebook_new(const struct tree_node *definitions, const struct 
     struct import *import = &book->import;
     problems_init(&import->problems, "");
     import->notes = notes_new();
+    import->unread = g_ptr_array_new_with_free_func(g_free);
     import->version = VERSION(profile->from[0], profile->from[1]);
     import->broker = profile == &profile_lavinmq ? BROKER_LAVINMQ : BROKER_RABBITMQ;
     import->defaults.policies = tree_collection(TREE_MAP, NOWHERE);
@@ -42,6 +43,7 @@ void rulebook_free(struct rulebook *book)
 {
     notes_finish(book->import.notes, &book->import.problems);
     problems_clear(&book->import.problems);
+    g_ptr_array_unref(book->import.unread);
     g_hash_table_unref(book->import.policies);
     tree_free(book->import.defaults.policies);
     tree_free(book->import.defaults.settings);
