@@ -153,12 +153,13 @@ static void only_some_detectors_make_followers_wait_before_an_election(void **st
     scenario->on_suspect = (struct variate){.kind = VARIATE_UNIFORM, .a = 5, .b = 9};
     for (enum detector_kind kind = DETECTOR_HEARTBEAT; kind <= DETECTOR_MONITOR; kind++) {
         small->small.scenario.detector.kind = (uint8_t)kind;
-        small_world_begin(small, SHAPE_RUN);
-        const struct queue_config *queue = &small->shape->broker[0].queue[0];
+        struct world_shape *shape = shape_new(&small->small.scenario, SHAPE_RUN);
+        const struct queue_config *queue = &shape->broker[0].queue[0];
         assert_int_equal(queue->election_min_ns, 3);
         assert_int_equal(queue->election_max_ns, 3);
         assert_int_equal(queue->suspicion_min_ns, kind == DETECTOR_HEARTBEAT ? 3 : 5);
         assert_int_equal(queue->suspicion_max_ns, kind == DETECTOR_HEARTBEAT ? 3 : 9);
+        shape_free(shape);
     }
 }
 

@@ -137,10 +137,11 @@ static void step_twice(struct walk *walk, void *context)
     for (unsigned i = 0; i < STEPS; i++) {
         struct world_snapshot *before = world_snapshot(small->world);
         struct action done;
-        if (!walk_step(walk, &done))
-            break;
+        bool stepped = walk_step(walk, &done);
         world_restore(other, before);
         world_snapshot_free(before);
+        if (!stepped)
+            break;
         const struct world_effects *effects;
         assert_true(world_is_enabled(other, &done));
         assert_true(world_apply(other, &done, 0, NULL, NULL, &effects));

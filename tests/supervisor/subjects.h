@@ -100,8 +100,10 @@ static void subject_draws(void)
 #ifdef __x86_64__
     cycles = __builtin_ia32_rdtsc();
 #endif
-    g_autofree char *text = g_strdup_printf("%lx %lx %lx %s %p,%lx", drawn, device, *(uint64_t *)getauxval(AT_RANDOM),
-                                            order->str, (void *)&drawn, cycles);
+    uint64_t given; /* the kernel does not align its bytes */
+    memcpy(&given, (void *)getauxval(AT_RANDOM), sizeof given);
+    g_autofree char *text =
+        g_strdup_printf("%lx %lx %lx %s %p,%lx", drawn, device, given, order->str, (void *)&drawn, cycles);
     MUST(g_file_set_contents_full(notes, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
 }
 
