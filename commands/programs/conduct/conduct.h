@@ -86,13 +86,13 @@ struct conduct {
     struct deed_count deeds[DEEDS];
     struct absence connection, consumer;
     struct ledger_summary ledger;
-    bool struck;           /* a fault has begun */
-    bool left_down;        /* ... has ended the program, and it has not been started again */
-    bool had_no_time;      /* the command has succeeded during a fault, or a moment after the last one */
-    bool detailed;         /* the inputs have signs. Older ones keep the rules of their release */
-    GArray *remarks;       /* struct judgement, after conduct_end(). A key is that of a deed, or REMARK_OF_STATUS */
+    bool struck;            /* a fault has begun */
+    bool left_down;         /* ... has ended the program, and it has not been started again */
+    bool had_no_time;       /* the command has succeeded during a fault, or a moment after the last one */
+    bool detailed;          /* the inputs have signs. Older ones keep the rules of their release */
+    GArray *remarks;        /* struct judgement, after conduct_end(). A key is that of a deed, or REMARK_OF_STATUS */
     struct message example; /* of the first remark that has failed; sequence 0: none */
-    struct follow *follow; /* until conduct_end() */
+    struct follow *follow;  /* until conduct_end() */
 };
 
 /* The recorder gets each event first. */
