@@ -127,6 +127,9 @@ HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
 $(HOSTED_OBJ): private ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
 $(TESTS:%.c=$(BUILD)/%.o): ALL_CFLAGS += -O0# a test takes longer to optimise than to run
+ifneq ($(filter san fuzz,$(MODE)),)# and with sanitizers, so does all code that a run seldom executes
+$(foreach room,$(filter-out $(HOT) sim/scenario,$(HOSTED)),$(call OBJ,$(room))): ALL_CFLAGS += -O0
+endif
 
 # Reading glib.h is a third of the work for a file outside the pure zone.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
@@ -205,7 +208,6 @@ transcripts: $(BUILD)/tests/transcripts/test_transcripts
 test-long: setup
 	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests benches
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/long.txt)
-	@tests/answers
 
 test-san: setup
 	@$(MAKE) $(PARALLEL) MODE=san CC=clang BUILD=build/clang-san build/clang-san/crashq tests fuzzers
@@ -219,6 +221,7 @@ test-release:
 	@tests/setup test arm live
 	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/release.txt)
+	@tests/answers
 	@tests/slurm/run $(BUILD)
 	@tests/monitoring/run $(BUILD) real_zabbix
 	@$(MAKE) --no-print-directory fuzz SECONDS_EACH=10
