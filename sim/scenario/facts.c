@@ -17,6 +17,7 @@
 static const char *const irrelevant[] = {"schema",
                                          "name",
                                          "description",
+                                         "figures",
                                          "profile",
                                          "seed",
                                          "duration",

@@ -144,6 +144,8 @@ const struct key keys[] = {
      .line = "bounds of 'crashq check'", .range = "-" /* see commands/lab/search/draw_checks.c */},
     {IN_SCENARIO, "program", KEY_MAP, .inner = IN_PROGRAM, .optional = true,
      .line = "how 'crashq serve' judges the real program", .not_drawn = "a hunt has no real program"},
+    {IN_SCENARIO, "figures", KEY_MAP, .inner = IN_FIGURES, .optional = true,
+     .line = "texts of the figures that 'crashq plot' draws", .not_drawn = NO_EFFECT},
     {IN_SCENARIO, "variants", KEY_NAMED, .inner = IN_SCENARIO,
      .line = "variants by name; each lists the keys that differ from the scenario, also as paths",
      .not_drawn = ONE_SCENARIO, .tier = TIER_BASIC},
@@ -155,6 +157,12 @@ const struct key keys[] = {
      .line = "time to deliver the remaining messages; undelivered ones then count as missing", .range = "<15..30>s"},
     {IN_DRAIN, "heal", KEY_WORD, FIELD(scenario, heal), .words = "none|all", .fallback = "all",
      .line = "all: faults end and nodes restart after the load phase; none: they stay", .range = "7*-|none"},
+
+    {IN_FIGURES, "title", KEY_OWN, .line = "title above a figure"},
+    {IN_FIGURES, "x-label", KEY_OWN, .line = "label of the horizontal axis; the unit is added"},
+    {IN_FIGURES, "y-label", KEY_OWN, .line = "label of the vertical axis; the unit is added"},
+    {IN_FIGURES, "labels", KEY_OWN,
+     .line = "texts to show for variants, faults, measures and varied keys: {async: Asynchronous, lost: Losses}"},
 
     {IN_PROGRAM, "patience", KEY_DURATION, FIELD(scenario, program.patience_ns), .min = MS, .fallback = "10s",
      .line = "time that the program may take to resume its work after the last fault"},

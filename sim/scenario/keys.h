@@ -46,6 +46,7 @@ enum key_place {
     IN_JUDGE,
     IN_CHECK,
     IN_PROGRAM,
+    IN_FIGURES,
     KEY_PLACES,
 };
 

@@ -188,6 +188,14 @@ static void walk_into(struct walk *walk, const struct key *key, struct tree_node
         walk_faults(walk, tree_get(map, key->name));
         return;
     }
+    if (key->place == IN_FIGURES && g_str_equal(key->name, "labels")) {
+        struct tree_node *labels = mapping_under(walk, map, key->name);
+        walk->next++;
+        if (labels) /* the name of a label can be a path itself */
+            put(walk, labels,
+                is_last(walk) ? part(walk)->text : g_utf8_offset_to_pointer(walk->path, part(walk)->offset));
+        return;
+    }
     if (key->inner == IN_SCENARIO && key->shape != KEY_NAMED) {
         walk->next++;
         if (key->place == IN_PRODUCER && g_str_equal(key->name, "headers")) {

@@ -123,7 +123,7 @@ static char **numbers_of(const struct tree_node *values)
 /* Keys that are not properties of the simulated system. */
 static bool path_is_fixed(struct problems *problems, const struct tree_node *path)
 {
-    static const char *const fixed[] = {"name", "description", "expect", "variants", "vary", "check", NULL};
+    static const char *const fixed[] = {"name", "description", "expect", "variants", "vary", "check", "figures", NULL};
     g_auto(GStrv) parts = g_strsplit(path->text, ".", 2);
     const char *first = parts[0] ? parts[0] : "";
     bool seed = g_str_equal(first, "seed"), other = g_strv_contains(fixed, first);
