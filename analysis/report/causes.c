@@ -209,6 +209,38 @@ void largest_cause_append(GString *text, struct json_object *result, const char 
         g_string_append_printf(text, " The cause%s was not proved.", which->str);
 }
 
+char *timeout_words(struct json_object *timeout)
+{
+    const char *side = field_is(timeout, "of", "delivery") ? "delivery" : "publishing";
+    g_autofree char *remaining = value_words(MEASURE_SECONDS, field_number(timeout, "remaining"));
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "'%s' (%s) held the clients; with%s%s, ", field_text(timeout, "key"),
+                    field_text(timeout, "value"), field_is(timeout, "tried", "0s") ? "out" : " ",
+                    field_is(timeout, "tried", "0s") ? " it" : field_text(timeout, "tried"));
+    if (field_number(timeout, "remaining") > 0)
+        g_string_append_printf(text, "the outage of %s is %s.", side, remaining);
+    else
+        g_string_append_printf(text, "the outage of %s goes away.", side);
+    if (field(timeout, "setting") != NULL)
+        g_string_append_printf(text, " In %s, this is %s.", field_text(timeout, "software"),
+                               field_text(timeout, "setting"));
+    else if (field(timeout, "source") != NULL)
+        g_string_append_printf(text, " In %s, see %s.", field_text(timeout, "software"), field_text(timeout, "source"));
+    return g_string_free(text, FALSE);
+}
+
+void timeout_answer_add(const struct subject *subject)
+{
+    struct json_object *timeout = field(subject->result, "summary.proof.timeout");
+    if (timeout == NULL)
+        return;
+    g_autofree char *words = timeout_words(timeout);
+    if (summary_runs(subject->result) > 1)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "In seed %s, %s", field_text(timeout, "seed"), words);
+    else
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", words);
+}
+
 static void losses_add(const struct subject *subject)
 {
     struct json_object *harm;

@@ -24,6 +24,7 @@ static void answers_add(const struct subject *subject)
         stored_run_answer_add(subject);
     loss_answer_add(subject);
     outage_answers_add(subject);
+    timeout_answer_add(subject);
     effect_answers_add(subject);
     if (field(result, "untested") != NULL && field(result, "stopped") == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "Note: %s.", field_text(result, "untested"));

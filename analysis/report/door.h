@@ -31,6 +31,10 @@ void outage_cause_append(GString *text, struct json_object *result, struct json_
 /* The cause of the largest "loss", or the longest outage of "publish" or "delivery", or the harm with another key of
  * harm_kinds, in the run that the proof is about, as sentences after a space. Nothing if this run has no such harm. */
 void largest_cause_append(GString *text, struct json_object *result, const char *of);
+/* The sentences for a member `timeout`: its key, its proof and its real name. The caller frees them. */
+char *timeout_words(struct json_object *timeout);
+/* They are an answer if the proof of the result has that member. */
+void timeout_answer_add(const struct subject *subject);
 
 /* A table of the losses and their causes, if there are several, and a note on the proof. */
 void causes_add(const struct subject *subject);

@@ -16,7 +16,7 @@ static const struct setting {
     const char *name, *place;
     const char *words;    /* "ours=theirs ours=theirs" */
     int64_t step_ns;      /* durations: the value of ours for which theirs is 1 */
-    int more;             /* counts: theirs is higher by this */
+    int more;             /* theirs is higher by this */
     uint64_t least, most; /* of their number; 0: no limit */
 } settings[] = {
     {"rabbitmq-*", "cluster.client-detector.timeout", "heartbeat", "rabbitmq.conf and the client, seconds", "never=0",
@@ -25,6 +25,8 @@ static const struct setting {
     {"rabbitmq-*", "cluster.detector*.timeout", "net_ticktime", "rabbitmq.conf, seconds", .step_ns = NS_PER_S / 4},
     {"rabbitmq-*", "cluster.detector*.poll", "poll_interval", "aten in advanced.config, milliseconds",
      .step_ns = NS_PER_MS},
+    {"rabbitmq-*", "queues.*.call-timeout", "net_ticktime", "rabbitmq.conf, seconds; a call waits 5 s longer",
+     .step_ns = NS_PER_S, .more = -5, .least = 1, .most = INT32_MAX},
     {"rabbitmq-3.*", "cluster.partition-handling", "cluster_partition_handling", "rabbitmq.conf",
      .words = "ignore=ignore pause-minority=pause_minority"},
     {"rabbitmq-*", "queues.*.replication", "x-queue-type", "argument of the queue",
@@ -91,6 +93,7 @@ static const struct setting {
     {"kafka*", "consumers.*.heartbeat-interval", "heartbeat.interval.ms", "the consumer", .step_ns = NS_PER_MS},
     {"kafka*", "consumers.*.heartbeat-timeout", "request.timeout.ms",
      "the Java consumer; socket.timeout.ms in librdkafka", .step_ns = NS_PER_MS, .least = 10, .most = 300000},
+    {"kafka*", "cluster.client-detector.alpha", "request.timeout.ms", "the Java clients", .step_ns = NS_PER_MS},
     {"kafka*", "consumers.*.poll-timeout", "max.poll.interval.ms", "the consumer", .step_ns = NS_PER_MS},
     {"kafka*", "consumers.*.poll-records", "max.poll.records", .place = "the Java consumer"},
     {"kafka*", "consumers.*.commit", "enable.auto.commit", "the consumer", .words = "auto=true manual=false"},
@@ -111,7 +114,7 @@ static char *value_translate(const struct setting *setting, const char *value)
     g_autofree char *problem = setting->step_ns > 0 ? value_duration(value, &ns) : value_count(value, &count);
     if (problem || (setting->step_ns > 0 && ns % setting->step_ns != 0))
         return NULL;
-    uint64_t theirs = setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count + (uint64_t)setting->more;
+    uint64_t theirs = (setting->step_ns > 0 ? (uint64_t)(ns / setting->step_ns) : count) + (uint64_t)setting->more;
     return theirs < setting->least || (setting->most != 0 && theirs > setting->most) ? NULL : decimal_text(theirs, 0);
 }
 

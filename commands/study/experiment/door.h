@@ -166,6 +166,17 @@ void experiment_struck_json(struct json *json, const struct experiment *experime
 /* Reads that member, which results of earlier releases lack. False: it is damaged. */
 bool struck_read(struct json_object *result, const struct scenario *scenario, struct struck *ret);
 
+/* ---- timeouts.c ---- */
+
+struct timeout_proof;
+
+/* The timeout that made the longest outage of a run long, proved by repetitions with at most about `events_max` events
+ * in all. The measures of the run must not be compact. NULL: the outage is short, or no timeout shortens it. */
+struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max);
+void timeout_proof_free(struct timeout_proof *proof);
+/* Writes the member `timeout`, unless the proof is NULL. */
+void timeout_json(struct json *json, const struct scenario *scenario, const struct timeout_proof *proof);
+
 /* ---- violation.c ---- */
 
 /* The first violation of a property in a run; without one, its first breach. A loss that only the analysis found has

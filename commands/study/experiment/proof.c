@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 
 enum {
@@ -418,8 +419,12 @@ void experiment_prove(struct experiment *experiment)
                               .repetitions = repetitions,
                               .events_max = events_allowed(experiment),
                               .omitted = omitted};
-    for (guint i = 0; i < proof->harms->len; i++)
+    bool waits = false; /* an overload has nothing to do with timeouts */
+    for (guint i = 0; i < proof->harms->len; i++) {
         harm_prove(&inquiry, i);
+        waits |= harm_is_period(harm_at(&inquiry, i)) && harm_at(&inquiry, i)->finding != FINDING_NO_FAULT;
+    }
+    proof->timeout = waits ? timeout_prove(experiment->scenario, proof->run, inquiry.events_max) : NULL;
 }
 
 void proof_free(struct proof *proof)
@@ -430,5 +435,6 @@ void proof_free(struct proof *proof)
         g_array_unref(g_array_index(proof->harms, struct harm, i).faults);
     g_array_unref(proof->harms);
     g_array_unref(proof->occurrences);
+    timeout_proof_free(proof->timeout);
     g_free(proof);
 }

@@ -48,7 +48,8 @@ struct proof {
     GArray *occurrences; /* struct occurrence */
     GArray *harms;       /* struct harm: the largest of each kind, then the others by kind and size */
     guint repetitions;
-    guint64 events; /* of all repetitions */
+    guint64 events;                /* of all repetitions */
+    struct timeout_proof *timeout; /* or NULL */
 };
 
 void proof_free(struct proof *proof);

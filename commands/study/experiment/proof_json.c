@@ -61,6 +61,7 @@ void proof_json(struct json *json, const struct experiment *experiment)
     json_unsigned(json, "seed", proof->run->seed);
     json_unsigned(json, "repetitions", proof->repetitions);
     json_unsigned(json, "events", proof->events);
+    timeout_json(json, experiment->scenario, proof->timeout);
     json_open(json, "harms", '[');
     for (guint i = 0; i < proof->harms->len; i++) {
         const struct harm *harm = &g_array_index(proof->harms, struct harm, i);
