@@ -75,9 +75,16 @@ struct measures *measures_compact(struct measures *measures, const struct measur
            g_array_index(compact->outages, struct outages, compact->outages->len - 1).queue == OUTAGES_OF_ALL)
         g_array_remove_index(compact->outages, compact->outages->len - 1);
     compact->downtimes = g_steal_pointer(&measures->downtimes);
+    compact->cuts = g_steal_pointer(&measures->cuts);
     compact->fault_spans = g_steal_pointer(&measures->fault_spans);
     measures_free(measures);
     return compact;
+}
+
+static gint lower_index_first(gconstpointer a, gconstpointer b)
+{
+    const struct cut_measure *one = a, *other = b;
+    return one->index < other->index ? -1 : one->index > other->index;
 }
 
 struct measure measures_at(const struct measures *measures, guint index)
@@ -86,6 +93,10 @@ struct measure measures_at(const struct measures *measures, guint index)
     struct measure measure = g_array_index(list, struct measure, index);
     if (measures->values != NULL)
         measure.value = measures->values[index];
+    guint at;
+    if (measures->cuts != NULL &&
+        g_array_binary_search(measures->cuts, &(struct cut_measure){.index = index}, lower_index_first, &at))
+        measure.range = g_array_index(measures->cuts, struct cut_measure, at).range;
     if (isnan(measure.value) || measure.unit == MEASURE_NULL)
         measure = (struct measure){.path = measure.path, .unit = MEASURE_NULL, .value = NAN};
     return measure;

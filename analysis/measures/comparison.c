@@ -3,23 +3,28 @@
 #include <math.h>
 #include <string.h>
 
-static double run_value(const struct measures *run, const char *path)
+struct measure measure_less(struct measure own, struct measure base)
 {
-    return measures_get(run, path).value;
+    own.range = (struct value_range){own.range.cut | base.range.cut,
+                                     range_low(own.value, own.range) - range_high(base.value, base.range),
+                                     range_high(own.value, own.range) - range_low(base.value, base.range)};
+    own.value -= base.value;
+    return own;
 }
 
-/* Collects the values of all runs that measured them. With `base`, it collects the differences to the run with the same
- * seed. */
-static size_t values_gather(double *values, const char *path, const struct measures *const *runs,
-                            const struct measures *const *base, size_t seeds)
+/* The values of all runs that measured them. With `base`, the differences to the run with the same seed. */
+static GArray *values_gather(const char *path, const struct measures *const *runs, const struct measures *const *base,
+                             size_t seeds)
 {
-    size_t count = 0;
+    GArray *values = g_array_new(FALSE, FALSE, sizeof(struct measure));
     for (size_t seed = 0; seed < seeds; seed++) {
-        double value = run_value(runs[seed], path) - (base == NULL ? 0 : run_value(base[seed], path));
-        if (!isnan(value))
-            values[count++] = value;
+        struct measure own = measures_get(runs[seed], path);
+        if (base != NULL)
+            own = measure_less(own, measures_get(base[seed], path));
+        if (!isnan(own.value))
+            g_array_append_val(values, own);
     }
-    return count;
+    return values;
 }
 
 /* such as latency.confirm.p99 */
@@ -35,26 +40,33 @@ struct interval comparison_interval_of(const char *path, const double *values, s
                                       : statistics_mean(values, count, REPORT_CONFIDENCE);
 }
 
+struct interval comparison_interval_within(const char *path, const GArray *measures, double *ret_p_value)
+{
+    g_autofree double *values = g_new(double, measures->len + 1);
+    g_autofree struct value_range *ranges = g_new(struct value_range, measures->len + 1);
+    for (guint i = 0; i < measures->len; i++) {
+        values[i] = g_array_index(measures, struct measure, i).value;
+        ranges[i] = g_array_index(measures, struct measure, i).range;
+    }
+    struct interval interval = statistics_within(path_is_a_percentile(path) ? statistics_median : statistics_mean,
+                                                 values, ranges, measures->len, REPORT_CONFIDENCE);
+    if (ret_p_value != NULL)
+        *ret_p_value = statistics_p_value_within(&interval, values, ranges);
+    return interval;
+}
+
 struct interval comparison_interval(const char *path, const struct measures *const *runs, size_t seeds)
 {
-    g_autofree double *values = g_new(double, seeds + 1);
-    size_t count = values_gather(values, path, runs, NULL, seeds);
-    return comparison_interval_of(path, values, count);
+    g_autoptr(GArray) values = values_gather(path, runs, NULL, seeds);
+    return comparison_interval_within(path, values, NULL);
 }
 
 static void compare_cell(struct compared *cell, const char *path, const struct measures *const *runs,
                          const struct measures *const *base, size_t seeds)
 {
-    g_autofree double *values = g_new(double, seeds + 1);
+    g_autoptr(GArray) differences = values_gather(path, runs, base, runs == base ? 0 : seeds);
     cell->value = comparison_interval(path, runs, seeds);
-    cell->difference = comparison_interval_of(path, NULL, 0);
-    cell->p_value = NAN;
-    if (runs == base)
-        return;
-    size_t count = values_gather(values, path, runs, base, seeds);
-    cell->difference = comparison_interval_of(path, values, count);
-    cell->p_value =
-        path_is_a_percentile(path) ? statistics_median_p_value(values, count) : statistics_mean_p_value(values, count);
+    cell->difference = comparison_interval_within(path, differences, &cell->p_value);
 }
 
 static void comparison_correct(struct comparison *comparison)
@@ -113,7 +125,7 @@ struct rarity comparison_rarity(const char *path, const struct measures *const *
 {
     struct rarity rarity = {0};
     for (size_t seed = 0; seed < seeds; seed++) {
-        double value = run_value(runs[seed], path);
+        double value = measures_get(runs[seed], path).value;
         rarity.runs += isnan(value) ? 0 : 1;
         rarity.hits += value > 0;
     }

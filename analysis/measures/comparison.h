@@ -45,5 +45,10 @@ struct rarity comparison_rarity(const char *path, const struct measures *const *
 
 /* The interval of a measure from its values in several runs: of the median for percentiles, otherwise of the mean. */
 struct interval comparison_interval_of(const char *path, const double *values, size_t count);
+/* The same for an array of struct measure, whose values may be cut. Unless `ret_p_value` is NULL, it also tests whether
+ * they differ from 0, wherever they lie in their ranges. */
+struct interval comparison_interval_within(const char *path, const GArray *measures, double *ret_p_value);
+/* The difference of two values, with its range. */
+struct measure measure_less(struct measure own, struct measure base);
 
 #endif

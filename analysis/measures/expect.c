@@ -34,6 +34,17 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
     g_assert_not_reached();
 }
 
+enum outcome_kind expectation_verdict(const struct scenario_expectation *expectation, double value,
+                                      struct value_range range)
+{
+    double low = range_low(value, range), high = range_high(value, range);
+    bool lowest = expectation_accepts(expectation, low), highest = expectation_accepts(expectation, high);
+    if (lowest && highest)
+        return OUTCOME_HELD;
+    bool between = low < expectation->low && expectation->low < high;
+    return lowest || highest || between || isnan(value) ? OUTCOME_UNTESTED : OUTCOME_FAILED;
+}
+
 static void judged(struct expectation_result *result, enum outcome_kind verdict, double value, char *actual)
 {
     g_free(result->actual);
@@ -98,9 +109,7 @@ static void judge_every_run(const struct scenario *scenario, struct expectation_
         g_autoptr(GString) parts = g_string_new(NULL);
         double value = run_value(result->expectation, runs[run]) +
                        expectation_log_losses(scenario, result->expectation, runs[run], parts);
-        enum outcome_kind verdict = isnan(value)                                      ? OUTCOME_UNTESTED
-                                    : expectation_accepts(result->expectation, value) ? OUTCOME_HELD
-                                                                                      : OUTCOME_FAILED;
+        enum outcome_kind verdict = expectation_verdict(result->expectation, value, (struct value_range){0});
         if (run > 0 && (verdict == OUTCOME_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];

@@ -10,6 +10,7 @@ struct expectation_result {
     enum outcome_kind verdict;                      /* untested: not measured, too few runs, or see `gap` */
     char *actual;             /* text for the report: "14", "99.88 %", "2.010 +- 0.012 s" */
     double value, half_width; /* the compared value, and for a mean the half-width of its interval; NAN: none */
+    struct value_range range; /* of `value` */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
     char *gap;                /* why it is untested although its value meets the condition; NULL: no such reason */
 };
@@ -19,6 +20,9 @@ struct expectation_result {
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count);
 bool expectation_accepts(const struct scenario_expectation *expectation, double value);
+/* Held if each value of the range meets the condition, failed if none does, and otherwise untested. */
+enum outcome_kind expectation_verdict(const struct scenario_expectation *expectation, double value,
+                                      struct value_range range);
 
 /* expect_gaps.c: why these runs do not test an expectation whose condition they meet, such as "nothing was
  * acknowledged". NULL: they test it. The caller frees the text. */

@@ -6,14 +6,29 @@
 
 #include <glib.h>
 
+#include "analysis/statistics/statistics.h"
 #include "sim/scenario/measure.h"
 #include "sim/world/history.h"
+
+/* What can cut a measure short: see cuts.c. */
+enum cut {
+    CUT_BY_REPAIR = 1,   /* the drain ended a fault */
+    CUT_BY_LOAD_END = 2, /* no further message came due to show when the service returns */
+    CUT_BY_RUN_END = 4,
+    CUT_BY_LOSS = 8, /* a message will never arrive */
+};
 
 struct measure {
     char *path; /* "latency.confirm.p99" */
     enum measure_unit unit;
     enum measure_unit unit_of_row; /* also set if nothing was measured */
     double value;                  /* also set for counts; exact up to 2^53 */
+    struct value_range range;      /* only from measures_get() and measures_at() */
+};
+
+struct cut_measure {
+    guint index; /* for measures_at() */
+    struct value_range range;
 };
 
 struct measure_entries {
@@ -113,6 +128,7 @@ struct measures {
     GArray *outages;        /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
     GArray *failed_windows; /* the same for the series of failed windows of `availability` */
     GArray *downtimes;      /* struct downtime, of the queues that had any; NULL: none */
+    GArray *cuts;           /* struct cut_measure, in ascending order; NULL: all measures are exact */
     GArray *lost;           /* struct lost_message, in no order */
     GArray *failovers;      /* struct failover */
     GArray *timeline;       /* struct timeline_row */
@@ -123,8 +139,8 @@ struct measures {
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
     GArray *program;     /* struct measure that owns its path: the findings about a real program; or NULL */
-    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes` and `fault_spans` are
-     * set. */
+    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes`, `cuts` and
+     * `fault_spans` are set. */
     const struct measure_names *names;
     double *values; /* NAN: not measured; NULL: not compact */
 };

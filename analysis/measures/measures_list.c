@@ -478,6 +478,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->lists, g_array_unref);
     g_clear_pointer(&measures->outages, g_array_unref);
     g_clear_pointer(&measures->downtimes, g_array_unref);
+    g_clear_pointer(&measures->cuts, g_array_unref);
     g_clear_pointer(&measures->lost, g_array_unref);
     g_clear_pointer(&measures->failed_windows, g_array_unref);
     g_clear_pointer(&measures->failovers, g_array_unref);

@@ -9,6 +9,11 @@ void over_runs_append(GString *text, const struct over_runs *over, enum measure_
 {
     double mean = over->sum / over->hits;
     g_autofree char *most = value_words(unit, over->most), *average = value_words(unit, mean);
+    if (over->range.cut != 0) {
+        g_autofree char *range = range_words(unit, over->most, over->range);
+        g_string_append_printf(text, "%s (seed %" G_GUINT64_FORMAT ")", range, over->seed);
+        return;
+    }
     if (over->hits > 1 && g_str_equal(most, average)) {
         g_string_append_printf(text, "%s each", most);
         return;

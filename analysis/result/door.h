@@ -29,6 +29,7 @@ bool field_is(struct json_object *object, const char *path, const char *text);
 double field_number(struct json_object *object, const char *path); /* NAN: there is none */
 /* Exact also above 2^53, as seeds are. False: there is no whole number from `least` to `most`. */
 bool field_whole(struct json_object *object, const char *path, guint64 least, guint64 most, guint64 *ret_number);
+struct value_range field_range(struct json_object *bounds); /* as json_range() wrote it; NULL: the value is exact */
 struct interval field_interval(struct json_object *object, const char *path);
 /* Entries of a list. NULL: after the last one. */
 struct json_object *field_item(struct json_object *object, const char *path, guint index);
@@ -90,9 +91,11 @@ struct over_runs {
     double runs, measured, hits; /* all; those with a value; those with a value above 0 */
     double sum, least, most;
     guint64 seed; /* the first one with the value `most` */
+    struct value_range range; /* of `most`; it is cut if the value of any run is */
 };
 
 void over_runs_add(struct over_runs *over, guint64 seed, double value); /* NAN: this run has no value */
+void over_runs_add_within(struct over_runs *over, guint64 seed, double value, struct value_range range);
 bool over_runs_differ(const struct over_runs *over);
 double over_runs_mean(const struct over_runs *over); /* over the runs that have a value; NAN: none */
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over);
@@ -135,6 +138,8 @@ void results_free(struct results *results);
 
 /* The values of a measure, one for each seed. Free them with g_free(). */
 double *result_values(const struct result_variant *variant, const char *path, size_t *ret_count);
+/* The range of one of these values. */
+struct value_range result_range(const struct result_variant *variant, const char *path, guint64 seed);
 /* The mean over the seeds, or the median for percentiles, with its 95 % interval of possible values. */
 struct interval result_interval(const struct result_variant *variant, const char *path);
 /* Whether the mean or median of a measure differs between the variants. */

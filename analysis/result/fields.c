@@ -66,17 +66,30 @@ bool field_whole(struct json_object *object, const char *path, guint64 least, gu
     return g_ascii_string_to_unsigned(field_text(object, path), 10, least, most, ret_number, NULL);
 }
 
-/* Format 1 has only a mean and the half-width of its interval. */
+struct value_range field_range(struct json_object *bounds)
+{
+    return (struct value_range){bounds != NULL, fmax(field_number(bounds, "at_least"), -INFINITY),
+                                fmin(field_number(bounds, "at_most"), INFINITY)};
+}
+
+/* A harm, and each estimate of format 1, has only a mean and the half-width of its interval. */
 struct interval field_interval(struct json_object *object, const char *path)
 {
-    struct json_object *stored = field(object, path);
+    struct json_object *stored = field(object, path), *bounds = field(stored, "bounds");
     double mean = field_number(stored, "mean"), half_width = field_number(stored, "half_width");
-    if (field(stored, "statistic") == NULL)
-        return (struct interval){.centre = mean, .low = mean - half_width, .high = mean + half_width};
-    return (struct interval){.centre = field_number(stored, "value"),
-                             .low = field_number(stored, "low"),
-                             .high = field_number(stored, "high"),
-                             .of_median = field_is(stored, "statistic", "median")};
+    struct interval interval = {.centre = mean, .low = mean - half_width, .high = mean + half_width};
+    if (field(stored, "statistic") != NULL)
+        interval = (struct interval){.centre = field_number(stored, "value"),
+                                     .low = field_number(stored, "low"),
+                                     .high = field_number(stored, "high"),
+                                     .of_median = field_is(stored, "statistic", "median")};
+    if (bounds == NULL)
+        return interval;
+    struct value_range range = interval.range = field_range(bounds);
+    interval.centre = isfinite(range.at_least) ? range.at_least : isfinite(range.at_most) ? range.at_most : interval.centre;
+    interval.low = isfinite(range.at_least) ? field_number(bounds, "low") : -INFINITY;
+    interval.high = isfinite(range.at_most) ? field_number(bounds, "high") : INFINITY;
+    return interval;
 }
 
 guint field_count(struct json_object *object, const char *path)

@@ -120,6 +120,31 @@ void json_decimal(struct json *json, const char *key, gint64 value, guint digits
                            size / unit, (int)digits, size % unit);
 }
 
+static void json_range_open(struct json *json, const char *key, struct value_range range)
+{
+    json_open(json, key, '{');
+    json_number(json, "at_least", range.at_least);
+    json_number(json, "at_most", range.at_most);
+}
+
+void json_range(struct json *json, const char *key, struct value_range range)
+{
+    if (range.cut == 0)
+        return;
+    json_range_open(json, key, range);
+    json_close(json, '}');
+}
+
+void json_interval_range(struct json *json, const struct interval *interval)
+{
+    if (interval->range.cut == 0)
+        return;
+    json_range_open(json, "bounds", interval->range);
+    json_number(json, "low", interval->low);
+    json_number(json, "high", interval->high);
+    json_close(json, '}');
+}
+
 void json_bool(struct json *json, const char *key, gboolean value)
 {
     json_member(json, key);
@@ -224,6 +249,16 @@ static void json_failovers(struct json *json, const struct measures *measures)
     json_close(json, ']');
 }
 
+static void json_cuts(struct json *json, const struct measures *measures)
+{
+    json_open(json, "bounds", '{');
+    for (guint i = 0; measures->cuts != NULL && i < measures->cuts->len; i++) {
+        struct measure measure = measures_at(measures, g_array_index(measures->cuts, struct cut_measure, i).index);
+        json_range(json, measure.path, measure.range);
+    }
+    json_close(json, '}');
+}
+
 static void json_wall(struct json *json, const struct measures *measures, double wall_s)
 {
     json_number(json, "wall", wall_s);
@@ -319,4 +354,5 @@ void json_measures(struct json *json, const struct measures *measures, double wa
     while (open->len > 0)
         json_close_object(json, measures, queues - 1, wall_s, open);
     json_failovers(json, measures);
+    json_cuts(json, measures);
 }

@@ -23,13 +23,18 @@ void json_unsigned(struct json *json, const char *key, guint64 value);
 void json_number(struct json *json, const char *key, double value); /* NAN: null */
 /* value / 10^digits without rounding, for example nanoseconds as seconds. */
 void json_decimal(struct json *json, const char *key, gint64 value, guint digits);
+/* Nothing for an exact value. */
+void json_range(struct json *json, const char *key, struct value_range range);
+/* The member `bounds` of an estimate. Nothing for an exact one. */
+void json_interval_range(struct json *json, const struct interval *interval);
 void json_bool(struct json *json, const char *key, gboolean value);
 void json_texts(struct json *json, const char *key, const GPtrArray *texts); /* texts NULL: an empty list */
 struct json_object;
 /* Writes a value that was read (fields.c), with all that it contains. */
 void json_copy(struct json *json, const char *key, struct json_object *value);
 /* Writes all measures. Dotted paths become nested objects. The object `availability` also contains the lists of
- * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. */
+ * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. The object `bounds`
+ * has the range of each measure that was cut short. */
 void json_measures(struct json *json, const struct measures *measures, double wall_s);
 
 #endif

@@ -7,9 +7,18 @@
 
 void over_runs_add(struct over_runs *over, guint64 seed, double value)
 {
+    over_runs_add_within(over, seed, value, (struct value_range){0});
+}
+
+void over_runs_add_within(struct over_runs *over, guint64 seed, double value, struct value_range range)
+{
     over->runs++;
     if (isnan(value))
         return;
+    if ((over->range.cut | range.cut) != 0)
+        over->range = (struct value_range){over->range.cut | range.cut,
+                                           fmax(range_low(over->most, over->range), range_low(value, range)),
+                                           fmax(range_high(over->most, over->range), range_high(value, range))};
     if (over->measured == 0 || value > over->most) {
         over->most = value;
         over->seed = seed;
@@ -22,7 +31,7 @@ void over_runs_add(struct over_runs *over, guint64 seed, double value)
 
 bool over_runs_differ(const struct over_runs *over)
 {
-    return over->measured > 0 && (over->measured < over->runs || over->least < over->most);
+    return over->measured > 0 && (over->measured < over->runs || over->least < over->most || over->range.cut != 0);
 }
 
 double over_runs_mean(const struct over_runs *over)
@@ -43,6 +52,7 @@ void over_runs_json(struct json *json, const char *key, const struct over_runs *
     json_number(json, "least", over->least);
     json_number(json, "most", over->most);
     json_unsigned(json, "most_in_seed", over->seed);
+    json_range(json, "bounds", over->range);
     json_close(json, '}');
     json->one_line = one_line;
 }

@@ -70,6 +70,19 @@ static const char *comparison_row(void *variants, const struct csv_row *row)
     return run_row(variant, row);
 }
 
+static int lower_seed_first(const void *a, const void *b)
+{
+    const struct run_value *one = a, *other = b;
+    return one->seed < other->seed ? -1 : one->seed > other->seed;
+}
+
+/* A spreadsheet may have saved the rows in another order. */
+static void bounds_sort(gpointer path, gpointer list, G_GNUC_UNUSED gpointer unused)
+{
+    if (g_str_has_prefix(path, "bounds."))
+        g_array_sort(list, lower_seed_first);
+}
+
 /* Reads runs.csv for the variants from number `first` on. A file that has lost rows would give other means. */
 static int runs_read(struct results *results, guint first, const char *directory, struct json_object *tree,
                      csv_reader *reader, void *context)
@@ -81,6 +94,7 @@ static int runs_read(struct results *results, guint first, const char *directory
         const struct result_variant *variant = results->variants->pdata[i];
         const char *last = field(tree, "live.broker") != NULL ? "system.length_mean" : "cost.frames";
         const GArray *list = g_hash_table_lookup(variant->measures, last); /* each run has it, near its end */
+        g_hash_table_foreach(variant->measures, bounds_sort, NULL);
         guint found = list != NULL ? list->len : 0;
         if (found != runs)
             status = stored_refuse(path, "it has %u of the %.0f runs of %s", found, runs, variant->name);
@@ -405,11 +419,35 @@ double *result_values(const struct result_variant *variant, const char *path, si
     return values;
 }
 
+/* NAN: the measure is exact in this run, or has no limit on this side. */
+static double result_bound(const struct result_variant *variant, const char *path, const char *end, guint64 seed)
+{
+    g_autofree char *name = g_strconcat("bounds.", path, ".", end, NULL);
+    GArray *list = g_hash_table_lookup(variant->measures, name);
+    guint at;
+    return list != NULL && g_array_binary_search(list, &(struct run_value){.seed = seed}, lower_seed_first, &at)
+               ? g_array_index(list, struct run_value, at).value
+               : NAN;
+}
+
+struct value_range result_range(const struct result_variant *variant, const char *path, guint64 seed)
+{
+    double at_least = result_bound(variant, path, "at_least", seed);
+    if (isnan(at_least))
+        return (struct value_range){0};
+    return (struct value_range){true, at_least, fmin(result_bound(variant, path, "at_most", seed), INFINITY)};
+}
+
 struct interval result_interval(const struct result_variant *variant, const char *path)
 {
-    size_t count;
-    g_autofree double *values = result_values(variant, path, &count);
-    return interval_possible(measure_unit_at(path), comparison_interval_of(path, values, count));
+    const GArray *list = g_hash_table_lookup(variant->measures, path);
+    g_autoptr(GArray) values = g_array_new(FALSE, FALSE, sizeof(struct measure));
+    for (guint i = 0; list != NULL && i < list->len; i++) {
+        struct run_value run = g_array_index(list, struct run_value, i);
+        struct measure measure = {.value = run.value, .range = result_range(variant, path, run.seed)};
+        g_array_append_val(values, measure);
+    }
+    return interval_possible(measure_unit_at(path), comparison_interval_within(path, values, NULL));
 }
 
 bool results_differ(const struct results *results, const char *path)

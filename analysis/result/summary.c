@@ -21,7 +21,8 @@ struct over_runs summary_entry(struct json_object *result, struct json_object *e
                               .sum = field_number(entry, "sum"),
                               .least = field_number(entry, "least"),
                               .most = field_number(entry, "most"),
-                              .seed = g_ascii_strtoull(field_text(entry, "most_in_seed"), NULL, 10)};
+                              .seed = g_ascii_strtoull(field_text(entry, "most_in_seed"), NULL, 10),
+                              .range = field_range(field(entry, "bounds"))};
 }
 
 /* A measure without an entry has the value of the stored run in all runs. */
@@ -34,7 +35,8 @@ static struct over_runs over_find(struct json_object *result, const char *path, 
     if (isnan(value))
         return (struct over_runs){.runs = runs};
     guint64 seed = g_ascii_strtoull(field_text(result, "seed"), NULL, 10);
-    return (struct over_runs){runs, runs, value > 0 ? runs : 0, runs * value, value, value, seed};
+    struct value_range range = field_range(field_member(field(result, "bounds"), path));
+    return (struct over_runs){runs, runs, value > 0 ? runs : 0, runs * value, value, value, seed, range};
 }
 
 struct over_runs summary_over(struct json_object *result, const char *path)

@@ -111,6 +111,50 @@ double statistics_median_p_value(const double *values, size_t count)
     return count == 0 ? NAN : median_tail(MIN(not_above, not_below), count);
 }
 
+/* ---- values that were cut short ----
+ *
+ * Means and medians grow with each of their values. So the lower ends of the ranges give their lower end. */
+
+/* The caller frees them. */
+static double *range_ends(const double *values, const struct value_range *ranges, size_t count, bool upper)
+{
+    double *ends = g_new(double, count + 1);
+    for (size_t i = 0; i < count; i++)
+        ends[i] = (upper ? range_high : range_low)(values[i], ranges[i]);
+    return ends;
+}
+
+struct interval statistics_within(estimator *estimate, const double *values, const struct value_range *ranges,
+                                  size_t count, double confidence)
+{
+    struct interval interval = estimate(values, count, confidence);
+    unsigned cut = 0;
+    for (size_t i = 0; i < count; i++)
+        cut |= ranges[i].cut;
+    if (cut == 0)
+        return interval;
+    g_autofree double *lows = range_ends(values, ranges, count, false), *highs = range_ends(values, ranges, count, true);
+    struct interval lower = estimate(lows, count, confidence), upper = estimate(highs, count, confidence);
+    interval.range = (struct value_range){cut, fmax(lower.centre, -INFINITY), fmin(upper.centre, INFINITY)};
+    interval.measured.centre = interval.centre;
+    interval.measured.low = interval.low;
+    interval.measured.high = interval.high;
+    interval.centre = isfinite(lower.centre) ? lower.centre : isfinite(upper.centre) ? upper.centre : interval.centre;
+    interval.low = isfinite(lower.centre) ? lower.low : -INFINITY;
+    interval.high = isfinite(upper.centre) ? upper.high : INFINITY;
+    return interval;
+}
+
+double statistics_p_value_within(const struct interval *interval, const double *values,
+                                 const struct value_range *ranges)
+{
+    struct value_range range = interval->range;
+    if (range.cut != 0 && range.at_least <= 0 && range.at_most >= 0)
+        return 1;
+    g_autofree double *nearest = range_ends(values, ranges, interval->count, range.at_most < 0);
+    return (interval->of_median ? statistics_median_p_value : statistics_mean_p_value)(nearest, interval->count);
+}
+
 /* ---- many tests, rare events ---- */
 
 /* quadratic, but there are few p-values */

@@ -64,6 +64,23 @@ char *value_words_precise(enum measure_unit unit, double value)
     return digits_words(unit, value, 6);
 }
 
+static char *range_write(enum measure_unit unit, struct value_range range, bool difference)
+{
+    g_autofree char *low = value_words(unit, range.at_least), *high = value_words(unit, range.at_most);
+    const char *low_sign = difference && range.at_least > 0 ? "+" : "";
+    const char *high_sign = difference && range.at_most > 0 ? "+" : "";
+    if (isinf(range.at_least))
+        return isinf(range.at_most) ? g_strdup("unknown") : g_strconcat("at most ", high_sign, high, NULL);
+    if (isinf(range.at_most) || g_str_equal(low, high))
+        return g_strconcat(isinf(range.at_most) ? "at least " : "", low_sign, low, NULL);
+    return g_strconcat(low_sign, low, " to ", high_sign, high, NULL);
+}
+
+char *range_words(enum measure_unit unit, double value, struct value_range range)
+{
+    return range.cut != 0 ? range_write(unit, range, false) : value_words(unit, value);
+}
+
 struct interval interval_possible(enum measure_unit unit, struct interval interval)
 {
     if (interval.centre >= 0 && interval.low < 0)
@@ -77,6 +94,9 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
 {
     if (!isfinite(interval.centre))
         return value_words(unit, NAN);
+    double range_width = interval.range.at_most - interval.range.at_least;
+    if (interval.range.cut != 0 && !(range_width < (interval.high - interval.low) / 2))
+        return range_write(unit, interval.range, difference); /* a narrower one vanishes in the interval */
     if (!difference)
         interval = interval_possible(unit, interval);
     GString *text = g_string_new(NULL);

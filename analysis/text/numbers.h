@@ -29,9 +29,13 @@ char *value_words(enum measure_unit unit, double value);
 /* Six digits, for a value that stands beside a limit. */
 char *value_words_precise(enum measure_unit unit, double value);
 
+/* value_words() if the value is exact. Otherwise "at least 26.7 s", "at most 3 ms", "2 ms to 3 ms" or "unknown". */
+char *range_words(enum measure_unit unit, double value, struct value_range range);
+
 /* Student's interval can reach values that are impossible. This ends it at 0, and that of a share also at 1. */
 struct interval interval_possible(enum measure_unit unit, struct interval interval);
-/* For a table: the value, and "LOW to HIGH" on a second line if they differ. A difference has signs. */
+/* For a table: the value, and "LOW to HIGH" on a second line if they differ. A difference has signs. A value that was
+ * cut short has range_words() instead. */
 char *interval_cell(enum measure_unit unit, struct interval interval, bool difference);
 /* For a sentence: "2.31 ms (2.19 to 2.44)". */
 char *interval_phrase(enum measure_unit unit, struct interval interval, bool difference);

@@ -331,7 +331,8 @@ static void measure_clear(gpointer measure)
 
 static void measure_add(GArray *measures, const char *name, enum measure_unit unit, double value)
 {
-    struct measure measure = {g_strconcat("program.", name, NULL), isnan(value) ? MEASURE_NULL : unit, unit, value};
+    struct measure measure = {g_strconcat("program.", name, NULL), isnan(value) ? MEASURE_NULL : unit, unit,
+                              .value = value};
     g_array_append_val(measures, measure);
 }
 

@@ -82,13 +82,15 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
 {
     json_open(json, key, '{');
     json_string(json, "statistic", interval->of_median ? "median" : "mean");
-    json_number(json, "value", interval->centre);
-    json_number(json, "low", interval->low);
-    json_number(json, "high", interval->high);
+    bool cut = interval->range.cut != 0;
+    json_number(json, "value", cut ? interval->measured.centre : interval->centre);
+    json_number(json, "low", cut ? interval->measured.low : interval->low);
+    json_number(json, "high", cut ? interval->measured.high : interval->high);
     json_unsigned(json, "count", interval->count);
     json_number(json, "mean", interval->mean);
     json_number(json, "half_width", interval->half_width);
     json_string(json, "method", "student"); /* of half_width */
+    json_interval_range(json, interval);
     json_close(json, '}');
 }
 
@@ -106,13 +108,15 @@ gboolean estimate_possible(const GPtrArray *scenarios)
     return FALSE;
 }
 
-/* The half-width relative to the mean or median. INFINITY: too few runs for an interval, or the value is 0. */
+/* The half-width relative to the mean or median. INFINITY: too few runs for an interval, or the value is 0.
+ * More runs do not narrow the range of a value that was cut short. */
 static double estimate_share(const struct interval *interval)
 {
-    double half_width = (interval->high - interval->low) / 2;
+    bool cut = interval->range.cut != 0;
+    double half_width = (cut ? interval->measured.high - interval->measured.low : interval->high - interval->low) / 2;
     if (isnan(half_width))
         return INFINITY;
-    return half_width <= 0 ? 0 : half_width / fabs(interval->centre);
+    return half_width <= 0 ? 0 : half_width / fabs(cut ? interval->measured.centre : interval->centre);
 }
 
 struct estimate_widest estimate_widest(const GPtrArray *experiments)

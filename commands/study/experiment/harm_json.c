@@ -39,22 +39,27 @@ void harm_json(struct json *json, const struct experiment *experiment)
 {
     guint runs = experiment->results->len;
     g_autofree double *values = g_new(double, runs + 1);
+    g_autofree struct value_range *ranges = g_new(struct value_range, runs + 1);
     json_open(json, "harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++) {
         guint count = 0, hits = 0;
+        const char *whole = harm_kinds[kind].parts[0] == NULL ? harm_kinds[kind].path : "";
         for (guint i = 0; i < runs; i++) {
-            values[count] = run_harm(experiment->scenario, experiment->results->pdata[i], kind);
+            const struct run_result *run = experiment->results->pdata[i];
+            values[count] = run_harm(experiment->scenario, run, kind);
+            ranges[count] = measures_get(run->measures, whole).range;
             hits += values[count] > 0;
             count += isnan(values[count]) ? 0 : 1;
         }
-        if (hits == 0 && count > 0)
+        struct interval mean = statistics_within(statistics_mean, values, ranges, count, REPORT_CONFIDENCE);
+        if (hits == 0 && count > 0 && mean.range.cut == 0)
             continue;
-        struct interval mean = statistics_mean(values, count, REPORT_CONFIDENCE);
         json_open(json, harm_kinds[kind].key, '{');
         json_unsigned(json, "hits", hits);
         json_unsigned(json, "runs", count);
-        json_number(json, "mean", mean.centre);
+        json_number(json, "mean", mean.mean);
         json_number(json, "half_width", mean.half_width);
+        json_interval_range(json, &mean);
         double slowest = slow_service(experiment, &harm_kinds[kind], mean.centre);
         if (!isnan(slowest))
             json_number(json, "slow_service", slowest);

@@ -1,4 +1,6 @@
 /* The texts of the files in the result of a run. */
+#include <math.h>
+
 #include "analysis/measures/timeline.h"
 #include "analysis/result/door.h"
 #include "analysis/text/csv.h"
@@ -36,6 +38,17 @@ static GPtrArray *runs_csv_paths(const struct measures *measures)
     return paths;
 }
 
+/* The bounds of a measure are rows with their paths in result.json, so that all rows keep their columns. */
+static void bound_row_append(GString *rows, const char *start, const char *path, const char *end, double bound)
+{
+    g_autofree char *name = g_strconcat("bounds.", path, ".", end, NULL);
+    csv_append(g_string_append(rows, start), name);
+    g_string_append_c(rows, ',');
+    if (isfinite(bound))
+        digits_append(rows, bound);
+    g_string_append_c(rows, '\n');
+}
+
 static void runs_csv_rows(FILE *to, const char *begin, const GPtrArray *results)
 {
     g_autoptr(GPtrArray) paths = runs_csv_paths(((const struct run_result *)results->pdata[0])->measures);
@@ -51,6 +64,10 @@ static void runs_csv_rows(FILE *to, const char *begin, const GPtrArray *results)
             if (measure.unit != MEASURE_NULL)
                 digits_append(rows, measure.value);
             g_string_append_c(rows, '\n');
+            if (measure.range.cut == 0)
+                continue;
+            bound_row_append(rows, start->str, measure.path, "at_least", measure.range.at_least);
+            bound_row_append(rows, start->str, measure.path, "at_most", measure.range.at_most);
         }
         fwrite(rows->str, 1, rows->len, to);
     }

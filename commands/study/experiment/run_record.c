@@ -77,6 +77,12 @@ static void measures_put(GString *text, const struct measures *measures, const s
     bytes_put(text, measures->lost_from, (scenario->queue_count + 1) * sizeof *measures->lost_from);
     array_put(text, measures->fault_spans);
     array_put(text, measures->downtimes);
+    word_put(text, measures->cuts != NULL ? measures->cuts->len : 0);
+    for (guint i = 0; measures->cuts != NULL && i < measures->cuts->len; i++) {
+        const struct cut_measure *cut = &g_array_index(measures->cuts, struct cut_measure, i);
+        bytes_put(text, (guint64[]){cut->index, cut->range.cut}, 2 * WORD_BYTES);
+        bytes_put(text, (double[]){cut->range.at_least, cut->range.at_most}, 2 * WORD_BYTES);
+    }
     word_put(text, measures->lists->len);
     for (guint i = 0; i < measures->lists->len; i++) {
         const struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
@@ -220,6 +226,22 @@ static guint names_count(const struct measure_names *names)
     return measures_count(&(struct measures){.names = names, .values = &(double){0}});
 }
 
+/* NULL: there are none. */
+static GArray *cuts_take(struct reader *reader, guint measure_count)
+{
+    guint count = count_take(reader, sizeof(struct cut_measure));
+    GArray *cuts = count > 0 ? g_array_new(FALSE, FALSE, sizeof(struct cut_measure)) : NULL;
+    for (guint i = 0; i < count; i++) {
+        struct cut_measure cut = {.index = (guint)word_take(reader)};
+        cut.range.cut = (unsigned)word_take(reader);
+        bytes_take(reader, &cut.range.at_least, sizeof(double));
+        bytes_take(reader, &cut.range.at_most, sizeof(double));
+        reader->bad = reader->bad || cut.index >= measure_count;
+        g_array_append_val(cuts, cut);
+    }
+    return cuts;
+}
+
 static struct measures *measures_take(struct reader *reader, const struct experiment *experiment)
 {
     struct measures *measures = g_new0(struct measures, 1);
@@ -230,6 +252,7 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     measures->downtimes = array_take(reader, sizeof(struct downtime));
     if (measures->downtimes->len == 0)
         g_clear_pointer(&measures->downtimes, g_array_unref);
+    measures->cuts = cuts_take(reader, names_count(experiment->names));
     measures->lists = measure_lists_new();
     for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
         struct measure_entries entries = {.path = string_take(reader)};

@@ -47,8 +47,10 @@ static void differing_json(struct json *json, const GPtrArray *results)
     g_autofree struct over_runs *over = g_new0(struct over_runs, count + 1);
     for (guint run = 0; run < results->len; run++) {
         const struct run_result *result = results->pdata[run];
-        for (guint i = 0; i < count; i++)
-            over_runs_add(&over[i], result->seed, measures_at(result->measures, i).value);
+        for (guint i = 0; i < count; i++) {
+            struct measure measure = measures_at(result->measures, i);
+            over_runs_add_within(&over[i], result->seed, measure.value, measure.range);
+        }
     }
     json_open(json, "measures", '{');
     for (guint i = 0; i < count; i++)
