@@ -25,7 +25,7 @@ static const struct result_kind {
     {"variants", "Simulated comparison", chapter_of_comparison, true, " of each variant"},
     {"points", "Simulated sweep", chapter_of_sweep, true, " of each combination"},
     {"causes", "Hunt", chapter_of_hunt, false, ""},
-    {"bounds", "Model check", chapter_of_check, false, ""},
+    {"transitions", "Model check", chapter_of_check, false, ""},
     {"live.broker", "Measurement of a real broker", chapter_of_run, true, ""},
     {"messages.attempted", "Simulation", chapter_of_run, true, ""},
 };
