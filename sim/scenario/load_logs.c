@@ -1,14 +1,13 @@
 /* The partitions and groups of logs as queues of their own, and the lanes of their producers (logs.h).
  *
  * Partition p has the replicas of the named queue, moved on by p nodes. A group is like a partition of Kafka's
- * __consumer_offsets: it has three replicas, and its first leader is the last broker. */
+ * __consumer_offsets: it has `offset-replicas`, and its first leader is the last broker. */
 #include "models/base/units.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/setting_names.h"
 #include "sim/scenario/value.h"
 
-#define GROUP_REPLICAS 3             /* offsets.topic.replication.factor */
 #define GROUP_LAG_NS (30 * NS_PER_S) /* replica.lag.time.max.ms, if its log has no replicas that would set it */
 #define GROUP_UNNAMED "group"
 #define SEGMENTS_OTHERWISE 10
@@ -170,19 +169,22 @@ static int64_t coordinator_lag_ns(const struct scenario *scenario)
 
 static void coordinator_configure(const struct scenario *scenario, struct scenario_queue *queue, uint32_t brokers)
 {
-    if (queue->replication != REPLICATION_PASSIVE && scenario->fencing && brokers > 1)
+    uint32_t replicas = MIN(brokers, scenario->offset_replicas);
+    if (replicas == 1)
+        queue->lag_timeout_ns = 0;
+    else if (queue->replication != REPLICATION_PASSIVE && scenario->fencing)
         queue->lag_timeout_ns = coordinator_lag_ns(scenario);
     if (queue->replication != REPLICATION_PASSIVE)
         queue->on_disconnect = queue->on_suspect = variate_constant(0);
-    replicas_place(queue, brokers - 1, MIN(brokers, GROUP_REPLICAS), brokers);
-    queue->replication = brokers > 1 ? REPLICATION_PASSIVE : REPLICATION_NONE;
+    replicas_place(queue, brokers - 1, replicas, brokers);
+    queue->replication = replicas > 1 ? REPLICATION_PASSIVE : REPLICATION_NONE;
     queue->confirm_after = CONFIRM_AFTER_ALL;
-    queue->catch_up = brokers > 1;
-    queue->delivers_committed = brokers > 1;
+    queue->catch_up = replicas > 1;
+    queue->delivers_committed = replicas > 1;
     queue->confirms_early = false;
     queue->unclean = 0;
     queue->ship_every_ns = queue->ship_delay_ns = queue->fall_back_ns = 0;
-    queue->min_in_sync = 1;
+    queue->min_in_sync = MIN(replicas, scenario->offset_min_in_sync);
     queue->remembered = 0;
     queue->topic.role = TOPIC_GROUP;
     queue->topic.retention = (struct retention){0};

@@ -518,9 +518,10 @@ struct scenario {
     struct scenario_node *nodes;
     uint32_t node_count;
     uint32_t controllers; /* so many last nodes only elect the leaders; 0: all nodes are brokers and controllers */
+    uint32_t offset_replicas, offset_min_in_sync; /* of the groups of logs; a group has at most one on each broker */
     bool fencing;         /* as written; scenario_fences() has its effect */
     bool serial_requests; /* see struct broker_config */
-    bool stop_keeps_session;
+    bool stop_keeps_session, elects_last_fenced;
     uint32_t session_checks;                 /* in the time of one session; 0: a session ends exactly */
     int64_t controller_failover_ns[2];       /* the shortest and the longest */
     int64_t handover_lag_ns[2];              /* the same */

@@ -53,7 +53,8 @@ struct import_format {
 /* Ends with NULL. Files are read in this order, so the later formats can complete the earlier ones. */
 extern const struct import_format *const import_formats[];
 extern const struct import_format format_lavinmq, format_definitions, format_operator, format_api_queues, format_nats,
-    format_strimzi, format_kafka_describe, format_compose, format_helm, format_rabbitmq_conf, format_kafka_properties;
+    format_strimzi, format_kafka_describe, format_compose, format_helm, format_rabbitmq_conf, format_kafka_properties,
+    format_nats_conf, format_spring;
 
 /* The first format that recognises the document, with its brokers; or NULL. */
 const struct import_format *format_find(const struct document *document, unsigned *ret_brokers);
@@ -84,6 +85,8 @@ struct import_request {
      * gateway_define_scenario(). */
     const char *const *hosts;
     const struct tree_node *definitions; /* NULL, or a replacement for the joined definitions of the files */
+    /* NULL, or for each file and then for `config`: NULL, or the reason why the import goes on without it. */
+    char **refusals;
 };
 
 struct imported_queue {
@@ -93,6 +96,9 @@ struct imported_queue {
     const struct tree_node *entry; /* in the definitions; NULL in NATS and Kafka */
     const char *type;              /* "classic", "quorum" or "stream"; NULL in NATS and Kafka */
     bool measured;                 /* its rate and its consumers come from a file */
+    /* NATS: a consumer that has fewer replicas than the stream, and their number; or NULL and 0 */
+    const char *consumer;
+    uint32_t consumer_replicas;
 };
 
 struct imported {
@@ -139,6 +145,8 @@ bool import_input_is_scenario(const struct import_input *input);
 
 /* See import_convert(). The caller frees the result. */
 struct imported *imported_scenario(const struct import_input *input, int *ret_status);
+/* The same, but a file with a problem is left out (`refusals`), as long as the others give a scenario. */
+struct imported *imported_scenario_of_readable(struct import_input *input, int *ret_status);
 
 #define OPTION_CONFIG(member)                                                                                          \
     {                                                                                                                  \

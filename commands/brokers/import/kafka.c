@@ -267,17 +267,18 @@ static void controllers_put(struct import *import)
     }
 }
 
-static void offsets_note(struct import *import)
+/* __consumer_offsets keeps the replicas with which it was created, and has the min.insync.replicas of any topic. */
+static void offsets_put(struct import *import)
 {
-    enum { OFFSET_REPLICAS = 3 };
-    const struct tree_node *topic = map_at(import->root, "topics.__consumer_offsets");
-    gint64 replicas = number_of(import, import->settings, "offsets.topic.replication.factor", OFFSET_REPLICAS);
-    replicas = number_of(import, topic, "replicas", replicas);
-    if (replicas < MIN(OFFSET_REPLICAS, import->nodes))
-        import_unread(import, NOWHERE,
-                      "the offsets of consumer groups have only %" G_GINT64_FORMAT " of %u replicas, so a group stops "
-                      "with the nodes that hold them; this is not simulated",
-                      replicas, MIN(OFFSET_REPLICAS, import->nodes));
+    enum { USUAL_REPLICAS = 3 };
+    const struct topic topic = {.import = import, .given = map_at(import->root, "topics.__consumer_offsets")};
+    gint64 replicas = number_of(import, import->settings, "offsets.topic.replication.factor", USUAL_REPLICAS);
+    replicas = CLAMP(number_of(import, topic.given, "replicas", replicas), 1, NODES_MAX);
+    gint64 in_sync = setting_of(&topic, "min.insync.replicas", "min.insync.replicas", 1);
+    if (replicas != USUAL_REPLICAS)
+        put_count(import->cluster, "offset-replicas", (guint64)replicas);
+    if (in_sync > 1)
+        put_count(import->cluster, "offset-min-in-sync", (guint64)MIN(in_sync, NODES_MAX));
 }
 
 /* The settings of one node show the least size of its cluster. 0: they do not, or a file names the size. */
@@ -321,7 +322,7 @@ void kafka_convert(struct import *import)
     }
     session_put(import);
     controllers_put(import);
-    offsets_note(import);
+    offsets_put(import);
     others_note(import, import->settings, BROKER_KEYS);
     problem_note(&import->problems, NOWHERE, true,
                  "the files have no settings of clients, so these have the defaults of the profile, such as acks=all");

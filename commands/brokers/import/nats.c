@@ -12,13 +12,14 @@ enum { REPLICAS_MAX = 5 };
     "max_consumers|compression|allow_direct|mirror_direct|deny_delete|deny_purge|first_seq|consumer_limits)$"
 #define CONSUMER_KEYS                                                                                                  \
     "^(name|durable_name|stream_name|description|metadata|ack_policy|ack_wait|max_deliver|max_ack_pending|"            \
-    "deliver_subject|deliver_group|max_waiting|sample_freq|idle_heartbeat|flow_control)$"
+    "deliver_subject|deliver_group|max_waiting|sample_freq|idle_heartbeat|flow_control|num_replicas)$"
 
 struct stream {
     struct import *import;
     const char *name; /* in the scenario */
     const struct tree_node *config;
     struct tree_node *queue;
+    struct imported_queue *origin;
 };
 
 static const char *word_of(const struct stream *stream, const struct tree_node *config, const char *key,
@@ -118,6 +119,25 @@ static void consumer_put(const struct stream *stream, const struct tree_node *co
     others_note(stream, config, CONSUMER_KEYS);
 }
 
+/* ConsumerConfig.replicas(): 0 stands for those of the stream, or for one if the consumer is ephemeral. */
+static void consumer_replicas_note(const struct stream *stream, const struct tree_node *config)
+{
+    struct import *import = stream->import;
+    const char *name = text_at(config, "durable_name", text_at(config, "name", "?"));
+    gint64 replicas = import_number(import, config, "num_replicas", 0);
+    if (replicas == 0 && *text_at(config, "durable_name", "") == '\0' &&
+        g_str_equal(text_at(stream->config, "retention", "limits"), "limits"))
+        replicas = 1;
+    if (replicas < 1 || replicas >= import_number(import, stream->queue, "replicas", 1))
+        return;
+    notes_add(import->gaps, config->at, "it has fewer replicas than its stream, which is not simulated", "consumer",
+              name, NULL);
+    if (stream->origin->consumer == NULL || replicas < stream->origin->consumer_replicas) {
+        stream->origin->consumer = name;
+        stream->origin->consumer_replicas = (uint32_t)replicas;
+    }
+}
+
 /* A configuration without the name of its stream belongs to the only one. */
 static void consumers_put(const struct stream *stream, struct tree_node *consumer, bool *used)
 {
@@ -130,6 +150,7 @@ static void consumers_put(const struct stream *stream, struct tree_node *consume
         if (g_strcmp0(text_at(config, "stream_name", only), own) != 0)
             continue;
         used[i] = true;
+        consumer_replicas_note(stream, config);
         if (found++ == 0)
             consumer_put(stream, config, consumer);
         else
@@ -142,9 +163,11 @@ static void consumers_put(const struct stream *stream, struct tree_node *consume
                   stream->name, NULL);
 }
 
-static void stream_put(struct import *import, const struct tree_node *config, const char *name, bool *used)
+static struct imported_queue stream_put(struct import *import, const struct tree_node *config, const char *name,
+                                        bool *used)
 {
-    struct stream stream = {import, name, config, tree_collection(TREE_MAP, NOWHERE)};
+    struct imported_queue origin = {.name = text_at(config, "name", "")};
+    struct stream stream = {import, name, config, tree_collection(TREE_MAP, NOWHERE), &origin};
     replicas_put(&stream);
     if (g_str_equal(word_of(&stream, config, "storage", "file|memory", "file"), "memory"))
         put_text(stream.queue, "durable", "false");
@@ -152,6 +175,7 @@ static void stream_put(struct import *import, const struct tree_node *config, co
     others_note(&stream, config, STREAM_KEYS);
     consumers_put(&stream, example_pair_add(import, name), used);
     tree_put(import->queues, name, stream.queue);
+    return origin;
 }
 
 void nats_convert(struct import *import)
@@ -179,9 +203,9 @@ void nats_convert(struct import *import)
                       NULL);
             continue;
         }
-        stream_put(import, config, name, used);
+        struct imported_queue origin = stream_put(import, config, name, used);
         if (!is_example)
-            import_origin_put(import, name, (struct imported_queue){.name = own}, config->at);
+            import_origin_put(import, name, origin, config->at);
     }
     for (guint i = 0; (config = item_at(list_at(import->root, "consumers"), i)) != NULL; i++)
         if (!used[i])
