@@ -7,6 +7,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/expect_harm.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/numbers.h"
 #include "models/base/check.h"
@@ -166,7 +167,9 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
         CHECK(result.expectation->list != EXPECT_VALUE || g_str_has_prefix(result.expectation->path, "program.") ||
               measures_get(runs[0], result.expectation->path).path != NULL);
-        if (result.expectation->over == EXPECT_MEAN)
+        if (result.expectation->list == EXPECT_HARM)
+            harm_judge(scenario, &result, runs, seeds, count);
+        else if (result.expectation->over == EXPECT_MEAN)
             judge_mean(scenario, &result, runs, seeds, count);
         else
             judge_every_run(scenario, &result, runs, seeds, count);

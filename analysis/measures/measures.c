@@ -52,6 +52,11 @@ static double messages_kept_unconfirmed(const struct measured_run *run)
     return (double)run->traffic->counts.kept_unconfirmed;
 }
 
+static double messages_abandoned(const struct measured_run *run)
+{
+    return run->recorder->view == VIEW_ALL ? (double)run->traffic->counts.abandoned : NAN;
+}
+
 static double forced_stops(const struct measured_run *run)
 {
     return run->recorder->view == VIEW_ALL ? (double)run->totals->forced_stops : NAN;
@@ -423,6 +428,8 @@ const struct measure_row measure_rows[] = {
      messages_kept},
     {"messages.kept_unconfirmed", MEASURE_COUNT, BARE_EXACTLY, "the same for those that asked for no confirm",
      messages_kept_unconfirmed},
+    {"messages.abandoned", MEASURE_COUNT, BARE_EXACTLY,
+     "of both: in a queue that works, and whose consumers never returned", messages_abandoned},
     {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
      messages_missing},
     {"messages.recovered", MEASURE_COUNT, BARE_EXACTLY, "delivered without acknowledgement", messages_recovered},
@@ -463,6 +470,11 @@ const struct measure_row measure_rows[] = {
     {"outage." CLIENT_SIDES ".longest|total", MEASURE_SECONDS, BARE_AT_MOST,
      "longest time in which clients of one queue were not served; all such time", measured_outage_length},
     {"outage." CLIENT_SIDES ".count", MEASURE_COUNT, BARE_AT_MOST, "number of outages", measured_outage_count},
+    {"outage." CLIENT_SIDES ".delayed", MEASURE_COUNT, BARE_AT_MOST,
+     "messages that waited on while later ones were served, also for a redelivery", measured_delayed},
+    {"outage." CLIENT_SIDES ".longest_delay|waiting", MEASURE_SECONDS, BARE_AT_MOST,
+     "longest wait of such a message; all time in which some message waited, also beside served ones",
+     measured_wait_length},
     {"outage." CLIENT_SIDES ".periods[].start|end", MEASURE_SECONDS, BARE_EXACTLY, "times of an outage",
      measured_outage_time},
     {"outage.min_length", MEASURE_SECONDS, BARE_AT_MOST, "shorter waits are no outage (measures.min-outage)",

@@ -336,6 +336,7 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
         [WITNESS_UNANSWERED] = "unanswered",
         [WITNESS_LOST] = "lost",
         [WITNESS_KEPT] = "kept",
+        [WITNESS_ABANDONED] = "abandoned",
         [WITNESS_MISSING] = "missing",
         [WITNESS_RECOVERED] = "recovered",
         [WITNESS_UNPROCESSED] = "unprocessed",

@@ -35,6 +35,10 @@ double measured_outage_time(const struct measured_run *run);
 double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
+/* delays.c */
+double measured_delayed(const struct measured_run *run);
+double measured_wait_length(const struct measured_run *run);
+
 /* topics.c */
 double measured_erased(const struct measured_run *run);
 double measured_skipped(const struct measured_run *run);

@@ -14,6 +14,7 @@ struct open_messages {
     bool blames;         /* a message that is gone without a trace was lost by its queue */
     uint32_t queue;      /* of the producer */
     bool auto_ack;       /* the queue deletes messages when it sends them */
+    bool deserted;       /* the queue works, but its consumers are away */
     uint64_t *lost_from; /* by queue */
     struct lost_series series;
 };
@@ -73,7 +74,9 @@ void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struc
         return;
     struct producer_record *consumer = &recorder->producers[client];
     if (seen->kind == OBSERVE_CRASHED || consumer->consumes->after_disconnect != AFTER_DISCONNECT_CONTINUE)
-        consumer->dropped_ns = now_ns;
+        delays_consumer_dropped(consumer, now_ns);
+    if (seen->kind == OBSERVE_CRASHED)
+        consumer->attached = 0;
 }
 
 static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
@@ -89,6 +92,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     enum letter_fate end = open_end(open, sequence, entry);
     bool held = end == LETTER_KEPT, removed = end == LETTER_REMOVED;
     bool kept = acknowledged && !delivered && held;
+    bool kept_unconfirmed = !delivered && held && (entry->flags & LEDGER_NO_CONFIRM) != 0;
+    bool abandoned = open->deserted && (kept || kept_unconfirmed);
     bool expired = acknowledged && !delivered && removed;
     bool lost = acknowledged && !delivered && !held && !removed;
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&
@@ -96,9 +101,10 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool in_progress = unprocessed && !removed && open_at_consumer(open, entry);
     bool skipped = lost && open_is_passed(open, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
-    outages_message_open(open->recorder, open->traffic, sequence, entry, held, &open->series);
+    outages_message_open(open->recorder, open->record, sequence, entry, held, &open->series);
     counts->kept += kept;
-    counts->kept_unconfirmed += !delivered && held && (entry->flags & LEDGER_NO_CONFIRM) != 0;
+    counts->kept_unconfirmed += kept_unconfirmed;
+    counts->abandoned += abandoned;
     counts->lost += lost;
     counts->skipped += skipped;
     if (lost)
@@ -119,6 +125,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_LOST, lost},
                 {WITNESS_SKIPPED, skipped},
                 {WITNESS_KEPT, kept},
+                {WITNESS_ABANDONED, abandoned},
                 {WITNESS_MISSING, !delivered},
                 {WITNESS_RECOVERED, delivered && !acknowledged},
                 {WITNESS_EXPIRED, expired},
@@ -147,6 +154,23 @@ static bool *queues_with_auto_ack(const struct scenario *scenario)
     return auto_ack;
 }
 
+/* By queue, a bit for each group of its consumers: whether they all hang or have no subscription at a running node.
+ * Only a log has several groups. A real program may end when it likes. Free it with g_free(). */
+static uint32_t *groups_away(const struct recorder *recorder)
+{
+    uint32_t *away = g_new0(uint32_t, recorder->scenario->queue_count + 1);
+    g_autofree uint32_t *present = g_new0(uint32_t, recorder->scenario->queue_count + 1);
+    for (uint32_t client = recorder->producing; client < recorder->clients && recorder->guest == UINT32_MAX; client++) {
+        const struct producer_record *consumer = &recorder->producers[client];
+        if (consumer->consumes == NULL)
+            continue;
+        uint32_t queue = consumer->consumes->queue, group = 1U << consumer->consumes->member.number;
+        present[queue] |= consumer->attached != 0 && consumer->hangs == 0 ? group : 0;
+        away[queue] = (away[queue] | group) & ~present[queue];
+    }
+    return away;
+}
+
 /* A queue can promise durability to its other producers. Only the oracle knows whether it does to this one. */
 static bool may_be_at_risk(const struct recorder *recorder, const struct producer_record *producer)
 {
@@ -157,6 +181,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
 {
     struct open_messages open = {.recorder = recorder, .lost_from = lost_from};
     g_autofree bool *auto_ack = queues_with_auto_ack(recorder->scenario);
+    g_autofree uint32_t *away = groups_away(recorder);
     for (uint32_t record = 0; record < recorder->records; record++) {
         const struct producer_record *producer = &recorder->producers[record];
         if (producer->ledger == NULL)
@@ -165,12 +190,15 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         open.producer = recorder->nodes + producer->client;
         open.queue = producer->queue;
         open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
+        open.deserted = away[MIN(open.queue, recorder->scenario->queue_count)] != 0 &&
+                        !service_is_down(recorder, producer->partition);
         open.record = producer;
         open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
         open.blames = open.blames && !disks_excuse(recorder, open.queue) && !may_be_at_risk(recorder, producer);
         ledger_foreach_open(producer->ledger, open_message, &open);
         outages_series_end(recorder, open.traffic, &open.series);
     }
+    delays_settle(recorder);
 }
 
 struct fate_search {

@@ -51,6 +51,38 @@ static void union_add(GArray *list, int64_t start_ns, int64_t end_ns)
     g_array_index(list, struct outage, kept) = (struct outage){.start_ns = start_ns, .end_ns = end_ns, .cause = "none"};
 }
 
+void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns)
+{
+    g_array_append_vals(periods, &(struct outage){.start_ns = start_ns, .end_ns = end_ns}, 1);
+}
+
+static gint earlier_end_first(gconstpointer a, gconstpointer b)
+{
+    const struct outage *one = a, *other = b;
+    return one->end_ns < other->end_ns ? -1 : one->end_ns > other->end_ns;
+}
+
+int64_t periods_unite(GArray *periods)
+{
+    g_autoptr(GArray) parts = g_array_copy(periods);
+    int64_t total_ns = 0;
+    g_array_sort(parts, earlier_end_first);
+    g_array_set_size(periods, 0);
+    for (guint i = 0; i < parts->len; i++)
+        union_add(periods, g_array_index(parts, struct outage, i).start_ns,
+                  g_array_index(parts, struct outage, i).end_ns);
+    for (guint i = 0; i < periods->len; i++)
+        total_ns += g_array_index(periods, struct outage, i).end_ns - g_array_index(periods, struct outage, i).start_ns;
+    return total_ns;
+}
+
+GArray *outages_of(struct serving *serving, enum side side)
+{
+    if (serving->outages[side] == NULL)
+        serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    return serving->outages[side];
+}
+
 static bool delivery_is_measured(const struct recorder *recorder, const struct queue_traffic *traffic)
 {
     return traffic->consumed && !models[recorder->scenario->model].facts.keeps_messages;
@@ -81,43 +113,34 @@ static int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
     return recorder->waits_end_ns > 0 ? MIN(end_ns, recorder->waits_end_ns) : end_ns;
 }
 
-static void wait_count(struct serving *serving, enum side side, int64_t since_ns, int64_t until_ns)
+/* Cuts the wait to the time that is measured. */
+static bool wait_counts(const struct recorder *recorder, struct wait *wait)
 {
-    if (serving->outages[side] == NULL)
-        serving->outages[side] = g_array_new(FALSE, FALSE, sizeof(struct outage));
-    union_add(serving->outages[side], since_ns, until_ns);
+    const struct queue_traffic *traffic = wait->producer->traffic;
+    const struct serving *serving = &traffic->serving;
+    wait->until_ns = wait_end_ns(recorder, wait->until_ns);
+    if (wait->side == SIDE_PUBLISH)
+        return wait->until_ns - wait->since_ns >= serving->min_length_ns;
+    wait->since_ns = MAX(wait->since_ns, serving->subscribed_ns);
+    if (!delivery_is_measured(recorder, traffic) || wait->until_ns - wait->since_ns < serving->min_length_ns)
+        return false;
+    return wait->spared || wait->until_ns - wait->since_ns > recorder->scenario->deadline_ns ||
+           was_idle(serving, &serving->spare, serving->working > 0, wait->since_ns, wait->until_ns);
 }
 
-/* `spared`: a consumer is known to have had time for the message. */
-static bool delivery_wait_judge(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
-                                int64_t now_ns, bool spared)
+bool outages_wait_was_long(const struct recorder *recorder, struct wait wait)
 {
-    struct serving *serving = &traffic->serving;
-    since_ns = MAX(since_ns, serving->subscribed_ns);
-    now_ns = wait_end_ns(recorder, now_ns);
-    if (!delivery_is_measured(recorder, traffic) || now_ns - since_ns < serving->min_length_ns)
+    if (!wait_counts(recorder, &wait))
         return false;
-    if (!spared && now_ns - since_ns <= recorder->scenario->deadline_ns &&
-        !was_idle(serving, &serving->spare, serving->working > 0, since_ns, now_ns))
-        return false;
-    wait_count(serving, SIDE_DELIVERY, since_ns, now_ns);
+    if (wait.sequence < wait.producer->served_max[wait.side])
+        delays_overtaken(&wait);
+    else
+        union_add(outages_of(&wait.producer->traffic->serving, wait.side), wait.since_ns, wait.until_ns);
     return true;
 }
 
-bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
-                           int64_t since_ns, int64_t now_ns)
-{
-    if (side == SIDE_DELIVERY)
-        return delivery_wait_judge(recorder, traffic, since_ns, now_ns, false);
-    now_ns = wait_end_ns(recorder, now_ns);
-    if (now_ns - since_ns < traffic->serving.min_length_ns)
-        return false;
-    wait_count(&traffic->serving, side, since_ns, now_ns);
-    return true;
-}
-
-void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct ledger_entry *entry,
-                    int64_t now_ns)
+void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct message *message,
+                    const struct ledger_entry *entry, int64_t now_ns)
 {
     struct serving *serving = &member->traffic->serving;
     struct spare_time *spare = &member->work.spare;
@@ -129,45 +152,58 @@ void outages_polled(const struct recorder *recorder, struct producer_record *mem
         serving->spare.prompt_since_ns = MAX(serving->spare.prompt_since_ns, since_ns);
     } else if (was_bypassed(serving, spare, since_ns) ||
                was_idle(serving, spare, member->work.works, since_ns, now_ns)) {
-        delivery_wait_judge(recorder, member->traffic, since_ns, now_ns, true);
+        outages_wait_was_long(recorder, (struct wait){recorder_record(recorder, message), message->sequence,
+                                                      SIDE_DELIVERY, since_ns, now_ns, true, .spared = true});
     }
 }
 
-void outages_undelivered(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
-                         int64_t now_ns)
+/* The wait ends without its confirm or its delivery. `goes_on`: only because the run ends. */
+static void wait_stops(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                       struct ledger_entry *entry, enum side side, int64_t now_ns, bool goes_on)
 {
-    int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
-    entry->waits_since_ns[SIDE_DELIVERY] = NS_NEVER;
+    const struct serving *serving = &producer->traffic->serving;
+    int64_t since_ns = entry->waits_since_ns[side];
+    entry->waits_since_ns[side] = NS_NEVER;
     if (since_ns != NS_NEVER)
-        delivery_wait_judge(recorder, traffic, since_ns, now_ns,
-                            was_bypassed(&traffic->serving, &traffic->serving.spare, since_ns));
+        outages_wait_was_long(recorder, (struct wait){producer, sequence, side, since_ns, now_ns, goes_on,
+                                                      was_bypassed(serving, &serving->spare, since_ns)});
 }
 
-void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
-                       int64_t now_ns)
+void outages_undelivered(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                         struct ledger_entry *entry, int64_t now_ns)
 {
-    for (uint64_t earlier = producer->delivered_max + 1; earlier < sequence; earlier++) {
+    wait_stops(recorder, producer, sequence, entry, SIDE_DELIVERY, now_ns, false);
+}
+
+void outages_overtaken(const struct recorder *recorder, struct producer_record *producer, uint64_t sequence,
+                       enum side side, bool waited, int64_t now_ns)
+{
+    for (uint64_t earlier = producer->served_max[side] + 1; earlier < sequence; earlier++) {
         const struct ledger_entry *entry = ledger_find(producer->ledger, earlier);
-        if (entry != NULL && entry->waits_since_ns[SIDE_DELIVERY] != NS_NEVER) {
-            outages_wait_was_long(recorder, producer->traffic, SIDE_DELIVERY, entry->waits_since_ns[SIDE_DELIVERY],
-                                  now_ns);
+        if (entry == NULL || entry->waits_since_ns[side] == NS_NEVER)
+            continue;
+        struct wait wait = {producer, earlier, side, entry->waits_since_ns[side], .until_ns = now_ns};
+        if (!wait_counts(recorder, &wait))
             return;
-        }
+        delays_passed(producer, side, earlier, sequence, now_ns);
+        if (waited)
+            outages_wait_was_long(recorder, wait);
+        return;
     }
 }
 
 /* A rejection can come at once, so the failures of a producer without a confirm between them form one wait. */
-void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
-                    int64_t now_ns)
+void outages_failed(const struct recorder *recorder, struct producer_record *producer, uint64_t sequence,
+                    struct ledger_entry *entry, int64_t now_ns)
 {
     int64_t *since_ns = &entry->waits_since_ns[SIDE_PUBLISH];
-    if (*since_ns != NS_NEVER) {
+    if (*since_ns != NS_NEVER && sequence >= producer->served_max[SIDE_PUBLISH]) {
         *since_ns = producer->failing_since_ns =
             MIN(*since_ns, producer->failing ? producer->failing_since_ns : NS_NEVER);
         producer->failing = true;
     }
-    outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
-    outages_undelivered(recorder, producer->traffic, entry, now_ns);
+    wait_stops(recorder, producer, sequence, entry, SIDE_PUBLISH, now_ns, false);
+    outages_undelivered(recorder, producer, sequence, entry, now_ns);
 }
 
 void outages_let_go(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -179,9 +215,9 @@ void outages_let_go(struct recorder *recorder, int64_t now_ns, const struct obse
         struct ledger_entry *entry =
             producer->ledger == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
         if (entry != NULL && seen->kind == OBSERVE_ABANDONED)
-            outages_failed(recorder, producer, entry, now_ns);
+            outages_failed(recorder, producer, seen->message.sequence, entry, now_ns);
         else if (entry != NULL && (seen->kind == OBSERVE_NONE || (entry->flags & LEDGER_NO_CONFIRM) != 0))
-            outages_published(recorder, producer, entry, now_ns);
+            outages_published(recorder, producer, seen->message.sequence, entry, now_ns);
     }
 }
 
@@ -190,28 +226,14 @@ void outages_guest_waited(struct recorder *recorder, const struct history_event 
 {
     struct queue_traffic *traffic = &recorder->traffic[MIN(event->value, recorder->scenario->queue_count)];
     int64_t since_ns = MAX(event->time_ns - event->late_ns, recorder->scenario->warm_up_ns);
-    if (event->time_ns - since_ns >= traffic->serving.min_length_ns)
-        outages_wait_was_long(recorder, traffic, SIDE_PUBLISH, since_ns, event->time_ns);
+    int64_t until_ns = wait_end_ns(recorder, event->time_ns);
+    if (until_ns - since_ns >= traffic->serving.min_length_ns)
+        union_add(outages_of(&traffic->serving, SIDE_PUBLISH), since_ns, until_ns);
     if (event->fault != 0)
         recorder->limit_blocked_ns = MAX(recorder->limit_blocked_ns, event->late_ns);
 }
 
 /* ---- messages that are open at the end ---- */
-
-/* Adds a period that can end before others of the list. */
-static void union_insert(GArray *list, int64_t start_ns, int64_t end_ns)
-{
-    guint first = list->len;
-    while (first > 0 && g_array_index(list, struct outage, first - 1).start_ns > end_ns)
-        first--;
-    guint after = first;
-    for (; first > 0 && g_array_index(list, struct outage, first - 1).end_ns >= start_ns; first--) {
-        start_ns = MIN(start_ns, g_array_index(list, struct outage, first - 1).start_ns);
-        end_ns = MAX(end_ns, g_array_index(list, struct outage, first - 1).end_ns);
-    }
-    g_array_remove_range(list, first, after - first);
-    g_array_insert_vals(list, first, &(struct outage){.start_ns = start_ns, .end_ns = end_ns, .cause = "none"}, 1);
-}
 
 void outages_series_end(const struct recorder *recorder, struct queue_traffic *traffic, struct lost_series *series)
 {
@@ -220,29 +242,28 @@ void outages_series_end(const struct recorder *recorder, struct queue_traffic *t
             until_ns = wait_end_ns(recorder, series->until_ns);
     bool counts = series->last != 0 && until_ns - since_ns >= serving->min_length_ns;
     *series = (struct lost_series){0};
-    if (!counts || !delivery_is_measured(recorder, traffic))
-        return;
-    if (serving->outages[SIDE_DELIVERY] == NULL)
-        serving->outages[SIDE_DELIVERY] = g_array_new(FALSE, FALSE, sizeof(struct outage));
-    union_insert(serving->outages[SIDE_DELIVERY], since_ns, until_ns);
+    if (counts && delivery_is_measured(recorder, traffic))
+        delays_put_aside(serving, SIDE_DELIVERY, (struct aside_wait){ASIDE_IN_VAIN, 0, since_ns, until_ns, until_ns});
 }
 
 /* A message that was published and is in no queue is lost. */
-void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, uint64_t sequence,
+void outages_message_open(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                           struct ledger_entry *entry, bool held, struct lost_series *series)
 {
     int64_t since_ns = entry->waits_since_ns[SIDE_DELIVERY];
+    if (held)
+        delays_redelivered(recorder, producer, sequence, entry, recorder->end_ns);
     if (held || entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER) {
-        outages_undelivered(recorder, traffic, entry, recorder->end_ns);
+        wait_stops(recorder, producer, sequence, entry, SIDE_DELIVERY, recorder->end_ns, held);
     } else if (since_ns != NS_NEVER && (entry->flags & LEDGER_REMOVED) == 0) {
         if (series->last == 0 || sequence != series->last + 1) {
-            outages_series_end(recorder, traffic, series);
+            outages_series_end(recorder, producer->traffic, series);
             series->since_ns = since_ns;
         }
         series->last = sequence;
         series->until_ns = MAX(series->until_ns, MAX(since_ns, entry->delivered_ns));
     }
-    outages_wait_ends(recorder, traffic, entry, SIDE_PUBLISH, recorder->end_ns);
+    wait_stops(recorder, producer, sequence, entry, SIDE_PUBLISH, recorder->end_ns, false);
 }
 
 /* ---- consumers at work ----
@@ -308,12 +329,6 @@ void outages_consumer_hangs(struct producer_record *consumer, int64_t now_ns)
 
 /* ---- the end of the run ---- */
 
-static gint earlier_end_first(gconstpointer a, gconstpointer b)
-{
-    const struct outage *one = a, *other = b;
-    return one->end_ns < other->end_ns ? -1 : one->end_ns > other->end_ns;
-}
-
 static gint longer_first(gconstpointer a, gconstpointer b)
 {
     const struct outage *one = a, *other = b;
@@ -339,30 +354,48 @@ static void report_count(struct outage_report *report, guint listed_max)
     g_array_unref(all);
 }
 
+/* Adds the whole of each wait for a confirm or a first delivery to `of_queues`. Returns the length of their union. */
+static int64_t waiting_ns(const GArray *outages, const GArray *aside, GArray *of_queues)
+{
+    if (outages->len == 0 && aside == NULL)
+        return 0;
+    g_autoptr(GArray) periods = g_array_copy((GArray *)(guintptr)outages);
+    for (guint i = 0; aside != NULL && i < aside->len; i++) {
+        const struct aside_wait *wait = &g_array_index(aside, struct aside_wait, i);
+        if (wait->kind != ASIDE_REDELIVERY)
+            periods_append(periods, wait->since_ns, wait->until_ns);
+    }
+    int64_t total_ns = periods_unite(periods);
+    g_array_append_vals(of_queues, periods->data, periods->len);
+    return total_ns;
+}
+
 static void side_judge(const struct recorder *recorder, struct outage_report *all, enum side side, guint listed_max)
 {
-    g_autoptr(GArray) of_queues = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    g_autoptr(GArray) waits = g_array_new(FALSE, FALSE, sizeof(struct outage));
     int64_t longest_ns = 0;
+    all->list = g_array_new(FALSE, FALSE, sizeof(struct outage));
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
         struct queue_traffic *traffic = &recorder->traffic[queue];
         struct outage_report *report = &traffic->outage[side];
-        GArray *list = g_steal_pointer(&traffic->serving.outages[side]);
-        report->list = list != NULL ? list : g_array_new(FALSE, FALSE, sizeof(struct outage));
+        report->list = outages_of(&traffic->serving, side);
+        traffic->serving.outages[side] = NULL;
         report->measured = report->list->len > 0 || (traffic->serving.asked &&
                                                      (side == SIDE_PUBLISH || delivery_is_measured(recorder, traffic)));
         for (guint i = 0; i < report->list->len; i++)
             availability_blame(side == SIDE_PUBLISH ? traffic->publish : traffic->delivery,
                                &g_array_index(report->list, struct outage, i));
-        g_array_append_vals(of_queues, report->list->data, report->list->len);
+        g_array_append_vals(all->list, report->list->data, report->list->len);
+        report->waiting_ns = waiting_ns(report->list, traffic->serving.aside[side], waits);
         report_count(report, listed_max);
         all->measured |= report->measured;
+        all->delayed += report->delayed;
+        all->delay_lasts |= report->delay_lasts;
+        all->longest_delay_ns = MAX(all->longest_delay_ns, report->longest_delay_ns);
         longest_ns = MAX(longest_ns, report->longest_ns);
     }
-    g_array_sort(of_queues, earlier_end_first);
-    all->list = g_array_new(FALSE, FALSE, sizeof(struct outage));
-    for (guint i = 0; i < of_queues->len; i++)
-        union_add(all->list, g_array_index(of_queues, struct outage, i).start_ns,
-                  g_array_index(of_queues, struct outage, i).end_ns);
+    all->waiting_ns = periods_unite(waits);
+    periods_unite(all->list);
     report_count(all, listed_max);
     all->longest_ns = longest_ns; /* no client waits for two outages that overlap in different queues */
 }

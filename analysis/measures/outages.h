@@ -10,15 +10,24 @@
  *     message 4                        |--|             too short
  *     outage           |-----------------|
  *
- * A message costs a subtraction and a comparison for each wait. Only an outage needs memory. */
+ * A message costs a subtraction and a comparison for each wait. Only an outage needs memory. A wait that goes on
+ * while later messages are served is a delay: see delays.c. */
 #ifndef CRASHQ_OUTAGES_H
 #define CRASHQ_OUTAGES_H
 
 #include "analysis/measures/recorder.h"
 
+struct wait {
+    const struct producer_record *producer;
+    uint64_t sequence;
+    enum side side;
+    int64_t since_ns, until_ns;
+    bool is_delay; /* ... if it outlasts the outages. Otherwise it has failed, which is another harm */
+    bool spared;   /* a consumer is known to have had time for the message */
+};
+
 /* Returns whether the wait counts. */
-bool outages_wait_was_long(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
-                           int64_t since_ns, int64_t now_ns);
+bool outages_wait_was_long(const struct recorder *recorder, struct wait wait);
 
 /* The message has come due. */
 static inline void outages_waits_begin(const struct recorder *recorder, struct queue_traffic *traffic,
@@ -29,41 +38,49 @@ static inline void outages_waits_begin(const struct recorder *recorder, struct q
     traffic->serving.asked |= now_ns >= recorder->scenario->warm_up_ns;
 }
 
-/* Returns whether the wait counts. Has no effect if it has already ended. */
-static inline bool outages_wait_ends(const struct recorder *recorder, struct queue_traffic *traffic,
-                                     struct ledger_entry *entry, enum side side, int64_t now_ns)
+/* The message is served. Returns whether its wait counts. Has no effect if that has already ended. */
+static inline bool outages_wait_ends(const struct recorder *recorder, const struct producer_record *producer,
+                                     uint64_t sequence, struct ledger_entry *entry, enum side side, int64_t now_ns)
 {
     int64_t since_ns = entry->waits_since_ns[side];
     entry->waits_since_ns[side] = NS_NEVER;
-    return now_ns - since_ns >= traffic->serving.min_length_ns &&
-           outages_wait_was_long(recorder, traffic, side, since_ns, now_ns);
+    return now_ns - since_ns >= producer->traffic->serving.min_length_ns &&
+           outages_wait_was_long(recorder, (struct wait){producer, sequence, side, since_ns, now_ns, .is_delay = true});
 }
 
 /* The producer has received the confirm, or has sent a message that needs none. */
 static inline void outages_published(const struct recorder *recorder, struct producer_record *producer,
-                                     struct ledger_entry *entry, int64_t now_ns)
+                                     uint64_t sequence, struct ledger_entry *entry, int64_t now_ns)
 {
     producer->failing = false;
-    outages_wait_ends(recorder, producer->traffic, entry, SIDE_PUBLISH, now_ns);
+    outages_wait_ends(recorder, producer, sequence, entry, SIDE_PUBLISH, now_ns);
 }
 
-/* The wait for the delivery of this message counts. The earlier ones that it overtakes have waited until now, too, even
- * if they are lost. */
-void outages_overtaken(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
-                       int64_t now_ns);
+void outages_overtaken(const struct recorder *recorder, struct producer_record *producer, uint64_t sequence,
+                       enum side side, bool waited, int64_t now_ns);
+
+/* A confirm or a first delivery shows that the service has returned for the earlier messages of the producer. With
+ * `waited`, those that it overtakes have waited until now even if they are lost. */
+static inline void outages_served(const struct recorder *recorder, struct producer_record *producer, uint64_t sequence,
+                                  enum side side, bool waited, int64_t now_ns)
+{
+    if (sequence > producer->served_max[side] + 1)
+        outages_overtaken(recorder, producer, sequence, side, waited, now_ns);
+    producer->served_max[side] = MAX(producer->served_max[side], sequence);
+}
 
 /* A member polls a message of a log as the first of its group. Other partitions and groups go on while one stands
  * still, so the wait also counts if this member alone had time for the message. */
-void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct ledger_entry *entry,
-                    int64_t now_ns);
+void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct message *message,
+                    const struct ledger_entry *entry, int64_t now_ns);
 
 /* The wait for the delivery ends without one. */
-void outages_undelivered(const struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
-                         int64_t now_ns);
+void outages_undelivered(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                         struct ledger_entry *entry, int64_t now_ns);
 
 /* The broker has rejected the message, or its producer has given it up. */
-void outages_failed(const struct recorder *recorder, struct producer_record *producer, struct ledger_entry *entry,
-                    int64_t now_ns);
+void outages_failed(const struct recorder *recorder, struct producer_record *producer, uint64_t sequence,
+                    struct ledger_entry *entry, int64_t now_ns);
 
 /* The producer has sent a message that needs no confirm (OBSERVE_SENT), has given it up (OBSERVE_ABANDONED), or has
  * chosen not to wait for its answer (OBSERVE_NONE). */
@@ -84,9 +101,35 @@ struct lost_series {
 
 /* At the end of the run: for each open message of a producer, of which `held` says whether a queue still has it; then
  * once for the producer; then once, which sets `outage` of each queue and of `all`. */
-void outages_message_open(const struct recorder *recorder, struct queue_traffic *traffic, uint64_t sequence,
+void outages_message_open(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                           struct ledger_entry *entry, bool held, struct lost_series *series);
 void outages_series_end(const struct recorder *recorder, struct queue_traffic *traffic, struct lost_series *series);
 void outages_judge(const struct recorder *recorder, struct queue_traffic *all, guint listed_max);
+
+/* The outages so far, and other lists of struct outage. periods_unite() returns the length of the union. */
+GArray *outages_of(struct serving *serving, enum side side);
+void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns);
+int64_t periods_unite(GArray *periods);
+
+/* ---- delays.c ---- */
+
+struct aside_wait {
+    enum { ASIDE_LATE, ASIDE_IN_VAIN, ASIDE_REDELIVERY } kind;
+    gint64 message;                        /* tells it from the others of its queue */
+    int64_t since_ns, served_ns, until_ns; /* it is an outage until served_ns */
+};
+void delays_put_aside(struct serving *serving, enum side side, struct aside_wait wait);
+/* The message `by` is served, and the wait of the earlier message `first` counts. */
+void delays_passed(struct producer_record *producer, enum side side, uint64_t first, uint64_t by, int64_t now_ns);
+void delays_overtaken(const struct wait *wait);
+/* The consumer has crashed, or has given up what it had received. */
+void delays_consumer_dropped(struct producer_record *consumer, int64_t now_ns);
+/* When the consumer of a delivered message lost it; NS_NEVER: it did not. */
+int64_t delays_orphaned_ns(const struct recorder *recorder, const struct ledger_entry *entry);
+/* The message is delivered, or the run ends. It may have been delivered before. */
+void delays_redelivered(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                        const struct ledger_entry *entry, int64_t now_ns);
+/* When all waits have ended: completes the outages of each queue, and counts its delays. */
+void delays_settle(const struct recorder *recorder);
 
 #endif

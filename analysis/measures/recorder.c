@@ -31,6 +31,9 @@ static void producer_end(const struct recorder *recorder, struct producer_record
 {
     ledger_free(producer->ledger);
     g_clear_pointer(&producer->journeys, g_hash_table_unref);
+    g_clear_pointer(&producer->passings[SIDE_PUBLISH], g_array_unref);
+    g_clear_pointer(&producer->passings[SIDE_DELIVERY], g_array_unref);
+    g_clear_pointer(&producer->drops, g_array_unref);
     for (uint32_t node = 0; producer->appended != NULL && node < recorder->nodes; node++)
         intervals_clear(&producer->appended[node]);
     g_free(producer->appended);
@@ -228,7 +231,7 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     if ((seen->flags & FRAME_NEGATIVE) != 0) {
         entry->flags |= LEDGER_REJECTED;
         traffic->counts.rejected++;
-        outages_failed(recorder, producer, entry, now_ns);
+        outages_failed(recorder, producer, seen->message.sequence, entry, now_ns);
         timeline_mark(recorder->timeline, now_ns, MARK_REJECTED);
         traffic_witness(traffic, WITNESS_REJECTED, now_ns, &seen->message);
         if (recorder_counts(recorder, entry->intended_ns))
@@ -237,7 +240,8 @@ static void recorder_answered(struct recorder *recorder, struct producer_record 
     }
     entry->flags |= LEDGER_ACKNOWLEDGED;
     traffic->counts.acknowledged++;
-    outages_published(recorder, producer, entry, now_ns);
+    outages_published(recorder, producer, seen->message.sequence, entry, now_ns);
+    outages_served(recorder, producer, seen->message.sequence, SIDE_PUBLISH, false, now_ns);
     continuity_answer(&traffic->continuity[0], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_DELIVERED) != 0;
     timeline_confirmed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
@@ -284,26 +288,28 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
     struct ledger_entry *entry = ledger_find(producer->ledger, seen->message.sequence);
     if (entry == NULL)
         return;
+    if ((entry->flags & LEDGER_DELIVERED) != 0)
+        delays_redelivered(recorder, producer, seen->message.sequence, entry, now_ns);
     stuck_release(recorder, traffic, entry, &seen->message, now_ns);
     entry->consumer = seen->kind == OBSERVE_DELIVERED ? (uint16_t)seen->actor : 0;
-    entry->delivered_ns = now_ns;
+    entry->delivered_ns = seen->kind == OBSERVE_DELIVERED ? now_ns : NS_NEVER;
     if ((entry->flags & LEDGER_DELIVERED) != 0)
         return; /* a redelivery */
     entry->flags |= LEDGER_DELIVERED;
     traffic->counts.delivered++;
     if (recorder->topics != NULL && traffic->counts.logs && seen->actor - recorder->nodes < recorder->clients)
-        outages_polled(recorder, &recorder->producers[seen->actor - recorder->nodes], entry, now_ns);
-    if (outages_wait_ends(recorder, traffic, entry, SIDE_DELIVERY, now_ns) && !letter)
-        outages_overtaken(recorder, producer, seen->message.sequence, now_ns);
+        outages_polled(recorder, &recorder->producers[seen->actor - recorder->nodes], &seen->message, entry, now_ns);
+    bool waited = outages_wait_ends(recorder, producer, seen->message.sequence, entry, SIDE_DELIVERY, now_ns);
     timeline_delivered(recorder->timeline, now_ns);
     continuity_answer(&traffic->continuity[1], now_ns);
     traffic->counts.acknowledged_delivered += (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     bool ordered = !letter || seen->message.route == producer->queue; /* there is no order between queues */
-    if (ordered && seen->message.sequence < producer->delivered_max) {
+    if (ordered && seen->message.sequence < producer->served_max[SIDE_DELIVERY]) {
         traffic->counts.reordered++;
         traffic_witness(traffic, WITNESS_REORDERED, now_ns, &seen->message);
     }
-    producer->delivered_max = MAX(producer->delivered_max, ordered ? seen->message.sequence : 0);
+    if (ordered)
+        outages_served(recorder, producer, seen->message.sequence, SIDE_DELIVERY, waited && !letter, now_ns);
     if (!recorder_counts(recorder, entry->intended_ns))
         return;
     int64_t latency_ns = now_ns - entry->intended_ns;
@@ -353,8 +359,11 @@ static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const
 {
     const struct producer_record *producer = recorder_producer(recorder, &seen->message);
     struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
-    if (entry != NULL)
-        stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
+    if (entry == NULL)
+        return;
+    int64_t orphaned_ns = delays_orphaned_ns(recorder, entry);
+    stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
+    entry->delivered_ns = orphaned_ns;
 }
 
 /* An exhausted message counts as delivered, even if all its deliveries were lost with their connections. */
@@ -430,14 +439,15 @@ void recorder_connection(struct recorder *recorder, int64_t now_ns, const struct
         }
         return;
     }
-    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value != 0)
-        return; /* only its subscription begins or ends */
     struct producer_record *client = &recorder->producers[index];
     uint16_t node = (uint16_t)(1u << seen->connection / 2u);
     if (seen->kind != OBSERVE_OPENED && seen->kind != OBSERVE_LOST) {
         client->used |= node;
         return;
     }
+    client->attached = seen->kind == OBSERVE_OPENED ? client->attached | node : client->attached & (uint16_t)~node;
+    if (seen->value != 0)
+        return; /* only its subscription begins or ends */
     if (seen->kind == OBSERVE_LOST && (client->used & node) != 0) {
         client->traffic->continuity[client->scenario == NULL].connections_lost++;
         for (uint32_t i = 0; client->scenario != NULL && i < client->scenario->further_count; i++)
@@ -456,6 +466,8 @@ static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const st
     if (seen->actor < recorder->nodes) {
         recorder->serving &= (uint16_t) ~(1u << seen->actor);
         rules_crashed(recorder, now_ns, seen->actor);
+        for (uint32_t client = recorder->producing; client < recorder->clients; client++)
+            recorder->producers[client].attached &= (uint16_t) ~(1u << seen->actor);
         if (seen->tag & (CRASH_DAMAGED | CRASH_WIPED))
             disks_damaged(recorder, seen->actor);
     }

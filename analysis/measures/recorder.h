@@ -43,6 +43,7 @@ enum witness_kind {
     WITNESS_UNANSWERED, /* this and the following ones are determined at the end of the run */
     WITNESS_LOST,
     WITNESS_KEPT,
+    WITNESS_ABANDONED,
     WITNESS_MISSING,
     WITNESS_RECOVERED,
     WITNESS_UNPROCESSED,
@@ -68,7 +69,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t removed[REMOVED_CAUSES], dead_lettered, dead_letters_received, overflowed, timed_out;
     uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
     uint64_t in_progress;                                                          /* of the unprocessed ones */
-    uint64_t kept_unconfirmed;
+    uint64_t kept_unconfirmed, abandoned;
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
     uint64_t retriable_errors;
@@ -111,12 +112,14 @@ struct serving { /* how a queue serves its clients; see outages.h */
     int64_t subscribed_ns; /* if only the guest consumes: the time of its first request */
     struct consumer_work guest;
     GArray *outages[2]; /* by side: struct outage, in ascending order and with gaps between them; NULL: none */
+    GArray *aside[2];   /* by side: struct aside_wait; NULL: none */
 };
 
 struct outage_report {
     bool measured;
-    uint64_t count;
-    int64_t longest_ns, total_ns;
+    bool delay_lasts; /* a delayed message still waited at the end of the run */
+    uint64_t count, delayed;
+    int64_t longest_ns, total_ns, longest_delay_ns, waiting_ns;
     GArray *list; /* struct outage: the longest ones, in ascending order */
 };
 
@@ -204,13 +207,16 @@ struct producer_record {
     uint32_t queue, partition;             /* the second one as a queue of sim/scenario/logs.h */
     struct queue_traffic *traffic;         /* of its queue; consumers have it, too */
     struct intervals *appended;            /* for an active queue: one set for each node; otherwise NULL */
-    uint64_t delivered_max, completed_max; /* highest sequence numbers so far */
+    uint64_t served_max[2], completed_max; /* highest sequence numbers so far: confirmed, delivered, processed */
+    GArray *passings[2];                   /* delays.c; NULL: none */
+    uint16_t attached;                     /* bit per running node at which it has a connection or a subscription */
     uint16_t used;                         /* of any client: bit per node whose connection has served it */
     bool without_confirms;                 /* the producer does not use confirms */
     uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     struct consumer_work work;             /* of a consumer */
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */
+    GArray *drops;                         /* int64_t: all such times; NULL: none */
     bool failing;                          /* its last message was rejected or given up */
     int64_t failing_since_ns;              /* then: the earliest begin of a wait that failed since the last confirm */
 };
@@ -361,6 +367,7 @@ void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the t
 void service_changed(struct recorder *recorder, int64_t now_ns); /* a node; also at the end */
 void service_fault(struct recorder *recorder, const struct history_event *event);
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */
+bool service_is_down(const struct recorder *recorder, uint32_t index);        /* of a queue or a partition */
 /* At the end of the run, before outages_judge(). Returns measures.downtimes. */
 GArray *service_downtimes(struct recorder *recorder);
 

@@ -98,7 +98,7 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
         traffic_of(recorder, message->route)->counts.withdrawn++;
     if (entry != NULL && !letter) {
         entry->flags |= LEDGER_REMOVED;
-        outages_undelivered(recorder, recorder_record(recorder, message)->traffic, entry, now_ns);
+        outages_undelivered(recorder, recorder_record(recorder, message), message->sequence, entry, now_ns);
     }
     if (entry != NULL && !repeated)
         entry->flags = (uint16_t)(entry->flags % (1u << LEDGER_CAUSE_SHIFT) | causes[reason] << LEDGER_CAUSE_SHIFT);

@@ -77,7 +77,7 @@ static uint32_t nodes_open(const struct recorder *recorder)
     return open;
 }
 
-static bool queue_is_down(const struct recorder *recorder, uint32_t index)
+bool service_is_down(const struct recorder *recorder, uint32_t index)
 {
     const struct scenario_queue *queue = &recorder->scenario->queues[index];
     uint32_t nodes = queue->replicas & nodes_open(recorder);
@@ -165,7 +165,7 @@ GArray *service_downtimes(struct recorder *recorder)
     const struct scenario *scenario = recorder->scenario;
     GArray *downtimes = unnoticed_downtimes(recorder);
     for (uint32_t queue = 0; recorder->view == VIEW_ALL && !scenario->heal && queue < scenario->queue_count; queue++) {
-        if (!recorder->watches[queue].has_producers || !queue_is_down(recorder, queue))
+        if (!recorder->watches[queue].has_producers || !service_is_down(recorder, queue))
             continue;
         struct downtime open = {.queue = queue, .has_producers = true, .lasts = DOWNTIME_LASTS};
         downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof open);
@@ -195,7 +195,7 @@ void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue)
     watch->service = service_state_of(recorder, queue, recorder->scenario->queues[queue].replicas, false);
     if (recorder->view == VIEW_ALL && queue < recorder->scenario->queue_count &&
         (watch->has_producers || recorder->traffic[queue].consumed))
-        down_set(recorder, now_ns, queue, !over && queue_is_down(recorder, queue));
+        down_set(recorder, now_ns, queue, !over && service_is_down(recorder, queue));
 }
 
 void service_changed(struct recorder *recorder, int64_t now_ns)

@@ -198,7 +198,7 @@ static const struct observation *record_observed(struct recorder *recorder, int6
         return seen;
     struct producer_record *member = &recorder->producers[seen->actor - recorder->nodes];
     if (polled && !again)
-        outages_polled(recorder, member, holdings_entry(recorder, &seen->message), now_ns);
+        outages_polled(recorder, member, &seen->message, holdings_entry(recorder, &seen->message), now_ns);
     struct observation work = *seen;
     work.message.sequence = named ? seen->message.sequence : 1 + seen->tag;
     outages_consumer(recorder, now_ns, &work);

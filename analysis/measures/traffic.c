@@ -22,8 +22,10 @@ void traffic_clear(struct queue_traffic *traffic)
         histogram_free(traffic->latency[kind]);
     availability_free(traffic->publish);
     availability_free(traffic->delivery);
-    for (int side = 0; side < 2; side++)
+    for (int side = 0; side < 2; side++) {
         g_clear_pointer(&traffic->serving.outages[side], g_array_unref);
+        g_clear_pointer(&traffic->serving.aside[side], g_array_unref);
+    }
 }
 
 /* Thousands of queues may be idle, so a histogram is created when it is first used. */

@@ -68,7 +68,7 @@ static void harms_add(const struct subject *subject)
         g_autofree char *words = harm_amount_words(kind, amount);
         if (amount > 0)
             chapter_harm(subject->chapter, kind->severity, "%s: %s%s.", kind->sentence,
-                         kind->severity == SEVERITY_UNAVAILABLE ? "up to " : "", words);
+                         harm_is_time(kind) ? "up to " : "", words);
     }
 }
 

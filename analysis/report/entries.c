@@ -43,7 +43,7 @@ char *entry_harm_words(struct json_object *entry, const struct harm_kind *kind)
 {
     struct json_object *runs = field(entry, "harm") != NULL ? field(field(entry, "harm"), kind->key)
                                                             : field(field(entry, "runs_with"), kind->path);
-    bool outage = kind->severity == SEVERITY_UNAVAILABLE;
+    bool outage = harm_is_time(kind);
     struct interval harm = entry_harm(entry, kind);
     g_autofree char *mean = range_words(outage ? MEASURE_SECONDS : MEASURE_COUNT, harm.centre, harm.range);
     g_autofree char *amount = g_strdup_printf(outage ? "the longest %s on average" : "%s per run", mean);

@@ -106,6 +106,27 @@ static void side_answer_add(const struct subject *subject, bool delivery)
     chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 
+static void delay_answer_add(const struct subject *subject, bool delivery)
+{
+    struct json_object *result = subject->result;
+    const struct harm_kind *kind = harm_kind_named(delivery ? "delivery_delay" : "publish_delay");
+    const char *counted = delivery ? "outage.delivery.delayed" : "outage.publish.delayed";
+    struct over_runs count = summary_over(result, counted), longest = summary_over(result, kind->path);
+    if (!(count.sum > 0))
+        return;
+    bool one = count.sum == 1;
+    g_autofree char *time = range_words(MEASURE_SECONDS, longest.most, longest.range);
+    g_autoptr(GString) text = g_string_new(count.runs > 1 ? TOGETHER : "");
+    g_string_append_printf(text, "%.0f %s", count.sum,
+                           delivery ? (one ? "message" : "messages") : (one ? "publish" : "publishes"));
+    queues_append(text, result, counted);
+    g_string_append_printf(text, " waited %s%s", one || longest.range.cut != 0 ? "" : "up to ", time);
+    if (count.runs > 1)
+        g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", longest.seed);
+    chapter_harm(subject->chapter, kind->severity, "%s for %s %s, beyond any outage.", text->str, one ? "its" : "their",
+                 delivery ? "delivery or redelivery" : "confirm");
+}
+
 /* The `length` of an entry of the summary, such as "12 s" or "12 s (seed 3)". */
 static char *length_words(struct json_object *result, struct json_object *entry)
 {
@@ -180,6 +201,8 @@ void outage_answers_add(const struct subject *subject)
     else if (delivers && publish && outages_are_exact(result))
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Outages of delivery are not measured, because no message went to a queue with consumers.");
+    delay_answer_add(subject, false);
+    delay_answer_add(subject, true);
     unserved_answer_add(subject);
     letter_wait_answer_add(subject);
     cut_short_note_add(subject);

@@ -5,8 +5,6 @@
 
 #include "analysis/report/private.h"
 
-#define NOTICEABLE_S 1.0 /* a delivery always resumes a little later than publishing */
-
 static enum outcome_kind expectation_outcome(struct json_object *expectation)
 {
     return field_is(expectation, "held", "true")     ? OUTCOME_HELD
@@ -191,13 +189,14 @@ void findings_add(const struct subject *subject)
     }
 }
 
-/* Whether max-outage, with or without a queue before it, got less than the outage of every run. */
-static bool outage_is_windowed(struct json_object *result, struct json_object *expectation)
+/* "; does not cover the outage of delivery (41 s)", or "". The caller frees it. */
+static char *not_covered_words(struct json_object *result, struct json_object *expectation)
 {
-    const struct measure_row *row = NULL;
-    g_autofree char *written = expectation_measure(expectation), *problem = NULL;
-    g_autofree char *path = measure_find(written, &row, &problem);
-    return path != NULL && summary_over(result, path).least > field_number(expectation, "actual") + NOTICEABLE_S;
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, "summary.not_covered", i)) != NULL; i++)
+        if (field_is(item, "expectation", field_text(expectation, "text")))
+            return g_strconcat("; does not cover ", field_text(item, "harm"), NULL);
+    return g_strdup("");
 }
 
 /* Adds the row of an expectation that did not fail, with the limits of its measure. */
@@ -211,20 +210,10 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
         g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
     bool partly =
         held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
-    struct json_object *harms = field(result, "summary.harm");
-    bool lost_later = (g_str_equal(measure, "lost") || g_str_equal(measure, "messages.lost")) &&
-                      (field_number(harms, "erased.hits") > 0 || field_number(harms, "lost_after_delivery.hits") > 0);
-    lost_later = lost_later && strstr(got, "'messages.") == NULL; /* otherwise the value includes such losses */
-    bool stalls = summary_over(result, "outage.delivery.longest").most >
-                  summary_over(result, "outage.publish.longest").most + NOTICEABLE_S;
-    const char *scope =
-        stalls ? " (publishing only; to limit delivery, expect 'outage.delivery.longest')" : " (publishing only)";
-    if (publishing && outage_is_windowed(result, expectation))
-        scope = " (only windows in which publishes missed 'measures.deadline'; the outage was longer)";
+    g_autofree char *limit = not_covered_words(result, expectation);
     cell_add(table, partly ? "partly tested" : outcome);
     cell_add(table, field_text(expectation, "text"));
-    cell_take(table, g_strconcat(got, held && publishing ? scope : "",
-                                 held && lost_later ? " (only losses before a delivery)" : "",
+    cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "", limit,
                                  partly ? ", without the fault in the warm-up" : "", NULL));
     row_mark(table, !held || partly);
 }
@@ -237,7 +226,8 @@ void expectations_add(const struct subject *subject)
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
         enum outcome_kind outcome = expectation_outcome(expectation);
         const char *word = outcome_rows[outcome].expectation;
-        g_autofree char *got = expectation_got(expectation), *message = g_strconcat(word, ", ", got, NULL);
+        g_autofree char *got = expectation_got(expectation), *limit = not_covered_words(subject->result, expectation);
+        g_autofree char *message = g_strconcat(word, ", ", got, limit, NULL);
         chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
         if (outcome != OUTCOME_FAILED)
             expectation_row_add(table, subject->result, expectation, word);

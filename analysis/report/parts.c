@@ -183,31 +183,53 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
         idle_remedy_add(subject, last);
 }
 
-static void later_loss_add(const struct subject *subject, const struct harm_kind *kind, const char *advice)
+#define COVER_ALL "To limit all harm, expect 'harm: none' or, for example, 'harm: {duplicates: any, outage: 10s}'."
+
+/* Each expectation once, with the first entry in which it held beside a larger harm. */
+static void not_covered_append(GString *text, struct json_object *entry, bool named, GHashTable *told)
 {
-    struct json_object *result = subject->result, *entry;
-    const char *list = field(result, "points") != NULL ? "points" : "variants";
-    bool passed = result_outcome(result) == OUTCOME_HELD &&
-                  (field_number(field(field(result, "summary.harm"), kind->key), "hits") > 0 ||
-                   field_number(field(result, "at_risk.runs_with_harm"), kind->key) > 0);
-    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
-        passed = passed || (result_outcome(entry) == OUTCOME_HELD && entry_harm(entry, kind).centre > 0);
-    if (passed)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Note: the measure 'lost' %s, add '%s: 0' to 'expect'.", advice,
-                    kind->path);
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "not_covered", i)) != NULL; i++) {
+        if (!g_hash_table_add(told, (gpointer)(guintptr)field_text(item, "expectation")))
+            continue;
+        g_string_append_printf(text, "'%s' does not cover %s", field_text(item, "expectation"),
+                               field_text(item, "harm"));
+        if (named)
+            g_string_append_printf(text, " with %s", entry_name(entry));
+        if (named || field_number(entry, "runs") > 1)
+            g_string_append_printf(text, " in seed %s", field_text(item, "seed"));
+        g_string_append(text, ". ");
+    }
+}
+
+/* Earlier releases stored only the harm. */
+static bool had_later_loss(struct json_object *entry)
+{
+    return field(entry, "not_covered") == NULL &&
+           (field_number(entry, "harm.lost_after_delivery.hits") > 0 || field_number(entry, "harm.erased.hits") > 0);
 }
 
 void later_losses_answer_add(const struct subject *subject)
 {
-    const char *later = "counts only messages that no consumer received. To forbid losses after a delivery too";
-    later_loss_add(subject, harm_kind_named("lost_after_delivery"), later);
-    later_loss_add(subject, harm_kind_named("erased"), later);
-    struct json_object *result = subject->result;
-    struct json_object *first = field_item(result, field(result, "points") != NULL ? "points" : "variants", 0);
-    if (field(first != NULL ? first : result, "summary.settings.logs") != NULL)
-        later_loss_add(subject, harm_kind_named("expired"),
-                       "leaves out the messages that retention removed before a group had read them. They are gone for "
-                       "that group. To forbid that");
+    struct json_object *result = subject->result, *entry;
+    const char *list = field(result, "points") != NULL ? "points" : "variants";
+    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GString) text = g_string_new(NULL);
+    bool earlier = had_later_loss(field(result, "summary"));
+    not_covered_append(text, field(result, "summary"), false, told);
+    not_covered_append(text, field(result, "winner"), false, told);
+    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++) {
+        not_covered_append(text, entry, true, told);
+        earlier = earlier || had_later_loss(entry);
+    }
+    if (field_number(result, "at_risk.runs_not_covered") > 0)
+        g_string_append_printf(text,
+                               "'lost' or the limit of an outage does not cover a larger harm in %s of %s seeds. ",
+                               field_text(result, "at_risk.runs_not_covered"), field_text(result, "at_risk.runs"));
+    if (earlier)
+        g_string_append(text, "'lost' does not cover the messages lost after a delivery. ");
+    if (text->len > 0)
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, "but", "%s" COVER_ALL, text->str);
 }
 
 void idle_answer_add(const struct subject *subject)

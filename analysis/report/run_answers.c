@@ -196,8 +196,11 @@ static void fates_add(const struct subject *subject)
                      summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
                      unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
     harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
-    harm_fate_add(subject, "kept", "are is", "still in a queue");
-    harm_fate_add(subject, "kept_unconfirmed", "are is", "still in a queue, without a confirm");
+    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that never returned");
+    if (!(harm_total(result, "abandoned") >= harm_total(result, "kept") + harm_total(result, "kept_unconfirmed"))) {
+        harm_fate_add(subject, "kept", "are is", "still in a queue");
+        harm_fate_add(subject, "kept_unconfirmed", "are is", "still in a queue, without a confirm");
+    }
     fate_add(subject, NULL, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
 }
 

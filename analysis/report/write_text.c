@@ -191,6 +191,11 @@ static void verdict_write(GString *out, const struct chapter *chapter, const cha
         g_string_append_printf(line, "; permitted %s", badge);
     if (chapter_holds_in_doubt(chapter))
         g_string_append(line, "; " HELD_IN_DOUBT ", which has a rule that crashq lacks");
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        if (g_strcmp0(block->label, "but") == 0)
+            g_string_append_printf(line, "; but %s", block->text);
+    }
     line_write(out, line->str);
 }
 
@@ -211,7 +216,7 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
     }
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
-        if (block->label == NULL)
+        if (block->label == NULL || g_str_equal(block->label, "but")) /* it continues the verdict */
             continue;
         label_write(out, block->label, width);
         if (g_str_equal(block->label, "verdict"))

@@ -68,6 +68,7 @@ struct compared_measure {
     const char *key, *title;
     const char *path; /* below queues.NAME */
     enum measure_unit unit;
+    const char *source; /* the measure that has the definition of the stored recordings; NULL: `path` */
 };
 #define COMPARED_MEASURES 17
 #define COMPARED_MISSING 10 /* only without confirms. Those before: always. Those behind: in a scenario with rules */

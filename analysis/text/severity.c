@@ -12,6 +12,7 @@ const char *severity_words(enum severity severity)
 {
     static const char *const words[] = {[SEVERITY_NONE] = "none",
                                         [SEVERITY_UNAVAILABLE] = "an outage",
+                                        [SEVERITY_DELAYED] = "delayed messages",
                                         [SEVERITY_DUPLICATED] = "duplicates",
                                         [SEVERITY_REJECTED] = "failed publishes",
                                         [SEVERITY_STUCK] = "stuck messages",
@@ -21,14 +22,16 @@ const char *severity_words(enum severity severity)
 }
 
 const struct harm_kind harm_kinds[HARM_KINDS] = {
-    {"lost", SEVERITY_LOST, "lost messages", "Confirmed messages were lost", .path = "messages.lost"},
+    {"lost", SEVERITY_LOST, "messages lost between confirm and delivery", "Confirmed messages were lost",
+     .path = "messages.lost"},
     {"lost_after_delivery", SEVERITY_LOST, "messages lost after a delivery", "Messages were lost after a delivery",
      "messages.unprocessed", .parts = {"messages.discarded", "messages.in_progress"}},
-    {"undelivered", SEVERITY_LOST, "undelivered messages", "Messages were sent and never delivered", "messages.missing",
+    {"undelivered", SEVERITY_LOST, "messages lost without a confirm", "Messages were sent and never delivered",
+     "messages.missing",
      .parts = {"messages.lost", "messages.kept", "messages.kept_unconfirmed", "messages.expired", "messages.rejected",
                "messages.unanswered"}},
     {"dead_letters_lost", SEVERITY_LOST, "lost dead letters", "Dead letters were lost",
-     .path = "messages.dead_letters_lost"},
+     .path = "messages.dead_letters_lost", .repeats = true},
     {"erased", SEVERITY_LOST, "erased messages", "Processed messages were erased from a log",
      .path = "messages.erased"},
     {"expired", SEVERITY_UNFINISHED, "expired messages", "Undelivered messages were expired, dropped or purged",
@@ -39,6 +42,8 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
      "messages.delivered", .parts = {"messages.consumed", "messages.unprocessed"}},
     {"in_progress", SEVERITY_UNFINISHED, "messages left at a consumer", "Messages were left at a consumer at the end",
      .path = "messages.in_progress"},
+    {"abandoned", SEVERITY_UNFINISHED, "messages whose consumer never returned",
+     "Messages were left for a consumer that never returned", .path = "messages.abandoned", .repeats = true},
     {"kept", SEVERITY_UNFINISHED, "messages left in a queue", "Messages were left in a queue at the end",
      .path = "messages.kept"},
     {"kept_unconfirmed", SEVERITY_UNFINISHED, "unconfirmed messages left in a queue",
@@ -48,6 +53,10 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
     {"unanswered", SEVERITY_REJECTED, "unanswered publishes", "Publishes were never answered",
      .path = "messages.unanswered"},
     {"duplicated", SEVERITY_DUPLICATED, "duplicates", "Duplicates were processed", .path = "messages.duplicated"},
+    {"publish_delay", SEVERITY_DELAYED, "delay of single confirms", "Single publishes waited beyond any outage",
+     .path = "outage.publish.longest_delay"},
+    {"delivery_delay", SEVERITY_DELAYED, "delay of single deliveries",
+     "Single messages waited for a delivery beyond any outage", .path = "outage.delivery.longest_delay"},
     {"publish_outage", SEVERITY_UNAVAILABLE, "outage of publishing", "Publishing had outages", "outage.publish.longest",
      .earlier_path = "availability.publish.max_outage"},
     {"delivery_outage", SEVERITY_UNAVAILABLE, "outage of delivery", "Delivery had outages", "outage.delivery.longest",
@@ -74,9 +83,14 @@ const struct harm_kind *harm_kind_at(const char *path)
     return NULL;
 }
 
+char *harm_witness_path(const struct harm_kind *kind)
+{
+    return harm_is_time(kind) ? g_strdup(kind->path) : g_strconcat("messages.", kind->key, NULL);
+}
+
 char *harm_amount_words(const struct harm_kind *kind, double amount)
 {
-    return value_words(kind->severity == SEVERITY_UNAVAILABLE ? MEASURE_SECONDS : MEASURE_COUNT, amount);
+    return value_words(harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT, amount);
 }
 
 /* messages.unanswered also counts publishes that asked for no confirm. The error rate covers only the others. */
@@ -98,6 +112,27 @@ double harm_amount(const struct harm_kind *kind, measure_reader *value, const vo
     for (size_t i = 0; i < HARM_PARTS_MAX && kind->parts[i] != NULL && amount > 0; i++)
         amount -= fmax(0, part_value(kind->parts[i], value, source));
     return amount < 0 ? 0 : amount;
+}
+
+/* A severity has the words of the verdict as its name, and a kind has its key. */
+const struct harm_name *harm_names(void)
+{
+    static struct harm_name names[HARM_NAMES + 1];
+    static gsize filled;
+    if (!g_once_init_enter(&filled))
+        return names;
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        struct harm_name *own = &names[harm_name_of_kind(kind)], *all = &names[harm_name_of_severity(kind->severity)];
+        const char *words = severity_words(kind->severity);
+        own->unit = all->unit = harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT;
+        g_strlcpy(own->name, kind->key, sizeof own->name);
+        g_strlcpy(all->name, g_str_has_prefix(words, "an ") ? words + strlen("an ") : words, sizeof all->name);
+        g_strdelimit(own->name, "_", '-');
+        g_strdelimit(all->name, " ", '-');
+        own->line = kind->sentence;
+    }
+    g_once_init_leave(&filled, 1);
+    return names;
 }
 
 struct property_harm property_harm(const char *property)

@@ -3,6 +3,7 @@
  * It lets an editor complete and explain keys, and mark unknown keys, wrong words and counts out of range. Units and
  * relations between keys are left to `crashq validate`, so that the schema accepts the valid scenarios. */
 #include "analysis/result/json.h"
+#include "analysis/text/severity.h"
 #include "commands/cli/describe.h"
 #include "sim/scenario/measure.h"
 
@@ -51,11 +52,29 @@ static void mapping_write(struct json *json, enum key_place place, const char *t
     json_close(json, ']');
 }
 
+static void harm_write(struct json *json)
+{
+    json_open(json, EXPECT_HARM_KEY, '{');
+    json_string(json, "description", "none, or the harm that is permitted, with its limits: {outage: 10s}");
+    words_write(json, "type", "object|string");
+    json_string(json, "pattern", "^none$");
+    json_open(json, "properties", '{');
+    for (const struct harm_name *harm = harm_names(); *harm->name != '\0'; harm++) {
+        json_open(json, harm->name, '{');
+        json_string(json, "description", harm->line != NULL ? harm->line : "all kinds of this harm together");
+        words_write(json, "examples", harm->unit == MEASURE_SECONDS ? "10s|any|none" : "any|none");
+        json_close(json, '}');
+    }
+    json_close(json, '}');
+    json_close(json, '}');
+}
+
 static void named_write(struct json *json, enum key_place inner)
 {
     json_string(json, "type", "object");
     if (inner == IN_EXPECT) {
         json_open(json, "properties", '{');
+        harm_write(json);
         for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
             if (g_str_has_suffix(row->name, "."))
                 continue;

@@ -1,5 +1,6 @@
 #include "commands/cli/tables.h"
 
+#include "analysis/text/severity.h"
 #include "sim/scenario/tables.h"
 #include "sim/world/event.h"
 #include "sim/world/models.h"
@@ -9,6 +10,7 @@ void tables_install(void)
     scenario_tables = (struct scenario_tables){
         .faults = fault_kinds,
         .measures = measure_rows,
+        .harms = harm_names(),
         .events = event_rows,
         .event_count = EVENT_KINDS,
     };

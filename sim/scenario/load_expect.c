@@ -1,12 +1,16 @@
 /* expect: each key is the path of a measure, and its value a condition. `lost: 0` and `lost: {every-run: 0}` must hold
  * in every run, `{mean: 2 +- 1%}` for the mean of all runs. If the path leads to a list, a word before it selects the
- * entries: `all failover.recovery`, `any ...` or `count ...`. */
+ * entries: `all failover.recovery`, `any ...` or `count ...`. The key `harm` is no measure: it forbids each harm that
+ * it does not name. */
+#include <math.h>
 #include <string.h>
 
+#include "sim/scenario/keys.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/measure.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
 /* ---- conditions: `200ms`, `< 200ms`, `2..3`, `2 +- 1%`, `more than 0`, `at least 99.9%` ----
@@ -207,8 +211,9 @@ static const char *condition_sign(const char *wanted, const struct condition *co
                                                    : "= ";
 }
 
-static void expectation_add(struct loading *loading, const struct subject *subject, enum scenario_expect_over over,
-                            const char *wanted, const struct condition *condition)
+static struct scenario_expectation *expectation_add(struct loading *loading, const struct subject *subject,
+                                                    enum scenario_expect_over over, const char *wanted,
+                                                    const struct condition *condition)
 {
     struct scenario *scenario = loading->scenario;
     const struct tree_node *name = subject->name;
@@ -225,6 +230,7 @@ static void expectation_add(struct loading *loading, const struct subject *subje
         .high = condition->high,
         .place = {name->at.line, name->at.column},
     };
+    return &scenario->expectations[scenario->expectation_count - 1];
 }
 
 static void condition_bind(struct loading *loading, const struct subject *subject, enum scenario_expect_over over,
@@ -298,8 +304,83 @@ static char *list_check(enum scenario_expect_list list, const struct measure_row
     return NULL;
 }
 
+/* ---- harm: `none`, or `{duplicates: any, outage: 10s}` ---- */
+
+static char *harm_unknown(const char *written)
+{
+    struct nearest nearest = {.text = written};
+    g_autoptr(GString) severities = g_string_new(NULL);
+    g_autofree char *shown = problem_shown(written);
+    for (const struct harm_name *harm = scenario_tables.harms; *harm->name != '\0'; harm++) {
+        nearest_offer(&nearest, harm->name);
+        if (harm->line == NULL)
+            g_string_append_printf(severities, "%s, ", harm->name);
+    }
+    return nearest.best ? g_strdup_printf("unknown harm '%s', did you mean '%s'?", shown, nearest.best)
+                        : g_strdup_printf("unknown harm '%s': write %sor a kind from 'crashq list harms'", shown,
+                                          severities->str);
+}
+
+static char *harm_limit_read(const struct harm_name *harm, const char *text, double *ret)
+{
+    struct condition limit = {.kind = CONDITION_AT_MOST, .low = g_str_equal(text, "any") ? INFINITY : 0};
+    bool word = g_str_equal(text, "any") || g_str_equal(text, "none") || g_str_equal(text, "0");
+    g_autofree char *problem = word ? NULL : condition_read(text, harm->unit, BARE_AT_MOST, &limit);
+    if (problem || (limit.kind != CONDITION_AT_MOST && (limit.kind != CONDITION_LESS || limit.low == 0)))
+        return g_strdup_printf("'%s' needs an upper limit: write 'any', 'none' or %s", harm->name,
+                               harm->unit == MEASURE_SECONDS ? "a time such as 10s" : "a number of messages such as 5");
+    *ret = limit.kind == CONDITION_LESS ? nextafter(limit.low, 0) : limit.low;
+    return NULL;
+}
+
+static void harm_permit(struct loading *loading, const struct tree_node *name, const struct tree_node *node,
+                        double *permits, GString *text)
+{
+    const struct harm_name *harm = scenario_tables.harms;
+    while (*harm->name != '\0' && !path_names_equal(harm->name, name->text))
+        harm++;
+    if (*harm->name == '\0') {
+        problem_take(&loading->problems, name->at, harm_unknown(name->text));
+        return;
+    }
+    double *permit = &permits[harm - scenario_tables.harms];
+    g_autofree char *limit = g_strstrip(g_strndup(node->kind == TREE_TEXT ? node->text : "", 200));
+    char *problem = isnan(*permit) ? harm_limit_read(harm, limit, permit)
+                                   : g_strdup_printf("'%s' has two limits: remove one", harm->name);
+    if (problem)
+        problem_take(&loading->problems, node->at, problem);
+    g_string_append_printf(text, "%s%s: %s", text->len > 0 ? ", " : "", harm->name, limit);
+}
+
+static void harm_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
+{
+    if (node->kind != TREE_MAP && (node->kind != TREE_TEXT || !g_str_equal(node->text, "none"))) {
+        problem_add(&loading->problems, node->at,
+                    "write 'harm: none', or the harm that you permit, such as 'harm: {duplicates: any, outage: 10s}'");
+        return;
+    }
+    g_autoptr(GString) limits = g_string_new(NULL);
+    GArray *permits = g_array_new(FALSE, FALSE, sizeof(double));
+    for (const struct harm_name *harm = scenario_tables.harms; *harm->name != '\0'; harm++)
+        g_array_append_vals(permits, &(double){NAN}, 1);
+    struct scenario_expectation *added =
+        expectation_add(loading, &(struct subject){name, EXPECT_HARM_KEY, .list = EXPECT_HARM}, EXPECT_EVERY_RUN, "",
+                        &(struct condition){.kind = CONDITION_AT_MOST});
+    added->permits = (double *)(void *)g_array_free(permits, FALSE);
+    for (guint i = 0; node->kind == TREE_MAP && i < node->items->len && !problems_full(&loading->problems); i += 2)
+        harm_permit(loading, node->items->pdata[i], node->items->pdata[i + 1], added->permits, limits);
+    g_free(added->text);
+    added->text = limits->len > 0 ? g_strdup_printf("harm: {%s}", limits->str) : g_strdup("harm: none");
+}
+
+/* ---- expect ---- */
+
 static void expectation_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
+    if (g_str_equal(name->text, EXPECT_HARM_KEY) && scenario_tables.harms) {
+        harm_read(loading, name, node);
+        return;
+    }
     const char *written = name->text;
     const struct measure_row *row = NULL;
     struct subject subject = {.name = name, .list = list_read(&written)};

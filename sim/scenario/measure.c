@@ -122,6 +122,36 @@ static char *names_listed(const GPtrArray *names)
     return g_string_free(text, FALSE);
 }
 
+static bool is_measure(const char *path)
+{
+    uint32_t offset;
+    bool all = false;
+    g_autofree char *problem = NULL;
+    g_autoptr(GArray) parts = path_split(path, &offset, &problem);
+    for (const struct measure_row *row = scenario_tables.measures; parts && !all && row->pattern; row++)
+        fit(row, parts, &all);
+    return all;
+}
+
+/* The measure that a path means if it only lacks its group, as `delivered` does, or misspells a short beginning, as
+ * `delivry.p99` does; otherwise NULL. */
+static char *short_way(const char *written, const GArray *parts)
+{
+    const struct path_part *name = path_at(parts, queue_parts(parts));
+    const char *rest = g_utf8_offset_to_pointer(written, name->offset), *dot = strchr(rest, '.');
+    g_autofree char *counted = g_strdup_printf("%.*smessages.%s", (int)(rest - written), written, rest);
+    if (is_measure(counted))
+        return g_steal_pointer(&counted);
+    g_autofree char *beginning = g_strconcat(name->text, ".", NULL);
+    struct nearest nearest = {.text = beginning};
+    for (const struct measure_short *row = measure_shorts; row->name; row++)
+        if (g_str_has_suffix(row->name, "."))
+            nearest_offer(&nearest, row->name);
+    return nearest.best
+               ? g_strdup_printf("%.*s%s%s", (int)(rest - written), written, nearest.best, dot ? dot + 1 : "p99")
+               : NULL;
+}
+
 /* If several names are equally near, such as p90 and p99 to p95, the message lists all possible names. */
 static char *unknown(const char *written, const GArray *parts)
 {
@@ -132,15 +162,25 @@ static char *unknown(const char *written, const GArray *parts)
     g_autofree char *shown = problem_shown(written);
     if (other_measure_advice(written))
         return g_strdup_printf("'%s' is not a measure: %s", shown, other_measure_advice(written));
+    if (g_str_equal(path_at(parts, queue_parts(parts))->text, EXPECT_HARM_KEY))
+        return g_strdup_printf("'%s' is not a measure: 'harm' is a key of 'expect' for all queues together, such as "
+                               "'harm: {duplicates: any, outage: 10s}'",
+                               shown);
     if (best == parts->len)
         return g_strdup_printf("'%s' is a group of measures: choose one of them (see 'crashq list measures')", shown);
     struct nearest nearest = {.text = path_at(parts, best)->text};
     g_autoptr(GPtrArray) names = names_after(parts, best);
     bool first = best == queue_parts(parts); /* a short name is possible */
     for (const struct measure_short *row = measure_shorts; first && row->name; row++)
-        nearest_offer(&nearest, row->name);
+        if (!g_str_has_suffix(row->name, "."))
+            nearest_offer(&nearest, row->name);
+    if (best == 0)
+        nearest_offer(&nearest, EXPECT_HARM_KEY);
     for (guint i = 0; i < names->len; i++)
         nearest_offer(&nearest, g_ptr_array_index(names, i));
+    g_autofree char *meant = first ? short_way(written, parts) : NULL;
+    if (meant)
+        return g_strdup_printf("unknown measure '%s', did you mean '%s'?", shown, meant);
     if (nearest.best && (!nearest.tied || first))
         return g_strdup_printf("unknown measure '%s', did you mean '%s'?", shown, nearest.best);
     g_autofree char *listed = names_listed(names);

@@ -44,6 +44,14 @@ static inline bool measure_is_of_queues(const struct measure_row *row)
            strncmp(row->pattern, "latency.", 8) == 0 || strncmp(row->pattern, "outage.", 7) == 0;
 }
 
+#define EXPECT_HARM_KEY "harm"
+
+struct harm_name { /* a key of `expect.harm`; see analysis/text/severity.h */
+    char name[32];
+    enum measure_unit unit;
+    const char *line; /* NULL: the name stands for several kinds */
+};
+
 struct measure_short {
     const char *name, *path;  /* a short name and its path; with a dot at the end, the beginnings of several paths */
     const char *line;         /* an addition to the path in `crashq list measures`, or NULL */

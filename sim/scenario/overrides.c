@@ -102,8 +102,12 @@ static void walk_named(struct walk *walk, const struct key *key, struct tree_nod
 static void walk_expect(struct walk *walk, struct tree_node *map)
 {
     const char *measure = g_utf8_offset_to_pointer(walk->path, part(walk)->offset);
-    const char *name = tree_spelled(map, measure);
     walk->replaces = false; /* the `expect` of an overlay replaces that of the file, so the key is added to it */
+    if (g_str_has_prefix(measure, EXPECT_HARM_KEY ".")) {
+        map = mapping_under(walk, map, EXPECT_HARM_KEY);
+        measure += strlen(EXPECT_HARM_KEY ".");
+    }
+    const char *name = tree_spelled(map, measure);
     put(walk, map, name ? name : measure);
 }
 

@@ -30,6 +30,7 @@ static void lists_free(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         g_free(scenario->expectations[i].path);
         g_free(scenario->expectations[i].text);
+        g_free(scenario->expectations[i].permits);
     }
     for (uint32_t i = 0; i < scenario->table_count; i++) {
         g_free(scenario->tables[i].file);

@@ -436,11 +436,12 @@ enum scenario_condition {
     CONDITION_NEAR,
 };
 enum scenario_expect_over { EXPECT_EVERY_RUN, EXPECT_MEAN };
-enum scenario_expect_list { /* an empty list leaves an expectation untested, except with COUNT */
-    EXPECT_VALUE, /* no list: one value */
-    EXPECT_ALL,   /* of each entry: failover.recovery */
-    EXPECT_ANY,
-    EXPECT_COUNT, /* number of entries (failover), or of entries with this value */
+enum scenario_expect_list {               /* an empty list leaves an expectation untested, except with COUNT */
+                            EXPECT_VALUE, /* no list: one value */
+                            EXPECT_ALL,   /* of each entry: failover.recovery */
+                            EXPECT_ANY,
+                            EXPECT_COUNT, /* number of entries (failover), or of entries with this value */
+                            EXPECT_HARM,  /* no measure, but all kinds of harm */
 };
 /* The path of a measure in result.json and a condition. Bounds are seconds, shares in 0..1, or counts, as in
  * result.json. */
@@ -451,6 +452,7 @@ struct scenario_expectation {
     uint8_t list;      /* enum scenario_expect_list */
     uint8_t condition; /* enum scenario_condition */
     double low, high;  /* BETWEEN; NEAR: value and the half-width allowed, absolute */
+    double *permits;   /* EXPECT_HARM: by scenario_tables.harms, the most that is permitted; NAN: not named */
     struct scenario_place place;
 };
 

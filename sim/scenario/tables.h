@@ -1,5 +1,5 @@
-/* The words that a scenario can use for faults, measures, events and models. The folders that implement them lie above
- * this one, so the caller provides their tables. */
+/* The words that a scenario can use for faults, measures, harms, events and models. The folders that implement them
+ * lie above this one, so the caller provides their tables. */
 #ifndef CRASHQ_SCENARIO_TABLES_H
 #define CRASHQ_SCENARIO_TABLES_H
 
@@ -11,6 +11,7 @@
 struct scenario_tables {
     const struct fault_kind *const *faults; /* ends with NULL */
     const struct measure_row *measures;     /* ends with a row whose pattern is NULL */
+    const struct harm_name *harms;          /* ends with an empty name; NULL: none */
     const struct event_row *events;
     uint32_t event_count;
     const struct model *models; /* by scenario.model */

@@ -20,7 +20,7 @@
 static double *queue_values(const struct experiment *experiment, uint32_t queue, const struct compared_measure *measure)
 {
     g_autofree char *subject = measures_subject("queues", experiment->scenario->queues[queue].name);
-    g_autofree char *path = g_strconcat(subject, ".", measure->path, NULL);
+    g_autofree char *path = g_strconcat(subject, ".", measure->source != NULL ? measure->source : measure->path, NULL);
     double *values = g_new(double, experiment->results->len + 1);
     for (guint run = 0; run < experiment->results->len; run++)
         values[run] = result_value(experiment->results->pdata[run], path);

@@ -139,12 +139,29 @@ static void list_measures(struct chapter *chapter)
         "the second column is the comparison of a value without one: 'confirm.p99: 200ms' means at most 200 ms.");
     chapter_add(chapter, BLOCK_TEXT,
                 "each queue has its own messages, outage, availability and latency: queues.orders.messages.lost");
+    chapter_add(chapter, BLOCK_TEXT, "'harm: none' in 'expect' covers all harm at once: see 'crashq list harms'");
     table = list_table(chapter, "short names in 'expect', also for a queue: queues.orders.lost");
     for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
         const char *rest = g_str_has_suffix(row->name, ".") ? "X" : "";
         g_autofree char *name = g_strconcat(row->name, rest, NULL);
         entry_add(table, name, row->line != NULL ? "%s%s: %s" : "%s%s", row->path, rest, row->line);
     }
+}
+
+static void list_harms(struct chapter *chapter)
+{
+    struct page_table *table = list_table(chapter, "names in 'expect: {harm: {NAME: LIMIT}}', the worst first");
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        const struct harm_name *own = &harm_names()[harm_name_of_kind(kind)];
+        g_autofree char *name = g_strconcat("  ", own->name, NULL);
+        if (kind == harm_kinds || kind[-1].severity != kind->severity)
+            entry_add(table, harm_names()[harm_name_of_severity(kind->severity)].name, "%s",
+                      harm_is_time(kind) ? "the longest of these times:" : "the sum of these counts:");
+        entry_add(table, name, "%s", own->line);
+    }
+    chapter_add(chapter, BLOCK_TEXT,
+                "'harm: none' fails on each of them. 'harm: {duplicates: any, outage: 10s}' permits two.");
+    chapter_add(chapter, BLOCK_TEXT, "without a limit of their own, delayed messages have that of 'outage'.");
 }
 
 static void profiles_add(struct page_table *table, const struct profile *const *profiles)
@@ -226,6 +243,7 @@ static const struct list {
 } lists[] = {{"faults", .add = list_faults},
              {"properties", .add = list_properties},
              {"measures", .add = list_measures},
+             {"harms", .add = list_harms},
              {"distributions", .add = list_distributions},
              {"events", .add = list_events},
              {"marks", .add = list_marks},

@@ -3,6 +3,7 @@
  * if no node was hit. */
 #include "commands/lab/search/door.h"
 
+#include "analysis/measures/expect_harm.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/story/door.h"
 #include "models/base/units.h"
@@ -108,7 +109,10 @@ static gboolean failure_of_expectation(const struct scenario *scenario, const st
             continue;
         ret->property = NULL;
         ret->expectation = g_strdup(one->expectation->text);
-        ret->broke_ns = expectation_broke_ns(scenario, result, one->expectation->path);
+        const struct harm_kind *harm = harm_forbidden(scenario, one->expectation, result->measures);
+        g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(one->expectation->path);
+        ret->harm = harm != NULL ? harm_names()[harm_name_of_kind(harm)].name : NULL;
+        ret->broke_ns = expectation_broke_ns(scenario, result, path);
         ret->action = action_before(scenario, result, ret->broke_ns);
         return TRUE;
     }
@@ -152,7 +156,8 @@ gboolean failure_repeats(const struct failure *failure, const struct world_shape
         properties_join(&broken, run_findings(&experiment, result));
     struct failure now = {0};
     gboolean found = failure->expectation != NULL && !result->broken &&
-                     failure_of_expectation(shape->scenario, result, failure->expectation, &now);
+                     failure_of_expectation(shape->scenario, result, failure->expectation, &now) &&
+                     now.harm == failure->harm;
     if (failure->check != NULL && result->broken) {
         now = failure_of_check(shape->scenario, result);
         found = g_str_equal(failure->check, now.check);
@@ -172,10 +177,8 @@ char *failure_text(const struct failure *failure)
 {
     const char *after = failure->action != NULL ? "after " : "without a fault";
     const char *action = failure->action != NULL ? failure->action : "";
-    if (failure->check != NULL)
-        return g_strdup_printf("%s %s%s", failure->check, after, action);
-    return g_strdup_printf("%s %s %s%s", failure->property != NULL ? failure->property : failure->expectation,
-                           failure->property != NULL ? "broken" : "failed", after, action);
+    g_autofree char *cause = shrink_drawn_cause(failure);
+    return g_strdup_printf("%s %s%s", cause, after, action);
 }
 
 void failure_clear(struct failure *failure)

@@ -141,6 +141,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     json_open(json, "at_risk", '{');
     json_unsigned(json, "runs", risk->runs);
     json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_unsigned(json, "runs_not_covered", risk->runs_not_covered);
     json_open(json, "runs_with_harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);
@@ -369,6 +370,7 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
         if (field(harms, harm_kinds[kind].key) != NULL && /* an earlier release knew fewer kinds */
             !number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
             return FALSE;
+    field_whole(tree, "at_risk.runs_not_covered", 0, G_MAXUINT64, &risk->runs_not_covered);
     return number_read(tree, "at_risk.runs", &risk->runs) &&
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }

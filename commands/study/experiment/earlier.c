@@ -23,8 +23,8 @@ static char *meaning_new(const struct scenario *scenario, const struct tree_node
         g_string_append_printf(meaning, "\n%s", scenario->nodes[i].name);
     for (guint i = 0; i < scenario->expectation_count; i++) {
         const struct scenario_expectation *one = &scenario->expectations[i];
-        g_string_append_printf(meaning, "\n%s %d %d %d %a %a", one->path, one->over, one->list, one->condition,
-                               one->low, one->high);
+        g_string_append_printf(meaning, "\n%s %d %d %d %a %a", one->list == EXPECT_HARM ? one->text : one->path,
+                               one->over, one->list, one->condition, one->low, one->high);
     }
     return g_string_free(meaning, FALSE);
 }

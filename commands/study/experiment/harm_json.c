@@ -1,23 +1,13 @@
-/* The member `harm` of a summary, a variant, a point, a winner or a replay (analysis/text/severity.h). */
+/* The members `harm` and `not_covered` of a summary, a variant, a point, a winner or a replay. */
 #include <math.h>
 
+#include "analysis/measures/expect_harm.h"
 #include "analysis/result/json.h"
-#include "analysis/text/severity.h"
 #include "commands/study/experiment/door.h"
-#include "sim/world/models.h"
-
-static double value_of_run(const void *run, const char *path)
-{
-    return result_value(run, path);
-}
 
 double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind)
 {
-    if (models[scenario->model].facts.keeps_messages && harm_kinds[kind].severity == SEVERITY_UNFINISHED)
-        return 0; /* a journal has no consumers */
-    if (!scenario->has_logs && &harm_kinds[kind] == harm_kind_named("erased"))
-        return 0;
-    return harm_amount(&harm_kinds[kind], value_of_run, run);
+    return measures_harm(scenario, run->measures, &harm_kinds[kind]);
 }
 
 /* The longest wait of a message, if the outage is a series of much shorter waits that all ended well. Otherwise NAN. */
@@ -33,6 +23,28 @@ static double slow_service(const struct experiment *experiment, const struct har
         slowest = fmax(slowest, wait);
     }
     return (delivery || kind == harm_kind_named("publish_outage")) && outage > 4 * slowest ? slowest : NAN;
+}
+
+/* The expectations that held beside a larger harm of their kind. */
+static void not_covered_json(struct json *json, const struct experiment *experiment)
+{
+    json_open(json, "not_covered", '[');
+    for (guint i = 0; experiment->expectations != NULL && i < experiment->expectations->len; i++) {
+        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
+        for (guint at = 0; one->verdict == OUTCOME_HELD && at < experiment->results->len; at++) {
+            const struct run_result *run = experiment->results->pdata[at];
+            g_autofree char *harm = harm_not_covered(experiment->scenario, one->expectation, run->measures);
+            if (harm == NULL)
+                continue;
+            json_open(json, NULL, '{');
+            json_string(json, "expectation", one->expectation->text);
+            json_string(json, "harm", harm);
+            json_unsigned(json, "seed", run->seed);
+            json_close(json, '}');
+            break;
+        }
+    }
+    json_close(json, ']');
 }
 
 void harm_json(struct json *json, const struct experiment *experiment)
@@ -66,4 +78,5 @@ void harm_json(struct json *json, const struct experiment *experiment)
         json_close(json, '}');
     }
     json_close(json, '}');
+    not_covered_json(json, experiment);
 }

@@ -73,9 +73,9 @@ static void messages_add(GArray *harms, const struct scenario *scenario, const s
     for (size_t row = 0; row < HARM_KINDS && run->measures->fault_spans->len > 0; row++) {
         const struct harm_kind *kind = &harm_kinds[row];
         double amount = run_harm(scenario, run, row);
-        if (kind == harm_kind_named("lost") || kind->severity == SEVERITY_UNAVAILABLE || !(amount > 0))
+        if (kind == harm_kind_named("lost") || harm_is_time(kind) || !(amount > 0))
             continue;
-        g_autofree char *path = g_strconcat("messages.", kind->key, NULL);
+        g_autofree char *path = harm_witness_path(kind);
         const struct witness *first = measures_witness(run->measures, path);
         int64_t at_ns = first != NULL ? first->time_ns : 0;
         struct harm harm = {

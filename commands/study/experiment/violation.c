@@ -1,6 +1,7 @@
 /* The message, client or queue that a broken property or a failed expectation is about. */
 #include "commands/study/experiment/door.h"
 
+#include "analysis/measures/expect_harm.h"
 #include "models/base/units.h"
 
 /* A path quotes a name with unusual characters. */
@@ -70,7 +71,9 @@ const struct witness *report_witness(const struct experiment *experiment, const 
     if (result->verdict != OUTCOME_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
         return NULL;
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
-    return measures_witness(run->measures, result->expectation->path);
+    const struct harm_kind *harm = harm_forbidden(experiment->scenario, result->expectation, run->measures);
+    g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(result->expectation->path);
+    return measures_witness(run->measures, path);
 }
 
 char *report_message(const struct experiment *experiment, const struct message *message)

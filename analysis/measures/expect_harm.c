@@ -1,0 +1,240 @@
+/* Each kind of harm is under one limit: its own, else that of its severity, else 0. The limit of a severity applies to
+ * the sum of its kinds, or to the longest one. */
+#include "analysis/measures/expect_harm.h"
+
+#include <math.h>
+
+#include "analysis/text/numbers.h"
+#include "analysis/text/words.h"
+#include "sim/world/models.h"
+
+struct scope {
+    const char *beginning; /* of its paths: "queues.orders.", or "" for the whole run */
+    const struct measures *run;
+};
+
+static double scope_value(const void *source, const char *name)
+{
+    const struct scope *scope = source;
+    g_autofree char *path = *scope->beginning != '\0' ? g_strconcat(scope->beginning, name, NULL) : NULL;
+    return measures_get(scope->run, path != NULL ? path : name).value;
+}
+
+double measures_harm(const struct scenario *scenario, const struct measures *run, const struct harm_kind *kind)
+{
+    if (models[scenario->model].facts.keeps_messages && kind->severity == SEVERITY_UNFINISHED)
+        return 0; /* a journal has no consumers */
+    if (!scenario->has_logs && g_str_equal(kind->key, "erased"))
+        return 0;
+    return harm_amount(kind, scope_value, &(struct scope){"", run});
+}
+
+/* ---- expect.harm ---- */
+
+/* Who permits an outage of some length also permits that single messages wait for as long. */
+static size_t limit_of(const struct scenario_expectation *expectation, const struct harm_kind *kind)
+{
+    const size_t own = harm_name_of_kind(kind);
+    const size_t names[] = {own, harm_name_of_severity(kind->severity),
+                            harm_is_time(kind) ? harm_name_of_severity(SEVERITY_UNAVAILABLE) : own};
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++)
+        if (!isnan(expectation->permits[names[i]]))
+            return names[i];
+    return own;
+}
+
+double harm_permitted(const struct scenario_expectation *expectation, const struct harm_kind *kind)
+{
+    return fmax(0, expectation->permits[limit_of(expectation, kind)]);
+}
+
+/* Counts under the same limit add up, and times do not. */
+static size_t tally_of(const struct scenario_expectation *expectation, const struct harm_kind *kind)
+{
+    return harm_is_time(kind) ? harm_name_of_kind(kind) : limit_of(expectation, kind);
+}
+
+struct tally { /* of the kinds under one limit; the amounts are the ends of a range */
+    double sum[2], most[2];
+    unsigned cut;
+};
+
+static bool harm_can_occur(const struct scenario *scenario, const struct measures *run, const struct harm_kind *kind)
+{
+    bool delivers = scenario->consumer_count > 0 && !models[scenario->model].facts.keeps_messages;
+    return !g_str_has_prefix(kind->path, "outage.delivery.") || delivers || !isnan(measures_get(run, kind->path).value);
+}
+
+static void tally_add(struct tally *tally, const struct scenario *scenario, const struct measures *run,
+                      const struct harm_kind *kind)
+{
+    double amount = measures_harm(scenario, run, kind);
+    struct value_range range = measures_get(run, kind->parts[0] == NULL ? kind->path : "").range;
+    if (isnan(amount))
+        range = (struct value_range){.cut = harm_can_occur(scenario, run, kind), .at_most = INFINITY};
+    const double ends[] = {range_low(fmax(0, amount), range), range_high(fmax(0, amount), range)};
+    for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
+        tally->sum[end] += kind->repeats ? 0 : ends[end];
+        tally->most[end] = fmax(tally->most[end], fmax(ends[end], tally->sum[end]));
+    }
+    tally->cut |= range.cut;
+}
+
+struct review {
+    enum outcome_kind verdict;
+    const struct harm_kind *worst; /* of those with this verdict, unless it is held */
+    GString *words;                /* their limits and amounts, or those of the permitted harm */
+    guint exceeded;
+    unsigned cut;
+};
+
+/* `kind` is the worst one under the limit. */
+static void review_add(struct review *review, const struct scenario_expectation *expectation,
+                       const struct harm_kind *kind, const struct tally *tally)
+{
+    const struct harm_name *name = &harm_names()[tally_of(expectation, kind)];
+    double limit = harm_permitted(expectation, kind);
+    enum outcome_kind verdict = tally->most[0] > limit   ? OUTCOME_FAILED
+                                : tally->most[1] > limit ? OUTCOME_UNTESTED
+                                                         : OUTCOME_HELD;
+    if (verdict < review->verdict || (verdict == OUTCOME_HELD && tally->most[0] == 0))
+        return;
+    if (verdict > review->verdict)
+        *review = (struct review){verdict, kind, .words = g_string_truncate(review->words, 0)};
+    struct value_range range = {tally->most[1] > tally->most[0] ? tally->cut : 0, tally->most[0], tally->most[1]};
+    g_autofree char *amount = range_words(name->unit, tally->most[0], range);
+    g_string_append_printf(review->words, "%s%s: %s", review->words->len > 0 ? ", " : "", name->name, amount);
+    review->exceeded += verdict == OUTCOME_FAILED;
+    review->cut |= range.cut;
+}
+
+static struct review run_review(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                const struct measures *run, GString *words)
+{
+    struct tally tallies[HARM_NAMES] = {0};
+    const struct harm_kind *worst[HARM_NAMES] = {NULL};
+    struct review review = {OUTCOME_HELD, .words = g_string_truncate(words, 0)};
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        size_t limit = tally_of(expectation, kind);
+        bool exceeded = tallies[limit].most[0] > harm_permitted(expectation, kind);
+        tally_add(&tallies[limit], scenario, run, kind);
+        worst[limit] = exceeded ? worst[limit] : kind;
+    }
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (worst[tally_of(expectation, kind)] == kind)
+            review_add(&review, expectation, kind, &tallies[tally_of(expectation, kind)]);
+    return review;
+}
+
+const struct harm_kind *harm_forbidden(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                       const struct measures *run)
+{
+    if (expectation->list != EXPECT_HARM)
+        return NULL;
+    g_autoptr(GString) words = g_string_new(NULL);
+    struct review review = run_review(scenario, expectation, run, words);
+    return review.verdict == OUTCOME_FAILED ? review.worst : NULL;
+}
+
+void harm_judge(const struct scenario *scenario, struct expectation_result *result, const struct measures *const *runs,
+                const uint64_t *seeds, size_t count)
+{
+    g_autoptr(GString) words = g_string_new(NULL);
+    for (size_t run = 0; run < count && result->verdict != OUTCOME_FAILED; run++) {
+        struct review review = run_review(scenario, result->expectation, runs[run], words);
+        bool first_harm = review.verdict == OUTCOME_HELD && words->len > 0 && result->verdict == OUTCOME_HELD;
+        if (review.verdict <= result->verdict && !first_harm)
+            continue;
+        g_free(result->actual);
+        result->actual = g_strdup(words->len == 0                               ? "no harm"
+                                  : review.verdict == OUTCOME_HELD && count > 1 ? "only permitted harm"
+                                                                                : words->str);
+        result->verdict = review.verdict;
+        result->value = review.exceeded;
+        result->seed = review.verdict == OUTCOME_HELD ? seeds[0] : seeds[run];
+    }
+}
+
+/* ---- narrower expectations ---- */
+
+/* Of the measure at the end of the path; NULL: no harm is of its kind. */
+static const char *narrow_name(const char *path)
+{
+    static const char *const names[] = {"messages.lost", "outage.publish.", "outage.delivery.",
+                                        "availability.publish.max_outage"};
+    static const char *const ends[] = {".lost", ".longest", ".total", ".count", ".max_outage", NULL};
+    const char *last = strrchr(path, '.');
+    for (size_t i = 0; last != NULL && g_strv_contains(ends, last) && i < G_N_ELEMENTS(names); i++)
+        if (g_strrstr(path, names[i]) != NULL)
+            return g_strrstr(path, names[i]);
+    return NULL;
+}
+
+/* Whether a reader of the expectation would take it to cover this kind. The word max-outage names no side. */
+static bool is_of_its_kind(const struct scenario_expectation *expectation, const char *name,
+                           const struct harm_kind *kind)
+{
+    bool delivery = strstr(name, ".delivery.") != NULL;
+    if (g_str_equal(name, "messages.lost"))
+        return kind->severity == SEVERITY_LOST && !kind->repeats;
+    if (strstr(expectation->text, "availability.") != NULL)
+        return false;
+    if (g_str_equal(kind->key, "unanswered"))
+        return !delivery;
+    if (strstr(expectation->text, "outage.") == NULL)
+        return harm_is_time(kind);
+    return kind == harm_kind_named(delivery ? "delivery_delay" : "publish_delay");
+}
+
+static bool is_expected(const struct scenario *scenario, const char *beginning, const struct harm_kind *kind)
+{
+    g_autofree char *own = g_strconcat(beginning, kind->path, NULL);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const struct scenario_expectation *other = &scenario->expectations[i];
+        if (other->list == EXPECT_HARM || g_str_equal(other->path, own) || g_str_equal(other->path, kind->path))
+            return true;
+    }
+    return false;
+}
+
+/* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds those of a queue. */
+static double scope_harm(const struct scenario *scenario, const struct scope *scope, const struct harm_kind *kind)
+{
+    double own =
+        kind->parts[0] == NULL ? scope_value(scope, kind->path) : harm_amount(kind, scope_value, (const void *)scope);
+    return own > 0 ? fmin(own, measures_harm(scenario, scope->run, kind)) : 0;
+}
+
+/* The kinds that no expectation names, if they fail this one. A publish without an answer waits for ever. */
+static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
+                          const struct scenario_expectation *expectation, const struct scope *scope)
+{
+    const char *name = expectation->path + strlen(scope->beginning);
+    bool adds = !g_str_has_suffix(name, ".longest") && !g_str_has_suffix(name, ".max_outage");
+    double measured = scope_value(scope, name), sum = measured;
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        if (!is_of_its_kind(expectation, name, kind) || is_expected(scenario, scope->beginning, kind))
+            continue;
+        double amount = scope_harm(scenario, scope, kind);
+        double more = kind->severity == SEVERITY_REJECTED ? INFINITY : g_str_has_suffix(name, ".count") ? 1 : amount;
+        if (!(amount > 0) || (!adds && (more <= measured || expectation_accepts(expectation, more))))
+            continue;
+        g_autofree char *words = harm_amount_words(kind, amount);
+        g_ptr_array_add(phrases, g_strdup_printf("the %s (%s)", kind->noun, words));
+        sum = adds ? sum + more : more;
+    }
+    if (!expectation_accepts(expectation, measured) || expectation_accepts(expectation, sum))
+        g_ptr_array_set_size(phrases, 0);
+}
+
+char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                       const struct measures *run)
+{
+    const char *name = expectation->list == EXPECT_VALUE ? narrow_name(expectation->path) : NULL;
+    if (name == NULL || expectation->over == EXPECT_MEAN || !expectation_accepts(expectation, 0))
+        return NULL;
+    g_autofree char *beginning = g_strndup(expectation->path, (size_t)(name - expectation->path));
+    g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
+    uncovered_add(phrases, scenario, expectation, &(struct scope){beginning, run});
+    return phrases->len > 0 ? list_words(phrases) : NULL;
+}

@@ -1,0 +1,24 @@
+/* The expectation `harm`, which covers each row of harm_kinds, and the harm that narrower expectations leave out. */
+#ifndef CRASHQ_EXPECT_HARM_H
+#define CRASHQ_EXPECT_HARM_H
+
+#include "analysis/measures/expect.h"
+#include "analysis/text/severity.h"
+
+/* NAN: not measured. */
+double measures_harm(const struct scenario *scenario, const struct measures *run, const struct harm_kind *kind);
+/* The most of this kind that an expectation with EXPECT_HARM permits; INFINITY: any. */
+double harm_permitted(const struct scenario_expectation *expectation, const struct harm_kind *kind);
+/* The worst kind of which the run has more than the expectation permits; NULL: none, or it is a measure. */
+const struct harm_kind *harm_forbidden(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                       const struct measures *run);
+/* Completes the result of an expectation with EXPECT_HARM. Its value is the number of limits that a run exceeded. */
+void harm_judge(const struct scenario *scenario, struct expectation_result *result, const struct measures *const *runs,
+                const uint64_t *seeds, size_t count);
+
+/* The harm that would fail a limit of `lost` or of an outage if its measure counted it, such as "the outage of delivery
+ * (41 s)". NULL: there is none. The caller frees the text. */
+char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                       const struct measures *run);
+
+#endif
