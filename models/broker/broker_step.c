@@ -162,7 +162,7 @@ static void recv_input(struct step *step, const struct broker_input *in)
         alarms_force(step, (uint8_t)in->value);
         return;
     case INPUT_SESSIONS:
-        replication_sessions(step->node, (uint16_t)in->value, (uint16_t)(in->value >> NODES_MAX));
+        replication_sessions(step->node, (uint16_t)in->value, (uint16_t)(in->value >> NODES_MAX), in->frame.tag);
         return;
     case INPUT_DEAD_LETTER:
         recv_dead_letter(step, &in->frame);

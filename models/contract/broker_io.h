@@ -527,7 +527,7 @@ enum optional_input_kind {
     INPUT_TRUSTED, /* no detector suspects it any more. LOST and OUTPUT_CLOSE end a suspicion without this input */
 };
 /* `declaration`, after the recovery. No member of enum input_kind, which a model can switch over completely. */
-enum { INPUT_DECLARE = 64 };
+enum { INPUT_DECLARE = 64, ORDER_BITS = 4 };
 /* Only for the broker, after its recovery. */
 enum {
     INPUT_ALARM = INPUT_DECLARE + 1, /* value: the alarms that hold even without a backlog, until a crash */
@@ -536,7 +536,8 @@ enum {
      * FRAME_NEGATIVE: a queue was left out because of a cycle */
     INPUT_DEAD_LETTER,
     /* To a controller, with broker_config.gets_sessions. value: a bit per broker that is fenced, and NODES_MAX bits
-     * higher, a bit per broker whose present process has not registered */
+     * higher, a bit per broker whose present process has not registered. frame.tag: ORDER_BITS per broker, its rank in
+     * the order in which the sessions have ended; all 0: unknown */
     INPUT_SESSIONS,
 };
 enum input_flag {

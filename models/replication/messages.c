@@ -19,7 +19,7 @@
  *   COPY_FILL     FILL                                     bytes
  *   COPY_END      COPY           LAST                                          index
  *   COPY_PRODUCER COPY_PRODUCER                            sequence            producer     first
- *   SESSIONS      SESSIONS       NEGATIVE: doubted                             missed       unmet
+ *   SESSIONS      SESSIONS       NEGATIVE: doubted                             missed       unmet        order
  *
  *   quorum (models/node/raft_io.h describes the frames of Raft; BEGIN and KEEP are as above)
  *   COPY_OFFER    COPY_OFFERED                                                 start.index  start.term
@@ -213,6 +213,7 @@ void passive_encode(const struct passive_message *message, uint16_t queue, struc
         ret_frame->flags = message->sessions.doubted ? FRAME_NEGATIVE : 0;
         ret_frame->tag = message->sessions.missed;
         ret_frame->hint = message->sessions.unmet;
+        ret_frame->view.data_index = message->sessions.order;
         break;
     }
 }
@@ -282,8 +283,10 @@ bool passive_decode(const struct frame *frame, struct passive_message *ret_messa
         break;
     case FRAME_SESSIONS:
         ret_message->kind = PASSIVE_SESSIONS;
-        ret_message->sessions = (struct passive_sessions){
-            .missed = (uint16_t)frame->tag, .unmet = (uint16_t)frame->hint, .doubted = has_flag(frame, FRAME_NEGATIVE)};
+        ret_message->sessions = (struct passive_sessions){.missed = (uint16_t)frame->tag,
+                                                          .unmet = (uint16_t)frame->hint,
+                                                          .doubted = has_flag(frame, FRAME_NEGATIVE),
+                                                          .order = frame->view.data_index};
         break;
     case FRAME_FILL:
         ret_message->kind = PASSIVE_COPY_FILL;

@@ -444,6 +444,7 @@ bool elect_awaits_named(const struct node *node, uint16_t queue);
 bool elect_is_wanted(const struct node *node, uint16_t queue); /* a majority has no leader */
 
 /* passive_fencing.c. All need settings.fences. */
+void fencing_order_learn(struct node *node, uint64_t order); /* see INPUT_SESSIONS */
 void fencing_boot(struct step *step, uint16_t queue);
 void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_event event);
 void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struct passive_sessions *sessions);

@@ -18,9 +18,12 @@
  * That is safe only if each candidate has all that it has acknowledged. Without an fsync before the acknowledgement, a
  * crash can break this. So a replica is doubted after each boot, unless it has stopped in good order, until it has
  * caught up with a leader (ReplicationControlManager.java: handleBrokerShutdown). A doubted replica leaves the in-sync
- * set, and is elected only if all other members are back and doubted, too (canElectLastKnownLeader). Kafka has this
- * rule only with eligible replicas; without them, it elects the last member of the set, even after a crash. The
- * controller knows no logs, so the winner can have an empty disk. The other replicas then discard their messages.
+ * set, and is elected only if no other member is left.
+ *
+ * The controller fences one broker at a time, and passes the leadership on to members that are dead, too. So when all
+ * members are gone, the set has shrunk to the one that was fenced last, and the partition waits for that one. The
+ * controller knows no logs, so the winner can have an empty disk. The other replicas then discard their messages. If
+ * the host tells no order, the partition waits for all members, and prefers the last leader.
  *
  * Nothing is confirmed while fewer than `min_in_sync` replicas are in sync. So the replicas that leave such a set still
  * have all confirmed messages, and stay eligible (KIP-966). With min_in_sync 2:
@@ -52,6 +55,20 @@ static void sessions_tell(struct node *node, uint16_t queue)
 }
 
 /* ---- sessions ---- */
+
+void fencing_order_learn(struct node *node, uint64_t order)
+{
+    for (uint16_t which = 0; order != 0 && which < node->nodes; which++)
+        peers_at(node)->peer[which].rank = (uint8_t)(order >> ORDER_BITS * which & ((1U << ORDER_BITS) - 1));
+}
+
+static uint64_t order_known(const struct node *node)
+{
+    uint64_t order = 0;
+    for (uint16_t which = 0; which < node->nodes; which++)
+        order |= (uint64_t)peers_at(node)->peer[which].rank << ORDER_BITS * which;
+    return order;
+}
 
 static uint16_t nodes_fenced(const struct node *node, const struct extension *extension)
 {
@@ -114,6 +131,8 @@ void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struc
     struct extension *extension = extension_at(node, queue);
     extension->said[peer].missed = sessions->missed;
     extension->said[peer].unmet = sessions->unmet;
+    if (!is_controller(node, node->node))
+        fencing_order_learn(node, sessions->order);
     replica->doubted = (uint16_t)((replica->doubted & ~node_bit(peer)) | sessions->doubted << peer);
     fencing_count(node, queue);
     lead_note_caught_up(node, queue, peer);
@@ -127,7 +146,8 @@ bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passi
     extension->untold &= (uint16_t)~node_bit(peer);
     *ret_sessions = (struct passive_sessions){.missed = extension->said[node->node].missed,
                                               .unmet = extension->said[node->node].unmet,
-                                              .doubted = (replica_at(node, queue)->doubted >> node->node & 1) != 0};
+                                              .doubted = (replica_at(node, queue)->doubted >> node->node & 1) != 0,
+                                              .order = is_controller(node, node->node) ? order_known(node) : 0};
     return true;
 }
 
@@ -302,14 +322,40 @@ uint32_t fencing_awaiting(const struct node *node, uint16_t queue)
     return awaiting;
 }
 
+/* So many members of the in-sync set, those that were fenced last. 0: a member still has its session, or the order is
+ * unknown. */
+static uint32_t members_fenced_last(const struct node *node, const struct replica *replica, uint32_t count)
+{
+    uint32_t left = replica->view.in_sync, last = 0;
+    if ((left & ~(uint32_t)(replica->fenced | replica->doubted)) != 0 || order_known(node) == 0 ||
+        (left & nodes_unregistered(node, replica) & ~(uint32_t)replica->fenced) != 0)
+        return 0;
+    for (; count > 0 && left != 0; count--) {
+        uint32_t latest = (uint32_t)__builtin_ctz(left);
+        for (uint32_t which = latest + 1; which < node->nodes; which++)
+            if ((left >> which & 1) && peers_at(node)->peer[which].rank > peers_at(node)->peer[latest].rank)
+                latest = which;
+        last |= node_bit(latest);
+        left &= ~last;
+    }
+    return last;
+}
+
+/* With eligible replicas, the last `min_in_sync` members stay electable until they return doubted. Only then is the
+ * last one elected in spite of its doubt (canElectLastKnownLeader). */
 uint32_t fencing_electable(const struct node *node, const struct replica *replica)
 {
-    uint32_t members = replica->view.in_sync | replica->view.eligible;
+    uint32_t kept = replica->settings.elects_eligible ? replica->settings.min_in_sync : 0;
+    uint32_t last = members_fenced_last(node, replica, 1);
+    uint32_t members =
+        (last != 0 ? last | members_fenced_last(node, replica, kept) : replica->view.in_sync) | replica->view.eligible;
     uint32_t complete = members & ~(uint32_t)replica->doubted;
     uint32_t barred = fencing_barred(node, replica), away = barred | ~(uint32_t)nodes_present(node);
     if (replica->settings.unclean && (complete & ~(replica->fenced | barred)) == 0)
         return replica->settings.replicas & ~barred;
-    return (complete != 0 || (members & away) != 0 ? complete : members) & ~barred;
+    if (complete != 0 || (members & away) != 0)
+        return complete & ~barred;
+    return (last != 0 ? last : members) & ~barred;
 }
 
 uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes)
@@ -318,8 +364,8 @@ uint16_t fencing_preferred(const struct replica *replica, uint32_t nodes)
     return nodes == 0 ? NODES_MAX : (uint16_t)__builtin_ctz(behind_first != 0 ? behind_first : nodes);
 }
 
-/* A leader that has stepped down comes last. If all candidates are doubted, the last leader comes first. The controller
- * notices a crash only at the end of a session, so it can name a dead replica. */
+/* A leader that has stepped down comes last. If all candidates are doubted, the one that was fenced last comes first,
+ * or else the last leader. The controller notices a crash only at the end of a session, so it can name a dead one. */
 uint16_t fencing_next_leader(const struct node *node, const struct replica *replica)
 {
     uint32_t alive = node_gets_sessions(node) ? UINT32_MAX : nodes_present(node);
@@ -327,7 +373,8 @@ uint16_t fencing_next_leader(const struct node *node, const struct replica *repl
     uint32_t present = fencing_electable(node, replica) & alive & unfenced;
     uint32_t complete = (present & ~(uint32_t)replica->doubted) | unnoticed, last = node_bit(replica->view.leader);
     const uint32_t ranks[] = {complete & replica->view.in_sync & ~last, complete & replica->view.in_sync,
-                              complete & replica->view.eligible, present & last};
+                              complete & replica->view.eligible, present & members_fenced_last(node, replica, 1),
+                              present & last};
     for (uint32_t i = 0; i < sizeof ranks / sizeof *ranks; i++)
         if (ranks[i] != 0)
             return fencing_preferred(replica, ranks[i]);

@@ -223,12 +223,13 @@ void replication_hand_over(struct node *node)
     }
 }
 
-void replication_sessions(struct node *node, uint16_t fenced, uint16_t unregistered)
+void replication_sessions(struct node *node, uint16_t fenced, uint16_t unregistered, uint64_t order)
 {
     if (!node_gets_sessions(node))
         return;
     peers_at(node)->fenced = fenced;
     peers_at(node)->unregistered = unregistered;
+    fencing_order_learn(node, order);
     for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++)
         if (leadership_at(node, queue)->mode == MODE_PASSIVE && replica_at(node, queue)->settings.fences)
             fencing_count(node, queue);

@@ -121,7 +121,8 @@ void replication_timer(struct step *step, uint16_t timer);
 void replication_synced(struct node *node);
 void replication_views_synced(struct node *node, uint64_t position); /* see OUTPUT_VIEWS */
 void replication_hand_over(struct node *node);
-void replication_sessions(struct node *node, uint16_t fenced, uint16_t unregistered); /* INPUT_SESSIONS */
+/* INPUT_SESSIONS */
+void replication_sessions(struct node *node, uint16_t fenced, uint16_t unregistered, uint64_t order);
 
 /* ---- work ---- */
 

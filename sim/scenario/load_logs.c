@@ -97,6 +97,13 @@ static void member_read(struct loading *loading, const struct tree_node *map, st
     if (consumer->access.detector.timeout_ns > 0 && loading->scenario->client_detector.kind == DETECTOR_FRESHNESS)
         request_timeout_set(&consumer->access.detector, &loading->scenario->client_detector);
     session_note(loading, tree_get(map, "session-timeout"));
+    const struct tree_node *client = tree_get(map, "client");
+    g_autofree char *refusal =
+        client != NULL && g_strcmp0(client->text, "librdkafka") == 0 ? librdkafka_poll_refusal(member) : NULL;
+    if (refusal != NULL)
+        problem_note(&loading->problems, place_of(map, "poll-timeout"), true,
+                     "%s, so the real consumer does not start: raise 'poll-timeout', or lower 'session-timeout'",
+                     refusal);
     if (member->heartbeat_ns >= member->session_ns) {
         g_autofree char *session = duration_text(member->session_ns), *interval = duration_text(member->heartbeat_ns);
         problem_add(&loading->problems, place_of(map, "session-timeout"),

@@ -375,6 +375,7 @@ static const struct {
     {IN_CLUSTER, NULL, "keep-clients", "false", forwards_nothing, "no node forwards; see 'cluster.routing'"},
     {IN_CLUSTER, NULL, "replica-timeout", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "stop-keeps-session", NULL, has_no_sessions, no_sessions},
+    {IN_CLUSTER, NULL, "elect-last-fenced", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "session-checks", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "controller-failover", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "handover-lag", NULL, has_no_sessions, no_sessions},

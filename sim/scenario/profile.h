@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define PROFILE_REVISION 3
+#define PROFILE_REVISION 4
 #define PROFILE_NONE "none"
 
 /* Bits: the mappings that receive a value. */

@@ -40,7 +40,11 @@ static const struct profile_row rows[] = {
     {FOR_CLUSTER, "tcp", "linux", "Linux 7.3, measured with TCP_INFO", .since = 3},
     {FOR_PASSIVE, "lag-timeout", "30s", "ReplicationConfigs.java: REPLICA_LAG_TIME_MAX_MS_DEFAULT", .since = 2},
     {FOR_CLUSTER, "replica-timeout", "30s", "ReplicationConfigs.java: REPLICA_SOCKET_TIMEOUT_MS_DEFAULT", .since = 2},
-    {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2},
+    /* Only a cluster that was formatted with 4.1 or later has this feature by itself. */
+    {FOR_PASSIVE, "election.eligible", "true", "EligibleLeaderReplicasVersion.java: ELRV_1", KAFKA_4, .since = 2,
+     .until = 3},
+    {FOR_CLUSTER, "elect-last-fenced", "true",
+     "ReplicationControlManager.java: maybeFenceOneStaleBroker; PartitionChangeBuilder.java: build", .since = 4},
     {FOR_PRODUCERS, "batch.linger", "5ms", "ProducerConfig.java: linger.ms", KAFKA_4, .since = 2},
     {FOR_QUEUES, "kind", "log", "LogSegment.java: read removes nothing", .since = 2},
     {FOR_QUEUES, "retention.time", "168h", "LogConfig.java: DEFAULT_RETENTION_MS", .since = 2},

@@ -70,6 +70,8 @@ static const struct setting {
     {"nats-*", "consumers.*.prefetch", "max_ack_pending", "the consumer; multiply it by the number of clients",
      .words = "unlimited=-1"},
     {"kafka*", "queues.*.replicas", "replication.factor", .place = "the topic"},
+    {"kafka*", "cluster.offset-replicas", "offsets.topic.replication.factor",
+     .place = "the brokers, and the topic __consumer_offsets"},
     {"kafka*", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic"},
     {"kafka*", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1 never=unset"},
     {"kafka*", "queues.*.partitions", "partitions", .place = "the topic; kafka-topics.sh can only add some"},
@@ -156,12 +158,28 @@ static bool is_within(const struct limit *limit, int64_t ns)
     return ns % NS_PER_MS == 0 && ns / NS_PER_MS >= limit->least_ms && ns / NS_PER_MS <= limit->most_ms;
 }
 
+static bool uses_librdkafka(const struct scenario *scenario, const char *section, uint32_t index)
+{
+    const struct tree_node *map = scenario->tree != NULL ? tree_entry(scenario->tree, section, index) : NULL;
+    const struct tree_node *client = map != NULL ? tree_get(map, "client") : NULL;
+    return client != NULL && g_strcmp0(client->text, "librdkafka") == 0;
+}
+
+/* rdkafka_conf.c: rd_kafka_conf_finalize, in 2.0.2. The Java consumer has no such rule. */
+char *librdkafka_poll_refusal(const struct scenario_member *member)
+{
+    if (member->poll_ns == 0 || member->poll_ns >= member->session_ns)
+        return NULL;
+    g_autofree char *poll = duration_text(member->poll_ns), *session = duration_text(member->session_ns);
+    return g_strdup_printf("max.poll.interval.ms (librdkafka; at least session.timeout.ms)" NO_VALUE
+                           "%s with a session of %s",
+                           poll, session);
+}
+
 static char *producer_text(const struct scenario *scenario, uint32_t index, unsigned which, const char *value)
 {
     const struct scenario_producer *producer = &scenario->producers[index];
-    const struct tree_node *map = scenario->tree != NULL ? tree_entry(scenario->tree, "producers", index) : NULL;
-    const struct tree_node *client = map != NULL ? tree_get(map, "client") : NULL;
-    bool is_java = client == NULL || g_strcmp0(client->text, "librdkafka") != 0;
+    bool is_java = !uses_librdkafka(scenario, "producers", index);
     const struct limit *limits = is_java ? java : librdkafka;
     int64_t ns[TIMEOUTS] = {producer->deadline_ns, producer->retry_timeout_ns, producer->linger_ns};
     g_autofree char *problem = value_duration(value, &ns[which]); /* a word for 0 */
@@ -209,6 +227,12 @@ static char *kafka_timeout_text(const struct scenario *scenario, const char *pat
             if (g_str_equal(g_strdelimit(own, "_", '-'), path))
                 return producer_text(scenario, i, which, value);
         }
+    bool of_poll = g_str_has_suffix(path, ".poll-timeout") || g_str_has_suffix(path, ".session-timeout");
+    for (uint32_t i = 0; of_poll && i < scenario->consumer_count; i++) {
+        g_autofree char *own = g_strdup_printf("consumers.%s.", scenario->consumers[i].name);
+        if (g_str_has_prefix(path, g_strdelimit(own, "_", '-')) && uses_librdkafka(scenario, "consumers", i))
+            return librdkafka_poll_refusal(&scenario->consumers[i].member);
+    }
     return NULL;
 }
 

@@ -11,6 +11,8 @@
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
 /* That text if the value is a number which the real setting cannot have; otherwise NULL. */
 char *profile_setting_refusal(const struct scenario *scenario, const char *path, const char *value);
+/* Such a text if librdkafka refuses to start this member; otherwise NULL. */
+char *librdkafka_poll_refusal(const struct scenario_member *member);
 
 struct real_setting {
     const char *name, *place;

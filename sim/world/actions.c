@@ -59,6 +59,8 @@ static void input_set_values(struct part_input *input, const struct action *acti
     case VALUES_NONE:
         input->flags = action->kind == ACTION_RESTART || action->kind == ACTION_SERVE;
         input->value = action->kind == ACTION_ALARM || action->kind == ACTION_SESSIONS ? action->argument : 0;
+        if (action->kind == ACTION_SESSIONS)
+            input->u.frame = (struct frame){.tag = action->value};
         return;
     case VALUES_TIMER:
         input->timer = (uint16_t)action->argument;

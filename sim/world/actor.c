@@ -180,7 +180,7 @@ static void actor_input(const struct part_context *context, const struct part_in
     if (context->clocks != NULL)
         actor_read_clocks(context, in->part, ret_input);
     ret_input->tape = context->tape;
-    if (in->kind == PART_ACTOR_FRAME || in->kind == PART_ACTOR_DEAD_LETTER)
+    if (in->kind == PART_ACTOR_FRAME || in->kind == PART_ACTOR_DEAD_LETTER || in->kind == PART_ACTOR_SESSIONS)
         ret_input->frame = in->u.frame;
     if (context->shape->guest == 0)
         return;

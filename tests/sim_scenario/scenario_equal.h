@@ -288,8 +288,11 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->keeps_clients, b->keeps_clients);
     assert_int_equal(a->controllers, b->controllers);
     assert_int_equal(a->fencing, b->fencing);
+    assert_int_equal(a->offset_replicas, b->offset_replicas);
+    assert_int_equal(a->offset_min_in_sync, b->offset_min_in_sync);
     assert_int_equal(a->replica_timeout_ns, b->replica_timeout_ns);
     assert_int_equal(a->stop_keeps_session, b->stop_keeps_session);
+    assert_int_equal(a->elects_last_fenced, b->elects_last_fenced);
     assert_int_equal(a->session_checks, b->session_checks);
     assert_memory_equal(a->handover_lag_ns, b->handover_lag_ns, sizeof a->handover_lag_ns);
     assert_memory_equal(a->controller_failover_ns, b->controller_failover_ns, sizeof a->controller_failover_ns);

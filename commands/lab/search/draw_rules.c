@@ -256,6 +256,7 @@ static const struct {
     {IN_CLUSTER, "fencing", is_other_model, NULL},
     {IN_CLUSTER, "serial-requests", is_other_model, NULL},
     {IN_CLUSTER, "stop-keeps-session", has_no_fencing, NULL},
+    {IN_CLUSTER, "elect-last-fenced", has_no_fencing, NULL},
     {IN_CLUSTER, "session-checks", has_no_fencing, NULL},
     {IN_CLUSTER, "controller-failover", has_no_fencing, NULL},
     {IN_CLUSTER, "handover-lag", has_no_fencing, NULL},

@@ -5,7 +5,7 @@ warm-up: 3s
 duration: 23s
 drain: {for: 10s}
 cluster: {nodes: 3, controllers: 1}
-queues: {q: {replication: passive, partitions: 2, replicas: 2, min-in-sync: 2, lag-timeout: 30s, election: {kind: unclean}}}
+queues: {q: {replication: passive, partitions: 2, replicas: 2, min-in-sync: 2, lag-timeout: 30s, election: {kind: unclean, eligible: true}}}
 producers: {p: {queue: q, client: librdkafka, every: 20ms, keys: 2, acks: 1, idempotent: false, retry: {timeout: 60s}}}
 consumers: {c: {queue: q, client: librdkafka, count: 1, service: 3ms, commit: manual, session-timeout: 8s}}
 measures: {min-outage: 500ms}

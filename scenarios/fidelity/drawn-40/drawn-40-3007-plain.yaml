@@ -5,7 +5,7 @@ warm-up: 3s
 duration: 20s
 drain: {for: 10s}
 cluster: {nodes: 3, controllers: 1}
-queues: {q: {replication: passive, partitions: 1, replicas: 3, min-in-sync: 2, lag-timeout: 6s, election: {kind: unclean}}}
+queues: {q: {replication: passive, partitions: 1, replicas: 3, min-in-sync: 2, lag-timeout: 6s, election: {kind: unclean, eligible: true}}}
 producers: {p: {queue: q, client: librdkafka, every: 50ms, keys: 1, acks: all, idempotent: true, retry: {timeout: 60s}}}
 consumers: {c: {queue: q, client: librdkafka, commit: manual, session-timeout: 12s}}
 measures: {min-outage: 500ms}

@@ -5,7 +5,7 @@ warm-up: 3s
 duration: 30s
 drain: {for: 10s}
 cluster: {nodes: 3, controllers: 1}
-queues: {q: {replication: passive, partitions: 1, replicas: 3, min-in-sync: 2, lag-timeout: 6s}}
+queues: {q: {replication: passive, partitions: 1, replicas: 3, min-in-sync: 2, lag-timeout: 6s, election: {eligible: true}}}
 producers: {p: {queue: q, client: librdkafka, every: 20ms, keys: 1, acks: 1, idempotent: false, retry: {timeout: 60s}}}
 consumers: {c: {queue: q, client: librdkafka, count: 1, service: 1ms, commit: auto, session-timeout: 12s}}
 measures: {min-outage: 500ms}

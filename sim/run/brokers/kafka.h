@@ -25,6 +25,8 @@ struct session_slot {  /* of a broker */
 struct sessions {
     struct session_slot of[NODES_MAX];
     int64_t since_ns; /* `keeper` has had them since this time */
+    uint64_t order;   /* see INPUT_SESSIONS */
+    bool overlapped;  /* two brokers have been away at once, so the order can decide an election */
     event_handle review;
     uint32_t told;   /* the last argument of ACTION_SESSIONS */
     uint16_t keeper; /* the controller that is active, or was the last to be */

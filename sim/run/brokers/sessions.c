@@ -21,9 +21,10 @@
 #include "sim/world/suspicion.h"
 
 #define OWN_IDENTITY UINT64_C(0x73657373) /* separates these random numbers from others */
-#define SYN_NS NS_PER_S                   /* TCP_TIMEOUT_INIT */
-#define SETUP_NS (10 * NS_PER_S)          /* socket.connection.setup.timeout.ms */
-#define SETUP_MAX_NS (30 * NS_PER_S)      /* socket.connection.setup.timeout.max.ms */
+#define ORDER_IDENTITY UINT64_C(0x6f72646572)
+#define SYN_NS NS_PER_S              /* TCP_TIMEOUT_INIT */
+#define SETUP_NS (10 * NS_PER_S)     /* socket.connection.setup.timeout.ms */
+#define SETUP_MAX_NS (30 * NS_PER_S) /* socket.connection.setup.timeout.max.ms */
 
 static void sessions_check(struct simulator *sim);
 
@@ -84,8 +85,34 @@ static void keeper_record(struct simulator *sim, enum event_kind kind, uint32_t 
     simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
 }
 
+static uint64_t order_with_last(uint64_t order, uint32_t node)
+{
+    const uint64_t highest = (1U << ORDER_BITS) - 1, own = order >> ORDER_BITS * node & highest;
+    for (uint32_t other = 0; other < NODES_MAX; other++)
+        order -= (uint64_t)((order >> ORDER_BITS * other & highest) > own) << ORDER_BITS * other;
+    return order | highest << ORDER_BITS * node;
+}
+
+/* A new controller begins all sessions at once, in the order of a hash table (ClusterControlManager.java: activate, in
+ * 3.8.0), so the seed orders those that end together. A session also ends if a new process registers before a check. */
+static void order_extend(struct simulator *sim)
+{
+    struct sessions *sessions = sim->sessions;
+    uint32_t registered = sessions->told >> NODES_MAX & ~(uint32_t)sessions->unregistered;
+    uint32_t ended = (uint16_t)((sessions->fenced | registered) & ~sessions->told);
+    sessions->overlapped |= ended != 0 && bits_count(ended | sessions->fenced | sessions->unregistered) > 1;
+    while (ended != 0) {
+        uint64_t index = (uint64_t)sim->now_ns + ended;
+        uint32_t node = node_pick(ended, draw_keyed(sim->options.seed, DRAW_DETECTOR, ORDER_IDENTITY, index));
+        sessions->order = order_with_last(sessions->order, node);
+        ended &= ~(uint32_t)node_bit(node);
+    }
+}
+
 static void sessions_tell(struct simulator *sim)
 {
+    if (sim->scenario->elects_last_fenced)
+        order_extend(sim);
     for (uint32_t left = (uint16_t)sim->sessions->told ^ sim->sessions->fenced; left != 0; left &= left - 1) {
         uint32_t node = (uint32_t)__builtin_ctz(left);
         keeper_record(sim, sim->sessions->fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, node);
@@ -392,6 +419,7 @@ static bool sessions_permit(struct simulator *sim, const struct due *due, struct
     if (action->kind != ACTION_SESSIONS)
         return action->kind != ACTION_SERVE || !sessions_boot_waits(sim, due->actor);
     action->argument = verdicts(sim->sessions);
+    action->value = sim->sessions->overlapped ? sim->sessions->order : 0;
     return !sessions_hold(sim, due) && world_is_enabled(sim->world, action);
 }
 
