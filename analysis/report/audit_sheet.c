@@ -158,3 +158,26 @@ struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, 
     }
     return tally;
 }
+
+struct sheet_figure sheet_worst_of(const struct sheet *sheet, const struct sheet_row *row, enum sheet_side side,
+                                   size_t harm, enum sheet_finding finding)
+{
+    struct sheet_figure worst = {.value = NAN};
+    for (guint failure = 0; failure < sheet->failures->len; failure++)
+        if (row->figures[side][failure][harm].finding == finding)
+            worst = figure_worst(worst, row->figures[side][failure][harm]);
+    return worst;
+}
+
+/* A figure that repeats an input of the audit would hide the others. That of an only node explains the plan. */
+struct sheet_figure sheet_worst(const struct sheet *sheet, const struct sheet_row *row, enum sheet_side side,
+                                size_t harm)
+{
+    const enum sheet_finding order[] = {SHEET_RISK, SHEET_ONLY_NODE, SHEET_ASSUMED};
+    for (size_t i = 0; i < G_N_ELEMENTS(order) - (sheet_harms[harm].unit == MEASURE_SECONDS); i++) {
+        struct sheet_figure worst = sheet_worst_of(sheet, row, side, harm, order[i]);
+        if (worst.finding == order[i])
+            return worst;
+    }
+    return sheet_worst_of(sheet, row, side, harm, SHEET_HARMLESS);
+}

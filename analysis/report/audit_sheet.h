@@ -57,6 +57,13 @@ static inline const struct sheet_row *sheet_row(const struct sheet *sheet, guint
     return &g_array_index(sheet->rows, struct sheet_row, index);
 }
 
+/* The worst figure of a row with this finding, in all failures. Its value is NAN if there is none. */
+struct sheet_figure sheet_worst_of(const struct sheet *sheet, const struct sheet_row *row, enum sheet_side side,
+                                   size_t harm, enum sheet_finding finding);
+/* The one that the summary shows. */
+struct sheet_figure sheet_worst(const struct sheet *sheet, const struct sheet_row *row, enum sheet_side side,
+                                size_t harm);
+
 /* The risks of one harm on one side. */
 struct sheet_tally {
     guint queues, risks;
@@ -69,7 +76,7 @@ struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, 
 void audit_grids_add(const struct subject *subject, const struct sheet *sheet);
 void audit_tables_add(const struct subject *subject, const struct sheet *sheet);
 void audit_plan_answer_add(const struct subject *subject, const struct sheet *sheet);
-void audit_plan_add(const struct subject *subject);
+void audit_plan_add(const struct subject *subject, const struct sheet *sheet);
 /* audit_alerts.c. Nothing without --rules. */
 void audit_alerts_answer_add(const struct subject *subject);
 void audit_alerts_add(const struct subject *subject);

@@ -157,23 +157,6 @@ void audit_grids_add(const struct subject *subject, const struct sheet *sheet)
 
 /* ---- the worst figures of each kind ---- */
 
-/* A figure that repeats an input of the audit would hide the others. That of an only node explains the plan. */
-static struct sheet_figure worst_counted(const struct sheet *sheet, const struct sheet_row *row, enum sheet_side side,
-                                         size_t harm)
-{
-    struct sheet_figure worst[SHEET_RISK + 1];
-    for (enum sheet_finding finding = 0; finding <= SHEET_RISK; finding++)
-        worst[finding] = (struct sheet_figure){.value = NAN};
-    for (guint failure = 0; failure < sheet->failures->len; failure++) {
-        struct sheet_figure figure = row->figures[side][failure][harm];
-        worst[figure.finding] = figure_worst(worst[figure.finding], figure);
-    }
-    if (worst[SHEET_RISK].finding == SHEET_RISK || worst[SHEET_ONLY_NODE].finding == SHEET_ONLY_NODE)
-        return worst[worst[SHEET_RISK].finding == SHEET_RISK ? SHEET_RISK : SHEET_ONLY_NODE];
-    bool assumed = worst[SHEET_ASSUMED].finding == SHEET_ASSUMED && sheet_harms[harm].unit != MEASURE_SECONDS;
-    return worst[assumed ? SHEET_ASSUMED : SHEET_HARMLESS];
-}
-
 /* In brackets, if it has harm and is no risk. */
 static char *marked_words(struct sheet_figure figure, size_t harm)
 {
@@ -182,11 +165,20 @@ static char *marked_words(struct sheet_figure figure, size_t harm)
     return g_strconcat(aside ? "(" : "", words, aside ? ")" : "", NULL);
 }
 
+/* The gain of a plan can be an outage of the only node, so that stands beside a shorter one that is a risk. */
+static char *now_words(const struct sheet *sheet, const struct sheet_row *row, size_t harm)
+{
+    struct sheet_figure now = sheet_worst(sheet, row, SIDE_NOW, harm);
+    struct sheet_figure alone = sheet_worst_of(sheet, row, SIDE_NOW, harm, SHEET_ONLY_NODE);
+    g_autofree char *own = marked_words(now, harm), *aside = marked_words(alone, harm);
+    return g_strconcat(own, sheet->has[SIDE_PLAN] && alone.value > now.value ? " " : NULL, aside, NULL);
+}
+
 static bool harm_is_counted(const struct sheet *sheet, size_t harm)
 {
     for (guint i = 0; i < sheet->rows->len; i++) {
         for (enum sheet_side side = SIDE_NOW; side <= SIDE_PLAN; side++) {
-            struct sheet_figure worst = worst_counted(sheet, sheet_row(sheet, i), side, harm);
+            struct sheet_figure worst = sheet_worst(sheet, sheet_row(sheet, i), side, harm);
             if (worst.value > 0 && worst.finding != SHEET_ASSUMED)
                 return true;
         }
@@ -214,9 +206,9 @@ static void summary_add(const struct subject *subject, const struct sheet *sheet
         bool risky = false;
         cell_take(table, row_label(&row, end - first, " "));
         for (size_t harm = 0; harm < SHEET_HARMS; harm++) {
-            struct sheet_figure now = worst_counted(sheet, &row, SIDE_NOW, harm);
-            g_autofree char *before = marked_words(now, harm);
-            g_autofree char *after = marked_words(worst_counted(sheet, &row, SIDE_PLAN, harm), harm);
+            struct sheet_figure now = sheet_worst(sheet, &row, SIDE_NOW, harm);
+            g_autofree char *before = now_words(sheet, &row, harm);
+            g_autofree char *after = marked_words(sheet_worst(sheet, &row, SIDE_PLAN, harm), harm);
             if (shown[harm])
                 cell_take(table,
                           g_strconcat(before, planned && !g_str_equal(before, after) ? " → " : NULL, after, NULL));

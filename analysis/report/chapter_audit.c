@@ -344,11 +344,11 @@ void chapter_of_audit(struct subject *subject)
                    field_is(subject->result, "imported.nodes_guessed", "true") ? " (assumed)" : "");
     answers_add(subject, &sheet);
     audit_grids_add(subject, &sheet);
+    audit_plan_add(subject, &sheet);
     mistakes_add(subject);
     audit_tables_add(subject, &sheet);
     audit_alerts_add(subject);
     notes_add(subject);
-    audit_plan_add(subject);
     audit_risks_add(subject);
     failures_add(subject);
     repetition_add(subject);

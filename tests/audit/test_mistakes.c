@@ -134,6 +134,52 @@ static void a_durable_queue_needs_a_durable_exchange(G_GNUC_UNUSED void **state)
     assert_mistakes(V3 "'queues': [{'name': 'q', 'vhost': '/', 'durable': false}], " FED, "");
 }
 
+static void a_policy_must_not_match_its_own_dead_letter_queue(G_GNUC_UNUSED void **state)
+{
+#define PARKS(queues, pattern, key)                                                                                    \
+    V4 "'queues': [" queues "], 'exchanges': [" EXCHANGE("x", "fanout") "], 'bindings': [" BINDING(                    \
+        "x", "", "q-parked") "], 'policies': [" POLICY("p", pattern, "'dead-letter-exchange': 'x'" key) "]"
+#define BOTH(arguments) QUEUE("q", QUORUM) "," QUEUE("q-parked", arguments)
+#define LOOP "The policy 'p' also matches its dead-letter queue 'q-parked'*\n"
+    assert_mistakes(PARKS(BOTH(QUORUM), "q", ", 'dead-letter-routing-key': 'parked', 'delivery-limit': 1"), LOOP);
+    assert_mistakes(PARKS(BOTH(""), "q", ""), LOOP);
+    assert_mistakes(PARKS(BOTH(""), "^q$", ""), "");
+    assert_mistakes(PARKS(BOTH("'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'q'"), "q", ""), "");
+    assert_mistakes(PARKS(QUEUE("q-parked", ""), "q", ""), ""); /* it retries on purpose */
+}
+
+static guint mistakes_in(const char *text)
+{
+    g_auto(audited_t) audited = audited_text(text);
+    g_autoptr(GPtrArray) mistakes = mistakes_find(audited.scenario, audited.imported);
+    for (guint i = 0; i < mistakes->len; i++)
+        assert_int_equal(((const struct mistake *)mistakes->pdata[i])->kind, MISTAKE_REPLICAS);
+    return mistakes->len;
+}
+
+static void one_replica_of_the_offsets_is_a_mistake_only_on_a_cluster(G_GNUC_UNUSED void **state)
+{
+#define KAFKA(brokers, offsets)                                                                                        \
+    "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: shop}\n"                                      \
+    "spec: {kafka: {version: 3.8.0, replicas: " brokers ", config: {offsets.topic.replication.factor: " offsets        \
+    "}}}\n"
+    assert_int_equal(mistakes_in(KAFKA("3", "1")), 1);
+    assert_int_equal(mistakes_in(KAFKA("3", "3")), 0);
+    assert_int_equal(mistakes_in(KAFKA("1", "1")), 0);
+}
+
+static void one_replica_of_a_consumer_is_a_mistake_only_in_a_replicated_stream(G_GNUC_UNUSED void **state)
+{
+#define NATS(stream, consumer)                                                                                         \
+    "[{\"name\": \"S\", \"subjects\": [\"s\"], \"storage\": \"file\", \"retention\": \"workqueue\", "                  \
+    "\"num_replicas\": " stream "},"                                                                                   \
+    "{\"durable_name\": \"c\", \"ack_policy\": \"explicit\", \"deliver_policy\": \"all\", \"num_replicas\": " consumer \
+    "}]"
+    assert_int_equal(mistakes_in(NATS("3", "1")), 1);
+    assert_int_equal(mistakes_in(NATS("3", "0")), 0);
+    assert_int_equal(mistakes_in(NATS("1", "1")), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -147,6 +193,9 @@ int main(void)
         cmocka_unit_test(a_setting_in_the_wrong_place_or_type_is_a_mistake),
         cmocka_unit_test(a_scenario_can_have_a_dead_end_too),
         cmocka_unit_test(a_durable_queue_needs_a_durable_exchange),
+        cmocka_unit_test(a_policy_must_not_match_its_own_dead_letter_queue),
+        cmocka_unit_test(one_replica_of_the_offsets_is_a_mistake_only_on_a_cluster),
+        cmocka_unit_test(one_replica_of_a_consumer_is_a_mistake_only_in_a_replicated_stream),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

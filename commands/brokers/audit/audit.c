@@ -79,6 +79,7 @@ struct audit *audit_new(const struct audit_input *input, const struct request *r
 void audit_free(struct audit *audit)
 {
     gate_result_free(audit->gate);
+    g_clear_pointer(&audit->remains, g_array_unref);
     plan_free(audit->plan);
     plan_free(audit->unsound);
     g_ptr_array_unref(audit->probes);

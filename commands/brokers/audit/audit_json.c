@@ -122,24 +122,25 @@ struct advice {
     GPtrArray *sets, *settings;
 };
 
-static void advice_add(struct advice *advice, const struct plan *plan, unsigned remedy, uint32_t queue)
+static void advice_add(struct advice *advice, const struct audit *audit, unsigned remedy, uint32_t queue)
 {
-    const GArray *changes = plan->intended->changes[queue];
+    const GArray *changes = audit->plan->intended->changes[queue];
     g_autoptr(GPtrArray) settings = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < changes->len; i++) {
         const struct setup_change *change = &g_array_index(changes, struct setup_change, i);
         if (change->remedy == remedy && !g_ptr_array_find_with_equal_func(advice->sets, change->set, g_str_equal, NULL))
             g_ptr_array_add(advice->sets, change->set);
     }
-    plan_settings_add(plan, remedy, queue, settings);
+    plan_settings_add(audit, remedy, queue, settings);
     for (guint i = 0; i < settings->len; i++)
         if (!g_ptr_array_find_with_equal_func(advice->settings, settings->pdata[i], g_str_equal, NULL))
             g_ptr_array_add(advice->settings, g_strdup(settings->pdata[i]));
 }
 
 /* The confirms of a producer depend on all its queues. False: no other one of them has this remedy. */
-static bool siblings_advise(struct advice *advice, const struct plan *plan, unsigned remedy, uint32_t queue)
+static bool siblings_advise(struct advice *advice, const struct audit *audit, unsigned remedy, uint32_t queue)
 {
+    const struct plan *plan = audit->plan;
     const struct scenario *scenario = plan->intended->scenario;
     guint found = 0;
     for (uint32_t i = 0; i < scenario->producer_count && found < SIBLINGS_MAX; i++) {
@@ -150,7 +151,7 @@ static bool siblings_advise(struct advice *advice, const struct plan *plan, unsi
             uint32_t sibling = at == 0 ? producer->queue : producer->further[at - 1];
             if (sibling == queue || !remedy_is_in(setup_remedies(plan->intended, sibling), remedy))
                 continue;
-            advice_add(advice, plan, remedy, sibling);
+            advice_add(advice, audit, remedy, sibling);
             found++;
         }
     }
@@ -170,9 +171,9 @@ static void advice_find(struct advice *advice, const struct audit *audit, struct
                 continue;
             bool shared = remedies[remedy].cluster_lacks != NULL, has = shared || remedy_is_in(own, remedy);
             if (has)
-                advice_add(advice, plan, remedy, shared ? g_array_index(step->queues, uint32_t, 0) : row.queue);
+                advice_add(advice, audit, remedy, shared ? g_array_index(step->queues, uint32_t, 0) : row.queue);
             bool others = remedies[remedy].queue_lacks != NULL && harm != HARM_LOST && harm != HARM_EXPIRED &&
-                          siblings_advise(advice, plan, remedy, row.queue);
+                          siblings_advise(advice, audit, remedy, row.queue);
             if (has || others)
                 g_string_append_printf(advice->text, "%s%s%s", advice->text->len > 0 ? ", and " : "",
                                        remedies[remedy].advice, has ? "" : " for the other queues of its producers");
@@ -245,16 +246,12 @@ static void json_sets(struct json *json, const struct plan *plan, const struct p
     json_close(json, ']');
 }
 
-static void json_step(struct json *json, const struct audit *audit, const struct plan_step *step)
+static void json_gain(struct json *json, const struct audit *audit, const struct gain *gain)
 {
-    const struct gain *gain = &step->gain;
-    json_open(json, NULL, '{');
-    json_string(json, "name", remedies[step->remedy].name);
-    json_string(json, "text", remedies[step->remedy].advice);
-    if (remedies[step->remedy].cluster_lacks != NULL)
-        json_string(json, "queues", NULL);
-    else
-        json_queues(json, "queues", audit, step->queues);
+    if (gain->amount == 0) {
+        json_string(json, "gain", NULL);
+        return;
+    }
     json_open(json, "gain", '{');
     json_string(json, "queue", audit_queue_name(audit, gain->row.queue));
     json_string(json, "failure", table_trial(audit->table, gain->row.failure)->failure->name);
@@ -263,6 +260,19 @@ static void json_step(struct json *json, const struct audit *audit, const struct
     json_number(json, "without", gain->without);
     json_number(json, "after", audit_figure(audit->plan->table, gain->row, gain->harm)->value);
     json_close(json, '}');
+}
+
+static void json_step(struct json *json, const struct audit *audit, const struct plan_step *step)
+{
+    json_open(json, NULL, '{');
+    json_string(json, "name", remedies[step->remedy].name);
+    json_string(json, "text", remedies[step->remedy].advice);
+    if (remedies[step->remedy].cluster_lacks != NULL)
+        json_string(json, "queues", NULL);
+    else
+        json_queues(json, "queues", audit, step->queues);
+    json_bool(json, "recommended", remedies[step->remedy].standing == STANDING_RECOMMENDED);
+    json_gain(json, audit, &step->gain);
     json_texts(json, "price", step->prices);
     json_texts(json, "broker", step->settings);
     json_sets(json, audit->plan, step);
@@ -312,6 +322,7 @@ static void json_mistakes(struct json *json, const struct audit *audit)
         json_string(json, "place", mistake->place);
         json_string(json, "text", mistake->text);
         json_string(json, "remedy", mistake->remedy);
+        json_string(json, "step", mistake->step);
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -418,6 +429,7 @@ char *audit_json(const struct audit *audit, bool twins)
     json_cells(&json, audit, twins);
     json_risks(&json, audit, twins);
     json_plan(&json, audit);
+    remains_json(&json, audit);
     notices_json(&json, audit->input.notices);
     json_imported(&json, audit);
     json_problems(&json, audit);

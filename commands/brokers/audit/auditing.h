@@ -30,6 +30,7 @@ struct audit {
     struct plan *unsound;     /* NULL, or a plan that has problems */
     GPtrArray *setups;        /* struct setup: of the probes */
     GPtrArray *probes;        /* struct trial: single cases that the search for the plan has run */
+    GArray *remains;          /* see remains.c; NULL: they were not examined */
     bool searched;            /* the search has ended by itself */
     struct gate_result *gate; /* NULL: there is no gate */
     GPtrArray *notes;         /* char * */

@@ -3,9 +3,11 @@
 
 #include <string.h>
 
+#include "models/base/bits.h"
+
 const char *mistake_kind_name(enum mistake_kind kind)
 {
-    static const char *const names[] = {"dead_end", "binding", "ignored", "dropped"};
+    static const char *const names[] = {"dead_end", "loop", "replicas", "binding", "ignored", "dropped"};
     return names[kind];
 }
 
@@ -201,6 +203,30 @@ static void turns_inspect(struct inspection *inspection)
     }
 }
 
+/* A replicated queue is of no use while the only copy of its readers' positions is down. */
+static void positions_inspect(struct inspection *inspection)
+{
+    const struct scenario *scenario = inspection->scenario;
+    uint32_t brokers = scenario_brokers(scenario);
+    if (scenario->has_logs && scenario->offset_replicas == 1 && brokers > 1)
+        mistake_add(inspection, MISTAKE_REPLICAS, NULL, "__consumer_offsets", "",
+                    g_strdup_printf("__consumer_offsets has one replica on %u brokers, so a group can neither commit "
+                                    "nor rebalance while its broker is down",
+                                    brokers),
+                    g_strdup_printf("reassign this topic to %u replicas, and raise offsets.topic.replication.factor",
+                                    MIN(brokers, 3)))
+            ->step = "offsets";
+    for (uint32_t i = 0; inspection->imported != NULL && i < scenario->queue_count; i++) {
+        const struct imported_queue *queue = imported_queue(inspection->imported, scenario->queues[i].name);
+        if (queue != NULL && queue->consumer_replicas == 1 && bits_count(scenario->queues[i].replicas) > 1)
+            mistake_add(inspection, MISTAKE_REPLICAS, NULL, scenario->queues[i].name, queue->consumer,
+                        g_strdup_printf("The consumer '%s' of the replicated stream %s has one replica, so it gets no "
+                                        "message while its server is down",
+                                        queue->consumer, scenario->queues[i].name),
+                        g_strdup_printf("set its 'num_replicas' to %u", bits_count(scenario->queues[i].replicas)));
+    }
+}
+
 static gint worse_first(gconstpointer a, gconstpointer b)
 {
     return (gint)(*(struct mistake *const *)a)->kind - (gint)(*(struct mistake *const *)b)->kind;
@@ -212,6 +238,7 @@ GPtrArray *mistakes_find(const struct scenario *scenario, const struct imported 
     struct inspection inspection = {scenario, imported, NULL, g_ptr_array_new_with_free_func(mistake_free), identities};
     if (imported == NULL || imported->definitions == NULL || scenario->profile == NULL) {
         turns_inspect(&inspection);
+        positions_inspect(&inspection);
         return inspection.mistakes;
     }
     inspection.book = rulebook_new(imported->definitions, scenario->profile);

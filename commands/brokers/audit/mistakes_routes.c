@@ -1,4 +1,4 @@
-/* Dead letters that reach no queue, and bindings that cannot match.
+/* Dead letters that reach no queue or go round in circles, and bindings that cannot match.
  *
  * A dead letter keeps the key with which its message entered the queue, unless the queue replaces it. Definitions do
  * not name these keys, but the bindings of the queue bound them: by one key, by a pattern, or not at all. A dead end is
@@ -26,6 +26,9 @@ struct routes {
     GHashTable *queues;      /* by host and name: the entries of its bindings */
     GHashTable *durable;     /* the hosts and names of such queues */
     GHashTable *letter_keys; /* that queues give to their dead letters */
+    GPtrArray *reached;      /* names of queues, from the last key_follow() */
+    GHashTable *looped;      /* the hosts, queues and exchanges that loop_inspect() has seen */
+    GHashTable *origins;     /* by host and name: struct imported_queue */
     guint visit;
 };
 
@@ -138,6 +141,12 @@ static void routes_read(struct routes *routes)
             g_hash_table_add(routes->durable, g_strdup(identity));
         g_hash_table_insert(routes->queues, identity, g_ptr_array_new());
     }
+    for (uint32_t i = 0; i < routes->inspection->scenario->queue_count; i++) {
+        const struct imported_queue *queue =
+            imported_queue(routes->inspection->imported, routes->inspection->scenario->queues[i].name);
+        if (queue != NULL)
+            g_hash_table_insert(routes->origins, identity_of(queue->host, queue->name), (void *)queue);
+    }
     for (guint i = 0; (entry = entry_at(definitions, "bindings", i)) != NULL; i++) {
         const char *host = rulebook_host(book, entry), *source = text_of(entry, "source", "");
         struct exchange *exchange = *source != '\0' ? exchange_find(routes, host, source) : NULL;
@@ -166,20 +175,24 @@ static bool binding_takes(const struct exchange *exchange, const struct tree_nod
     return wildcard == NULL && keys_overlap(bound, key);
 }
 
-static bool default_exchange_reaches(const struct routes *routes, const char *host, struct key key)
+static void default_exchange_follow(const struct routes *routes, const char *host, struct key key)
 {
     const struct tree_node *entry;
     for (guint i = 0; key.pattern && (entry = entry_at(routes->inspection->imported->definitions, "queues", i)); i++)
         if (keys_overlap(key, (struct key){text_of(entry, "name", ""), false}))
-            return true;
-    return queue_find(routes, host, key.text) != NULL;
+            g_ptr_array_add(routes->reached, (char *)text_of(entry, "name", ""));
+    if (queue_find(routes, host, key.text) != NULL)
+        g_ptr_array_add(routes->reached, (char *)key.text);
 }
 
-/* Whether a message with one of these keys can reach a queue from an exchange. */
-static bool key_reaches(struct routes *routes, const char *host, const char *name, struct key key)
+/* Finds the queues that a message with one of these keys can reach from an exchange. */
+static void key_follow(struct routes *routes, const char *host, const char *name, struct key key)
 {
-    if (*name == '\0')
-        return default_exchange_reaches(routes, host, key);
+    g_ptr_array_set_size(routes->reached, 0);
+    if (*name == '\0') {
+        default_exchange_follow(routes, host, key);
+        return;
+    }
     g_autoptr(GPtrArray) pending = g_ptr_array_new();
     g_ptr_array_add(pending, (char *)name);
     routes->visit++;
@@ -198,12 +211,11 @@ static bool key_reaches(struct routes *routes, const char *host, const char *nam
             if (!ends_in_queue(binding))
                 g_ptr_array_add(pending, (char *)destination);
             else if (queue_find(routes, host, destination) != NULL)
-                return true;
+                g_ptr_array_add(routes->reached, (char *)destination);
         }
         if (exchange->alternate != NULL && (!matched || key.pattern))
             g_ptr_array_add(pending, (char *)exchange->alternate);
     }
-    return false;
 }
 
 /* ---- dead letters ---- */
@@ -232,10 +244,37 @@ static char *dead_end_reason(struct routes *routes, const char *host, const char
     return g_strdup_printf("no binding of the exchange '%s' leads the key '%s' to a queue", name, key.text);
 }
 
+/* A queue that is meant to get its own dead letters has no other queue that sends it some by the same policy. */
+static void loop_inspect(struct routes *routes, const struct imported_queue *source, const char *name,
+                         const char *exchange)
+{
+    struct rulebook *book = routes->inspection->book;
+    g_autofree char *identity = identity_of(source->host, name);
+    const struct imported_queue *target = g_hash_table_lookup(routes->origins, identity);
+    if (target == NULL || target == source || !g_hash_table_add(routes->looped, identity_of(identity, exchange)))
+        return;
+    const struct tree_node *policy = rulebook_policy(book, target->entry, target->type);
+    const char *key = rulebook_value(book, target->entry, target->type, "dead-letter-routing-key");
+    const char *sent = rulebook_value(book, source->entry, source->type, "dead-letter-routing-key");
+    if (entry_member(entry_member(target->entry, "arguments"), "x-dead-letter-exchange") != NULL ||
+        g_strcmp0(text_of(entry_member(policy, "definition"), "dead-letter-exchange", NULL), exchange) != 0 ||
+        (key != NULL && g_strcmp0(key, sent) != 0))
+        return;
+    mistake_add(routes->inspection, MISTAKE_LOOP, policy, name, "",
+                g_strdup_printf("The policy '%s' also matches its dead-letter queue '%s', which so sends its own dead "
+                                "letters to itself. The broker drops them, or repeats rejected ones for ever",
+                                text_of(policy, "name", ""), name),
+                g_strdup_printf("narrow the pattern '%s', or give '%s' a policy of its own with a higher priority",
+                                text_of(policy, "pattern", ""), name));
+}
+
 static void key_inspect(struct routes *routes, uint32_t index, const struct imported_queue *queue, const char *exchange,
                         struct key key)
 {
-    if (key_reaches(routes, queue->host, exchange, key))
+    key_follow(routes, queue->host, exchange, key);
+    for (guint i = 0; i < routes->reached->len; i++)
+        loop_inspect(routes, queue, routes->reached->pdata[i], exchange);
+    if (routes->reached->len > 0)
         return;
     char *remedy;
     g_autofree char *reason = dead_end_reason(routes, queue->host, exchange, key, &remedy);
@@ -337,7 +376,10 @@ void routes_inspect(struct inspection *inspection)
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_ptr_array_unref);
     g_autoptr(GHashTable) letter_keys = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) durable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct routes routes = {inspection, exchanges, queues, durable, letter_keys, 0};
+    g_autoptr(GHashTable) looped = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GHashTable) origins = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) reached = g_ptr_array_new();
+    struct routes routes = {inspection, exchanges, queues, durable, letter_keys, reached, looped, origins, 0};
     routes_read(&routes);
     for (uint32_t i = 0; i < inspection->scenario->queue_count; i++) {
         const struct imported_queue *queue = imported_queue(inspection->imported, inspection->scenario->queues[i].name);

@@ -97,7 +97,14 @@ void audit_load_put(struct tree_node *tree, const struct scenario *scenario, con
  * needed to find them. */
 
 /* The worst comes first. */
-enum mistake_kind { MISTAKE_DEAD_END, MISTAKE_BINDING, MISTAKE_IGNORED, MISTAKE_DROPPED };
+enum mistake_kind {
+    MISTAKE_DEAD_END,
+    MISTAKE_LOOP,
+    MISTAKE_REPLICAS,
+    MISTAKE_BINDING,
+    MISTAKE_IGNORED,
+    MISTAKE_DROPPED
+};
 
 struct mistake {
     enum mistake_kind kind;
@@ -105,6 +112,7 @@ struct mistake {
     uint32_t queue; /* of a dead end: in the scenario */
     char *place;    /* "FILE:LINE", or NULL */
     char *text, *remedy;
+    const char *step; /* the name of the remedy that corrects it, or NULL */
 };
 
 const char *mistake_kind_name(enum mistake_kind kind);
@@ -158,6 +166,14 @@ void notices_run(struct notices *notices, const struct table *table, const struc
 int notices_status(const struct notices *notices);
 /* The member `alerts` of result.json. */
 void notices_json(struct json *json, const struct notices *notices);
+
+/* ---- remains.c ----
+ * The outages that the plan leaves, and the timeouts behind them. */
+
+/* Fills audit.remains. False: interrupted. */
+bool remains_prove(struct audit *audit);
+/* The member `remaining_outages` of result.json. */
+void remains_json(struct json *json, const struct audit *audit);
 
 /* ---- rewrite.c ----
  * Gives the queues of RabbitMQ's or LavinMQ's definitions their remedies, and keeps all their other settings. */

@@ -18,9 +18,11 @@ static void file_clear(void *file)
     g_free(((struct plan_file *)file)->text);
 }
 
-static gint larger_gain_first(gconstpointer a, gconstpointer b)
+static gint step_compare(gconstpointer a, gconstpointer b)
 {
-    return gain_compare(&((const struct plan_step *)a)->gain, &((const struct plan_step *)b)->gain);
+    const struct plan_step *one = a, *other = b;
+    int standing = remedies[other->remedy].standing - remedies[one->remedy].standing;
+    return standing != 0 ? standing : gain_compare(&one->gain, &other->gain);
 }
 
 static void steps_list(struct plan *plan, const remedy_set *applied, const struct gain *gains)
@@ -36,7 +38,7 @@ static void steps_list(struct plan *plan, const remedy_set *applied, const struc
         else
             step_clear(&step);
     }
-    g_array_sort(plan->steps, larger_gain_first);
+    g_array_sort(plan->steps, step_compare);
 }
 
 static struct setup *intended_new(const struct audit *audit, const remedy_set *wanted)

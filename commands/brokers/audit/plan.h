@@ -12,13 +12,13 @@ struct gain {
     struct audit_row row;
     enum harm harm;
     double without;
-    double amount; /* the difference, for all queues of the kind */
+    double amount; /* the difference, for all queues of the kind; 0: the remedy only corrects a mistake */
 };
 
 /* Negative: the first one is larger. */
 static inline int gain_compare(const struct gain *one, const struct gain *other)
 {
-    if (harm_rank(one->harm) != harm_rank(other->harm))
+    if (one->amount != 0 && other->amount != 0 && harm_rank(one->harm) != harm_rank(other->harm))
         return harm_rank(one->harm) < harm_rank(other->harm) ? -1 : 1;
     return (one->amount < other->amount) - (one->amount > other->amount);
 }
@@ -40,7 +40,7 @@ struct plan {
     struct rewrite *rewrite; /* NULL: the input has no definitions */
     struct setup *changed;   /* with `rewrite`: the whole scenario from the changed definitions */
     struct table *table;
-    GArray *steps; /* struct plan_step, the largest gain first */
+    GArray *steps; /* struct plan_step, by their standing, then the largest gain first */
     GArray *files; /* struct plan_file, from plan_describe() */
     guint masked;  /* secrets that its definitions lack */
 };
@@ -56,8 +56,8 @@ void plan_free(struct plan *plan);
 
 /* plan_words.c. After the table has run: adds the prices and settings of the steps, and the files. */
 void plan_describe(struct plan *plan, const struct audit *audit);
-/* Adds the changes of one remedy for one queue in the words of its broker, as new texts. */
-void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts);
+/* Adds the changes of one remedy of the audit's plan for one queue in the words of its broker, as new texts. */
+void plan_settings_add(const struct audit *audit, unsigned remedy, uint32_t queue, GPtrArray *texts);
 
 /* plan_files.c */
 void plan_files_add(struct plan *plan, const struct audit *audit);

@@ -1,9 +1,13 @@
 /* The prices of the steps of a plan, and their settings in the words of the broker. A price that depends on the input
  * comes from a comparison of the scenarios before and after the plan, so it also names side effects. */
 
+#include <math.h>
+
 #include "analysis/text/words.h"
 #include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
+#include "models/base/bits.h"
+#include "models/base/units.h"
 
 #define SLOWER_MIN 1.1
 
@@ -56,23 +60,73 @@ static bool is_of_broker(const struct scenario *scenario, const char *title)
     return scenario->profile != NULL && g_str_equal(scenario->profile->title, title);
 }
 
-void plan_settings_add(const struct plan *plan, unsigned remedy, uint32_t queue, GPtrArray *texts)
+static void text_take(GPtrArray *texts, char *text)
 {
-    if (plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, remedy)) {
-        const GArray *lines = plan->rewrite->queues[queue].lines;
-        for (guint i = 0; i < lines->len; i++)
-            if (g_array_index(lines, struct rewrite_line, i).remedy == remedy)
-                g_ptr_array_add(texts, g_strdup(g_array_index(lines, struct rewrite_line, i).text));
-        return;
-    }
+    if (g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
+        g_free(text);
+    else
+        g_ptr_array_add(texts, text);
+}
+
+/* New nodes also change what no step names: they vote, and a queue that lives on all nodes gets replicas on them. */
+static void growth_add(GPtrArray *texts, const struct plan *plan, const struct scenario *before)
+{
+    const struct scenario *after = plan_setup(plan)->scenario;
+    uint32_t brokers = scenario_brokers(after);
+    if (is_of_broker(after, "Kafka") && after->controllers == 0)
+        text_take(texts, g_strdup_printf("%u brokers, which are also the %u controllers (process.roles, "
+                                         "controller.quorum.voters)",
+                                         brokers, brokers));
+    else
+        text_take(texts,
+                  g_strdup_printf(is_of_broker(after, "NATS") ? "a new cluster of %u servers" : "a cluster of %u nodes",
+                                  brokers));
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    for (uint32_t queue = 0; queue < before->queue_count; queue++)
+        if (bits_count(after->queues[queue].replicas) > bits_count(before->queues[queue].replicas) &&
+            (setup_remedies(plan->intended, queue) & remedies_named("quorum followers")) == 0)
+            g_ptr_array_add(names, before->queues[queue].name);
+    g_autofree char *others = names_words(names, 3);
+    if (names->len > 0)
+        text_take(texts, g_strdup_printf("replicas of %s on the new nodes", others));
+}
+
+static bool adds_nodes(const struct setup_change *change)
+{
+    return g_str_has_prefix(change->set, "cluster.nodes=");
+}
+
+/* Each change has words. The broker has a setting for it, or else the code of a client must do it. */
+static void change_add(GPtrArray *texts, const struct audit *audit, const struct setup_change *change, uint32_t queue)
+{
+    const struct scenario *scenario = audit->plan->intended->scenario;
+    const struct imported *imported = audit->input.imported;
+    const struct imported_queue *origin =
+        imported != NULL ? imported_queue(imported, audit_queue_name(audit, queue)) : NULL;
+    char *text = remedy_setting_text(scenario, change->set);
+    if (text == NULL && scenario->profile != NULL)
+        text = g_strdup_printf("%s (the code of the %s)", remedies[change->remedy].advice,
+                               g_str_has_prefix(change->set, "producers.") ? "producers" : "consumers");
+    if (text != NULL)
+        text_take(texts, text);
+    if (origin != NULL && origin->consumer != NULL && g_str_has_suffix(change->set, "}"))
+        text_take(texts, g_strdup_printf("num_replicas = 3 (the consumer %s)", origin->consumer));
+}
+
+void plan_settings_add(const struct audit *audit, unsigned remedy, uint32_t queue, GPtrArray *texts)
+{
+    const struct plan *plan = audit->plan;
     const GArray *changes = plan->intended->changes[queue];
+    bool rewritten = plan->rewrite != NULL && remedy_is_in(plan->rewrite->remedies, remedy);
     for (guint i = 0; i < changes->len; i++) {
         const struct setup_change *change = &g_array_index(changes, struct setup_change, i);
-        g_autofree char *text =
-            change->remedy == remedy ? remedy_setting_text(plan->intended->scenario, change->set) : NULL;
-        if (text != NULL && !g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
-            g_ptr_array_add(texts, g_steal_pointer(&text));
+        if (change->remedy == remedy && !rewritten && !adds_nodes(change))
+            change_add(texts, audit, change, queue);
     }
+    const GArray *lines = rewritten ? plan->rewrite->queues[queue].lines : NULL;
+    for (guint i = 0; lines != NULL && i < lines->len; i++)
+        if (g_array_index(lines, struct rewrite_line, i).remedy == remedy)
+            text_take(texts, g_strdup(g_array_index(lines, struct rewrite_line, i).text));
 }
 
 /* ---- prices ---- */
@@ -147,10 +201,26 @@ static void latency_price_add(struct plan_step *step, const struct plan *plan, c
         slower = true;
     }
     if (slower)
-        g_ptr_array_add(step->prices,
-                        g_strdup_printf("a confirm takes %.2g ms instead of %.2g ms, so a producer that waits for each "
-                                        "one sends %.0f %% fewer messages",
-                                        1e3 * after_s, 1e3 * before_s, 100 - 100 * before_s / after_s));
+        g_ptr_array_add(
+            step->prices,
+            g_strdup_printf("simulated%s: a confirm takes %.2g ms instead of %.2g ms, so a producer that waits "
+                            "for each one sends %.0f %% fewer messages",
+                            plan->steps->len > 1 ? ", with all changes" : "", 1e3 * after_s, 1e3 * before_s,
+                            100 - 100 * before_s / after_s));
+}
+
+/* A real disk can be a hundred times slower than the simulated one, so the text tells how to simulate it. */
+static void fsync_price_add(struct plan_step *step, const struct scenario *scenario)
+{
+    double fsync_ms = (double)MAX(variate_mean(&scenario->disk_fsync), 1) / NS_PER_MS;
+    double writes = 1e3 / fsync_ms, unit = pow(10, floor(log10(writes)));
+    g_ptr_array_add(
+        step->prices,
+        g_strdup_printf("each write waits for an fsync. The simulated disk takes %.2g ms, which allows about %.0f "
+                        "writes a second; give yours with --set cluster.disk.fsync=5ms",
+                        fsync_ms, unit * round(writes / unit)));
+    if (is_of_broker(scenario, "Kafka")) /* docs/ops.html in 3.8.0: Application vs. OS Flush Management */
+        g_ptr_array_add(step->prices, g_strdup("Kafka's makers advise against it, and rely on replicas"));
 }
 
 static void step_describe(struct plan_step *step, const struct plan *plan, const struct audit *audit)
@@ -158,25 +228,34 @@ static void step_describe(struct plan_step *step, const struct plan *plan, const
     const struct scenario *before = audit->input.scenario, *after = plan_setup(plan)->scenario;
     struct remarks prices = remarks_new(), settings = remarks_new();
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
-    if (replicates(step->remedy) && after->node_count > before->node_count)
+    if (replicates(step->remedy) && after->node_count > before->node_count) {
+        growth_add(step->settings, plan, before);
         g_ptr_array_add(step->prices,
                         g_strdup_printf("%u more node%s, %u in all", after->node_count - before->node_count,
                                         plural_ending(after->node_count - before->node_count), after->node_count));
+    }
     for (guint i = 0; i < step->queues->len; i++) {
         uint32_t queue = g_array_index(step->queues, uint32_t, i);
-        text_add(texts, needs_declaration(plan, audit, step->remedy, queue),
+        bool anew = needs_declaration(plan, audit, step->remedy, queue), nats = is_of_broker(before, "NATS");
+        text_add(texts, anew && !nats,
                  "the queue must be emptied, deleted and declared anew, also by the clients that declare it");
+        text_add(texts, anew && is_of_broker(before, "RabbitMQ"),
+                 "its virtual host is closed to clients for some seconds");
+        text_add(texts, nats && (anew || (replicates(step->remedy) && before->node_count == 1)),
+                 "the stream refuses publishes during its backup and restore");
         if (replicates(step->remedy))
             side_effects_add(texts, &before->queues[queue], &after->queues[queue],
                              setup_remedies(plan->intended, queue));
         remarks_take(&prices, texts, before->queues[queue].name);
-        plan_settings_add(plan, step->remedy, queue, texts);
+        plan_settings_add(audit, step->remedy, queue, texts);
         remarks_take(&settings, texts, before->queues[queue].name);
     }
     remarks_finish(&prices, step->queues->len, step->prices);
     remarks_finish(&settings, step->queues->len, step->settings);
     if (remedies[step->remedy].slows)
         latency_price_add(step, plan, audit);
+    if (step->remedy == remedy_named("fsync"))
+        fsync_price_add(step, after);
     g_ptr_array_add(step->prices, g_strdup(remedies[step->remedy].price));
 }
 

@@ -60,6 +60,12 @@ static bool lacks_followers(const struct remedy_target *target)
     return !changes_type(target) && has_few_replicas(target);
 }
 
+static bool has_few_offset_replicas(const struct remedy_target *target)
+{
+    const struct scenario *scenario = target->scenario;
+    return queue_of(target)->is_log && scenario_brokers(scenario) >= 3 && scenario->offset_replicas < 3;
+}
+
 static void set_add(GPtrArray *sets, const char *section, const char *name, const char *setting)
 {
     g_autofree char *path = measures_subject(section, name);
@@ -74,6 +80,8 @@ static void implied_sets(const struct remedy_target *target, GPtrArray *sets)
         set_add(sets, "queues", queue->name, "durable=true");
     if (is_rabbitmq(target) && queue->quorum && has_few_replicas(target))
         set_add(sets, "queues", queue->name, "replicas=3");
+    if (queue->is_log && scenario_brokers(target->scenario) < 3)
+        g_ptr_array_add(sets, g_strdup("cluster.offset-replicas=3"));
     /* The scenario of a topic with one replica does not show its elections and its min.insync.replicas. */
     if (target->scenario->profile == NULL || !g_str_equal(target->scenario->profile->title, "Kafka") ||
         queue->replication == REPLICATION_PASSIVE)
@@ -87,6 +95,8 @@ static void replication_sets(const struct remedy_target *target, GPtrArray *sets
     const struct tree_node *own = tree_get(tree_get(target->tree, "queues"), queue_of(target)->name);
     struct tree_node *queue = own->kind == TREE_MAP ? tree_copy(own) : edit_value("{}");
     edit_remove(queue, "replicas");
+    if (scenario_brokers(target->scenario) > 3) /* the default is all nodes */
+        tree_put(queue, "replicas", edit_value("3"));
     if (changes_type(target)) {
         edit_remove(queue, "confirm-after ship election recovery catch-up min-in-sync unavailable durable fsync");
         edit_remove(queue, "fsync-for fsync-below ack-buffer fall-back-after deliver-after failover");
@@ -97,7 +107,7 @@ static void replication_sets(const struct remedy_target *target, GPtrArray *sets
         tree_put(queue, "overflow", edit_value("reject"));
     tree_put(queue, "replication", edit_value("%s", broker_has_quorum(target) ? "quorum" : "passive"));
     g_autofree char *path = measures_subject("queues", queue_of(target)->name), *value = tree_inline(queue);
-    if (target->scenario->node_count < 3)
+    if (scenario_brokers(target->scenario) < 3)
         g_ptr_array_add(sets, g_strdup("cluster.nodes=3"));
     g_ptr_array_add(sets, g_strconcat(path, "=", value, NULL));
     implied_sets(target, sets);
@@ -314,26 +324,33 @@ enum {
 
 const struct remedy remedies[] = {
     {"quorum", "use a quorum queue", "each message takes disk space and network traffic on each replica",
-     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum, .sets_add = replication_sets, .slows = true},
+     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum, .sets_add = replication_sets, .slows = true,
+     .standing = STANDING_RECOMMENDED},
     /* Before the replicas: a scenario cannot have a replicated queue in memory beside a durable one. */
     {"durable", "make the queue durable", "its messages take disk space", LOST, NATURE_CRASH, "durable=true",
-     .queue_lacks = lacks_durability, .slows = true},
+     .queue_lacks = lacks_durability, .slows = true, .standing = STANDING_RECOMMENDED},
     {"followers", "keep three replicas", "each message takes disk space and network traffic on each replica",
-     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers, .sets_add = replication_sets, .slows = true},
+     LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_followers, .sets_add = replication_sets, .slows = true,
+     .standing = STANDING_RECOMMENDED},
+    {"offsets", "keep three replicas of the offsets of the groups", "each commit waits for the replicas in sync",
+     1 << HARM_DELIVERY_OUTAGE | DUPLICATED, OF_NODES, "offset-replicas=3", .cluster_lacks = has_few_offset_replicas,
+     .standing = STANDING_RECOMMENDED},
     {"ticktime", "set net_ticktime = 10", SILENCE_PRICE("node") "; all nodes need the same value and a restart",
      OUTAGES, NATURE_SILENCE, "detector.timeout=2500ms", .cluster_lacks = lacks_ticks},
     {"pause-minority", "pause the minority", "a node that is cut off from the majority serves no client",
-     LOST | OUTAGES, NATURE_SILENCE, "partition-handling=pause-minority", .cluster_lacks = lacks_pause},
-    {"fsync", "sync the disk before each confirm", "the fsyncs of the disk limit the throughput", LOST, NATURE_CRASH,
-     "fsync=each", .queue_lacks = lacks_fsync, .slows = true},
+     LOST | OUTAGES, NATURE_SILENCE, "partition-handling=pause-minority", .cluster_lacks = lacks_pause,
+     .standing = STANDING_RECOMMENDED},
+    {"fsync", "sync the disk before each confirm",
+     "replicas on separate machines need it only if all lose power at once", LOST, NATURE_CRASH, "fsync=each",
+     .queue_lacks = lacks_fsync, .slows = true, .standing = STANDING_LAST_RESORT},
     {"confirm-all", "confirm after all replicas", "the slowest replica delays each confirm", LOST, OF_NODES,
-     "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true},
+     "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true, .standing = STANDING_RECOMMENDED},
     {"min-in-sync", "demand two replicas in sync", "publishes fail while only one replica is in sync", LOST, OF_NODES,
-     "min-in-sync=2", .queue_lacks = lacks_second_copy},
+     "min-in-sync=2", .queue_lacks = lacks_second_copy, .standing = STANDING_RECOMMENDED},
     {"spare", "accept publishes while one replica is away", "a confirmed message can have one copy less",
      REJECTED | OUTAGES, OF_NODES, .queue_lacks = needs_all_replicas, .sets_add = spare_sets},
     {"clean", "elect only replicas that are in sync", "the queue has no leader until such a replica returns", LOST,
-     OF_NODES, "election.kind=clean", .queue_lacks = elects_any},
+     OF_NODES, "election.kind=clean", .queue_lacks = elects_any, .standing = STANDING_RECOMMENDED},
     {"catch-up", "synchronise returning replicas", "a returning replica copies the whole backlog",
      LOST | REJECTED | OUTAGES, OF_NODES, "catch-up=true", .queue_lacks = lacks_catch_up},
     {"buffer", "let publishes wait for the queue", "producers wait instead of getting an error", LOST | REJECTED,
@@ -349,11 +366,12 @@ const struct remedy remedies[] = {
     {"no-ttl", "lift the TTL", "consumers get old messages; " BACKLOG_PRICE, EXPIRED, OF_ALL | NATURE_ALARM,
      "ttl=never", .queue_lacks = has_ttl, .producer_lacks = sets_ttl},
     {"persistent", "publish persistent messages", "the messages take disk space", LOST, NATURE_CRASH, "persistent=true",
-     .producer_lacks = lacks_persistence, .slows = true},
+     .producer_lacks = lacks_persistence, .slows = true, .standing = STANDING_RECOMMENDED},
     {"acks-all", "let publishes wait for all replicas in sync", "the slowest replica delays each confirm", LOST,
-     OF_NODES, "acks=all", .producer_lacks = lacks_all_acks, .slows = true},
+     OF_NODES, "acks=all", .producer_lacks = lacks_all_acks, .slows = true, .standing = STANDING_RECOMMENDED},
     {"confirms", "publish with confirms", "producers must keep and resend unconfirmed messages, which can arrive twice",
-     LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms, .in_code = true},
+     LOST, OF_NODES, "confirms=true", .producer_lacks = lacks_confirms, .in_code = true,
+     .standing = STANDING_RECOMMENDED},
     {"attempts", "resend without a limit", "producers keep their messages through an outage", REJECTED, OF_NODES,
      "retry.attempts=unlimited", .producer_lacks = lacks_attempts, .in_code = true},
     {"deadline", "give a message up only after a day", "producers keep their messages through an outage", REJECTED,
@@ -370,7 +388,7 @@ const struct remedy remedies[] = {
     {"subscribe", "subscribe again after a failure", "consumers need code for it", 1 << HARM_DELIVERY_OUTAGE, OF_ALL,
      "after-disconnect=abandon", .consumer_lacks = lacks_return, .in_code = true},
     {"acks", "acknowledge after processing", "a message can be processed twice", LOST | STUCK, OF_ALL, "ack=manual",
-     .consumer_lacks = lacks_acks, .in_code = true},
+     .consumer_lacks = lacks_acks, .in_code = true, .standing = STANDING_RECOMMENDED},
     {"consumer-timeout", "take messages back after 10 s", "a task that takes longer is processed again", OUTAGES,
      NATURE_CONSUMER, "consumer-timeout=10s", .queue_lacks = lacks_consumer_timeout},
     {"two-consumers", "run a second consumer", "messages are no longer processed in their order", OUTAGES,

@@ -15,6 +15,9 @@ struct remedy_target {
     uint32_t queue;
 };
 
+/* The order of the steps of a plan. */
+enum standing { STANDING_LAST_RESORT = -1, STANDING_USUAL, STANDING_RECOMMENDED /* by the makers of the brokers */ };
+
 struct remedy {
     const char *name;
     const char *advice;
@@ -29,6 +32,7 @@ struct remedy {
     void (*sets_add)(const struct remedy_target *target, GPtrArray *sets); /* instead of `setting`, for a queue */
     bool slows;                                                            /* it makes confirms slower */
     bool in_code; /* the code of a client can do it, if the client has no such setting */
+    enum standing standing;
 };
 
 /* The largest change comes first. Ends with a NULL name. */

@@ -32,6 +32,7 @@ struct search {
     remedy_set *wanted;              /* by kind */
     struct gain gains[REMEDIES_MAX]; /* of the wanted ones */
     double *reached;                 /* by kind, failure and harm: the figure with all remedies; -1: not probed */
+    remedy_set corrections;          /* of mistakes: they stay even without a gain */
     GArray **goals;                  /* by kind: struct goal, the worst first */
     const struct setup *widest;      /* of this round */
     GHashTable *setups, *probes;     /* by their texts */
@@ -245,7 +246,7 @@ static void remedy_weigh(struct search *search, unsigned remedy, remedy_set *add
     while (any && !for_all && goal_probe(search, &weighing))
         for_all = remedies[remedy].cluster_lacks != NULL && memcmp(open, tried, count * sizeof *open) != 0;
     for (uint32_t kind = 0; kind < count; kind++)
-        if (!tried[kind] || (open[kind] && !for_all))
+        if (!tried[kind] || (open[kind] && !for_all && !remedy_is_in(search->corrections, remedy)))
             added[kind] &= ~remedy_bit(remedy);
 }
 
@@ -271,6 +272,7 @@ static bool remedies_choose(struct search *search)
     g_autofree remedy_set *before = g_memdup2(search->wanted, count * sizeof *before);
     g_autofree remedy_set *added = g_new0(remedy_set, count);
     for (uint32_t kind = 0; kind < count; kind++) {
+        added[kind] = search->corrections & ~before[kind];
         for (guint i = 0; i < search->goals[kind]->len; i++)
             added[kind] |= candidates_of(search, &g_array_index(search->goals[kind], struct goal, i)) & ~before[kind];
         search->wanted[kind] |= added[kind];
@@ -398,9 +400,13 @@ bool plan_search(struct audit *audit)
                             .goals = (GArray **)goals->pdata,
                             .setups = setups,
                             .probes = probes};
+    for (guint i = 0; i < audit->mistakes->len; i++) {
+        const char *step = ((const struct mistake *)audit->mistakes->pdata[i])->step;
+        search.corrections |= step != NULL ? remedies_named(step) : 0;
+    }
     rounds_run(&search);
     bars_note(&search);
     if (audit->plan != NULL)
         plan_describe(audit->plan, audit);
-    return !search.interrupted;
+    return !search.interrupted && remains_prove(audit);
 }
