@@ -117,13 +117,13 @@ static int audit_file(const struct audit_options *options, const struct gate *ga
 {
     const struct request *request = &options->request;
     int status = EXIT_USAGE;
-    struct import_input *input = import_input_open(&request->input, options->config, &status);
+    struct import_input *input = import_input_open_readable(&request->input, options->config, &status);
     if (input == NULL)
         return status;
     const struct import_file *file = input->request.files;
     struct audit_input wanted = {.gate = gate, .notices = notices, .no_plan = options->no_plan};
     if (!import_input_is_scenario(input)) {
-        struct imported *imported = imported_scenario(input, &status);
+        struct imported *imported = imported_scenario_of_readable(input, &status);
         wanted.files = &input->request;
         wanted.imported = imported;
         if (imported != NULL)

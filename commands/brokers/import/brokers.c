@@ -111,16 +111,35 @@ uint32_t replicas_fit(struct import *import, gint64 wanted, const char *kind, co
     return replicas;
 }
 
+static bool has_peer_discovery(const struct import *import)
+{
+    for (guint i = 0; item_at(import->settings, i) != NULL; i += 2)
+        if (text_matches(item_at(import->settings, i)->text, "^cluster_formation\\.(peer_discovery_backend|classic)"))
+            return true;
+    return false;
+}
+
+/* RabbitMQ gives a quorum queue one replica on a single node, but Kafka and NATS refuse replicas that have no node. */
 void nodes_note(struct import *import)
 {
-    bool is_named = import->nodes_named > 0 || import->defaults.nodes_listed > 0 || import->defaults.nodes_hinted > 0 ||
-                    import_set_value(import, "cluster.nodes=") != NULL;
+    const struct tree_node *containers = node_at(import->deployment, "containers");
+    bool is_named = import->nodes_named > 0 || import->defaults.nodes_listed > 0 || import->defaults.nodes_hinted > 0;
     const char *reason = import->nodes_seen > 0 ? "the files show only the least number of nodes"
                          : import->has_export   ? "definitions name no nodes"
                                                 : "the files name no nodes";
-    if (!is_named && (import->served_hosts == NULL || import->nodes > 1))
-        problem_note(&import->problems, NOWHERE, true,
-                     "%s, so the scenario has %u: change it with --set cluster.nodes=N", reason, import->nodes);
+    g_autofree char *note =
+        g_strdup_printf("%s, so the scenario has %u: change it with --set cluster.nodes=N", reason, import->nodes);
+    if (import_set_value(import, "cluster.nodes=") != NULL)
+        return;
+    if (containers != NULL && !has_any(import->deployment, "joined") && !has_peer_discovery(import))
+        import_unread(import, containers->at,
+                      "no file joins the %s containers, but they are taken as one cluster: name its size with --set "
+                      "cluster.nodes=N",
+                      containers->text);
+    if (!import->nodes_known && import->nodes > 1 && (import->broker & BROKERS_OF_AMQP) != 0)
+        import_unread(import, NOWHERE, "%s", note);
+    else if (!is_named && (import->served_hosts == NULL || import->nodes > 1))
+        problem_note(&import->problems, NOWHERE, true, "%s", note);
 }
 
 bool queues_fit(struct import *import, guint count, const char *kinds)

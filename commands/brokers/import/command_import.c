@@ -32,11 +32,12 @@ static const char about[] =
     "version. It recognises each file by its content:\n"
     "\n"
     "  RabbitMQ, LavinMQ  exported definitions, /api/queues, rabbitmq.conf, resources of RabbitMQ's operators\n"
-    "  NATS               streams and consumers in JSON\n"
+    "  NATS               streams and consumers in JSON, the configuration of a server\n"
     "  Kafka              'kafka-topics.sh --describe', server.properties, resources of Strimzi\n"
+    "  Kafka, RabbitMQ    the clients in Spring's application.yml and .properties\n"
     "  all                Docker Compose, values of Helm\n"
     "\n"
-    "Clients are examples, unless a file has their rates. Notes list the parts that are left out or assumed, also as\n"
+    "Clients are examples, unless a file describes them. Notes list the parts that are left out or assumed, also as\n"
     "comments in the scenario. With - as FILE, it reads standard input.";
 
 #define OPTIONS struct import_options

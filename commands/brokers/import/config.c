@@ -205,6 +205,12 @@ static void include_note(const struct line *line)
     import_unread(line->import, line->value->at, "an included file is not read: add it to the command");
 }
 
+static void storage_note(const struct line *line)
+{
+    if (!text_matches(line->value->text, "\\A(dis[ck]|datasync|sync)\\z"))
+        notes_add(line->import->gaps, line->value->at, "not simulated", "setting", line->key, NULL);
+}
+
 static void definitions_note(const struct line *line)
 {
     if (!line->import->has_export)
@@ -222,6 +228,9 @@ static const struct config_row rows[] = {
     {"cluster_formation.classic_config.nodes.*", .read = node_read},
     {"cluster_formation.target_cluster_size_hint", size_hint_read, .least = 1, .most = NODES_MAX},
     {OPERATOR_POLICIES "*.*", operator_policy_read, .most = G_MAXUINT32},
+    {"cluster_formation.node_type*", .read = storage_note},
+    {"raft.*sync_method", .read = storage_note},
+    {"quorum_cluster_size*", .read = storage_note},
     {"include*", .read = include_note},
     {"*load_definitions", .read = definitions_note},
     {"definitions.*.path", .read = definitions_note},

@@ -13,6 +13,7 @@ struct part {
     uint32_t lines_before;
     const struct import_format *format;
     unsigned brokers;
+    bool is_refused;
 };
 
 static void part_clear(void *part)
@@ -58,16 +59,21 @@ static GPtrArray *places_restore(const struct imported *imported, GPtrArray *lis
     return list;
 }
 
+/* A file that is refused already counts as an empty one without a name. */
 static GPtrArray *documents_recognize(struct import *import, const struct import_request *request, GArray *parts)
 {
     GPtrArray *documents = g_ptr_array_new_with_free_func(document_release);
     uint32_t lines = 0;
     for (guint i = 0; i < request->file_count + (request->config.bytes != NULL); i++) {
-        struct document *document =
-            document_new(i < request->file_count ? &request->files[i] : &request->config, lines);
-        struct part part = {.name = g_strdup(document->name), .lines_before = lines};
+        const struct import_file *file = i < request->file_count ? &request->files[i] : &request->config;
+        const char *refusal = request->refusals != NULL ? request->refusals[i] : NULL;
+        struct document *document = document_new(refusal == NULL ? file : &(struct import_file){"", "", 0}, lines);
+        struct part part = {.name = g_strdup(file->name), .lines_before = lines, .is_refused = refusal != NULL};
+        g_autofree char *shown = text_escaped(file->name, "");
         part.format = format_find(document, &part.brokers);
-        if (part.format == NULL && i == request->file_count) {
+        if (part.is_refused) {
+            import_unread(import, document_place(document, 1), "%s is refused and left out (%s)", shown, refusal);
+        } else if (part.format == NULL && i == request->file_count) {
             part.format = &format_rabbitmq_conf;
             part.brokers = BROKER_RABBITMQ;
         }
@@ -78,6 +84,15 @@ static GPtrArray *documents_recognize(struct import *import, const struct import
         g_ptr_array_add(documents, document);
     }
     return documents;
+}
+
+/* A part of the configuration of a NATS server can have any keys. */
+static bool is_included(const GPtrArray *documents, const struct document *document)
+{
+    for (guint i = 0; document->is_text && i < documents->len; i++)
+        if (nats_includes(documents->pdata[i], document))
+            return true;
+    return false;
 }
 
 /* A folder of manifests also has secrets, services and the like. They are left out if another file is readable. */
@@ -93,7 +108,11 @@ static void strangers_refuse(struct import *import, const GPtrArray *documents, 
         if (part->format != NULL)
             continue;
         part->brokers = BROKERS_ALL;
-        if (any_readable && first != NULL && has_any(first, "apiVersion") && has_any(first, "kind"))
+        if (part->is_refused)
+            continue;
+        if (any_readable && is_included(documents, document))
+            part->format = &format_nats_conf;
+        else if (any_readable && first != NULL && has_any(first, "apiVersion") && has_any(first, "kind"))
             notes_add(import->gaps, first->at, "a manifest without queues or nodes of an operator is not read", "kind",
                       text_at(first, "kind", "?"), NULL);
         else
@@ -118,13 +137,12 @@ static void broker_choose(struct import *import, const GArray *parts)
     if (brokers != BROKERS_OF_AMQP && (brokers & broker_wanted(import)) != 0)
         brokers &= broker_wanted(import);
     import->broker = broker_row_of(brokers)->broker;
-    g_autofree char *names = brokers_named(brokers);
+    g_autofree char *names = brokers_named(brokers & BROKER_RABBITMQ ? brokers & ~(unsigned)BROKER_LAVINMQ : brokers);
     if (brokers == BROKERS_ALL)
-        problem_add(&import->problems, (struct place){.line = 1, .column = 1},
-                    "these values of a Helm chart name no broker: name it with --set profile=NAME, or add a file with "
-                    "its queues");
+        problem_add(&import->problems, NOWHERE,
+                    "these settings name no broker: name it with --set profile=NAME, or add a file with its queues");
     else if (brokers != BROKERS_OF_AMQP && brokers != import->broker)
-        problem_add(&import->problems, (struct place){.line = 1, .column = 1},
+        problem_add(&import->problems, NOWHERE,
                     "the file has %s: choose one with --set profile=NAME, or add a file with its queues", names);
 }
 
@@ -136,12 +154,14 @@ static void files_read(struct import *import, const struct import_request *reque
         broker_choose(import, parts);
     if (problems_any(&import->problems))
         return;
+    import->documents = documents;
     for (size_t row = 0; import_formats[row] != NULL; row++) {
         const struct import_format *format = import_formats[row];
         for (guint i = 0; i < parts->len; i++)
             if (g_array_index(parts, struct part, i).format == format)
                 format->read(import, documents->pdata[i]);
     }
+    import->documents = NULL;
     if (request->definitions != NULL) {
         tree_free(import->root);
         import->root = tree_copy(request->definitions);
@@ -216,12 +236,14 @@ static void scenario_make(struct import *import, struct imported *imported)
 {
     profile_choose(import);
     broker_row_of(import->broker)->convert(import);
+    spring_apply(import);
     import_notes_finish(import);
     imported->tree = problems_any(&import->problems) ? NULL : scenario_tree(import);
     if (imported->tree == NULL)
         return;
     origins_complete(import, imported->parts);
     imported->profile = import->profile;
+    imported->has_clients = has_any(import->deployment, "spring");
     imported->version_guessed = import->version_guessed;
     imported->nodes_guessed = !import->nodes_known;
     imported->notes = places_restore(imported, problems_notes(&import->problems));

@@ -113,6 +113,7 @@ struct imported {
     /* import_gather() leaves out the rest. */
     const char *profile;
     bool version_guessed, nodes_guessed; /* neither a file nor --set names it */
+    bool has_clients;                    /* a file has the settings of an application */
     struct tree_node *tree;
     char *text;       /* `tree` as YAML, behind the notes as comments; NULL with `hosts` */
     GPtrArray *notes; /* struct scenario_problem */
@@ -139,6 +140,8 @@ struct import_input {
 
 /* Reads the files of `input`, at least one, and `config`, which can be NULL. Both must outlive the result. */
 struct import_input *import_input_open(const struct input_options *input, const char *config, int *ret_status);
+/* The same, but one of several files that is too large or no text is left out (`refusals`). */
+struct import_input *import_input_open_readable(const struct input_options *input, const char *config, int *ret_status);
 void import_input_close(struct import_input *input);
 /* Whether it is one file that only the loader of scenarios can judge. */
 bool import_input_is_scenario(const struct import_input *input);

@@ -2,14 +2,19 @@
  * exit status. */
 #include "commands/brokers/import/door.h"
 
+#include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
-static bool file_read(const char *path, struct import_file *ret_file, int *ret_status)
+/* `ret_refusal`: NULL, or the place for the reason why the content is unfit. */
+static bool file_read(const char *path, struct import_file *ret_file, char **ret_refusal, int *ret_status)
 {
     g_autoptr(GError) error = NULL;
-    gsize length;
+    gsize length = 0;
     char *bytes = text_file_read(path, &length, &error);
-    if (bytes == NULL) {
+    if (bytes == NULL && ret_refusal != NULL && error->code == TEXT_FILE_REFUSED) {
+        *ret_refusal = g_strdup(error->message);
+        bytes = g_strdup("");
+    } else if (bytes == NULL) {
         cli_say(stderr, "crashq: %s: %s\n", path, error->message);
         *ret_status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
         return false;
@@ -18,7 +23,8 @@ static bool file_read(const char *path, struct import_file *ret_file, int *ret_s
     return true;
 }
 
-struct import_input *import_input_open(const struct input_options *input, const char *config, int *ret_status)
+static struct import_input *input_open(const struct input_options *input, const char *config, bool lenient,
+                                       int *ret_status)
 {
     guint piped = g_strcmp0(config, "-") == 0;
     for (guint i = 0; i < input->files->len; i++)
@@ -31,12 +37,23 @@ struct import_input *import_input_open(const struct input_options *input, const 
     struct import_file *files = g_new0(struct import_file, input->files->len);
     struct import_input *opened = g_new(struct import_input, 1);
     opened->request = (struct import_request){.files = files, .file_count = input->files->len, .sets = input->sets};
+    char **refusals = opened->request.refusals = g_new0(char *, input->files->len + 1);
     bool read = true;
     for (guint i = 0; read && i < input->files->len; i++)
-        read = file_read(input->files->pdata[i], &files[i], ret_status);
-    if (!read || (config != NULL && !file_read(config, &opened->request.config, ret_status)))
+        read = file_read(input->files->pdata[i], &files[i], lenient ? &refusals[i] : NULL, ret_status);
+    if (!read || (config != NULL && !file_read(config, &opened->request.config, NULL, ret_status)))
         g_clear_pointer(&opened, import_input_close);
     return opened;
+}
+
+struct import_input *import_input_open(const struct input_options *input, const char *config, int *ret_status)
+{
+    return input_open(input, config, false, ret_status);
+}
+
+struct import_input *import_input_open_readable(const struct input_options *input, const char *config, int *ret_status)
+{
+    return input_open(input, config, input->files->len > 1, ret_status);
 }
 
 void import_input_close(struct import_input *input)
@@ -45,6 +62,9 @@ void import_input_close(struct import_input *input)
         return;
     for (guint i = 0; i < input->request.file_count; i++)
         g_free((char *)input->request.files[i].bytes);
+    for (guint i = 0; i <= input->request.file_count; i++)
+        g_free(input->request.refusals[i]);
+    g_free(input->request.refusals);
     g_free((char *)input->request.config.bytes);
     g_free((struct import_file *)input->request.files);
     g_free(input);
@@ -61,6 +81,42 @@ struct imported *imported_scenario(const struct import_input *input, int *ret_st
     struct imported *imported = import_convert(&input->request, &problems);
     if (imported == NULL) {
         cli_problems_print(problems);
+        *ret_status = EXIT_USAGE;
+    }
+    return imported;
+}
+
+/* Gives each file with a problem its refusal. False: no file has one, or no file is left. */
+static bool refusals_add(struct import_request *request, const GPtrArray *problems)
+{
+    bool added = false, any_left = false;
+    for (guint i = 0; i < request->file_count + (request->config.bytes != NULL); i++) {
+        g_autofree char *name =
+            text_escaped(i < request->file_count ? request->files[i].name : request->config.name, "");
+        for (guint at = 0; at < problems->len && request->refusals[i] == NULL; at++) {
+            const struct scenario_problem *problem = problems->pdata[at];
+            if (problem->line == 0 || !g_str_equal(problem->file, name))
+                continue;
+            request->refusals[i] = g_strdup_printf("line %u: %s", problem->line, problem->message);
+            added = true;
+        }
+        any_left |= i < request->file_count && request->refusals[i] == NULL;
+    }
+    return added && any_left;
+}
+
+struct imported *imported_scenario_of_readable(struct import_input *input, int *ret_status)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
+    GPtrArray *problems = NULL;
+    struct imported *imported;
+    while ((imported = import_convert(&input->request, &problems)) == NULL) {
+        g_ptr_array_add(all, problems);
+        if (!refusals_add(&input->request, problems))
+            break;
+    }
+    for (guint i = 0; imported == NULL && i < all->len; i++) {
+        cli_problems_print(all->pdata[i]);
         *ret_status = EXIT_USAGE;
     }
     return imported;

@@ -21,6 +21,24 @@ const char *import_set_value(const struct import *import, const char *beginning)
     return value;
 }
 
+const struct document *import_document(const struct import *import, const char *name)
+{
+    const struct document *found = NULL;
+    for (guint i = 0; i < import->documents->len; i++) {
+        const struct document *document = import->documents->pdata[i];
+        g_autofree char *base = g_path_get_basename(document->name);
+        if (g_str_equal(base, name) && found != NULL)
+            return NULL;
+        found = g_str_equal(base, name) ? document : found;
+    }
+    return found;
+}
+
+bool is_temporary(const char *directory)
+{
+    return text_matches(directory, "(\\A|,) */(tmp|dev/shm|(var/)?run)(/|,|\\z)");
+}
+
 struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at)
 {
     struct origin *origin = g_new(struct origin, 1);

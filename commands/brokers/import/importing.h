@@ -13,6 +13,7 @@
 
 #define WITHOUT_VOLUME                                                                                                 \
     "the nodes have no persistent volume, so a new pod begins without messages; the scenario keeps the disks"
+#define IN_TEMPORARY "the messages lie in a temporary directory, which a reboot can empty; the scenario keeps the disks"
 #define WITHOUT_JETSTREAM "JetStream is not enabled, so the server stores no message; the scenario has JetStream"
 
 enum { REPLICAS_USUAL = 3 /* of a quorum queue */ };
@@ -42,6 +43,7 @@ struct origin {
 
 struct import {
     const struct import_request *request;
+    const GPtrArray *documents; /* struct document: the files, while they are read */
     struct problems problems;
     struct notes *notes;
     struct notes *gaps; /* notes that also go to `unread` */
@@ -97,6 +99,10 @@ void put_count(struct tree_node *map, const char *key, guint64 number);
 
 /* The value of the last --set with this beginning, or NULL. */
 const char *import_set_value(const struct import *import, const char *beginning);
+/* The file with this name, in any folder. NULL: the import has none, or several. */
+const struct document *import_document(const struct import *import, const char *name);
+/* Whether a machine can empty this directory when it boots. */
+bool is_temporary(const char *directory);
 /* Remembers where a queue of the scenario comes from. The texts of `queue` must be those of the description. */
 struct origin *import_origin_put(struct import *import, const char *name, struct imported_queue queue, struct place at);
 

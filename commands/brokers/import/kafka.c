@@ -1,6 +1,6 @@
 /* The description of a Kafka cluster. `topics` maps each name to its `partitions`, `replicas` and `config`. The
  * settings of the import are those of server.properties. Its deployment can have the numbers of separate `controllers`,
- * and of `voters` among the brokers.
+ * and of `voters` among the brokers. kafka_nodes.c decides whose settings count.
  *
  * A topic becomes a log. A setting of a topic wins over that of the brokers, and that one over the default of the
  * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4.1.0. */
@@ -13,20 +13,19 @@
 
 #define TOPIC_KEYS                                                                                                     \
     "min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable|retention\\.(ms|bytes)|cleanup\\.policy|"            \
-    "flush\\.(messages|ms)"
-#define BROKER_KEYS                                                                                                    \
-    "^(min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable|log\\.retention\\.(ms|minutes|hours|bytes)|"       \
-    "log\\.cleanup\\.policy|log\\.flush\\.interval\\.(messages|ms)|replica\\.lag\\.time\\.max\\.ms|num\\.partitions|"  \
-    "broker\\.(session\\.timeout|heartbeat\\.interval)\\.ms|(default|offsets\\.topic)\\.replication\\.factor)$"
-/* Access, threads, buffers, files, monitoring, and the variables of images. */
+    "flush\\.(messages|ms)|segment\\.(ms|bytes)"
+/* Access, threads, buffers, monitoring, and the variables of images. */
 #define WITHOUT_EFFECT                                                                                                 \
     "listener|^(ssl|sasl|security|authorizer|super|allow|principal|num\\..*threads|socket|zookeeper|metric|jmx|log4j|" \
     "confluent|ldap|kraft|client|inter\\.broker|advertised|tools|enable\\.kraft|cluster\\.id|(node|broker)\\.id|port$" \
     "|host)|"                                                                                                          \
-    "^(process\\.roles|controller\\.(quorum|user|password)|(metadata\\.)?log\\.dir)|opts$|segment|compression|"        \
-    "retention\\.check|timestamp|format\\.version|topics?\\.enable$"
-
-#define ROLES "\\A([\\s,'\"]|broker|controller)*+\\z"
+    "^(process\\.roles|controller\\.(quorum\\.(voters|bootstrap)|user|password)|(metadata\\.)?log\\.dir)|opts$|"       \
+    "compression|segment\\.delete|format\\.version|topics?\\.enable$"
+/* With these, Kafka keeps or confirms less than the scenario. A full index or jitter ends a segment early. */
+#define CAN_HIDE_LOSS                                                                                                  \
+    "^offsets\\.retention\\.minutes=|local\\.retention\\.\\w+=(?!-2)|placement\\.constraints=.|jitter\\.\\w+=[1-9]|"   \
+    "(?i)^controlled\\.shutdown\\.enable=false|^offsets\\.commit\\.required\\.acks=[01]|"                              \
+    "(segment\\.index|index\\.size\\.max)\\.bytes=[0-9]{1,6}$"
 
 struct topic {
     struct import *import;
@@ -44,26 +43,6 @@ struct tree_node *kafka_topic(struct import *import, const char *name, struct pl
         tree_put(topics, name, tree_collection(TREE_MAP, at));
     collection_in(tree_get(topics, name), "config", TREE_MAP);
     return tree_get(topics, name);
-}
-
-void kafka_settings_add(struct import *import, const struct tree_node *settings)
-{
-    for (guint i = 0; item_at(settings, i) != NULL; i += 2) {
-        const struct tree_node *key = item_at(settings, i), *value = item_at(settings, i + 1);
-        const char *known = text_of(import->settings, key->text, NULL);
-        if (known != NULL && !g_str_equal(known, text_at(value, "", "")) && text_matches(key->text, BROKER_KEYS))
-            notes_add(import->gaps, value->at, "the nodes differ, and the last value counts for all", "setting",
-                      key->text, NULL);
-        if (g_str_equal(key->text, "process.roles") && !text_matches(text_at(value, "", ""), ROLES))
-            problem_add(&import->problems, value->at,
-                        "'process.roles' must be broker, controller or broker,controller");
-        tree_put(import->settings, key->text, tree_copy(value));
-    }
-}
-
-bool kafka_only_controls(const struct tree_node *settings)
-{
-    return text_matches(text_of(settings, "process.roles", ""), "\\A[\\s'\"]*controller[\\s'\"]*\\z");
 }
 
 /* ---- settings ---- */
@@ -108,8 +87,9 @@ static void others_note(struct import *import, const struct tree_node *map, cons
     for (guint i = 0; item_at(map, i) != NULL; i += 2) {
         const struct tree_node *key = item_at(map, i);
         bool is_name = text_matches(key->text, "\\A[a-z]+(\\.[a-z][a-z0-9_]*)+\\z");
-        bool can_lose = text_matches(key->text, "^offsets\\.retention\\.minutes$|local\\.retention");
-        if (!text_matches(key->text, known) && !text_matches(key->text, WITHOUT_EFFECT))
+        g_autofree char *line = g_strconcat(key->text, "=", text_at(item_at(map, i + 1), "", "?"), NULL);
+        bool can_lose = text_matches(line, CAN_HIDE_LOSS);
+        if (can_lose || (!text_matches(key->text, known) && !text_matches(key->text, WITHOUT_EFFECT)))
             notes_add(can_lose ? import->gaps : import->notes, key->at, "not simulated", "setting",
                       is_name ? key->text : "...", NULL);
     }
@@ -129,7 +109,7 @@ static void replicas_put(const struct topic *topic)
     gint64 in_sync = setting_of(topic, "min.insync.replicas", "min.insync.replicas", 1);
     const struct tree_node *unclean =
         word_of(topic, "unclean.leader.election.enable", "unclean.leader.election.enable");
-    gint64 lag_ms = number_of(import, import->settings, "replica.lag.time.max.ms", 0);
+    gint64 lag_ms = number_of(import, import->settings, "replica.lag.time.max.ms", -1);
     if (in_sync > replicas)
         notes_add(
             import->gaps, topic->given->at,
@@ -145,7 +125,7 @@ static void replicas_put(const struct topic *topic)
         problem_add(&import->problems, unclean->at, "'unclean.leader.election.enable' must be true or false");
     if (g_ascii_strcasecmp(text_at(unclean, "", ""), "true") == 0)
         put_text(collection_in(topic->queue, "election", TREE_MAP), "kind", "unclean");
-    if (lag_ms > 0)
+    if (lag_ms >= 0)
         amount_put(topic, topic->queue, IN_QUEUE, "lag-timeout", product_of((guint64)lag_ms, NS_PER_MS));
 }
 
@@ -157,6 +137,22 @@ static gint64 retention_ms(const struct topic *topic)
     gint64 hours = CLAMP(number_of(import, import->settings, "log.retention.hours", USUAL_HOURS), -1, G_MAXINT32);
     gint64 minutes = number_of(import, import->settings, "log.retention.minutes", hours * 60);
     return setting_of(topic, "retention.ms", "log.retention.ms", CLAMP(minutes, -1, INT64_C(1) << 40) * 60000);
+}
+
+/* Retention removes only whole segments, and only at a check. The defaults are those of the profile. */
+static void segments_put(const struct topic *topic, struct tree_node *retention)
+{
+    struct import *import = topic->import;
+    gint64 hours = CLAMP(number_of(import, import->settings, "log.roll.hours", -1), -1, G_MAXINT32);
+    gint64 time_ms = setting_of(topic, "segment.ms", "log.roll.ms", hours * 3600000);
+    gint64 bytes = setting_of(topic, "segment.bytes", "log.segment.bytes", -1);
+    gint64 check_ms = number_of(import, import->settings, "log.retention.check.interval.ms", -1);
+    if (time_ms >= 0)
+        amount_put(topic, retention, IN_RETENTION, "segment-time", product_of((guint64)time_ms, NS_PER_MS));
+    if (bytes >= 0)
+        amount_put(topic, retention, IN_RETENTION, "segment-size", (guint64)bytes);
+    if (check_ms >= 0)
+        amount_put(topic, retention, IN_RETENTION, "check", product_of((guint64)check_ms, NS_PER_MS));
 }
 
 static void retention_put(const struct topic *topic)
@@ -172,6 +168,8 @@ static void retention_put(const struct topic *topic)
                    (guint64)time_ms * NS_PER_MS);
     if (bytes >= 0)
         amount_put(topic, collection_in(topic->queue, "retention", TREE_MAP), IN_RETENTION, "size", (guint64)bytes);
+    if (has_any(topic->queue, "retention"))
+        segments_put(topic, tree_get(topic->queue, "retention"));
 }
 
 static void flush_put(const struct topic *topic)
@@ -275,6 +273,20 @@ static void offsets_put(struct import *import)
     gint64 replicas = number_of(import, import->settings, "offsets.topic.replication.factor", USUAL_REPLICAS);
     replicas = CLAMP(number_of(import, topic.given, "replicas", replicas), 1, NODES_MAX);
     gint64 in_sync = setting_of(&topic, "min.insync.replicas", "min.insync.replicas", 1);
+    bool is_named = topic.given != NULL || value_of(import->settings, "offsets.topic.replication.factor") != NULL;
+    if (topic.given == NULL && is_named && import->nodes_named > 0 && replicas > import->nodes)
+        import_unread(import, NOWHERE,
+                      "'offsets.topic.replication.factor' exceeds the brokers, so no group can begin; in the scenario "
+                      "they work");
+    else if (!is_named && import->nodes > 1 && !has_any(import->deployment, "controller-settings") &&
+             import->settings->items->len == 0 && import_set_value(import, "cluster.offset-replicas=") == NULL)
+        import_unread(import, NOWHERE,
+                      "no file names the replicas of __consumer_offsets, so it has Kafka's default of 3: add the "
+                      "settings of a broker, or --set cluster.offset-replicas=N");
+    else if (in_sync > replicas && import->version < VERSION(4, 0))
+        import_unread(import, NOWHERE,
+                      "'min.insync.replicas' exceeds the replicas of __consumer_offsets and is lowered; older brokers "
+                      "refuse all commits");
     if (replicas != USUAL_REPLICAS)
         put_count(import->cluster, "offset-replicas", (guint64)replicas);
     if (in_sync > 1)
@@ -302,6 +314,7 @@ void kafka_convert(struct import *import)
         return;
     import->nodes_seen = MAX(import->nodes_seen, nodes_needed(import));
     nodes_choose(import);
+    kafka_settings_join(import);
     struct names *names = names_new(NAMES_OF_QUEUES, false, NULL, &import->problems);
     for (guint i = 0; (own = item_at(topics, i)) != NULL; i += 2) {
         if (g_str_has_prefix(own->text, "__")) {
@@ -323,8 +336,10 @@ void kafka_convert(struct import *import)
     session_put(import);
     controllers_put(import);
     offsets_put(import);
-    others_note(import, import->settings, BROKER_KEYS);
-    problem_note(&import->problems, NOWHERE, true,
-                 "the files have no settings of clients, so these have the defaults of the profile, such as acks=all");
+    others_note(import, import->settings, KAFKA_BROKER_KEYS);
+    if (!has_any(import->deployment, "spring"))
+        problem_note(
+            &import->problems, NOWHERE, true,
+            "the files have no settings of clients, so these have the defaults of the profile, such as acks=all");
     nodes_note(import);
 }

@@ -9,9 +9,9 @@ enum { REPLICAS_MAX = 5 };
 
 #define STREAM_KEYS                                                                                                    \
     "^(name|description|subjects|retention|storage|num_replicas|max_msgs|max_bytes|max_age|discard|metadata|"          \
-    "max_consumers|compression|allow_direct|mirror_direct|deny_delete|deny_purge|first_seq|consumer_limits)$"
+    "max_consumers|compression|allow_direct|mirror_direct|deny_delete|deny_purge|first_seq)$"
 #define CONSUMER_KEYS                                                                                                  \
-    "^(name|durable_name|stream_name|description|metadata|ack_policy|ack_wait|max_deliver|max_ack_pending|"            \
+    "^(name|durable_name|stream_name|description|metadata|ack_policy|ack_wait|max_deliver|max_ack_pending|backoff|"    \
     "deliver_subject|deliver_group|max_waiting|sample_freq|idle_heartbeat|flow_control|num_replicas)$"
 
 struct stream {
@@ -52,7 +52,8 @@ static void others_note(const struct stream *stream, const struct tree_node *con
             continue;
         g_autofree char *shown = problem_shown(key->text), *reason = g_strdup_printf("'%s' is not simulated", shown);
         bool can_lose = text_matches(key->text, "^(max_msgs_per_subject|mirror|sources|no_ack|persist_mode|mem_storage|"
-                                                "inactive_threshold|deliver_policy|allow_msg_ttl|allow_rollup_hdrs)$");
+                                                "inactive_threshold|deliver_policy|allow_msg_ttl|allow_rollup_hdrs|"
+                                                "sealed|pause_until|consumer_limits|headers_only)$");
         notes_add(can_lose ? stream->import->gaps : stream->import->notes, key->at, reason, "stream", stream->name,
                   NULL);
     }
@@ -97,7 +98,7 @@ static void limits_put(const struct stream *stream)
                   stream->name, NULL);
 }
 
-/* max_deliver counts the first delivery, too. */
+/* max_deliver counts the first delivery, too. `backoff` replaces `ack_wait`. */
 static void consumer_put(const struct stream *stream, const struct tree_node *config, struct tree_node *consumer)
 {
     struct import *import = stream->import;
@@ -106,6 +107,14 @@ static void consumer_put(const struct stream *stream, const struct tree_node *co
         import_amount_put(import, stream->queue, key_find(IN_QUEUE, "delivery-limit"),
                           (struct amount){(guint64)deliveries - 1, "stream", stream->name, config->at});
     limit_put(stream, config, "ack_wait", stream->queue, key_find(IN_QUEUE, "consumer-timeout"));
+    if (limit_put(stream, item_at(list_at(config, "backoff"), 0), "", stream->queue,
+                  key_find(IN_QUEUE, "consumer-timeout")))
+        notes_add(import->notes, config->at, "the first time of 'backoff' counts for each delivery", "stream",
+                  stream->name, NULL);
+    if (*text_at(config, "durable_name", "") == '\0' && import_number(import, config, "inactive_threshold", 0) <= 0)
+        notes_add(import->gaps, config->at,
+                  "its consumer is not durable, and is deleted after 5 s without a client; this is not simulated",
+                  "stream", stream->name, NULL);
     if (g_str_equal(word_of(stream, config, "ack_policy", "none|all|explicit|flow_control", "none"), "none"))
         put_text(consumer, "ack", "auto");
     else if (import_number(import, config, "max_ack_pending", 0) < 0)
@@ -163,14 +172,54 @@ static void consumers_put(const struct stream *stream, struct tree_node *consume
                   stream->name, NULL);
 }
 
+/* The settings of the servers (read_nats_conf.c). A stream with `persist_mode: async` never waits for an fsync. */
+static void storage_put(const struct stream *stream)
+{
+    struct import *import = stream->import;
+    bool in_memory = g_str_equal(word_of(stream, stream->config, "storage", "file|memory", "file"), "memory");
+    gint64 sync_ns = import_number(import, import->settings, "sync", -1);
+    const struct tree_node *no_room = node_at(import->settings, in_memory ? "max_mem" : "max_file");
+    if (no_room != NULL)
+        notes_add(import->gaps, no_room->at, "the limit of its storage is 0, so a server refuses it", "stream",
+                  stream->name, NULL);
+    if (in_memory)
+        put_text(stream->queue, "durable", "false");
+    else if (sync_ns >= 0 && import->version < VERSION(2, 10))
+        import_unread(import, NOWHERE, "NATS 2.9 does not start with 'sync_interval'; the scenario has its default");
+    else if (sync_ns == 0 && !g_str_equal(text_at(stream->config, "persist_mode", ""), "async"))
+        put_text(stream->queue, "fsync", "each");
+    else if (sync_ns > 0)
+        import_amount_put(import, collection_in(stream->queue, "fsync", TREE_MAP), key_find(IN_FSYNC, "background"),
+                          (struct amount){(guint64)sync_ns, "stream", stream->name, stream->config->at});
+}
+
+/* The command of a container can give a server what its file lacks. Routes can name only a seed, so the replicas of
+ * the streams can show more servers. */
+static void servers_note(struct import *import)
+{
+    const struct tree_node *standalone = node_at(import->deployment, "standalone");
+    const struct tree_node *store = node_at(import->settings, "store_dir");
+    if (has_any(import->settings, "jetstream"))
+        import_unread(import, node_at(import->settings, "jetstream")->at, WITHOUT_JETSTREAM);
+    else if (store != NULL && is_temporary(store->text) && !has_any(import->deployment, "contained"))
+        import_unread(import, store->at, IN_TEMPORARY ": set 'store_dir'");
+    for (guint i = 0; import->nodes_seen > 0 && i < list_length(import->root, "streams"); i++) {
+        gint64 replicas = import_number(import, item_at(list_at(import->root, "streams"), i), "num_replicas", 1);
+        import->nodes_seen = (uint32_t)MAX(import->nodes_seen, MIN(replicas, REPLICAS_MAX));
+    }
+    if (standalone != NULL && import->nodes_named == 0 && import->nodes_seen == 0)
+        import_nodes_put(import, 1, standalone->at);
+    else if (standalone != NULL && import->nodes_seen > 0)
+        import_unread(import, standalone->at, "this server has no 'cluster', but the scenario has one cluster of all");
+}
+
 static struct imported_queue stream_put(struct import *import, const struct tree_node *config, const char *name,
                                         bool *used)
 {
     struct imported_queue origin = {.name = text_at(config, "name", "")};
     struct stream stream = {import, name, config, tree_collection(TREE_MAP, NOWHERE), &origin};
     replicas_put(&stream);
-    if (g_str_equal(word_of(&stream, config, "storage", "file|memory", "file"), "memory"))
-        put_text(stream.queue, "durable", "false");
+    storage_put(&stream);
     limits_put(&stream);
     others_note(&stream, config, STREAM_KEYS);
     consumers_put(&stream, example_pair_add(import, name), used);
@@ -194,6 +243,7 @@ void nats_convert(struct import *import)
                       "the files have no streams, so the scenario has an example with one replica: add the output of "
                       "'nats stream info NAME --json'");
     }
+    servers_note(import);
     nodes_choose(import);
     struct names *names = names_new(NAMES_OF_QUEUES, false, NULL, &import->problems);
     for (guint i = 0; (config = item_at(streams, i)) != NULL; i++) {

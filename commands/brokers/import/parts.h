@@ -109,22 +109,68 @@ const char *import_exchange_find(struct import *import, const struct tree_node *
 
 /* ---- kafka.c ---- */
 
+/* The settings of nodes that the import reads. */
+#define KAFKA_BROKER_KEYS                                                                                              \
+    "^(min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable|log\\.retention\\.(ms|minutes|hours|bytes)|"       \
+    "log\\.(cleanup\\.policy|flush\\.interval\\.(messages|ms)|roll\\.(ms|hours)|segment\\.bytes)|num\\.partitions|"    \
+    "log\\.retention\\.check\\.interval\\.ms|replica\\.lag\\.time\\.max\\.ms|"                                         \
+    "broker\\.(session\\.timeout|heartbeat\\.interval)\\.ms|(default|offsets\\.topic)\\.replication\\.factor)$"
+
 /* Finds or adds a topic. */
 struct tree_node *kafka_topic(struct import *import, const char *name, struct place at);
-/* Adds a copy of the settings of one node. */
-void kafka_settings_add(struct import *import, const struct tree_node *settings);
-/* Whether these settings are those of a controller that is no broker. */
-bool kafka_only_controls(const struct tree_node *settings);
 /* Adds the lines of a Java properties file to `map`. See conf_tree_read() for `origin` and `spans`. */
 void properties_read(struct tree_node *map, const char *text, struct place origin, bool spans);
 
 /* See struct broker_row. */
 void kafka_convert(struct import *import);
 
+/* ---- kafka_nodes.c ---- */
+
+/* The variables of a container that can decide about its messages. */
+#define DECIDING_VARIABLES "REPLICA|INSYNC|UNCLEAN|FLUSH|RETENTION|SEGMENT|LOG_DIR|ROLES|VOTERS|CREATE_TOPICS"
+
+/* Adds a copy of the settings of one node. With a name for its `peers`, they are all that this node has, and must be
+ * those of the others. With NULL, they complete the settings of other files. */
+void kafka_settings_add(struct import *import, const struct tree_node *settings, const char *peers);
+/* Whether these settings are those of a controller that is no broker. */
+bool kafka_only_controls(const struct tree_node *settings);
+/* When the version is known: gives the import the settings that count in the cluster. */
+void kafka_settings_join(struct import *import);
+/* The settings that the image with this name makes of its variables; the caller frees them. *ret_directories lives
+ * as long, and has the directories of the messages with commas between them, or NULL if they are unknown. */
+struct tree_node *kafka_variables_read(struct import *import, const char *name, const struct tree_node *variables,
+                                       const char **ret_directories);
+
 /* ---- nats.c ---- */
 
 /* See struct broker_row. */
 void nats_convert(struct import *import);
+
+/* ---- nats_tree.c ---- */
+
+/* The configuration of a server, with the files that it includes. NULL after a problem. The caller frees it. */
+struct tree_node *nats_tree_read(struct import *import, const struct document *document);
+/* Whether `document` has an include with the name of `other`. */
+bool nats_includes(const struct document *document, const struct document *other);
+
+/* ---- read_spring.c ---- */
+
+/* Properties of addresses, access, formats and monitoring. */
+#define SPRING_ACCESS                                                                                                  \
+    "bootstrap|\\.(host|port|addresses|username|virtualhost|admin|ssl|sasl|jaas|security|json|schema)\\b|password|"    \
+    "serializer|(client|group)\\.?id$|compression|observation|defaulttopic|^(logging|management)\\."
+
+enum spring_source { SPRING_WRITTEN, SPRING_DEFAULT /* of a placeholder */, SPRING_UNKNOWN };
+
+/* The properties of the active profiles, as texts under their relaxed names. The caller frees them. */
+struct tree_node *spring_properties_new(struct import *import);
+/* A value without its placeholders; empty if its source is unknown. The caller frees it. */
+char *spring_resolved(const struct tree_node *properties, const char *text, enum spring_source *ret_source);
+
+/* ---- spring.c ---- */
+
+/* Changes the clients of an import that has files of Spring. */
+void spring_apply(struct import *import);
 
 /* ---- clients.c ---- */
 
@@ -184,7 +230,8 @@ void profile_choose(struct import *import);
 void nodes_choose(struct import *import);
 /* The replicas that a stream or a topic gets. A cluster of unknown size grows to hold them. */
 uint32_t replicas_fit(struct import *import, gint64 wanted, const char *kind, const char *name);
-/* After the queues: says how the number of nodes was chosen, unless a file or --set names it. */
+/* After the queues: says how the number of nodes was chosen, unless a file or --set names it. A cluster that only the
+ * import assumes is unread. */
 void nodes_note(struct import *import);
 /* Whether a scenario has room for so many streams or topics, and the import has no problem. */
 bool queues_fit(struct import *import, guint count, const char *kinds);

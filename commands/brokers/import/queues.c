@@ -126,8 +126,10 @@ static void queue_mirror(const struct settings *settings)
 static gint64 members_of(const struct settings *settings, const char *initial, gint64 otherwise)
 {
     const struct origin *origin = g_hash_table_lookup(settings->import->origins, settings->name);
-    return import_number(settings->import, origin != NULL ? origin->observed : NULL, "replicas",
-                         settings_number(settings, initial, otherwise));
+    gint64 declared = settings_number(settings, initial, otherwise);
+    if (declared < 1 && settings_value(settings, initial) != NULL)
+        settings_refuse(settings, initial, "at least 1");
+    return import_number(settings->import, origin != NULL ? origin->observed : NULL, "replicas", declared);
 }
 
 /* A cluster of LavinMQ replicates all queues, as its profile says (2.9.1, queue_factory.cr and amqp/queue/queue.cr). */
@@ -174,7 +176,7 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
     settings.type = queue_type_in(import, settings.type);
     settings.policy = policy != NULL ? policy : policy_find(import, entry, settings.type, POLICY_OF_USER);
     settings.operator_policy = policy_find(import, entry, settings.type, POLICY_OF_OPERATOR);
-    if (!flag_of(entry, "durable", true))
+    if (!import_flag(import, entry, "durable", true))
         put_text(settings.queue, "durable", "false");
     if (import->broker == BROKER_LAVINMQ)
         lavinmq_note(&settings, type);

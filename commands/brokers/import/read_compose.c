@@ -1,9 +1,11 @@
 /* Reads a file of Docker Compose: the services with the image of a broker are its nodes. The file names their version,
  * and the variables of Kafka's images are its settings. A variable of Compose has its default, ${NAME:-DEFAULT}; crashq
- * does not look at its own environment. */
+ * does not look at its own environment, so such a default is a guess. */
 #include <string.h>
 
 #include "commands/brokers/import/parts.h"
+
+#define UNREAD_COMMAND "a command that can change queues or settings is not read"
 
 static const struct tree_node *services_of(const struct document *document)
 {
@@ -23,18 +25,24 @@ static char *interpolated(const char *text)
 /* ---- a service ---- */
 
 /* Its variables, from a mapping or from a list of NAME=VALUE. The caller frees the mapping. */
-static struct tree_node *environment_new(const struct tree_node *service)
+static struct tree_node *environment_new(struct import *import, const struct tree_node *service)
 {
     const struct tree_node *given = node_at(service, "environment"), *item;
-    struct tree_node *variables = tree_collection(TREE_MAP, NOWHERE);
+    struct tree_node *variables = tree_collection(TREE_MAP, service->at);
     for (guint i = 0; (item = item_at(given, i)) != NULL; i += given->kind == TREE_MAP ? 2 : 1) {
         const char *text = text_at(item, "", "");
         size_t length = strcspn(text, "=");
         g_autofree char *name = g_strndup(text, length);
-        g_autofree char *value = interpolated(given->kind == TREE_MAP ? text_at(item_at(given, i + 1), "", "")
-                                                                      : text + length + (text[length] == '='));
-        if (text_matches(name, "\\A[A-Z][A-Z0-9_]*\\z") && *value != '\0')
+        const char *written =
+            given->kind == TREE_MAP ? text_at(item_at(given, i + 1), "", "") : text + length + (text[length] == '=');
+        g_autofree char *value = interpolated(written);
+        if (!text_matches(name, "\\A[A-Z][A-Z0-9_]*\\z"))
+            continue;
+        if (*value != '\0')
             put_text_at(variables, name, value, item->at);
+        if ((*written == '\0' || strchr(written, '$') != NULL) && text_matches(name, DECIDING_VARIABLES))
+            notes_add(import->gaps, item->at, "the environment can set it, so save 'docker compose config'", "variable",
+                      name, NULL);
     }
     return variables;
 }
@@ -51,13 +59,18 @@ static char *command_new(const struct tree_node *service)
     return g_string_free(command, FALSE);
 }
 
+#define TOOLS                                                                                                          \
+    "kafka-(topics|console|configs|acls|mirror)|zookeeper-server|connect-(dist|stand)|kafka-ready|rabbitmq(admin|ctl)" \
+    "|"                                                                                                                \
+    "lavinmqctl|tail -f|sleep infinity"
+#define JOINS "rabbitmqctl +join_cluster" /* without the name of another node */
+
 /* A service can use the image of the broker for its tools. */
 static bool is_tool(const struct tree_node *service)
 {
     g_autofree char *command = command_new(service);
-    return text_matches(command, "kafka-(topics|console|configs|acls|mirror)|zookeeper-server|connect-(dist|stand)|"
-                                 "kafka-ready|rabbitmq(admin|ctl)|lavinmqctl|tail -f|sleep infinity") &&
-           !text_matches(command, "kafka-server-start|docker/run|run\\.sh|start-kafka|rabbitmq-server");
+    return text_matches(command, TOOLS) &&
+           !text_matches(command, "kafka-server-start|docker/run|run\\.sh|start-kafka|rabbitmq-server|" JOINS);
 }
 
 /* An image that the user builds has no known name, so the name of its service counts. */
@@ -84,22 +97,23 @@ static unsigned compose_recognize(const struct document *document)
     return brokers;
 }
 
+/* ---- its files ---- */
+
 static bool is_given(const struct import *import, const char *name)
 {
-    for (guint i = 0; i < import->request->file_count + (import->request->config.bytes != NULL); i++) {
-        const struct import_file *file =
-            i < import->request->file_count ? &import->request->files[i] : &import->request->config;
-        g_autofree char *base = g_path_get_basename(file->name);
+    for (guint i = 0; i < import->documents->len; i++) {
+        g_autofree char *base = g_path_get_basename(((const struct document *)import->documents->pdata[i])->name);
         if (g_str_equal(base, name))
             return true;
     }
     return false;
 }
 
-/* Returns whether it holds the data of the broker. */
-static bool mount_read(struct import *import, const struct tree_node *mount)
+/* Adds its path in the container to `volumes`, if it can keep data. Returns whether it has settings instead. */
+static bool mount_read(struct import *import, const struct tree_node *mount, GPtrArray *volumes)
 {
-    g_auto(GStrv) parts = g_strsplit(text_at(mount, "", ""), ":", -1);
+    g_autofree char *line = interpolated(text_at(mount, "", ""));
+    g_auto(GStrv) parts = g_strsplit(line, ":", -1);
     const char *source = text_at(mount, "source", parts[0] != NULL ? parts[0] : "");
     const char *target = text_at(mount, "target", parts[0] != NULL && parts[1] != NULL ? parts[1] : source);
     g_autofree char *name = g_path_get_basename(source);
@@ -110,65 +124,58 @@ static bool mount_read(struct import *import, const struct tree_node *mount)
     if (configures && !is_given(import, name))
         notes_add(import->gaps, mount->at, "a node mounts settings or definitions, so add them to the command", "file",
                   name, NULL);
-    return !configures && !text_matches(target, "/etc/|plugins|/log/?|cert|ssl|tls|secret|cookie|\\.(sh|sock|jar|ez)$");
+    if (!configures && volumes != NULL && !text_matches(line, ":ro\\b") &&
+        !g_str_equal(text_at(mount, "type", ""), "tmpfs") && !g_str_equal(text_at(mount, "read_only", ""), "true") &&
+        !text_matches(target, "/etc/|plugins|/var/log\\b|cert|ssl|tls|secret|cookie|\\.(sh|sock|jar|ez)$"))
+        g_ptr_array_add(volumes, g_strconcat(target, g_str_has_suffix(target, "/") ? "" : "/", NULL));
+    return configures;
 }
 
-static void files_note(struct import *import, const char *name, const struct tree_node *service)
+/* A directory that ends with '@' or '-' goes on with the name of the host, which a new container has only if the
+ * service names it. */
+static bool volumes_hold(const GPtrArray *volumes, const char *directory, const struct tree_node *service)
 {
-    static const char *const lists[] = {"volumes", "configs"}, *const others[] = {"env_file", "extends", "build"};
-    bool keeps_data = false;
-    for (size_t list = 0; list < G_N_ELEMENTS(lists); list++)
-        for (guint i = 0; item_at(list_at(service, lists[list]), i) != NULL; i++)
-            keeps_data |= mount_read(import, item_at(list_at(service, lists[list]), i)) && list == 0;
+    bool by_host = text_matches(directory, "[@-]\\z");
+    g_autofree char *path = g_strconcat(*directory == '/' ? "" : "/", directory, by_host ? "" : "/", NULL);
+    for (guint i = 0; i < volumes->len && (!by_host || has_any(service, "hostname")); i++)
+        if (g_str_has_prefix(path, volumes->pdata[i]) || g_str_has_prefix(volumes->pdata[i], path))
+            return true;
+    return false;
+}
+
+/* `directories` have the messages, with commas between them. NULL: they are unknown, and any volume counts. */
+static void volumes_note(struct import *import, const char *name, const struct tree_node *service,
+                         const char *directories)
+{
+    static const char *const others[] = {"env_file", "extends", "build", "profiles"};
+    g_autoptr(GPtrArray) volumes = g_ptr_array_new_with_free_func(g_free);
+    bool configures = false;
+    for (guint i = 0; item_at(list_at(service, "volumes"), i) != NULL; i++)
+        configures |= mount_read(import, item_at(list_at(service, "volumes"), i), volumes);
+    for (guint i = 0; item_at(list_at(service, "configs"), i) != NULL; i++)
+        configures |= mount_read(import, item_at(list_at(service, "configs"), i), NULL);
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++)
         if (has_any(service, others[i]))
-            notes_add(import->gaps, service->at, "a node can get settings from files that are not read", "field",
+            notes_add(import->gaps, service->at, "a node depends on files or options that are not read", "field",
                       others[i], NULL);
-    if (!keeps_data)
+    if (volumes->len == 0)
         notes_add(import->gaps, service->at,
                   "without a volume, a new container begins without messages; the scenario keeps the disk", "service",
                   name, NULL);
+    bool is_known = directories != NULL && strchr(directories, '$') == NULL && volumes->len > 0 &&
+                    !(configures && import->broker == BROKER_KAFKA);
+    g_auto(GStrv) each = g_strsplit(is_known ? directories : "", ",", -1);
+    for (char **directory = each; *directory != NULL; directory++)
+        if (!volumes_hold(volumes, g_strstrip(*directory), service))
+            notes_add(
+                import->gaps, service->at,
+                !text_matches(*directory, "[@-]\\z") || has_any(service, "hostname")
+                    ? "no volume holds the directory of its messages; the scenario keeps the disk"
+                    : "without 'hostname', a new container begins in a new directory; the scenario keeps the disk",
+                "service", name, *directory);
 }
 
-/* ---- the variables of each broker ---- */
-
-/* The image of wurstmeister: NAME:PARTITIONS:REPLICAS[:CLEANUP], with commas between topics. */
-static void topics_create(struct import *import, const struct tree_node *value)
-{
-    g_auto(GStrv) topics = g_strsplit_set(value->text, ",\n", -1);
-    for (char **each = topics; *each != NULL; each++) {
-        g_auto(GStrv) parts = g_strsplit(g_strstrip(*each), ":", 4);
-        if (**each == '\0')
-            continue;
-        struct tree_node *topic = kafka_topic(import, parts[0], value->at);
-        static const char *const fields[] = {"partitions", "replicas", "cleanup.policy"};
-        for (guint i = 1; i <= G_N_ELEMENTS(fields) && parts[i] != NULL; i++)
-            put_text_at(i < 3 ? topic : tree_get(topic, "config"), fields[i - 1], parts[i], value->at);
-    }
-}
-
-/* Images that users build often leave out the prefix. Returns whether the service is only a controller. */
-static bool kafka_variables_read(struct import *import, const struct tree_node *variables)
-{
-    struct tree_node *settings = tree_collection(TREE_MAP, NOWHERE);
-    for (guint i = 0; i < variables->items->len; i += 2) {
-        const char *name = item_at(variables, i)->text;
-        const struct tree_node *value = item_at(variables, i + 1);
-        if (g_str_equal(name, "KAFKA_CREATE_TOPICS")) {
-            topics_create(import, value);
-        } else if (g_str_has_prefix(name, "KAFKA_") ||
-                   text_matches(name, "REPLICA|QUORUM|ROLES|PARTITIONS|RETENTION")) {
-            name += g_str_has_prefix(name, "KAFKA_") ? strlen("KAFKA_") : 0;
-            name += g_str_has_prefix(name, "CFG_") ? strlen("CFG_") : 0;
-            g_autofree char *key = g_strdelimit(g_ascii_strdown(name, -1), "_", '.');
-            tree_put(settings, key, tree_copy(value));
-        }
-    }
-    bool only_controls = kafka_only_controls(settings);
-    kafka_settings_add(import, settings);
-    tree_free(settings);
-    return only_controls;
-}
+/* ---- the nodes of each broker ---- */
 
 static void variables_note(struct import *import, const struct tree_node *variables)
 {
@@ -180,13 +187,36 @@ static void variables_note(struct import *import, const struct tree_node *variab
     }
 }
 
-static void nats_command_note(struct import *import, const char *name, const struct tree_node *service)
+/* The options of a server win over its file. Returns the directory of its streams, which the caller frees. */
+static char *nats_command_read(struct import *import, const char *name, const struct tree_node *service,
+                               const char *command)
 {
-    g_autofree char *command = command_new(service);
-    if (text_matches(command, " --?(c|config)[ =]"))
-        notes_add(import->gaps, service->at, "the configuration of a NATS server is not read", "service", name, NULL);
-    else if (!text_matches(command, " --?(js|jetstream)\\b"))
+    bool has_file = has_any(import->deployment, "servers");
+    bool reads_file = text_matches(command, " --?(c|config)[ =]") || (has_file && !text_matches(command, "\\S"));
+    g_auto(GStrv) store = g_regex_split_simple(" --?(?:sd|store_dir)[ =]+[\"']?([^\\s\"']+)", command, G_REGEX_RAW, 0);
+    if (reads_file != has_file)
+        notes_add(import->gaps, service->at,
+                  has_file ? "its command names no configuration, but the import applies the given one"
+                           : "the configuration of its server is not read, so add it to the command",
+                  "service", name, NULL);
+    if (text_matches(command, " --?(js|jetstream)\\b(?!=false)"))
+        tree_remove(import->settings, "jetstream");
+    else if (!reads_file)
         notes_add(import->gaps, service->at, WITHOUT_JETSTREAM, "service", name, NULL);
+    if (store[0] != NULL && store[1] != NULL)
+        return g_strdup(store[1]);
+    return g_strdup(reads_file ? text_of(import->settings, "store_dir", NULL) : "/tmp/nats");
+}
+
+/* The directories of Docker's and Bitnami's images. The name of the node is a part of it. */
+static const char *rabbitmq_directory(const char *image, const struct tree_node *variables)
+{
+    if (has_any(variables, "RABBITMQ_MNESIA_BASE|RABBITMQ_MNESIA_DIR") || image_broker(image) == 0)
+        return NULL;
+    if (strstr(image, "bitnami") != NULL)
+        return "/bitnami/rabbitmq/mnesia";
+    return strchr(text_at(variables, "RABBITMQ_NODENAME", ""), '@') != NULL ? "/var/lib/rabbitmq/mnesia"
+                                                                            : "/var/lib/rabbitmq/mnesia/rabbit@";
 }
 
 /* ---- the file ---- */
@@ -194,18 +224,32 @@ static void nats_command_note(struct import *import, const char *name, const str
 /* Returns whether the service is only a controller. */
 static bool node_read(struct import *import, const char *name, const struct tree_node *service)
 {
-    struct tree_node *variables = environment_new(service);
-    g_autofree char *image = interpolated(text_at(service, "image", ""));
+    struct tree_node *variables = environment_new(import, service), *settings = NULL;
+    g_autofree char *image = interpolated(text_at(service, "image", "")), *command = command_new(service), *own = NULL;
+    const char *directories = NULL;
     if (image_broker(image) != 0)
         image_version_put(import, image, node_at(service, "image")->at);
     else
-        notes_add(import->notes, service->at, "its image is unknown, so its name makes it a node", "service", name,
+        notes_add(import->gaps, service->at, "its image is unknown, so its name makes it a node", "service", name,
                   NULL);
-    files_note(import, name, service);
+    if (import->broker == BROKER_KAFKA) {
+        settings = kafka_variables_read(import, image, variables, &directories);
+        kafka_settings_add(import, settings, "containers");
+    } else if (import->broker == BROKER_NATS) {
+        directories = own = nats_command_read(import, name, service, command);
+    } else if (import->broker == BROKER_RABBITMQ) {
+        directories = rabbitmq_directory(image, variables);
+    }
+    if (text_matches(command, JOINS "| --?routes[ =]") ||
+        has_any(variables, "RABBITMQ_CLUSTER_NODE_NAME|NATS_CLUSTER_ROUTES|NATS_CLUSTER_SEEDS"))
+        put_text(import->deployment, "joined", "true");
+    if (text_matches(command, "--override|--ram\\b|\\.properties|kafka-(topics|configs)|rabbitmqadmin|set_\\w*policy|"
+                              "import_definitions"))
+        notes_add(import->gaps, service->at, UNREAD_COMMAND, "service", name, NULL);
+    volumes_note(import, name, service, directories);
     variables_note(import, variables);
-    if (import->broker == BROKER_NATS)
-        nats_command_note(import, name, service);
-    bool only_controls = import->broker == BROKER_KAFKA && kafka_variables_read(import, variables);
+    bool only_controls = kafka_only_controls(settings);
+    tree_free(settings);
     tree_free(variables);
     return only_controls;
 }
@@ -221,8 +265,7 @@ static void compose_read(struct import *import, const struct document *document)
             notes_add(import->notes, name->at, "a scenario has one broker, so others are left out", "service",
                       name->text, NULL);
         } else if (broker != 0 && is_tool(service)) {
-            notes_add(import->gaps, name->at, "a command that can create or change queues is not read", "service",
-                      name->text, NULL);
+            notes_add(import->gaps, name->at, UNREAD_COMMAND, "service", name->text, NULL);
         } else if (broker != 0) {
             gint64 count =
                 import_number(import, service, "deploy.replicas", import_number(import, service, "scale", 1));
@@ -230,12 +273,12 @@ static void compose_read(struct import *import, const struct document *document)
         }
     }
     if (has_any(document_root(document), "include"))
-        notes_add(import->gaps, services->at, "a node can get settings from files that are not read", "field",
+        notes_add(import->gaps, services->at, "a node depends on files or options that are not read", "field",
                   "include", NULL);
+    g_autofree char *count = g_strdup_printf("%" G_GINT64_FORMAT, nodes);
+    put_text(import->deployment, "contained", "true");
     if (nodes > 1 && import->broker != BROKER_KAFKA)
-        problem_note(
-            &import->problems, services->at, true,
-            "the %" G_GINT64_FORMAT " containers are taken as one cluster: otherwise add --set cluster.nodes=1", nodes);
+        put_text_at(import->deployment, "containers", count, services->at);
     if (nodes > 0)
         import_nodes_put(import, nodes, services->at);
     if (controllers > 0)

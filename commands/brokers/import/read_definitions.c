@@ -9,7 +9,7 @@ static unsigned definitions_recognize(const struct document *document)
                                            "vhosts", "users",     "permissions", "parameters"};
     enum { OF_TOPOLOGY = 4 };
     const struct tree_node *root = document_root(document);
-    if (root == NULL || has_any(root, "apiVersion|producers|asyncapi|openapi|$schema"))
+    if (root == NULL || has_any(root, "apiVersion|producers|asyncapi|openapi|$schema|spring"))
         return 0;
     for (size_t i = 0; i < (document->is_json ? G_N_ELEMENTS(sections) : OF_TOPOLOGY); i++)
         if (tree_get(root, sections[i]) != NULL && (document->is_json || map_at(root, sections[i]) == NULL))

@@ -1,7 +1,9 @@
 /* Reads the values of a Helm chart: Bitnami's charts of RabbitMQ and Kafka, NATS's own chart, and charts with the usual
  * keys `image` and `replicaCount`. In the values of a larger chart, they lie under the name of the broker.
  *
- * Values do not name their chart, and leave out its defaults. So each default that the import assumes has a note. */
+ * Values do not name their chart, and leave out its defaults. So each default that the import assumes has a note. A
+ * chart that is none of the known ones can give any key any meaning: its values are a guess, and they are refused if
+ * they have a key of their own for replicas or storage. */
 #include <string.h>
 
 #include "commands/brokers/import/parts.h"
@@ -49,10 +51,13 @@ static void nodes_read(struct import *import, const struct tree_node *values, co
         import_nodes_put(import, import_number(import, values, path, usual), count->at);
     } else if (import->nodes_named == 0 && import->nodes_seen == 0) {
         import_nodes_put(import, usual, values->at);
-        problem_note(&import->problems, values->at, true,
-                     "the values name no number of nodes, so the import takes the chart's usual %" G_GINT64_FORMAT
-                     ": change it with --set cluster.nodes=N",
-                     usual);
+        g_autofree char *note = g_strdup_printf("the values name no number of nodes, so the import takes the chart's "
+                                                "usual %" G_GINT64_FORMAT ": change it with --set cluster.nodes=N",
+                                                usual);
+        if (usual > 1 && import_set_value(import, "cluster.nodes=") == NULL)
+            import_unread(import, values->at, "%s", note);
+        else
+            problem_note(&import->problems, values->at, true, "%s", note);
     }
 }
 
@@ -182,35 +187,48 @@ static void nats_read(struct import *import, const struct tree_node *values)
 
 /* ---- Kafka ---- */
 
-static void kafka_config_read(struct import *import, const struct tree_node *values)
+static void kafka_texts_read(struct import *import, struct tree_node *settings, const struct tree_node *values,
+                             const char *prefix)
 {
-    static const char *const paths[] = {"config",
-                                        "extraConfig",
-                                        "extraConfigYaml",
-                                        "overrideConfiguration",
-                                        "configurationOverrides",
-                                        "controller.config",
-                                        "controller.extraConfig",
-                                        "controller.overrideConfiguration",
-                                        "broker.config",
-                                        "broker.extraConfig",
-                                        "broker.overrideConfiguration"};
-    static const char *const known[][2] = {{"defaultReplicationFactor", "default.replication.factor"},
-                                           {"offsetsTopicReplicationFactor", "offsets.topic.replication.factor"},
-                                           {"numPartitions", "num.partitions"},
-                                           {"logRetentionHours", "log.retention.hours"}};
-    struct tree_node *settings = tree_collection(TREE_MAP, NOWHERE);
-    for (size_t i = 0; i < G_N_ELEMENTS(known); i++)
-        put_from(settings, known[i][1], values, known[i][0]);
-    for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
-        const struct tree_node *map = map_at(values, paths[i]);
-        struct tree_node *plain = plain_new(import, node_at(values, paths[i]), paths[i]);
+    static const char *const names[] = {"config", "extraConfig", "extraConfigYaml", "overrideConfiguration",
+                                        "configurationOverrides"};
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        g_autofree char *path = g_strconcat(prefix, names[i], NULL);
+        const struct tree_node *map = map_at(values, path);
+        struct tree_node *plain = plain_new(import, node_at(values, path), path);
         properties_read(settings, plain->text, plain->at, false);
         tree_free(plain);
         for (guint key = 0; item_at(map, key) != NULL; key += 2)
             tree_put(settings, item_at(map, key)->text, tree_copy(item_at(map, key + 1)));
     }
-    kafka_settings_add(import, settings);
+}
+
+/* The settings of the pods under `prefix`. Up to its version 23, the chart has `replicaCount`, keys of its own for
+ * some settings, large numbers behind an underscore, and one replica of the offsets. */
+static void kafka_pods_read(struct import *import, const struct tree_node *values, const char *prefix,
+                            const char *roles)
+{
+    static const char *const known[][2] = {{"defaultReplicationFactor", "default.replication.factor"},
+                                           {"offsetsTopicReplicationFactor", "offsets.topic.replication.factor"},
+                                           {"numPartitions", "num.partitions"},
+                                           {"logRetentionHours", "log.retention.hours"},
+                                           {"logRetentionBytes", "log.retention.bytes"},
+                                           {"logRetentionCheckIntervalMs", "log.retention.check.interval.ms"},
+                                           {"logSegmentBytes", "log.segment.bytes"},
+                                           {"logFlushIntervalMessages", "log.flush.interval.messages"}};
+    struct tree_node *settings = tree_collection(TREE_MAP, NOWHERE);
+    if (has_any(values, "replicaCount") && has_any(import->deployment, "chart") && import->settings->items->len == 0)
+        put_text_at(settings, "offsets.topic.replication.factor", "1", values->at);
+    for (size_t i = 0; i < G_N_ELEMENTS(known); i++) {
+        const char *text = text_at(values, known[i][0], NULL);
+        if (text != NULL)
+            put_text_at(settings, known[i][1], text + (*text == '_'), node_at(values, known[i][0])->at);
+    }
+    kafka_texts_read(import, settings, values, "");
+    kafka_texts_read(import, settings, values, prefix);
+    if (roles != NULL)
+        put_text(settings, "process.roles", roles);
+    kafka_settings_add(import, settings, roles != NULL ? "pods" : NULL);
     tree_free(settings);
 }
 
@@ -245,12 +263,16 @@ static void kafka_read(struct import *import, const struct tree_node *values)
         put_count(import->deployment, "voters", (guint64)controllers);
     if (import_flag(import, values, "zookeeper.enabled", false))
         put_text_at(import->settings, "zookeeper.connect", "the chart's", values->at);
-    kafka_config_read(import, values);
+    kafka_pods_read(import, values, "controller.", separate ? "controller" : brokers > 0 ? "broker,controller" : NULL);
+    if (separate || brokers > 0)
+        kafka_pods_read(import, values, "broker.", "broker");
     if (import_flag(import, values, "provisioning.enabled", false))
         provisioning_read(import, map_at(values, "provisioning"));
     else
         fields_note(import, values, "provisioning.topics");
-    fields_note(import, values, "existingConfigmap|secretConfig|existingSecretConfig|topics|envOverrides");
+    fields_note(import, values,
+                "existingConfigmap|secretConfig|existingSecretConfig|topics|envOverrides|controller.existingConfigmap|"
+                "broker.existingConfigmap|controller.extraEnvVars|broker.extraEnvVars");
     volumes_note(import, values, "persistence.enabled|controller.persistence.enabled|broker.persistence.enabled");
 }
 
@@ -302,6 +324,41 @@ static unsigned helm_recognize(const struct document *document)
     return brokers == 0 && has_any(root, "replicaCount") && (*image == '\0' || *image == ':') ? BROKERS_ALL : brokers;
 }
 
+/* No known chart has these paths. */
+#define OWN_KEYS                                                                                                       \
+    "(?i)(^|\\.)(min_?in_?sync\\w*|minIsr|unclean\\w*|persistent|ephemeral)$|^storage(\\.|$)|"                         \
+    "\\.\\w*(default|offsets)\\w*Replication"
+/* Other paths that can decide about messages, and those of them that all charts use alike. */
+#define DECIDING_KEYS                                                                                                  \
+    "(?i)replica|sync|isr$|persist|durab|quorum|retention|flush|mirror|(topic|queue|stream)s\\b|^ha\\b"
+#define USUAL_KEYS                                                                                                     \
+    "^(" REPLICAS "|(persistence|persistentVolume|autoscaling|provisioning|jetstream)\\..*|cluster\\.replicas|"        \
+    "log(Retention|Flush)\\w+)$"
+
+/* Keys with a dot are the broker's own. */
+static void own_keys_refuse(struct import *import, const struct tree_node *map, const char *prefix, bool is_known)
+{
+    enum { PATH_MAX_BYTES = 200 };
+    for (guint i = 0; item_at(map, i) != NULL && !problems_full(&import->problems); i += 2) {
+        const struct tree_node *key = item_at(map, i), *value = item_at(map, i + 1);
+        g_autofree char *path = g_strconcat(prefix, key->text, NULL), *inner = g_strconcat(path, ".", NULL);
+        if (strchr(key->text, '.') != NULL || strlen(path) > PATH_MAX_BYTES || tree_null(value) ||
+            g_str_equal(path, "zookeeper") || g_str_equal(path, "metrics"))
+            continue;
+        if (value->kind == TREE_MAP) {
+            own_keys_refuse(import, value, inner, is_known);
+        } else if ((value->kind == TREE_TEXT || value->items->len > 0) &&
+                   (text_matches(path, OWN_KEYS) ||
+                    (!is_known && text_matches(path, DECIDING_KEYS) && !text_matches(path, USUAL_KEYS)))) {
+            g_autofree char *shown = problem_shown(path);
+            problem_add(&import->problems, key->at,
+                        "crashq does not know the chart that has '%s': give the broker's own files, which 'helm "
+                        "template' prints, or ask the running broker for its queues",
+                        shown);
+        }
+    }
+}
+
 static void helm_read(struct import *import, const struct document *document)
 {
     const struct chart *chart = charts;
@@ -312,6 +369,14 @@ static void helm_read(struct import *import, const struct document *document)
     g_autofree char *image = image_new(values);
     if (*image != '\0')
         image_version_put(import, image, document_place(document, 1));
+    if (has_any(values, chart->signs) || has_any(values, "auth.username|controller.replicaCount|config.cluster") ||
+        strstr(image, "bitnami") != NULL)
+        put_text(import->deployment, "chart", chart->name);
+    if (!has_any(import->deployment, "chart"))
+        import_unread(import, values->at,
+                      "the values do not show their chart, so its cluster and its volumes are a guess: save all values "
+                      "with 'helm get values RELEASE --all'");
+    own_keys_refuse(import, values, "", has_any(import->deployment, "chart"));
     chart->read(import, values);
     fields_note(import, values, "extraEnvVars|extraEnvVarsCM|extraEnvVarsSecret");
 }

@@ -70,7 +70,9 @@ static void topic_read(struct listing *listing, struct tree_node *topic, const s
                     "a topic needs 'PartitionCount' and 'ReplicationFactor': copy the whole line");
     put_from(topic, "partitions", fields, "partitioncount");
     put_from(topic, "replicas", fields, "replicationfactor");
-    if (has_any(fields, "configs")) {
+    if (has_any(fields, "configs")) { /* other files cannot make the running topic safer */
+        put_text(tree_get(topic, "config"), "min.insync.replicas", "1");
+        put_count(tree_get(topic, "config"), "flush.messages", G_MAXINT64);
         configs_read(listing, tree_get(topic, "config"), node_at(fields, "configs"));
         put_text(topic, "complete", "true");
     }

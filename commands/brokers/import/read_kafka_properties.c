@@ -58,10 +58,14 @@ static void properties_file_read(struct import *import, const struct document *d
 {
     struct tree_node *settings = tree_collection(TREE_MAP, NOWHERE);
     properties_read(settings, document->text, document_place(document, 1), true);
-    kafka_settings_add(import, settings);
+    const char *id = text_of(settings, "node.id", text_of(settings, "broker.id", ""));
+    const struct tree_node *directories = entry_member(settings, "log.dirs");
+    kafka_settings_add(import, settings, *id != '\0' ? "properties" : NULL);
+    if (directories != NULL && is_temporary(directories->text) && !has_any(import->deployment, "contained"))
+        import_unread(import, directories->at, IN_TEMPORARY);
     struct tree_node *ids =
         collection_in(import->deployment, kafka_only_controls(settings) ? "controller-ids" : "broker-ids", TREE_MAP);
-    put_text(ids, text_of(settings, "node.id", text_of(settings, "broker.id", "")), "true");
+    put_text(ids, id, "true");
     guint count = ids->items->len / 2;
     if (kafka_only_controls(settings))
         put_count(import->deployment, "controllers", count);

@@ -30,7 +30,7 @@ static void stream_add(struct import *import, const struct tree_node *config, co
     const struct tree_node *metadata = map_at(config, "metadata"), *replica;
     import_version_put(import, text_of(metadata, "_nats.ver", ""), config->at);
     for (guint i = 0; (replica = item_at(list_at(info, "cluster.replicas"), i)) != NULL; i++)
-        if (import_flag(import, replica, "offline", false))
+        if (import_flag(import, replica, "offline", false) || !import_flag(import, replica, "current", true))
             notes_add(import->gaps, replica->at,
                       "a replica is down or out of sync, but the scenario begins with all in sync", "stream",
                       text_at(config, "name", ""), NULL);

@@ -8,6 +8,9 @@ static void topic_read(struct import *import, const struct tree_node *resource)
         problem_add(&import->problems, resource->at, "a KafkaTopic needs 'metadata.name'");
         return;
     }
+    if (g_str_equal(text_of(map_at(resource, "metadata.annotations"), "strimzi.io/managed", ""), "false"))
+        notes_add(import->gaps, resource->at, "the operator does not apply it, so the broker may differ", "topic", name,
+                  NULL);
     struct tree_node *topic = kafka_topic(import, name, resource->at);
     put_from(topic, "partitions", resource, "spec.partitions");
     put_from(topic, "replicas", resource, "spec.replicas");
@@ -32,7 +35,7 @@ static void cluster_read(struct import *import, const struct tree_node *resource
         image_version_put(import, text_at(kafka, "image", ""), node_at(kafka, "image")->at);
     if (has_any(kafka, "replicas") && !has_any(import->deployment, "pools"))
         import_nodes_put(import, import_number(import, kafka, "replicas", 1), node_at(kafka, "replicas")->at);
-    kafka_settings_add(import, map_at(kafka, "config"));
+    kafka_settings_add(import, map_at(kafka, "config"), NULL);
     storage_note(import, map_at(kafka, "storage"));
     if (has_any(resource, "spec.zookeeper"))
         put_text_at(import->settings, "zookeeper.connect", "Strimzi's", node_at(resource, "spec.zookeeper")->at);

@@ -54,7 +54,6 @@ static const struct refusal rows[] = {
      "^\\s*(- hosts:|(community\\.rabbitmq\\.)?rabbitmq_(queue|policy|exchange|vhost|config)\\w*:)",
      .remedy = ANY_BROKER},
     {"an AsyncAPI or OpenAPI document", "^\\s*\"?(asyncapi|openapi|swagger)\"?\\s*:", .remedy = ANY_BROKER},
-    {"the configuration of a Spring application", "^spring(:\\s*$|\\.(rabbitmq|kafka|cloud)\\.)", .remedy = ANY_BROKER},
     {"the values of a Helm chart that has no known broker", "^(image:\\s*$|replicaCount:)", .remedy = ANY_BROKER},
     {"a dashboard of Grafana", KEY("panels"), .remedy = ANY_BROKER},
 
@@ -80,10 +79,6 @@ static const struct refusal rows[] = {
      .remedy = "add --json to 'nats stream info NAME'"},
     {"a page of NATS's monitoring without configurations", KEY("server_id"),
      .remedy = "ask for /jsz?streams=true&consumers=true&config=true, or " STREAMS},
-    {"the configuration of a NATS server",
-     "^\\s*(jetstream\\s*[:=]?\\s*([{]|enabled|true)|cluster\\s*=?\\s*[{]|server_name\\s*[:=]|"
-     "(port|listen)\\s*[:=].*4222)",
-     .remedy = STREAMS ", and name the nodes with --set cluster.nodes=N"},
 
     {"the properties of a Kafka client or of Kafka Connect",
      "^\\s*bootstrap\\.servers\\s*[=:]|" KEY("connector\\.class"),

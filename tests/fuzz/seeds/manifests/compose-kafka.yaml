@@ -3,6 +3,7 @@ services:
     image: confluentinc/cp-kafka:7.8.0
     environment:
       KAFKA_PROCESS_ROLES: controller
+      KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   broker:
     image: confluentinc/cp-kafka:7.8.0
     scale: 3
