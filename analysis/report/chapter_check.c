@@ -223,7 +223,7 @@ static void rounds_add(const struct subject *subject)
     for (guint i = 0; (round = field_item(result, "covered", i)) != NULL; i++, before = round) {
         g_autofree char *words = round_words(result, round, field_number(round, "faults"), before);
         chapter_labelled(subject->chapter, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"))
-            ->detail = field_is(result, "complete", "true") || result_outcome(result) == OUTCOME_FAILED;
+            ->detail = field_is(result, "complete", "true") || result_outcome(result) >= OUTCOME_FAILED;
     }
     if (before != NULL)
         chapter_add(subject->chapter, BLOCK_NOTE,
@@ -290,13 +290,13 @@ static const char *conclusion_add(const struct subject *subject, struct json_obj
                                                          : ", although the configuration promises it");
         return "VIOLATED";
     }
-    if (result_outcome(result) != OUTCOME_HELD)
+    bool complete = field_is(result, "complete", "true"), held = result_outcome(result) == OUTCOME_HELD;
+    if (!held && !complete && field_count(result, "covered") == 0)
         return "VACUOUS";
-    bool complete = field_is(result, "complete", "true");
     chapter_add(chapter, BLOCK_ANSWER, "No promised property breaks in %s.%s",
                 complete ? "any schedule within the bounds" : "the covered schedules. Others are not ruled out",
                 last != NULL ? " Other properties can break." : "");
-    return complete ? "held; the search is complete" : "held in the covered schedules";
+    return !held ? "VACUOUS" : complete ? "held; the search is complete" : "held in the covered schedules";
 }
 
 /* The texts of a list in the result, as words; NULL: it is empty. */
@@ -312,19 +312,21 @@ static void left_out_add(const struct subject *subject)
 {
     g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
     g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
+    bool decides = result_outcome(subject->result) == OUTCOME_UNTESTED;
     if (faults != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment, "
                     "and kills no client. Each node that fails counts as one fault.",
                     faults);
-    if (expectations != NULL)
+    if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
         chapter_add(
             subject->chapter, BLOCK_ANSWER,
             "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
             expectations);
     for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
-        chapter_case(subject->chapter, OUTCOME_SKIPPED, "untested, because a check tests only losses before a delivery",
-                     "expect %s", field_text(field_item(subject->result, "expectations_left_out", i), ""));
+        chapter_case(subject->chapter, decides ? OUTCOME_UNTESTED : OUTCOME_SKIPPED,
+                     "untested, because a check tests only losses before a delivery", "expect %s",
+                     field_text(field_item(subject->result, "expectations_left_out", i), ""));
 }
 
 void chapter_of_check(struct subject *subject)
@@ -350,13 +352,13 @@ void chapter_of_check(struct subject *subject)
         field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
         ->detail = true;
     g_autofree char *left_out =
-        result_outcome(result) == OUTCOME_HELD ? listed_words(result, "expectations_left_out", "'") : NULL;
+        result_outcome(result) < OUTCOME_FAILED ? listed_words(result, "expectations_left_out", "'") : NULL;
     chapter_labelled(chapter, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
                      left_out != NULL ? left_out : "");
     bounds_add(subject);
     property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
-    bool is_main = trace_leading(result) == (result_outcome(result) == OUTCOME_FAILED ? last : trace_at(result, 0));
+    bool is_main = trace_leading(result) == (result_outcome(result) >= OUTCOME_FAILED ? last : trace_at(result, 0));
     if (last != NULL)
         next_command_add(subject, "trace", is_main ? "" : file, "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))

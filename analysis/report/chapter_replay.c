@@ -128,6 +128,10 @@ void chapter_of_replay(struct subject *subject)
 {
     outcome_add(subject);
     harms_add(subject);
+    if (field(subject->result, "original_verdict") != NULL)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "The verdict is that of the whole result, of which this is one part: %s. 'crashq report' says why.",
+                    field_text(subject->result, "original_verdict"));
     if (field_is(subject->result, "changed", "true"))
         change_add(subject);
     if (field_is(subject->result, "scheduler", "timed"))

@@ -7,6 +7,7 @@
 #include "analysis/report/door.h"
 #include "analysis/result/door.h"
 #include "models/base/check.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -240,12 +241,46 @@ static void head_write(const struct subject *subject, const struct result_kind *
     }
 }
 
+static bool passes_with(struct json_object *entry, guint revision)
+{
+    for (guint i = 0; i < field_count(entry, "passing_revisions"); i++)
+        if (field_number(field_item(entry, "passing_revisions", i), "") == revision)
+            return true;
+    return false;
+}
+
+/* For a run, or for the variants of a comparison, which share the key. */
+static void revision_note_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GString) keys = g_string_new(NULL);
+    struct json_object *variant;
+    guint32 failing = 0; /* bit per revision */
+    for (guint i = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
+        if (field(variant, "passing_revisions") == NULL)
+            continue;
+        g_ptr_array_add(names, (gpointer)(guintptr)field_text(variant, "name"));
+        for (guint revision = 1; revision <= PROFILE_REVISION; revision++)
+            failing |= (guint32)!passes_with(variant, revision) << revision;
+    }
+    for (guint revision = PROFILE_REVISION; revision > 0; revision--)
+        if (names->len > 0 ? (failing >> revision & 1) == 0 : passes_with(subject->result, revision))
+            g_string_append_printf(keys, "%s'profile-revision: %u'", keys->len > 0 ? " or " : "", revision);
+    g_autofree char *list = list_words(names);
+    if (keys->len > 0)
+        chapter_labelled(subject->chapter, BLOCK_ANSWER, "note",
+                         "The failure%s%s goes away with %s. The profile has been corrected since: adapt the scenario, "
+                         "or add that key to keep the result of an earlier release.",
+                         names->len > 0 ? " of " : "", list, keys->str);
+}
+
 /* The stored verdict is a case of its own, so a failed result always fails in CI. Its message is the first statement
  * before their ranking, which names the failure. */
 static void tail_write(const struct subject *subject)
 {
     struct chapter *chapter = subject->chapter;
     struck_answer_add(subject);
+    revision_note_add(subject);
     next_command_add(subject, "report", "", "report.html");
     origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
     chapter_case(chapter, verdict_outcome(chapter->verdict), chapter_headline(chapter), "verdict");

@@ -49,6 +49,22 @@ static bool text_read(struct loading *loading, const struct tree_node *value, st
     return only;
 }
 
+/* A node that does not forward sends its clients to the leader, whichever addresses they were given. */
+static void redirect_note(struct loading *loading, const struct tree_node *value, uint32_t number,
+                          const struct scenario_access *access)
+{
+    const struct scenario *scenario = loading->scenario;
+    const struct scenario_queue *queue = &scenario->queues[number];
+    uint32_t others = queue->replicas;
+    for (uint32_t i = 0; i < access->address_count; i++)
+        others &= ~(1U << access->addresses[i]);
+    if (others != 0 && !scenario_forwards(scenario, number))
+        problem_note(&loading->problems, value->at, true,
+                     "these clients also use %s if it leads the queue, because nodes redirect their clients: to keep "
+                     "them on their own addresses, set 'cluster.routing: forward'",
+                     scenario->nodes[__builtin_ctz(others)].name);
+}
+
 uint32_t access_read(struct loading *loading, const struct tree_node *group, uint32_t queue,
                      struct scenario_access *access)
 {
@@ -65,5 +81,7 @@ uint32_t access_read(struct loading *loading, const struct tree_node *group, uin
     if ((only || access->balanced) && queue < scenario->queue_count &&
         scenario->queues[queue].replication == REPLICATION_ACTIVE)
         problem_add(&loading->problems, value->at, "clients of an active queue use all replicas: remove 'connect'");
+    else if (only && queue < scenario->queue_count)
+        redirect_note(loading, value, queue, access);
     return access->balanced ? usual : access->addresses[0];
 }

@@ -160,6 +160,8 @@ static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_di
     g_autofree char *report = printed_by(check_print, &checked);
     expect_text(report, "(?s)published p.1/1.*deliver p.1 -> n1 +'publishes > 1' is false.*replay differs.*BUG", true);
     expect_text(report, "BUG +a check in the code fails at .*test_violation.c:\\d+: 'publishes > 1'", true);
+    g_autofree char *json = checked_json(&checked, FALSE);
+    expect_text(json, "\"verdict\": \"bug\"", true);
     check_result_clear(&checked.result);
     shape_free(shape);
     scenario_free(scenario);

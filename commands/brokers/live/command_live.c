@@ -248,7 +248,8 @@ static int variants_measure(struct live_variants *variants, struct live_runs *ru
 {
     const struct scenario *base = variants->loaded->pdata[0];
     g_autofree char *directory = directory_unused(&runs[0].plan, base->name, request);
-    int status = EXIT_HELD, judged = EXIT_HELD;
+    int status = EXIT_HELD;
+    g_autoptr(GArray) judged = judgements_new();
     if (!result_directory_usable(directory))
         return EXIT_IO;
     for (guint i = 0; i < variants->chosen->len; i++) {
@@ -261,9 +262,10 @@ static int variants_measure(struct live_variants *variants, struct live_runs *ru
             cli_say(stderr, "crashq: the logs of the nodes are in %s/%s\n", directory,
                     live_variant_name(variants->chosen->pdata[i]));
         status = exit_worst(status, own);
-        judged = exit_worst(judged, own == EXIT_IO || own == EXIT_INTERRUPTED ? EXIT_VACUOUS : own);
+        bool ended = own != EXIT_IO && own != EXIT_INTERRUPTED;
+        judgement_add(judged, ended ? verdict_outcome(status_verdict(own)) : OUTCOME_UNTESTED, NULL, NULL);
     }
-    return live_variants_tell(variants, request, status_verdict(judged), directory) ? status : EXIT_IO;
+    return live_variants_tell(variants, request, judgements_rank(judged)->verdict, directory) ? status : EXIT_IO;
 }
 
 /* Nothing starts unless all variants can run. */

@@ -1,85 +1,8 @@
 /* The result.json of a check. */
-#include "analysis/measures/measures.h"
 #include "analysis/result/json.h"
+#include "analysis/text/judgement.h"
 #include "commands/lab/check/door.h"
 #include "commands/lab/replay/door.h"
-
-static bool group_may_skip(const struct scenario *scenario, uint32_t queue)
-{
-    for (uint32_t i = 0; scenario->queues[queue].is_log && i < scenario->consumer_count; i++)
-        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
-            return true;
-    return false;
-}
-
-/* Whether a loss in its queue would be a violation. */
-static bool is_promised(const struct checked *checked, const struct scenario_expectation *expectation)
-{
-    for (uint32_t queue = 0; queue < checked->scenario->queue_count; queue++) {
-        g_autofree char *subject = measures_subject("queues", checked->scenario->queues[queue].name);
-        g_autofree char *prefix = g_strconcat(subject, ".messages.", NULL);
-        const struct oracle_queue *judged = &checked->shape->oracle_queue[queue];
-        if (g_str_has_prefix(expectation->path, prefix))
-            return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early &&
-                   !group_may_skip(checked->scenario, queue);
-    }
-    return false;
-}
-
-/* A node has one file for all its queues, unlike Kafka. */
-static bool fsyncs_hide_loss(const struct scenario *scenario)
-{
-    bool differ = false;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        differ |= scenario->queues[queue].fsync != scenario->queues[0].fsync;
-    return differ && scenario->has_logs && scenario->check.power_offs > 0;
-}
-
-/* The search keeps only its first loss, so it does not know which queues can have one. */
-static char *loss_undecided(const struct checked *checked)
-{
-    const struct scenario *scenario = checked->scenario;
-    const char *doubt = fsyncs_hide_loss(scenario) ? "the fsyncs of one queue also save another" : NULL;
-    for (uint32_t i = 0; i < checked->result.trace_count; i++)
-        doubt = checked->result.traces[i].property == PROPERTY_DURABILITY ? "a message can be lost" : doubt;
-    for (uint32_t i = 0; doubt != NULL && i < scenario->expectation_count; i++)
-        if (expectation_forbids_loss(&scenario->expectations[i]) && !is_promised(checked, &scenario->expectations[i]))
-            return g_strdup_printf("%s, so '%s' needs a check of each queue alone", doubt,
-                                   scenario->expectations[i].text);
-    return NULL;
-}
-
-/* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name
- * or expects it. */
-static char *checked_vacuous(const struct checked *checked)
-{
-    const struct scenario_check *asked = &checked->scenario->check;
-    const struct check_result *result = &checked->result;
-    if (result->verdict == CHECK_VIOLATION)
-        return NULL;
-    if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
-        return g_strdup_printf("no round was finished (reason: %s)", result->truncated_by);
-    struct property_set wanted =
-        properties_equal(asked->properties, PROPERTIES_ALL) ? PROPERTIES_NONE : asked->properties;
-    if (properties_has(wanted, PROPERTY_DETECTION)) /* a test of the whole is enough */
-        properties_drop(&wanted, PROPERTIES_OF_TIMING);
-    for (uint32_t i = 0; asked->messages > 0 && i < checked->scenario->expectation_count; i++)
-        if (expectation_is_checked(checked->scenario, &checked->scenario->expectations[i]))
-            properties_join(&wanted, properties_and(asked->properties, checked->expected));
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
-        if (properties_has(wanted, property) && result->exercised[property] == 0)
-            return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
-                                   property_description(property));
-    return loss_undecided(checked);
-}
-
-GArray *checked_judgements(const struct checked *checked)
-{
-    GArray *list = judgements_begin(checked_vacuous(checked));
-    if (checked->result.verdict == CHECK_VIOLATION)
-        judgement_add(list, OUTCOME_FAILED, NULL, NULL);
-    return list;
-}
 
 static void json_bound(struct json *json, const char *name, uint32_t bound)
 {
@@ -175,8 +98,6 @@ static void json_expectations_left_out(struct json *json, const struct scenario 
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (!expectation_is_checked(scenario, &scenario->expectations[i]))
             json_string(json, NULL, scenario->expectations[i].text);
-        else if (scenario->has_logs) /* see expectation_log_losses() */
-            json_string(json, NULL, "lost = 0 for messages that a log has delivered or expired");
     json_close(json, ']');
 }
 

@@ -115,9 +115,6 @@ static int check_status(const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
     g_autoptr(GArray) judged = checked_judgements(checked);
-    const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
-    if (last != NULL && last->property == PROPERTY_COUNT)
-        return EXIT_INTERNAL;
     return cli_interrupted() && result->verdict != CHECK_VIOLATION ? EXIT_INTERRUPTED : judgements_rank(judged)->status;
 }
 
@@ -277,7 +274,9 @@ static const char about[] =
     "the bounds, see 'crashq list keys --all'.\n"
     "\n"
     "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
-    "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.";
+    "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.\n"
+    "\n"
+    "Of the expectations, a check tests only 'lost: 0'. With any other one, its exit status is at best 3.";
 
 #define OPTIONS struct check_command_options
 static const struct option_row rows[] = {

@@ -19,7 +19,9 @@ struct checked {
     double seconds;
 };
 
-/* A list of struct judgement. A failed CHECK in a model counts as a violation. */
+/* Whether a check can test an expectation of this kind. */
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
+/* A list of struct judgement. */
 GArray *checked_judgements(const struct checked *checked);
 /* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
  * files. Free it with g_free(). */

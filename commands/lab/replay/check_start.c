@@ -1,8 +1,14 @@
 /* Runs a scenario until the moment at which its check starts. */
-#include <stdio.h>
-
-#include "commands/study/experiment/door.h"
+#include "commands/cli/door.h"
 #include "commands/lab/replay/door.h"
+#include "commands/study/trace/door.h"
+
+static bool start_take(void *start, struct repetition *repetition)
+{
+    if (repetition->status == SIMULATOR_RUNNING || repetition->status == SIMULATOR_DONE)
+        *(struct world_snapshot **)start = world_snapshot(simulator_world(repetition->sim));
+    return false;
+}
 
 bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start)
 {
@@ -10,14 +16,10 @@ bool check_start(const struct scenario *scenario, struct world_snapshot **ret_st
     if (scenario->check.from != CHECK_FROM_RUN)
         return true;
     struct world_shape *shape = shape_new(scenario, SHAPE_START);
-    struct simulator *sim = simulator_new(shape, &(struct simulator_options){.seed = scenario->seed});
-    simulator_run(sim, scenario->check.from_ns, 0);
-    g_autofree char *stopped = run_stopped(sim);
-    if (stopped == NULL)
-        *ret_start = world_snapshot(simulator_world(sim));
-    else
+    struct repetition repetition = {.paused = start_take, .context = ret_start, .until_ns = scenario->check.from_ns};
+    g_autofree char *stopped = repetition_run(&repetition, &(struct trace_source){shape, .seed = scenario->seed});
+    if (stopped != NULL)
         cli_say(stderr, "%s: the run before the check stopped early: %s\n", scenario->file, stopped);
-    simulator_free(sim);
     shape_free(shape);
     return stopped == NULL;
 }

@@ -17,11 +17,6 @@ static bool forbids_any_loss(const struct scenario *scenario, const struct scena
            (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages."));
 }
 
-bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation)
-{
-    return forbids_any_loss(scenario, expectation) && g_str_has_suffix(expectation->path, "messages.lost");
-}
-
 struct property_set properties_expected(const struct scenario *scenario)
 {
     struct property_set expected = {0};

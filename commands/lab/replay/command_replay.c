@@ -11,6 +11,20 @@ struct replay_options {
     bool json, quiet;
 };
 
+/* A reproducer needs no result beside it, so a missing or damaged one is no error. */
+static void original_read(struct replay *replay)
+{
+    g_autofree char *name = g_path_get_basename(replay->recorded->file), *text = NULL, *problem = NULL;
+    g_autofree char *directory = g_path_get_dirname(replay->recorded->file);
+    g_autofree char *path = g_build_filename(directory, "result.json", NULL);
+    int status = EXIT_HELD;
+    if (g_str_equal(name, "repro.yaml") && g_file_test(path, G_FILE_TEST_IS_REGULAR))
+        text = stored_read(path, &status);
+    g_autoptr(json_object) result = text != NULL ? stored_json_parse(text, &problem) : NULL;
+    replay->original = field(result, "verdict") != NULL ? result_outcome(result) : OUTCOME_SKIPPED;
+    replay->of_several = field_number(result, "runs") > 1;
+}
+
 static int replay_file(const char *file, const struct replay_options *options)
 {
     struct stored_run run;
@@ -19,6 +33,7 @@ static int replay_file(const char *file, const struct replay_options *options)
     if (status == EXIT_HELD)
         status = replay_run(&replay, run.repro, run.scenario, options->quiet);
     if (status == EXIT_HELD) {
+        original_read(&replay);
         status = replay_rank(&replay)->status;
         g_autofree char *json = replay_json(&replay);
         if (options->json)
@@ -52,8 +67,7 @@ static const char about[] =
     "A reproducer of another release is repeated with today's simulation. If its actions no longer apply, replay\n"
     "searches again within its bounds.\n"
     "\n"
-    "Exit status: 1 if a violation occurred, 0 if the outcome is the same and no violation, 3 if the outcome differs\n"
-    "and is no violation.";
+    "The exit status is that of the original. If the outcome differs, it is 1 after a violation, and otherwise 3.";
 
 #define OPTIONS struct replay_options
 static const struct option_row rows[] = {

@@ -5,6 +5,7 @@
 #include <glib.h>
 
 #include "analysis/result/door.h"
+#include "analysis/text/judgement.h"
 #include "sim/check/check.h"
 
 /* ---- check_start.c ----
@@ -25,7 +26,6 @@ struct property_set properties_expected(const struct scenario *scenario);
 /* The properties that all queues promise as long as no fault happens. */
 struct property_set properties_without_faults(const struct scenario *scenario);
 bool expectation_forbids_loss(const struct scenario_expectation *expectation); /* in at least one queue */
-bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
 /* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */
 const char *trace_name(const struct check_trace *trace);
 /* The texts of its actions (char*); free with g_ptr_array_unref. */
@@ -55,12 +55,16 @@ struct replay {
     guint64 steps;
     gboolean violated;        /* the broken property was promised or expected; otherwise it is a finding */
     char *stopped;            /* why the repetition stopped early; NULL: it did not */
+    char *bug;                /* LISTED: the CHECK that failed; NULL: none */
     const GPtrArray *texts;   /* LISTED: char*, the stored actions or those of the search */
     struct action *actions;   /* LISTED: the first `steps` of them were applied */
     const char **broke;       /* LISTED: for each action, the property that it broke, or NULL */
     char *expected, *seen;    /* LISTED: of the broken property */
     char *outdated;           /* LISTED: why the stored actions no longer apply; NULL: there was no search */
     struct new_search search; /* valid with `outdated` */
+    /* Of the result that has the reproducer, which can cover more than its one run or trace. SKIPPED: not known */
+    enum outcome_kind original;
+    bool of_several; /* runs */
 };
 
 /* Fills `replay`, which needs replay_clear() in any case. Unless it returns EXIT_HELD, an error was printed. */

@@ -10,7 +10,7 @@
 #include "analysis/story/door.h"
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
-#include "models/base/host.h"
+#include "commands/study/trace/door.h"
 
 static const char *breached_name(struct property_set breached)
 {
@@ -65,55 +65,61 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
     return FALSE;
 }
 
-static void replay_actions(struct replay *replay, struct world *world, const struct action *actions)
-{
-    struct property_set breached = {0};
-    struct mismatch mismatches[PROPERTY_COUNT] = {0};
-    /* The loop below adds the properties that were promised when they were broken. */
-    const struct scenario *scenario = world_shape(world)->scenario;
-    struct property_set promised = properties_expected(scenario);
-    if (!actions_have_fault(actions, replay->texts->len))
-        properties_join(&promised, properties_without_faults(scenario));
-    const struct world_effects *effects;
-    for (guint i = 0; i < replay->texts->len; i++) {
-        gboolean enabled = world_is_enabled(world, &actions[i]);
-        if (!enabled || !world_apply(world, &actions[i], 0, NULL, NULL, &effects)) {
-            replay->stopped =
-                g_strdup_printf("action %u is impossible: '%s' %s", i + 1, (const char *)replay->texts->pdata[i],
-                                enabled ? "exceeds a limit of the simulator" : "is not pending");
-            return;
-        }
-        properties_join(&breached, effects_breached(effects));
-        properties_join(&promised, effects_violated(effects));
-        mismatches_note(mismatches, effects);
-        replay->broke[i] = breached_name(effects_breached(effects));
-        replay->steps++;
-    }
-    digest_text(world_fingerprint(world), replay->fingerprint);
-    struct property_set chosen = breached_choose(replay, breached, promised);
-    if (g_strcmp0(replay->recorded->property, breached_name(chosen)) != 0 && !world_has_suspicion(world)) {
-        world_judge_quiet(world, &effects); /* liveness properties are broken in the quiet state at the end */
-        properties_join(&promised, effects_violated(effects));
-        mismatches_note(mismatches, effects);
-        chosen = breached_choose(replay, properties_or(breached, effects_breached(effects)), promised);
-    }
-    replay->property = breached_name(chosen);
-    replay->violated = properties_any(properties_and(chosen, promised));
-    if (!properties_any(chosen))
-        return;
-    replay->expected = mismatch_expected(world_shape(world), &mismatches[properties_first(chosen)]);
-    replay->seen = mismatch_seen(world_shape(world), &mismatches[properties_first(chosen)]);
-}
-
 struct playing {
     struct replay *replay;
-    struct world *world;
+    struct property_set breached, promised; /* a property counts as promised if it was so when it broke */
+    struct mismatch mismatches[PROPERTY_COUNT];
 };
 
-static void playing_run(void *context)
+/* After the actions comes the quiet state, in which liveness properties are broken. */
+static void action_note(void *context, G_GNUC_UNUSED int64_t number, G_GNUC_UNUSED const struct action *action,
+                        const struct world *world, const struct world_effects *effects)
 {
-    const struct playing *playing = context;
-    replay_actions(playing->replay, playing->world, playing->replay->actions);
+    struct playing *playing = context;
+    struct replay *replay = playing->replay;
+    const char *chosen = breached_name(breached_choose(replay, playing->breached, playing->promised));
+    if (replay->steps < replay->texts->len)
+        replay->broke[replay->steps++] = breached_name(effects_breached(effects));
+    else if (g_strcmp0(replay->recorded->property, chosen) == 0 || world_has_suspicion(world))
+        return;
+    properties_join(&playing->breached, effects_breached(effects));
+    properties_join(&playing->promised, effects_violated(effects));
+    mismatches_note(playing->mismatches, effects);
+}
+
+/* An action of another release can make a choice that its step no longer offers, which also fails a CHECK. */
+static void failure_note(struct replay *replay, const char *failure)
+{
+    bool own = !repro_is_foreign(replay->recorded) || replay->outdated != NULL;
+    if (own && g_str_has_prefix(failure, LISTED_BUG)) {
+        replay->bug = g_strdup(failure);
+        replay->property = "check";
+    } else if (replay->steps < replay->texts->len) {
+        replay->stopped = g_strdup_printf("%s: '%s'", failure, (const char *)replay->texts->pdata[replay->steps]);
+    } else {
+        replay->stopped = g_strdup(failure);
+    }
+}
+
+static void replay_actions(struct replay *replay, const struct trace_source *source)
+{
+    struct playing playing = {.replay = replay, .promised = properties_expected(replay->scenario)};
+    struct repetition repetition = {.applied = action_note, .context = &playing};
+    if (!actions_have_fault(source->actions, source->action_count))
+        properties_join(&playing.promised, properties_without_faults(replay->scenario));
+    g_autofree char *failure = repetition_run(&repetition, source);
+    g_strlcpy(replay->fingerprint, repetition.fingerprint, sizeof replay->fingerprint);
+    if (failure != NULL) {
+        failure_note(replay, failure);
+        return;
+    }
+    struct property_set chosen = breached_choose(replay, playing.breached, playing.promised);
+    replay->property = breached_name(chosen);
+    replay->violated = properties_any(properties_and(chosen, playing.promised));
+    if (!properties_any(chosen))
+        return;
+    replay->expected = mismatch_expected(source->shape, &playing.mismatches[properties_first(chosen)]);
+    replay->seen = mismatch_seen(source->shape, &playing.mismatches[properties_first(chosen)]);
 }
 
 /* False: a name is unknown, and the replay has stopped. */
@@ -130,28 +136,21 @@ static bool actions_parse(struct replay *replay, const struct world_shape *shape
     return true;
 }
 
-/* An action of another release can make a choice that its step no longer offers, which fails a CHECK. */
-static void replay_texts(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+static void replay_texts(struct replay *replay, struct world_shape *shape, const struct world_snapshot *start,
                          const GPtrArray *texts)
 {
     replay->texts = texts;
-    replay->actions = g_new0(struct action, texts->len);
+    replay->actions = g_new0(struct action, texts->len + 1);
     replay->broke = g_new0(const char *, texts->len);
-    if (!actions_parse(replay, shape))
-        return;
-    struct playing playing = {.replay = replay, .world = world_new(shape)};
-    struct host_failure failure;
-    if (start != NULL)
-        world_restore(playing.world, start);
-    if (!repro_is_foreign(replay->recorded) || replay->outdated != NULL)
-        playing_run(&playing);
-    else if (!host_try(playing_run, &playing, &failure))
-        replay->stopped =
-            g_strdup_printf("action %" G_GUINT64_FORMAT " fails at '%s'", replay->steps + 1, failure.fact);
-    world_free(playing.world);
+    if (actions_parse(replay, shape))
+        replay_actions(replay, &(struct trace_source){.shape = shape,
+                                                      .actions = replay->actions,
+                                                      .action_count = texts->len,
+                                                      .property = replay->recorded->property,
+                                                      .start = start});
 }
 
-static int replay_search(struct replay *replay, const struct world_shape *shape, const struct world_snapshot *start,
+static int replay_search(struct replay *replay, struct world_shape *shape, const struct world_snapshot *start,
                          gboolean quiet)
 {
     struct replay again = {.recorded = replay->recorded,
@@ -169,7 +168,7 @@ static int replay_search(struct replay *replay, const struct world_shape *shape,
     return EXIT_HELD;
 }
 
-static int replay_in_shape(struct replay *replay, const struct world_shape *shape, gboolean quiet)
+static int replay_in_shape(struct replay *replay, struct world_shape *shape, gboolean quiet)
 {
     bool foreign = repro_is_foreign(replay->recorded);
     g_autofree struct action *valid = foreign ? NULL : repro_actions(replay->recorded, shape);
@@ -257,6 +256,7 @@ void replay_clear(struct replay *replay)
 {
     g_free(replay->expectation);
     g_free(replay->stopped);
+    g_free(replay->bug);
     g_clear_pointer(&replay->experiment, experiment_free);
     g_free(replay->actions);
     g_free(replay->broke);

@@ -6,14 +6,26 @@
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 
+static GArray *replay_judgements(const struct replay *replay)
+{
+    GArray *list = replay->experiment != NULL ? experiment_judgements(replay->experiment) : judgements_begin(NULL);
+    if (!replay_same(replay) || !(replay_identical(replay) || replay_changed(replay)))
+        judgement_add(list, OUTCOME_UNTESTED, NULL, NULL);
+    if (replay->violated || replay->bug != NULL)
+        judgement_add(list, replay->bug != NULL ? OUTCOME_BUG : OUTCOME_FAILED, NULL, NULL);
+    return list;
+}
+
+/* A result can fail in its mean, or lack a test in another seed. And it can have tested what one seed cannot. Another
+ * release may have judged wrongly. */
 const struct outcome_row *replay_rank(const struct replay *replay)
 {
-    const GPtrArray *results = replay->experiment != NULL ? replay->experiment->results : NULL;
-    const struct run_result *first = results != NULL && results->len > 0 ? results->pdata[0] : NULL;
-    bool open =
-        first != NULL && first->guest.detailed && judgements_first(first->guest.remarks, OUTCOME_UNTESTED) != NULL;
-    bool repeated = replay_same(replay) && (replay_identical(replay) || replay_changed(replay));
-    return &outcome_rows[replay->violated ? OUTCOME_FAILED : repeated && !open ? OUTCOME_HELD : OUTCOME_UNTESTED];
+    g_autoptr(GArray) judged = replay_judgements(replay);
+    enum outcome_kind own = judgements_rank(judged)->outcome;
+    if (repro_is_foreign(replay->recorded) || !replay_identical(replay) || !replay_same(replay))
+        return &outcome_rows[own];
+    bool completes = replay->of_several && own == OUTCOME_UNTESTED && replay->original == OUTCOME_HELD;
+    return &outcome_rows[completes ? OUTCOME_HELD : outcome_worst(own, replay->original)];
 }
 
 static void json_outcome(struct json *json, const char *key, const char *property, const char *expectation,
@@ -97,8 +109,13 @@ static void json_run(struct json *json, const struct experiment *experiment)
 char *replay_json(const struct replay *replay)
 {
     const struct repro *recorded = replay->recorded;
+    g_autoptr(GArray) judged = replay_judgements(replay);
+    bool untested = replay_rank(replay)->outcome == OUTCOME_UNTESTED;
+    bool inherits = replay_rank(replay) != judgements_rank(judged);
     struct json json = json_result(replay->scenario->name);
     json_string(&json, "verdict", replay_rank(replay)->verdict);
+    json_string(&json, "vacuous", untested ? judgements_untested(judged) : NULL);
+    json_string(&json, "original_verdict", inherits ? replay_rank(replay)->verdict : NULL);
     json_string(&json, "reproducer", recorded->file);
     json_string(&json, "scheduler", recorded->scheduler == REPRO_TIMED ? "timed" : "listed");
     json_bool(&json, "reproduced", replay_same(replay));
@@ -106,7 +123,7 @@ char *replay_json(const struct replay *replay)
     json_bool(&json, "violated", replay->violated);
     json_outcome(&json, "recorded", recorded->property, recorded->expectation, recorded->fingerprint, recorded->step);
     json_outcome(&json, "replayed", replay->property, replay->expectation, replay->fingerprint, replay->steps);
-    json_string(&json, "stopped", replay->stopped);
+    json_string(&json, "stopped", replay->bug != NULL ? replay->bug : replay->stopped);
     json_open(&json, "written_by", '{');
     json_string(&json, "version", recorded->version);
     json_unsigned(&json, "format", recorded->format);

@@ -163,6 +163,8 @@ static int compare_scenarios(const GPtrArray *chosen, const char *file, const st
         return status;
     compare_begin(&comparing);
     status = compare_status(comparing.experiments);
+    for (guint i = 0; status == EXIT_VIOLATED && i < comparing.experiments->len; i++)
+        experiment_try_revisions(comparing.experiments->pdata[i], base);
     g_autofree char *json = compare_json(&comparing, request, status);
     study_tell(json, "compare", request, file, seed, directory);
     status = exit_worst(status, compare_write(&comparing, request, directory, json, resume_stamp(resume)));

@@ -52,6 +52,7 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     experiment->precision = request->seeds.precision;
     status = experiment_status(experiment);
     experiment_prove(experiment);
+    experiment_try_revisions(experiment, scenario);
     run_tell(experiment, request, file, directory);
     status = exit_worst(status, run_write(experiments, request, directory, seed, resume));
     g_ptr_array_unref(experiments);

@@ -10,8 +10,7 @@
 #include "analysis/launch/door.h"
 #include "analysis/report/door.h"
 #include "commands/cli/door.h"
-#include "models/base/units.h"
-#include "sim/run/simulator.h"
+#include "commands/study/trace/door.h"
 #include "sim/scenario/load.h"
 
 struct streamed_event {
@@ -20,19 +19,14 @@ struct streamed_event {
     struct digest fingerprint; /* of all events so far */
 };
 
-struct stream_writer {
-    FILE *to;
-    const struct simulator *sim;
-};
-
 static void stream_applied(void *context, int64_t time_ns, const struct action *action, const struct world *world,
                    const struct world_effects *seen)
 {
     (void)world, (void)seen;
-    struct stream_writer *writer = context;
+    const struct repetition *repetition = context;
     struct streamed_event event = {
-        .time_ns = time_ns, .action = *action, .fingerprint = simulator_totals(writer->sim)->fingerprint};
-    if (fwrite(&event, sizeof event, 1, writer->to) != 1)
+        .time_ns = time_ns, .action = *action, .fingerprint = simulator_totals(repetition->sim)->fingerprint};
+    if (fwrite(&event, sizeof event, 1, stdout) != 1)
         _exit(EXIT_IO);
 }
 
@@ -43,13 +37,8 @@ static int stream_file(const char *file, const struct request *request)
     if (scenario == NULL)
         return status;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    struct stream_writer writer = {.to = stdout};
-    struct simulator_options simulator_options = {
-        .seed = request->seeds.seed, .applied = stream_applied, .applied_context = &writer};
-    struct simulator *sim = simulator_new(shape, &simulator_options);
-    writer.sim = sim;
-    simulator_run(sim, NS_NEVER, 0);
-    simulator_free(sim);
+    struct repetition repetition = {.applied = stream_applied, .context = &repetition};
+    g_free(repetition_run(&repetition, &(struct trace_source){shape, .seed = request->seeds.seed}));
     shape_free(shape);
     scenario_free(scenario);
     return EXIT_HELD;

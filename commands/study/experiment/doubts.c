@@ -68,6 +68,12 @@ static unsigned situations_unmet(const struct experiment *experiment)
 void doubts_json(struct json *json, const struct experiment *experiment)
 {
     const struct scenario *scenario = experiment->scenario;
+    if (experiment->passing_revisions != 0) {
+        json_open(json, "passing_revisions", '[');
+        for (uint32_t left = experiment->passing_revisions; left != 0; left &= left - 1)
+            json_unsigned(json, NULL, (guint)__builtin_ctz(left));
+        json_close(json, ']');
+    }
     json_open(json, "doubts", '[');
     if (scenario->profile != NULL) {
         g_autofree bool *struck = g_new0(bool, scenario->fault_count + 1);

@@ -61,7 +61,8 @@ struct experiment {
     guint64 asked;               /* number of runs; larger than the number of results if interrupted */
     double precision;            /* that the result must report on; 0: none */
     gint64 wall_us;
-    struct proof *proof; /* NULL: no cause was sought */
+    struct proof *proof;        /* NULL: no cause was sought */
+    uint32_t passing_revisions; /* bit per revision; see experiment_try_revisions() */
 };
 
 /* Runs one seed. With `may_cut`, an interrupt stops the run at *ret_cut_ns, and the result is NULL. */
@@ -92,6 +93,9 @@ int experiments_shard(const GPtrArray *scenarios, const struct study *study, con
 /* Sets `proof` for experiment_telling_run(), which must be a simulated run without a guest. The result depends only on
  * the scenario and the seeds, unless an interrupt ends the repetitions. */
 void experiment_prove(struct experiment *experiment);
+/* If the experiment has failed with today's profiles, sets `passing_revisions` to the earlier ones with which its
+ * first failing seeds pass. `base` has the source of the file. */
+void experiment_try_revisions(struct experiment *experiment, const struct scenario *base);
 void experiment_free(struct experiment *experiment);
 
 /* For callers that choose the runs themselves: an experiment without results. */

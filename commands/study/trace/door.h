@@ -52,6 +52,8 @@ struct repetition {
     int64_t until_ns;
     uint64_t events_max;
 
+    const struct simulator *sim; /* of a run, during the callbacks */
+
     /* The state of a run at a pause, and at the end. */
     enum simulator_status status;
     int64_t now_ns;
@@ -119,6 +121,7 @@ void table_take_diagram(struct page_table *table, struct diagram *diagram);
 
 /* ---- listed.c ---- */
 
+#define LISTED_BUG "the check " /* begins the reason if a CHECK has failed */
 /* Applies the action with this number; NULL: judges the quiet state after it. Returns NULL, or why the world cannot
  * continue, such as a failed CHECK. Free it with g_free(). */
 char *listed_apply(struct world *world, const struct action *action, uint32_t number,

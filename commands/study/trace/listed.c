@@ -28,7 +28,7 @@ char *listed_apply(struct world *world, const struct action *action, uint32_t nu
     struct attempt attempt = {.world = world, .action = action, .effects = ret_effects};
     struct host_failure check;
     if (!host_try(attempt_run, &attempt, &check))
-        return g_strdup_printf("the check '%s' failed in action %u (%s:%d)", check.fact, number, check.file,
+        return g_strdup_printf(LISTED_BUG "'%s' failed in action %u (%s:%d)", check.fact, number, check.file,
                                check.line);
     return attempt.impossible ? g_strdup_printf("action %u is impossible", number) : NULL;
 }

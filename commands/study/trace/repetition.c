@@ -55,6 +55,7 @@ static void action_tell(void *context, int64_t time_ns, const struct action *act
 static char *simulation_repeat(struct repetition *repetition, struct simulator *sim)
 {
     bool pauses = repetition->paused != NULL;
+    repetition->sim = sim;
     do {
         repetition->status = simulator_run(sim, pauses ? repetition->until_ns : NS_NEVER, repetition->events_max);
         repetition->now_ns = simulator_now(sim);

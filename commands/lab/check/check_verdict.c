@@ -1,0 +1,235 @@
+/* The verdict of a check. It holds only if the search has tested each expectation. A search has no clock and counts
+ * nothing, so the only expectation that it can test is that no message is lost. */
+#include "analysis/measures/measures.h"
+#include "analysis/text/judgement.h"
+#include "analysis/text/words.h"
+#include "commands/lab/check/door.h"
+#include "commands/lab/replay/door.h"
+#include "models/base/bits.h"
+#include "models/base/units.h"
+
+static bool is_about(const struct scenario *scenario, const struct scenario_expectation *expectation, uint32_t queue)
+{
+    g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+    g_autofree char *own = g_strconcat(subject, ".messages.lost", NULL);
+    return g_str_equal(expectation->path, "messages.lost") || g_str_equal(expectation->path, own);
+}
+
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    for (uint32_t queue = 0; expectation_forbids_loss(expectation) && queue < scenario->queue_count; queue++)
+        if (is_about(scenario, expectation, queue))
+            return true;
+    return false;
+}
+
+/* ---- the faults of the scenario that the search leaves out ---- */
+
+/* The number of faults of a search that stand for this one; at most CHECK_IN_ROUNDS, which is any number. Nodes that do
+ * not hear each other all suspect each other. */
+static uint32_t fault_cost(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    const struct scenario_selector *target = &fault->target;
+    if (fault->recurring)
+        return CHECK_IN_ROUNDS;
+    if ((fault_effects(fault) & (FAULT_SILENCES | FAULT_DELAYS)) != 0)
+        return MAX(2 * (scenario->node_count - 1), 1);
+    if (target->kind == SELECT_NODES)
+        return bits_count((uint16_t)target->nodes);
+    return target->kind == SELECT_PRIMARY ? 1 : target->count > 0 ? target->count : scenario->node_count;
+}
+
+/* How many such faults the bounds allow. */
+static uint32_t fault_bound(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    const struct scenario_check *bounds = &scenario->check;
+    uint8_t effects = fault_effects(fault);
+    if (fault->kind->disk != FAULT_SPARES_DISK)
+        return fault->kind->disk == FAULT_DAMAGES_DISK ? bounds->corruptions : bounds->disk_errors;
+    if ((effects & FAULT_CRASHES) != 0)
+        return fault->wipe ? 0 : (effects & FAULT_LOSES_POWER) != 0 ? bounds->power_offs : bounds->kills;
+    return effects == FAULT_DISCONNECTS || scenario->node_count == 1 ? bounds->disconnects : bounds->suspicions;
+}
+
+static uint32_t faults_covered(const struct checked *checked)
+{
+    uint32_t most = checked->result.verdict == CHECK_COMPLETE ? checked->scenario->check.faults : 0;
+    for (uint32_t i = 0; i < checked->result.round_count; i++)
+        most = MAX(most, checked->result.rounds[i].faults);
+    return most;
+}
+
+static bool hits_clients(const struct scenario_fault *fault)
+{
+    return fault->kind->scope == FAULT_OF_ACTORS && fault->target.kind >= SELECT_PRODUCER;
+}
+
+/* The first fault of nodes that no covered schedule has, together with those before it; NULL: there is none. */
+static const struct scenario_fault *fault_uncovered(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    uint64_t sum = 0;
+    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
+         fault++) {
+        if (hits_clients(fault) || ((fault_effects(fault) & ~FAULT_BLOCKS) == 0 && fault->kind->disk == 0))
+            continue;
+        uint32_t cost = fault_cost(scenario, fault);
+        sum = MIN(sum + (fault->kind->disk == FAULT_DAMAGES_DISK ? 0 : cost), CHECK_IN_ROUNDS);
+        if (cost > fault_bound(scenario, fault) || sum > faults_covered(checked))
+            return fault;
+    }
+    return NULL;
+}
+
+/* The fault that could lose a message of the queue, although the search lost none; NULL: there is none. The member of a
+ * group can also commit what it has not processed. */
+static const struct scenario_fault *fault_deciding(const struct checked *checked, const struct world_shape *of_run,
+                                                   uint32_t queue)
+{
+    const struct scenario *scenario = checked->scenario;
+    for (uint32_t i = 0; scenario->queues[queue].is_log && scenario->counts_all_losses && i < scenario->fault_count;
+         i++)
+        if (hits_clients(&scenario->faults[i]) && scenario->faults[i].target.kind == SELECT_CONSUMER &&
+            (fault_effects(&scenario->faults[i]) & FAULT_CRASHES) != 0)
+            return &scenario->faults[i];
+    const struct oracle_queue *judged = &of_run->oracle_queue[queue];
+    return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early ? NULL
+                                                                                         : fault_uncovered(checked);
+}
+
+/* ---- losses ---- */
+
+/* Whether a loss in the queue would be a violation. */
+static bool is_promised(const struct checked *checked, uint32_t queue)
+{
+    const struct scenario *scenario = checked->scenario;
+    const struct oracle_queue *judged = &checked->shape->oracle_queue[queue];
+    for (uint32_t i = 0; scenario->queues[queue].is_log && i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
+            return false;
+    return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early;
+}
+
+/* The search keeps only its first loss, so it does not know which queues can have one. And a node has one file for all
+ * its queues, unlike Kafka. */
+static const char *queues_mix(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    bool differ = false;
+    for (uint32_t i = 0; i < checked->result.trace_count; i++)
+        if (checked->result.traces[i].property == PROPERTY_DURABILITY)
+            return "a message can be lost";
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        differ |= scenario->queues[queue].fsync != scenario->queues[0].fsync;
+    return differ && scenario->has_logs && scenario->check.power_offs > 0 ? "the fsyncs of one queue also save another"
+                                                                          : NULL;
+}
+
+/* Why the search cannot have seen each loss of this queue; NULL: it can. */
+static const char *loss_unseen(const struct scenario *scenario, uint32_t number)
+{
+    const struct scenario_queue *queue = &scenario->queues[number];
+    int64_t run_ns = ns_later(scenario->duration_ns, scenario->drain_ns);
+    if (scenario->check.messages == 0 || !properties_has(scenario->check.properties, PROPERTY_DURABILITY))
+        return "'check.messages' or 'check.properties' excludes losses";
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (scenario_producer_enters(&scenario->producers[i], number) && !scenario->producers[i].confirms)
+            return "only a confirmed message can be lost, and a producer has no confirms";
+    bool expires = queue->retention_bytes > 0 || (queue->retention_ns > 0 && queue->retention_ns < run_ns);
+    return queue->is_log && scenario->counts_all_losses && expires ? "a check counts no records that retention removes"
+                                                                   : NULL;
+}
+
+static char *loss_undecided(const struct checked *checked, const struct world_shape *of_run,
+                            const struct scenario_expectation *expectation, uint32_t queue)
+{
+    const char *text = expectation->text, *unseen = loss_unseen(checked->scenario, queue);
+    if (unseen != NULL)
+        return g_strdup_printf("%s, so '%s' was not tested", unseen, text);
+    if (!is_promised(checked, queue) && queues_mix(checked) != NULL)
+        return g_strdup_printf("%s, so '%s' needs a check of each queue alone", queues_mix(checked), text);
+    const struct scenario_fault *fault = fault_deciding(checked, of_run, queue);
+    if (fault == NULL)
+        return NULL;
+    return g_strdup_printf("the search does not cover the fault '%s', with which this configuration may lose messages, "
+                           "so '%s' was not tested. Test that fault with 'crashq hunt', and check without it: "
+                           "--set 'faults=[]'",
+                           fault->name, text);
+}
+
+static char *losses_undecided(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    struct world_shape *of_run = NULL;
+    char *reason = NULL;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        for (uint32_t queue = 0; reason == NULL && queue < scenario->queue_count; queue++) {
+            const struct scenario_expectation *expectation = &scenario->expectations[i];
+            if (!expectation_forbids_loss(expectation) || !is_about(scenario, expectation, queue))
+                continue;
+            of_run = of_run != NULL ? of_run : shape_new(scenario, SHAPE_RUN);
+            reason = loss_undecided(checked, of_run, expectation, queue);
+        }
+    g_clear_pointer(&of_run, shape_free);
+    return reason;
+}
+
+/* ---- the verdict ---- */
+
+/* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name
+ * or expects it. */
+static char *property_untested(const struct checked *checked)
+{
+    const struct scenario_check *asked = &checked->scenario->check;
+    struct property_set wanted =
+        properties_equal(asked->properties, PROPERTIES_ALL) ? PROPERTIES_NONE : asked->properties;
+    if (properties_has(wanted, PROPERTY_DETECTION)) /* a test of the whole is enough */
+        properties_drop(&wanted, PROPERTIES_OF_TIMING);
+    for (uint32_t i = 0; asked->messages > 0 && i < checked->scenario->expectation_count; i++)
+        if (expectation_is_checked(checked->scenario, &checked->scenario->expectations[i]))
+            properties_join(&wanted, properties_and(asked->properties, PROPERTIES(PROPERTY_DURABILITY)));
+    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+        if (properties_has(wanted, property) && checked->result.exercised[property] == 0)
+            return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
+                                   property_description(property));
+    return NULL;
+}
+
+static char *expectations_untested(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (!expectation_is_checked(scenario, &scenario->expectations[i]))
+            g_ptr_array_add(texts, g_strdup_printf("'%s'", scenario->expectations[i].text));
+    if (texts->len == 0)
+        return NULL;
+    g_autofree char *list = list_words(texts);
+    return g_strdup_printf("a check cannot test %s. Use 'crashq run' or 'crashq hunt' for %s, and check with "
+                           "--set 'expect={%s}'",
+                           list, texts->len > 1 ? "these" : "that",
+                           properties_has(checked->expected, PROPERTY_DURABILITY) ? "lost: 0" : "");
+}
+
+static char *checked_untested(const struct checked *checked)
+{
+    const struct check_result *result = &checked->result;
+    if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
+        return g_strdup_printf("no round was finished (reason: %s)", result->truncated_by);
+    char *reason = property_untested(checked);
+    if (reason == NULL)
+        reason = losses_undecided(checked);
+    return reason != NULL ? reason : expectations_untested(checked);
+}
+
+GArray *checked_judgements(const struct checked *checked)
+{
+    const struct check_result *result = &checked->result;
+    bool violated = result->verdict == CHECK_VIOLATION;
+    GArray *list = judgements_begin(violated ? NULL : checked_untested(checked));
+    if (violated)
+        judgement_add(list, OUTCOME_FAILED, NULL, NULL);
+    if (result->trace_count > 0 && result->traces[result->trace_count - 1].property == PROPERTY_COUNT)
+        judgement_add(list, OUTCOME_BUG, NULL, NULL);
+    return list;
+}

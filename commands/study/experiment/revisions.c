@@ -1,0 +1,84 @@
+/* A scenario without `profile-revision` uses today's profiles, so a correction of one can break its expectations. This
+ * finds the revisions with which the failing runs pass. */
+#include "commands/study/experiment/door.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/yaml_tree.h"
+
+enum {
+    SEEDS_MAX = 3,         /* one seed can pass by chance */
+    EVENTS_LEAST = 100000, /* beside twice those of the failing run */
+};
+
+static bool run_fails(const struct experiment *experiment, const struct run_result *run)
+{
+    return run_failed_expectation(experiment, run) != NULL || properties_any(run_violated(experiment, run));
+}
+
+/* Repeats the first seeds that fail. A mean needs all of them. */
+static bool failures_vanish(const struct experiment *failed, const struct scenario *earlier, bool all)
+{
+    struct experiment *again = experiment_new(earlier);
+    bool passes = true;
+    for (guint i = 0; passes && i < failed->results->len && (all || again->results->len < SEEDS_MAX); i++) {
+        const struct run_result *run = failed->results->pdata[i];
+        if (!all && !run_fails(failed, run))
+            continue;
+        struct run_result *repeated = run_one_short(again->shape, run->seed, 2 * run->totals.events + EVENTS_LEAST);
+        passes = repeated != NULL && !run_fails(again, repeated);
+        if (repeated != NULL)
+            g_ptr_array_add(again->results, repeated);
+    }
+    passes &= again->results->len > 0;
+    if (passes) {
+        experiment_judge(again);
+        passes = experiment_status(again) != EXIT_VIOLATED;
+    }
+    experiment_free(again);
+    return passes;
+}
+
+/* All values of a scenario, without the number of its revision. */
+static char *settings_text(const struct scenario *scenario)
+{
+    struct tree_node *tree = tree_copy(scenario->tree);
+    tree_remove(tree, "profile-revision");
+    tree_remove(tree, "seed");
+    char *text = tree_yaml(tree);
+    tree_free(tree);
+    return text;
+}
+
+static bool a_mean_fails(const struct experiment *experiment)
+{
+    for (guint i = 0; i < experiment->expectations->len; i++) {
+        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
+        if (one->verdict == OUTCOME_FAILED && one->expectation->over == EXPECT_MEAN)
+            return true;
+    }
+    return false;
+}
+
+void experiment_try_revisions(struct experiment *experiment, const struct scenario *base)
+{
+    const struct tree_node *written = tree_get(base->source, "profile-revision");
+    if (written == NULL || written->at.line != 0 || experiment_status(experiment) != EXIT_VIOLATED)
+        return; /* the loader has added a revision without a place */
+    struct scenario variant = *experiment->scenario;
+    g_autofree char *later = settings_text(&variant);
+    bool passes = false;
+    variant.source = base->source;
+    for (uint32_t revision = PROFILE_REVISION - 1; revision > 0; revision--) {
+        g_autofree char *set = g_strdup_printf("profile-revision=%u", revision);
+        g_autoptr(GPtrArray) problems = NULL;
+        struct scenario *earlier = scenario_load_changed(&variant, set, &problems);
+        if (earlier == NULL)
+            continue;
+        g_autofree char *before = g_steal_pointer(&later);
+        later = settings_text(earlier);
+        if (!g_str_equal(before, later))
+            passes = failures_vanish(experiment, earlier, a_mean_fails(experiment));
+        experiment->passing_revisions |= (uint32_t)passes << revision;
+        scenario_free(earlier);
+    }
+}
