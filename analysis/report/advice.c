@@ -1,145 +1,193 @@
-/* Which variant of a comparison to choose for which aim.
+/* Which variant or point to choose, what the choice gains, and what it costs.
  *
- * An aim gives advice only if the interval of some variant lies clearly above that of the best one. The choice is among
- * the variants that held. The first such aim is the worst harm, so later advice says if it brings that harm back. */
+ * The choice is among the entries that held. The aims rule entries out, the worst harm first: in a first round those
+ * that are much worse, and in a second one those that are clearly worse at all. So a trifle in a worse harm does not
+ * buy a long outage. The price is each trait in which a chosen entry is behind any other. */
 #include <math.h>
 
-#include "analysis/report/door.h"
 #include "analysis/report/private.h"
 
-struct aim {
-    const struct harm_kind *harm; /* NULL: fast confirms */
-    GPtrArray *best;              /* struct json_object */
+static const double margins[] = {MUCH_MORE, 1};
+
+static bool aim_is_grave(const struct aim *aim)
+{
+    return aim->first->severity >= SEVERITY_UNFINISHED;
+}
+
+/* One run in which messages went astray proves that they can, so such harm needs no interval. */
+static bool is_worse(const struct aim *aim, struct interval one, struct interval other, double margin)
+{
+    if (aim_is_grave(aim) && one.centre > 0 && other.centre == 0 && !other.range.cut)
+        return true;
+    return is_clearly_above(one, other) && (aim_is_grave(aim) || one.centre > margin * other.centre);
+}
+
+/* Removes the entries that another one beats. False: lesser aims must not decide between the rest, because the runs
+ * leave open whether one of them has much more of this harm. */
+static bool pool_narrow(GPtrArray *pool, const struct aim *aim, double margin)
+{
+    g_autofree struct interval *values = g_new(struct interval, pool->len + 1);
+    guint count = pool->len;
+    double least = INFINITY, most = 0;
+    bool cut = false;
+    for (guint i = 0; i < count; i++)
+        values[i] = aim_value(aim, pool->pdata[i]);
+    for (guint i = count; i-- > 0;) {
+        guint better = 0;
+        while (better < count && !is_worse(aim, values[i], values[better], margin))
+            better++;
+        if (better < count) {
+            g_ptr_array_remove_index(pool, i);
+            continue;
+        }
+        least = fmin(least, values[i].centre);
+        most = fmax(most, values[i].centre);
+        cut = cut || values[i].range.cut;
+    }
+    return !cut && !(aim_is_grave(aim) && most > MUCH_MORE * least);
+}
+
+static GPtrArray *choice_find(const GPtrArray *entries, const GArray *aims)
+{
+    GPtrArray *pool = entries_with_outcome(entries, OUTCOME_HELD);
+    for (size_t round = 0; round < G_N_ELEMENTS(margins); round++)
+        for (guint i = 0; i < aims->len; i++)
+            if (!pool_narrow(pool, &g_array_index(aims, struct aim, i), margins[round]))
+                return pool;
+    return pool;
+}
+
+/* A list of gains or of costs. */
+struct contrasts {
+    const GPtrArray *all, *chosen;
+    GPtrArray *words, *traits;
+    struct json_object *rival; /* of the last one */
 };
 
-static bool is_part(const struct harm_kind *harm)
+static struct contrasts contrasts_begin(const GPtrArray *all, const GPtrArray *chosen)
 {
-    return harm != NULL && harm != harm_kinds &&
-           (harm->severity == SEVERITY_LOST || harm == harm_kind_named("kept_unconfirmed"));
+    return (struct contrasts){all, chosen, g_ptr_array_new_with_free_func(g_free), g_ptr_array_new(), NULL};
 }
 
-/* All kinds of losses are one aim, and so are all messages that stay in a queue. Otherwise a producer without confirms
- * would have the fewest. The parts follow their aim in the table. */
-static struct interval aim_value(const struct harm_kind *harm, struct json_object *variant)
+/* "fewer lost messages (0, against 8.667 with async)". It names one of several chosen entries, and a new rival. */
+static void contrast_add(struct contrasts *list, const char *comparative, const struct harm_kind *trait,
+                         struct json_object *own, struct json_object *rival)
 {
-    if (harm == NULL)
-        return entry_interval(variant, "latency.confirm.p50");
-    struct interval sum = entry_harm(variant, harm);
-    for (const struct harm_kind *kind = harm + 1; kind < harm_kinds + HARM_KINDS && is_part(kind); kind++) {
-        struct interval more = entry_harm(variant, kind);
-        if (more.centre > 0 && isnan(sum.centre))
-            sum = (struct interval){0};
-        if (more.centre > 0) {
-            sum.centre += more.centre;
-            sum.low += more.low;
-            sum.high += more.high;
-        }
-    }
-    return sum;
-}
-
-/* The variants that held and are not clearly worse than the best of them. If the best one never had the harm, the
- * others must not have had it either. NULL: no variant is clearly worse. */
-static GPtrArray *best_find(const GPtrArray *variants, const struct harm_kind *harm)
-{
-    struct interval lowest = {.centre = INFINITY, .low = NAN, .high = NAN};
-    g_autoptr(GPtrArray) best = g_ptr_array_new();
-    bool apart = false;
-    for (guint i = 0; i < variants->len; i++)
-        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD &&
-            aim_value(harm, variants->pdata[i]).centre < lowest.centre)
-            lowest = aim_value(harm, variants->pdata[i]);
-    for (guint i = 0; i < variants->len; i++) {
-        struct interval value = aim_value(harm, variants->pdata[i]);
-        bool worse = is_clearly_above(value, lowest);
-        apart = apart || worse;
-        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD && !worse && !isnan(value.centre) &&
-            (lowest.centre > 0 || value.centre == 0))
-            g_ptr_array_add(best, variants->pdata[i]);
-    }
-    return apart ? g_steal_pointer(&best) : NULL;
-}
-
-/* "a, b or c", of those that are also in `among` unless it is NULL. */
-static char *choice_words(const GPtrArray *variants, GPtrArray *among)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    for (guint i = 0; i < variants->len; i++)
-        if (among == NULL || g_ptr_array_find(among, variants->pdata[i], NULL))
-            g_ptr_array_add(names, entry_name(variants->pdata[i]));
+    if (g_ptr_array_find(list->traits, trait, NULL))
+        return;
+    g_autofree char *amount = trait_words(trait, own), *other = trait_words(trait, rival);
+    g_autofree char *name = list->chosen->len > 1 ? entry_words(list->all, own) : NULL;
+    g_autofree char *rival_name = list->all != NULL ? entry_words(list->all, rival) : g_strdup("the present settings");
     GString *text = g_string_new(NULL);
-    for (guint i = 0; i < names->len; i++)
-        g_string_append(g_string_append(text, i == 0 ? "" : i + 1 < names->len ? ", " : " or "), names->pdata[i]);
-    return g_string_free(text, FALSE);
+    g_string_printf(text, "%s %s (%s", comparative, trait->noun, amount);
+    g_autofree char *best = trait_words(trait, trait_extreme(trait, list->chosen, -1));
+    if (name != NULL && !g_str_equal(best, amount))
+        g_string_append_printf(text, " with %s", name);
+    g_string_append_printf(text, rival == list->rival ? ", against %s)" : ", against %s with %s)", other, rival_name);
+    g_ptr_array_add(list->words, g_string_free(text, FALSE));
+    g_ptr_array_add(list->traits, (gpointer)trait);
+    list->rival = rival;
 }
 
-static char *aim_words(const struct harm_kind *harm)
+static char *contrasts_end(struct contrasts *list)
 {
-    if (harm == NULL)
-        return g_strdup("the fastest confirms");
-    return g_strconcat(harm->severity == SEVERITY_UNAVAILABLE ? "the shortest " : "the fewest ", harm->noun, NULL);
+    g_autoptr(GPtrArray) words = list->words;
+    g_ptr_array_unref(list->traits);
+    return names_words(words, G_MAXUINT);
 }
 
-/* The variants that held and never lost a message. */
-static GPtrArray *lossless_of(const GPtrArray *variants)
+/* Removes the rivals that are worse than each chosen entry, and returns the best of them. NULL: there is none. */
+static struct json_object *rivals_beat(GPtrArray *rivals, const GPtrArray *chosen, const struct aim *aim, double margin)
 {
-    GPtrArray *lossless = g_ptr_array_new();
-    for (guint i = 0; i < variants->len; i++)
-        if (result_outcome(variants->pdata[i]) == OUTCOME_HELD &&
-            !(aim_value(harm_kinds, variants->pdata[i]).centre > 0))
-            g_ptr_array_add(lossless, variants->pdata[i]);
-    return lossless;
-}
-
-/* What follows "choose". `first` is the first aim that gave advice. */
-static char *advice_words(const struct aim *aim, const struct aim *first)
-{
-    g_autofree char *both = choice_words(aim->best, first->best), *alone = choice_words(aim->best, NULL);
-    if (*both != '\0')
-        return g_steal_pointer(&both);
-    g_autoptr(GPtrArray) next = best_find(first->best, aim->harm);
-    g_autofree char *instead = next != NULL ? choice_words(next, NULL) : NULL;
-    return g_strdup_printf("%s, at the cost of %s %s%s%s", alone,
-                           first->harm->severity == SEVERITY_UNAVAILABLE ? "a longer" : "more", first->harm->noun,
-                           instead != NULL ? "; without that cost, choose " : "", instead != NULL ? instead : "");
-}
-
-/* Aims with the same advice share a sentence. */
-static void sentences_add(struct chapter *chapter, const GPtrArray *aims, GPtrArray *advice)
-{
-    for (guint i = 0, earliest; i < advice->len; i++) {
-        g_autoptr(GPtrArray) same = g_ptr_array_new();
-        for (guint other = i; other < advice->len; other++)
-            if (g_str_equal(advice->pdata[other], advice->pdata[i]))
-                g_ptr_array_add(same, aims->pdata[other]);
-        g_autofree char *list = list_words(same);
-        if (g_ptr_array_find_with_equal_func(advice, advice->pdata[i], g_str_equal, &earliest) && earliest == i)
-            chapter_add(chapter, BLOCK_ANSWER, "For %s, choose %s.", list, (const char *)advice->pdata[i]);
-    }
-}
-
-void advice_add(struct chapter *chapter, struct json_object *list)
-{
-    g_autoptr(GPtrArray) variants = g_ptr_array_new();
-    g_autoptr(GPtrArray) aims = g_ptr_array_new_with_free_func(g_free), advice = g_ptr_array_new_with_free_func(g_free);
-    struct aim first = {0};
-    for (guint i = 0; i < field_count(list, ""); i++)
-        if (entry_is_decided(field_item(list, "", i)))
-            g_ptr_array_add(variants, field_item(list, "", i));
-    g_autoptr(GPtrArray) lossless = lossless_of(variants);
-    for (size_t i = 0; i <= HARM_KINDS; i++) {
-        const struct harm_kind *harm = i < HARM_KINDS ? &harm_kinds[i] : NULL;
-        g_autoptr(GPtrArray) best = is_part(harm) ? NULL : best_find(variants, harm);
-        if (best == NULL || harm == harm_kind_named("downtime")) /* the others may have it as an outage */
+    struct json_object *nearest = NULL;
+    for (guint i = rivals->len; i-- > 0;) {
+        struct interval value = aim_value(aim, rivals->pdata[i]);
+        guint beaten = 0;
+        while (beaten < chosen->len && is_worse(aim, value, aim_value(aim, chosen->pdata[beaten]), margin))
+            beaten++;
+        if (beaten < chosen->len)
             continue;
-        g_autoptr(GPtrArray) safe = lossless_of(best);
-        if (first.best == NULL && lossless->len > 0 && safe->len < best->len) /* a rare loss is a cost, too */
-            first = (struct aim){harm_kinds, g_ptr_array_ref(lossless)};
-        if (first.best == NULL)
-            first = (struct aim){harm, g_ptr_array_ref(best)};
-        g_ptr_array_add(aims, aim_words(harm));
-        g_ptr_array_add(advice, advice_words(&(struct aim){harm, best}, &first));
+        if (nearest == NULL || value.centre <= aim_value(aim, nearest).centre)
+            nearest = rivals->pdata[i];
+        g_ptr_array_remove_index(rivals, i);
     }
-    sentences_add(chapter, aims, advice);
-    g_clear_pointer(&first.best, g_ptr_array_unref);
+    return nearest;
+}
+
+/* One gain for each aim that rules out a rival. "": there is none. */
+static char *gain_words(const GPtrArray *all, const GPtrArray *chosen, const GArray *aims)
+{
+    g_autoptr(GPtrArray) rivals = g_ptr_array_copy((GPtrArray *)all, NULL, NULL);
+    struct contrasts gains = contrasts_begin(all, chosen);
+    g_autofree struct json_object **nearest = g_new0(struct json_object *, aims->len);
+    for (size_t round = 0; round < G_N_ELEMENTS(margins); round++)
+        for (guint i = 0; i < aims->len; i++) {
+            struct json_object *rival =
+                rivals_beat(rivals, chosen, &g_array_index(aims, struct aim, i), margins[round]);
+            nearest[i] = rival != NULL ? rival : nearest[i];
+        }
+    for (guint i = 0; i < aims->len; i++) {
+        const struct aim *aim = &g_array_index(aims, struct aim, i);
+        struct json_object *own = nearest[i] != NULL ? aim_worst(aim, chosen) : NULL;
+        if (own != NULL)
+            contrast_add(&gains, aim->of_time ? "a shorter" : "fewer", aim_gap(aim, nearest[i], own), own, nearest[i]);
+    }
+    return contrasts_end(&gains);
+}
+
+/* Bounds can hide that an entry with a lower value is the worst. */
+static struct json_object *costliest(const struct harm_kind *trait, const GPtrArray *chosen)
+{
+    for (guint i = 0; i < chosen->len; i++)
+        if (is_open(trait_value(trait, chosen->pdata[i])))
+            return chosen->pdata[i];
+    return trait_extreme(trait, chosen, +1);
+}
+
+/* A cost is "perhaps" one if the intervals overlap, or if a bound leaves it open. */
+static void cost_add(struct contrasts *costs, const GPtrArray *rivals, const struct harm_kind *trait, bool of_time)
+{
+    g_autoptr(GPtrArray) others = g_ptr_array_copy((GPtrArray *)rivals, NULL, NULL);
+    struct json_object *own = costliest(trait, costs->chosen);
+    g_ptr_array_remove(others, own);
+    struct json_object *rival = trait_extreme(trait, others, -1);
+    struct interval value = trait_value(trait, own), least = trait_value(trait, rival);
+    bool higher = is_clearly_above(value, least) || value.centre > MUCH_MORE * least.centre;
+    bool doubtful = !higher || value.low <= least.high || is_open(least);
+    g_autofree char *comparative = g_strconcat(doubtful ? "perhaps " : "", of_time ? "a longer" : "more", NULL);
+    if (higher || (is_open(value) && rival != NULL))
+        contrast_add(costs, comparative, trait, own, rival);
+}
+
+char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray *rivals)
+{
+    g_autoptr(GArray) aims = aims_new();
+    struct contrasts costs = contrasts_begin(all, chosen);
+    for (guint i = 0; i < aims->len; i++) {
+        const struct aim *aim = &g_array_index(aims, struct aim, i);
+        for (const struct harm_kind *trait = aim->first; trait < aim->end; trait++)
+            cost_add(&costs, rivals, trait, aim->of_time);
+    }
+    return contrasts_end(&costs);
+}
+
+void advice_add(struct chapter *chapter, const GPtrArray *entries)
+{
+    g_autoptr(GArray) aims = aims_new();
+    g_autoptr(GPtrArray) chosen = choice_find(entries, aims), decided = entries_with_outcome(entries, OUTCOME_FAILED);
+    if (chosen->len == 0 || entries->len < 2)
+        return;
+    if (!entries_form_grid(chosen)) /* such a set has no name */
+        g_ptr_array_set_size(chosen, 1);
+    g_autofree char *names = entries_words(entries, chosen, "or"), *gains = gain_words(entries, chosen, aims);
+    if (*gains == '\0' && decided->len == 0) {
+        chapter_add(chapter, BLOCK_ANSWER, "These runs show no %s that is clearly better than another.",
+                    entries_noun(entries));
+        return;
+    }
+    g_ptr_array_extend_and_steal(decided, entries_with_outcome(entries, OUTCOME_HELD));
+    g_autofree char *price = price_words(entries, chosen, decided);
+    chapter_add(chapter, BLOCK_ANSWER, "Choose %s, %s%s.", names, *gains != '\0' ? "for " : "which held", gains);
+    chapter_add(chapter, BLOCK_ANSWER, "%s%s.", *price != '\0' ? "The price is " : "These runs show no price for it",
+                price);
 }

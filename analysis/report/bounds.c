@@ -98,7 +98,8 @@ static void struck_say(struct chapter *chapter, struct json_object *entry, const
                                counted);
     else if (rarest != NULL && any > 0 && any < runs)
         g_string_append_printf(text, ". Bounds do not count the other %.0f", runs - any);
-    chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
+    if (!chapter->concluded || counted != runs) /* a note tells only a limit of the conclusion */
+        chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
 }
 
 /* Of several variants or points, the one with the fewest runs that count speaks for all. */

@@ -11,27 +11,26 @@ static const char *name_at(const struct subject *subject, guint index)
     return field_text(field_item(subject->result, "variants", index), "name");
 }
 
-static char *value_cell(const struct subject *subject, guint variant, const char *path)
+static char *value_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
 {
-    struct json_object *measures = field(field_item(subject->result, "variants", variant), "measures");
-    return interval_words(path, field_interval(measures, path), false);
+    return interval_words(trait->path, trait_value(trait, field_item(subject->result, "variants", variant)), false);
 }
 
-static char *difference_cell(const struct subject *subject, guint variant, const char *path)
+static char *difference_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
 {
     struct json_object *row;
     guint index = 0;
     while ((row = field_item(subject->result, "differences", index)) != NULL &&
-           !(field_is(row, "measure", path) && field_is(row, "variant", name_at(subject, variant))))
+           !(field_is(row, "measure", trait->path) && field_is(row, "variant", name_at(subject, variant))))
         index++;
-    g_autofree char *words = interval_words(path, field_interval(row, "difference"), true);
+    g_autofree char *words = interval_words(trait->path, field_interval(row, "difference"), true);
     int value = (int)strcspn(words, "\n");
     return g_strdup_printf("%.*s%s%s", value, words, field_is(row, "real", "true") ? " *" : "", words + value);
 }
 
 /* A column for each variant from `first` on, in as many tables as a printed page needs. */
-static void tables_add(const struct subject *subject, const GPtrArray *paths, guint first, const char *caption,
-                       char *(*cell)(const struct subject *subject, guint variant, const char *path))
+static void tables_add(const struct subject *subject, const GPtrArray *traits, guint first, const char *caption,
+                       char *(*cell)(const struct subject *subject, guint variant, const struct harm_kind *trait))
 {
     for (guint count = field_count(subject->result, "variants"), end; first < count; first = end) {
         guint tables = 1 + (count - first - 1) / COLUMNS_MAX;
@@ -39,10 +38,10 @@ static void tables_add(const struct subject *subject, const GPtrArray *paths, gu
         struct page_table *table = chapter_table(subject->chapter, caption, "k:measure");
         for (guint variant = first; variant < end; variant++)
             column_add(table, 'n', name_at(subject, variant));
-        for (guint i = 0; i < paths->len; i++) {
-            cell_take(table, measure_name(paths->pdata[i]));
+        for (guint i = 0; i < traits->len; i++) {
+            cell_take(table, trait_name(traits->pdata[i]));
             for (guint variant = first; variant < end; variant++)
-                cell_take(table, cell(subject, variant, paths->pdata[i]));
+                cell_take(table, cell(subject, variant, traits->pdata[i]));
         }
     }
 }
@@ -50,16 +49,26 @@ static void tables_add(const struct subject *subject, const GPtrArray *paths, gu
 static void measures_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *measures = field(field_item(result, "variants", 0), "measures");
-    g_autoptr(GPtrArray) paths = field_keys(measures, "");
-    g_autofree char *values = intervals_caption("Each variant", measures);
+    g_autoptr(GPtrArray) paths = field_keys(measures, ""), variants = entries_of(field(result, "variants"));
+    g_autoptr(GPtrArray) differing = g_ptr_array_new(), agreeing = g_ptr_array_new(), stored = g_ptr_array_new();
+    g_autoptr(GArray) traits = traits_of(variants);
+    for (guint i = 0; i < traits->len; i++) {
+        struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
+        g_ptr_array_add(trait_differs(trait, variants) ? differing : agreeing, trait);
+        if (trait->key == NULL)
+            g_ptr_array_add(stored, trait);
+    }
+    g_autofree char *values = intervals_caption("The measures in which the variants differ", measures);
+    g_autofree char *alike = intervals_caption("The measures in which the variants agree", measures);
     g_autofree char *differences =
         g_strdup_printf("Differences to %s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
                         name_at(subject, 0), field_text(result, "differences_tested"));
     chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
-    tables_add(subject, paths, 0, values, value_cell);
+    tables_add(subject, differing, 0, values, value_cell);
     intervals_note_add(subject);
     guint details = subject->chapter->blocks->len;
-    tables_add(subject, paths, 1, differences, difference_cell);
+    tables_add(subject, agreeing, 0, alike, value_cell);
+    tables_add(subject, stored, 1, differences, difference_cell);
     if (field(result, "runs_for_medians") != NULL)
         chapter_add(subject->chapter, BLOCK_TEXT,
                     "With %s differences, a difference of medians needs at least %s runs to be significant.",
@@ -181,7 +190,7 @@ static GString *comparison_command(const struct subject *subject)
 
 void chapter_of_comparison(struct subject *subject)
 {
-    conclusion_of_comparison(subject->chapter, subject->result);
+    entries_conclude(subject->chapter, field(subject->result, "variants"));
     seeds_origin_add(subject, "seed");
     later_losses_answer_add(subject);
     idle_answer_add(subject);

@@ -1,14 +1,17 @@
-/* The chapter of a sweep: a section for each of the main measures that the parameters change. */
+/* The chapter of a sweep: an overview that fits a screen, and a section for each of the main measures that the
+ * parameters change. */
 #include <math.h>
 
 #include "analysis/report/door.h"
 #include "analysis/report/parts.h"
+#include "analysis/report/private.h"
 
-enum { MAIN_MAX = 4, COLUMNS_MAX = 5, LINES_MAX = 100, VERDICTS_MAX = 5 };
+enum { MAIN_MAX = 4, COLUMNS_MAX = 5, LINES_MAX = 16, VERDICTS_MAX = 3 };
 
 struct swept_chapter {
     const struct subject *subject;
     GPtrArray *variants, *parameters, *paths; /* const char* */
+    GPtrArray *points;                        /* struct json_object */
     guint settings;                           /* points of each variant */
 };
 
@@ -24,13 +27,7 @@ static char *point_cell(const struct swept_chapter *sweep, guint index, const ch
 
 static bool measure_varies(const struct swept_chapter *sweep, const char *path)
 {
-    g_autofree char *first = point_cell(sweep, 0, path);
-    for (guint i = 1; point_at(sweep, i) != NULL; i++) {
-        g_autofree char *other = point_cell(sweep, i, path);
-        if (!g_str_equal(first, other))
-            return true;
-    }
-    return false;
+    return trait_differs(&(struct harm_kind){.path = path}, sweep->points);
 }
 
 /* The number of values of the last parameter, if they become the columns of the tables; otherwise 1. */
@@ -51,13 +48,13 @@ static guint across_count(const struct swept_chapter *sweep)
 
 static const char *value_at(const struct swept_chapter *sweep, guint point, guint parameter)
 {
-    return field_text(field(point_at(sweep, point), "values"), sweep->parameters->pdata[parameter]);
+    return entry_value(point_at(sweep, point), sweep->parameters->pdata[parameter]);
 }
 
-/* The columns are the variants, or else the values of the last parameter. Returns the number of lines. */
-static guint grids_add(const struct swept_chapter *sweep, const char *path, bool detail)
+/* The columns are the variants, or else the values of the last parameter. */
+static void grids_add(const struct swept_chapter *sweep, const char *path, bool detail)
 {
-    guint across = across_count(sweep), keys = sweep->parameters->len - (across > 1), lines = 0;
+    guint across = across_count(sweep), keys = sweep->parameters->len - (across > 1);
     guint columns = MAX(across, sweep->variants->len), step = across > 1 ? 1 : sweep->settings;
     guint most = columns > COLUMNS_MAX ? COLUMNS_MAX - 1 : COLUMNS_MAX;
     g_autofree char *name = measure_name(path);
@@ -81,9 +78,7 @@ static guint grids_add(const struct swept_chapter *sweep, const char *path, bool
             for (guint column = first; column < end; column++)
                 cell_take(table, point_cell(sweep, setting + column * step, path));
         }
-        lines += page_table_rows(table) + 2;
     }
-    return lines;
 }
 
 /* Differences to a first variant that is 0 everywhere would repeat the values. */
@@ -125,30 +120,90 @@ static GPtrArray *main_measures(const struct swept_chapter *sweep)
     return chosen;
 }
 
-static char *range_cell(const struct swept_chapter *sweep, guint variant, const char *path)
+static char *range_cell(const struct swept_chapter *sweep, guint variant, const struct harm_kind *trait)
 {
-    double least = NAN, most = NAN;
-    for (guint i = 0; i < sweep->settings; i++) {
-        double value = field_interval(field(point_at(sweep, variant * sweep->settings + i), "measures"), path).centre;
-        least = fmin(least, value);
-        most = fmax(most, value);
-    }
-    g_autofree char *low = value_words(measure_unit_at(path), least), *high = value_words(measure_unit_at(path), most);
+    g_autoptr(GPtrArray) own = g_ptr_array_new();
+    for (guint i = 0; i < sweep->settings; i++)
+        g_ptr_array_add(own, point_at(sweep, variant * sweep->settings + i));
+    g_autofree char *low = trait_words(trait, trait_extreme(trait, own, -1));
+    g_autofree char *high = trait_words(trait, trait_extreme(trait, own, +1));
     return g_str_equal(low, high) ? g_strdup(low) : g_strdup_printf("%s to %s", low, high);
 }
 
-static void ranges_add(const struct swept_chapter *sweep, guint first)
+static void ranges_add(const struct swept_chapter *sweep, const GPtrArray *traits, const char *caption, bool detail)
 {
-    guint end = MIN(first + COLUMNS_MAX, sweep->variants->len);
-    struct page_table *table =
-        chapter_table(sweep->subject->chapter, "The lowest and the highest value of all settings.", "k:measure");
-    for (guint variant = first; variant < end; variant++)
-        column_add(table, 'n', sweep->variants->len > 1 ? sweep->variants->pdata[variant] : "range");
-    for (guint i = 0; i < sweep->paths->len; i++) {
-        cell_take(table, measure_name(sweep->paths->pdata[i]));
+    for (guint first = 0; first < sweep->variants->len; first += COLUMNS_MAX) {
+        guint end = MIN(first + COLUMNS_MAX, sweep->variants->len);
+        struct page_table *table = chapter_table(sweep->subject->chapter, caption, "k:measure");
+        chapter_last(sweep->subject->chapter)->detail = detail;
         for (guint variant = first; variant < end; variant++)
-            cell_take(table, range_cell(sweep, variant, sweep->paths->pdata[i]));
+            column_add(table, 'n', sweep->variants->len > 1 ? sweep->variants->pdata[variant] : "range");
+        for (guint i = 0; i < traits->len; i++) {
+            cell_take(table, trait_name(traits->pdata[i]));
+            for (guint variant = first; variant < end; variant++)
+                cell_take(table, range_cell(sweep, variant, traits->pdata[i]));
+        }
     }
+}
+
+/* A row for each point. */
+static void points_add(const struct swept_chapter *sweep, const GPtrArray *traits)
+{
+    struct page_table *table = chapter_table(sweep->subject->chapter, "The main measures that the settings change.",
+                                             sweep->variants->len > 1 ? "k:variant" : "");
+    for (guint i = 0; i < sweep->parameters->len; i++)
+        column_add(table, 'k', sweep->parameters->pdata[i]);
+    for (guint i = 0; i < traits->len; i++) {
+        g_autofree char *name = trait_name(traits->pdata[i]);
+        column_add(table, 'n', name);
+    }
+    for (guint point = 0; point < sweep->points->len && traits->len > 0; point++) {
+        if (sweep->variants->len > 1)
+            cell_add(table, entry_name(point_at(sweep, point)));
+        for (guint i = 0; i < sweep->parameters->len; i++)
+            cell_add(table, value_at(sweep, point, i));
+        for (guint i = 0; i < traits->len; i++)
+            cell_take(table, trait_words(traits->pdata[i], point_at(sweep, point)));
+    }
+}
+
+/* The measures in `expect`, the harms, and the median confirm latency. */
+static bool trait_is_main(const struct swept_chapter *sweep, const struct harm_kind *trait)
+{
+    guint place = G_MAXUINT;
+    g_ptr_array_find_with_equal_func(sweep->paths, trait->path, g_str_equal, &place);
+    return place < field_number(sweep->subject->result, "measures_expected") || trait->key != NULL ||
+           harm_kind_at(trait->path) != NULL || g_str_equal(trait->path, "latency.confirm.p50");
+}
+
+static bool points_fit(const struct swept_chapter *sweep)
+{
+    return sweep->points->len <= LINES_MAX;
+}
+
+static guint grid_lines(const struct swept_chapter *sweep)
+{
+    guint across = across_count(sweep), columns = MAX(across, sweep->variants->len);
+    return (sweep->settings / across + 2) * (columns > COLUMNS_MAX ? (columns + 2) / (COLUMNS_MAX - 1) : 1);
+}
+
+/* The terminal shows each point if they fit, or else the grids that fit, or else the ranges. */
+static void overview_add(const struct swept_chapter *sweep)
+{
+    g_autoptr(GArray) traits = traits_of(sweep->points);
+    g_autoptr(GPtrArray) mains = g_ptr_array_new(), others = g_ptr_array_new();
+    for (guint i = 0; i < traits->len; i++) {
+        struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
+        bool shown = mains->len < COLUMNS_MAX && trait_is_main(sweep, trait) && trait_differs(trait, sweep->points);
+        g_ptr_array_add(shown ? mains : others, trait);
+    }
+    chapter_add(sweep->subject->chapter, BLOCK_SECTION, "Overview");
+    if (points_fit(sweep))
+        points_add(sweep, mains);
+    else
+        ranges_add(sweep, mains, "The lowest and the highest value of the main measures that the settings change.",
+                   grid_lines(sweep) <= LINES_MAX);
+    ranges_add(sweep, others, "The lowest and the highest value of the other measures.", true);
 }
 
 /* The command that repeats the seed that shows why a point did not hold. */
@@ -178,7 +233,8 @@ static void verdicts_add(const struct swept_chapter *sweep)
         if (result_outcome(point_at(sweep, i)) != OUTCOME_HELD)
             g_ptr_array_add(failed, point_at(sweep, i));
     chapter_add(subject->chapter, BLOCK_SECTION, "Verdicts");
-    chapter_add(subject->chapter, BLOCK_TEXT, "%u of %u combinations held.", count - failed->len, count);
+    chapter_add(subject->chapter, BLOCK_TEXT, "%u of %u combinations held.%s", count - failed->len, count,
+                failed->len > VERDICTS_MAX ? " --verbose lists all others." : "");
     struct page_table *table = chapter_table(subject->chapter, "Combinations that did not hold.", columns);
     for (guint i = 0, listed = 0; i < count; i++) {
         struct json_object *point = point_at(sweep, i);
@@ -190,8 +246,6 @@ static void verdicts_add(const struct swept_chapter *sweep)
         if (verdict_outcome(verdict) == OUTCOME_HELD)
             continue;
         if (listed++ == VERDICTS_MAX) {
-            chapter_add(subject->chapter, BLOCK_TEXT, "These are the first %d. result.json lists all of them.",
-                        VERDICTS_MAX);
             table = chapter_table(subject->chapter, "The other combinations that did not hold.", columns);
             chapter_last(subject->chapter)->detail = true;
         }
@@ -206,32 +260,25 @@ static void verdicts_add(const struct swept_chapter *sweep)
     }
 }
 
-/* The terminal shows the measures in `expect`, and others as long as it has room for them. */
 static void measures_add(const struct swept_chapter *sweep)
 {
     const struct subject *subject = sweep->subject;
     g_autoptr(GPtrArray) chosen = main_measures(sweep);
-    double expected = fmax(1, field_number(subject->result, "measures_expected"));
-    guint lines = 0, each = 0, hidden = 0, mains = chosen->len;
+    guint mains = chosen->len, shown = points_fit(sweep) ? 0 : LINES_MAX / grid_lines(sweep);
+    g_autofree char *legend = intervals_caption("The tables of the measures", field(point_at(sweep, 0), "measures"));
+    if (field_number(subject->result, "runs") > 1)
+        chapter_add(subject->chapter, BLOCK_TEXT, "%s", legend)->detail = shown == 0;
     for (guint i = 0; i < sweep->paths->len; i++)
         if (!g_ptr_array_find_with_equal_func(chosen, sweep->paths->pdata[i], g_str_equal, NULL) &&
             measure_varies(sweep, sweep->paths->pdata[i]))
             g_ptr_array_add(chosen, sweep->paths->pdata[i]);
     for (guint i = 0; i < chosen->len; i++) {
-        guint place = G_MAXUINT;
-        g_ptr_array_find_with_equal_func(sweep->paths, chosen->pdata[i], g_str_equal, &place);
-        bool detail = place >= expected && lines + each > LINES_MAX;
         if (i < mains)
             measure_add(sweep, chosen->pdata[i]);
         else if (i == mains)
-            chapter_add(subject->chapter, BLOCK_SECTION, "Other measures");
-        each = grids_add(sweep, chosen->pdata[i], detail);
-        lines += detail ? 0 : each;
-        hidden += detail;
+            chapter_add(subject->chapter, BLOCK_SECTION, "Other measures")->detail = i >= shown;
+        grids_add(sweep, chosen->pdata[i], i >= shown);
     }
-    if (hidden > 0)
-        chapter_add(subject->chapter, BLOCK_TEXT,
-                    "result.json has all measures of each combination, and runs.csv those of each run.");
 }
 
 static GString *sweep_command(const struct swept_chapter *sweep)
@@ -245,30 +292,21 @@ static GString *sweep_command(const struct swept_chapter *sweep)
 void chapter_of_sweep(struct subject *subject)
 {
     struct json_object *first = field_item(subject->result, "points", 0);
-    g_autoptr(GPtrArray) variants = sweep_variant_names(subject->result);
+    g_autoptr(GPtrArray) points = entries_of(field(subject->result, "points")), variants = entries_values(points, NULL);
     g_autoptr(GPtrArray) parameters = field_keys(first, "values"), paths = field_keys(first, "measures");
-    struct swept_chapter sweep = {subject, variants, parameters, paths,
-                                  field_count(subject->result, "points") / MAX(variants->len, 1)};
+    struct swept_chapter sweep = {subject, variants, parameters, paths, points, points->len / MAX(variants->len, 1)};
     origin_add(subject, "%u combinations", field_count(subject->result, "points"));
     seeds_origin_add(subject, "seed");
-    conclusion_of_sweep(subject->chapter, subject->result);
+    entries_conclude(subject->chapter, field(subject->result, "points"));
     later_losses_answer_add(subject);
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "points");
-    chapter_add(subject->chapter, BLOCK_SECTION, "Overview");
-    for (guint variant = 0; variant < variants->len; variant += COLUMNS_MAX)
-        ranges_add(&sweep, variant);
-    g_autofree char *legend = intervals_caption("The tables of the measures", field(first, "measures"));
-    if (field_number(subject->result, "runs") > 1)
-        chapter_add(subject->chapter, BLOCK_TEXT, "%s", legend);
+    overview_add(&sweep);
     measures_add(&sweep);
     verdicts_add(&sweep);
     chapter_add(subject->chapter, BLOCK_SECTION, "Definitions");
     definitions_add(subject, paths);
     intervals_note_add(subject);
-    chapter_add(subject->chapter, BLOCK_NOTE,
-                "A variant is clearly lowest in a setting if its interval lies below those of all other variants, "
-                "and their values are over 2 %% higher.");
     repeat_add(subject, sweep_command(&sweep));
 }

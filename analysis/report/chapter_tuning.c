@@ -18,46 +18,96 @@ static guint outcome_count(const struct subject *subject, const char *outcome)
     return count;
 }
 
+static bool present_is_better(const struct subject *subject, struct json_object *winner)
+{
+    struct interval difference = field_interval(winner, "difference");
+    return field(winner, "before_failure") == NULL && field(winner, "before_vacuous") == NULL &&
+           (field_is(subject->result, "tune.goal", "maximize") ? difference.high < 0 : difference.low > 0);
+}
+
 static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
 {
-    double seeds = field_number(subject->result, "runs"), measured = field_number(winner, "confirmed.count");
-    g_autofree char *values = sweep_setting(winner, NULL), *bound = bound_sentence(subject->result, "a failure");
+    g_autofree char *values = sweep_setting(winner, NULL);
     g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "confirmed"), false);
-    SAY(subject, "The best candidate found is %s.", values);
-    SAY(subject, "On %.0f fresh seeds, its %s is %s.", seeds, path, figure);
-    if (measured < seeds)
-        SAY(subject, "Only %.0f of these runs have this measure.", measured);
-    if (field_number(winner, "expectations") > 0)
-        SAY(subject, "All expectations held. %s", bound);
-    else
-        SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
+    SAY(subject, "%she best candidate found is %s, whose %s is %s on %s fresh seeds.",
+        present_is_better(subject, winner) ? "Keep the present settings: t" : "T", values, path, figure,
+        field_text(subject->result, "runs"))
+        ->leads = true;
 }
 
 static void harms_say(const struct subject *subject, struct json_object *winner)
 {
+    g_autoptr(GPtrArray) harms = g_ptr_array_new_with_free_func(g_free);
+    enum severity worst = SEVERITY_NONE;
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        if (!(entry_harm(winner, kind).centre > 0))
+            continue;
         g_autofree char *amount = entry_harm_words(winner, kind);
-        if (entry_harm(winner, kind).centre > 0)
-            chapter_harm(subject->chapter, kind->severity, "%s with the best candidate (%s).", kind->sentence, amount);
+        g_ptr_array_add(harms,
+                        g_strdup_printf("%c%s (%s)", g_ascii_tolower(*kind->sentence), kind->sentence + 1, amount));
+        subject->chapter->severities |= 1U << kind->severity;
+        worst = MAX(worst, kind->severity);
     }
+    g_autofree char *list = names_words(harms, G_MAXUINT);
+    if (harms->len > 0)
+        chapter_harm(subject->chapter, worst, "With this candidate, %s.", list);
 }
 
 static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
 {
     struct interval difference = field_interval(winner, "difference");
     g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "before"), false);
-    bool rises = difference.low > 0, falls = 0 > difference.high;
     if (field_number(winner, "before.count") == 0)
         SAY(subject, "The present settings give no value of this measure.");
     else if (field(winner, "before_failure") != NULL)
         SAY(subject, "The present settings give %s, and fail: %s.", figure, field_text(winner, "before_failure"));
     else if (field(winner, "before_vacuous") != NULL)
         SAY(subject, "The present settings give %s, but %s.", figure, field_text(winner, "before_vacuous"));
-    else if (!rises && !falls)
+    else if (!(difference.low > 0) && !(difference.high < 0))
         SAY(subject, "The present settings give %s: these runs show no gain from a change.", figure);
     else
         SAY(subject, "The present settings give %s, which is %s.", figure,
-            rises == field_is(subject->result, "tune.goal", "maximize") ? "worse" : "better: keep them");
+            present_is_better(subject, winner) ? "better" : "worse");
+}
+
+static void price_say(const struct subject *subject, struct json_object *winner)
+{
+    g_autoptr(GPtrArray) chosen = g_ptr_array_new(), present = g_ptr_array_new();
+    g_ptr_array_add(chosen, winner);
+    g_ptr_array_add(present, field(winner, "present"));
+    g_autofree char *price = price_words(NULL, chosen, present);
+    if (*price != '\0')
+        SAY(subject, "The price of the change is %s.", price);
+}
+
+/* The candidates that the real broker or client refuses, with the first few reasons. */
+static void excluded_say(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) reasons = g_ptr_array_new();
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
+        const char *reason = field_text(candidate, "reason");
+        count += field_is(candidate, "excluded", "true");
+        if (field_is(candidate, "excluded", "true") &&
+            !g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, NULL))
+            g_ptr_array_add(reasons, (char *)reason);
+    }
+    g_autofree char *list = names_words(reasons, 3);
+    if (count > 0)
+        SAY(subject, "%u candidate%s excluded, because %s.", count, count > 1 ? "s are" : " is", list);
+}
+
+static void limits_say(const struct subject *subject, struct json_object *winner)
+{
+    double measured = field_number(winner, "confirmed.count");
+    g_autofree char *bound = bound_sentence(subject->result, "a failure");
+    if (measured < field_number(subject->result, "runs"))
+        SAY(subject, "Only %.0f of the fresh runs have this measure.", measured);
+    if (field_number(winner, "expectations") > 0)
+        SAY(subject, "All expectations held. %s", bound);
+    else
+        SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
 }
 
 /* The untested candidates whose value is not clearly worse than that of the winner. */
@@ -99,22 +149,29 @@ static void rivals_say(const struct subject *subject, struct json_object *winner
         SAY(subject, "%u candidate%s could not be tested, and may be better.", untested, plural_ending(untested));
 }
 
-static void conclusion_add(const struct subject *subject, struct json_object *winner, const char *path)
+static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
 {
     guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
     if (result_outcome(subject->result) == OUTCOME_BUG)
-        SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.");
+        SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.")->leads =
+            true;
     if (winner != NULL) {
         winner_say(subject, winner, path);
         harms_say(subject, winner);
         before_say(subject, winner, path);
-        rivals_say(subject, winner, untested_rivals(subject, winner));
-        delivery_say(subject, winner, path);
+        price_say(subject, winner);
     } else if (untested > 0) {
         SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
             untested);
     } else {
         SAY(subject, "No candidate qualifies: %u of %u failed. Try other values, or expect less.", count, count);
+    }
+    excluded_say(subject);
+    chapter_conclude(subject->chapter);
+    if (winner != NULL) {
+        limits_say(subject, winner);
+        rivals_say(subject, winner, untested_rivals(subject, winner));
+        delivery_say(subject, winner, path);
     }
 }
 
@@ -173,12 +230,13 @@ static void candidates_add(const struct subject *subject, const char *path)
     chapter_last(chapter)->detail = true;
     for (guint i = 0, alike = 0; (candidate = field_item(result, "candidates", i)) != NULL; i++) {
         const char *outcome = field_text(candidate, "outcome"), *reason = field_text(candidate, "reason");
+        const char *shown = field_is(candidate, "excluded", "true") ? "excluded" : outcome;
         struct page_table *table = ++alike <= most ? best : others;
         for (guint key = 0; key < keys->len; key++)
             cell_add(table, field_text(field(candidate, "values"), keys->pdata[key]));
         cell_add(table, field_text(candidate, "runs"));
         cell_take(table, interval_words(path, field_interval(candidate, "interval"), false));
-        cell_take(table, g_strconcat(outcome, *reason != '\0' ? ": " : "", reason, NULL));
+        cell_take(table, g_strconcat(shown, *reason != '\0' ? ": " : "", reason, NULL));
         if (field_is(field_item(result, "candidates", i + 1), "outcome", outcome))
             continue;
         if (alike > most)
@@ -202,7 +260,8 @@ void chapter_of_tuning(struct subject *subject)
     if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
         answers_copy(subject, "tune.conclusion", "");
     else
-        conclusion_add(subject, winner, path);
+        answers_add(subject, winner, path);
+    later_losses_answer_add(subject);
     if (field(subject->result, "idle") != NULL)
         idle_answer_add(subject);
     if (winner != NULL)

@@ -41,19 +41,8 @@ void causes_add(const struct subject *subject);
 
 /* ---- conclusion.c ---- */
 
-void conclusion_of_comparison(struct chapter *chapter, struct json_object *result);
-void conclusion_of_sweep(struct chapter *chapter, struct json_object *result);
-/* advice.c: says which of a list of variants to choose for which aim. */
-void advice_add(struct chapter *chapter, struct json_object *list);
-/* Each different `evidence` of a list of variants or points, after their names unless all have the same. */
-GPtrArray *conclusion_evidence(struct json_object *entries);
-/* The same for their `doubts`. */
-GPtrArray *conclusion_doubts(struct json_object *entries);
-
-/* The names (const char*) of the variants of a sweep. The caller frees the array. */
-GPtrArray *sweep_variant_names(struct json_object *result);
-/* "cluster.nodes = 3, network.latency = 1ms", without the path `except`, which can be NULL. The caller frees it. */
-char *sweep_setting(struct json_object *point, const char *except);
+/* The whole conclusion for a list of variants or points. Later statements become notes. */
+void entries_conclude(struct chapter *chapter, struct json_object *list);
 
 /* ---- film_logs.c ---- */
 

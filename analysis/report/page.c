@@ -43,6 +43,26 @@ void chapter_free(void *chapter)
     g_free(own);
 }
 
+static void statement_demote(struct page_block *block)
+{
+    bool doubt = g_str_has_prefix(block->text, "Doubtful: ");
+    const char *rest = doubt || g_str_has_prefix(block->text, "Note: ") ? strchr(block->text, ' ') + 1 : block->text;
+    memmove(block->text, rest, strlen(rest) + 1);
+    block->label = doubt ? "doubtful" : "note";
+}
+
+void chapter_conclude(struct chapter *chapter)
+{
+    enum { STATEMENTS_MAX = 5 };
+    for (guint i = 0, kept = 0; i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_ANSWER && block->label == NULL &&
+            (g_str_has_prefix(block->text, "Doubtful: ") || ++kept > STATEMENTS_MAX))
+            statement_demote(block);
+    }
+    chapter->concluded = true;
+}
+
 struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, const char *format, ...)
 {
     struct page_block *block = g_new0(struct page_block, 1);
@@ -51,6 +71,8 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
     block->kind = kind;
     block->text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
+    if (kind == BLOCK_ANSWER && chapter->concluded)
+        statement_demote(block);
     g_ptr_array_add(chapter->blocks, block);
     return block;
 }
@@ -79,7 +101,11 @@ void chapter_harm(struct chapter *chapter, enum severity severity, const char *f
 static gint worse_first(gconstpointer a, gconstpointer b)
 {
     const struct page_block *one = *(struct page_block *const *)a, *other = *(struct page_block *const *)b;
-    return one->leads || other->leads ? other->leads - one->leads : (gint)other->severity - (gint)one->severity;
+    if (one->leads || other->leads)
+        return other->leads - one->leads;
+    if (one->severity != other->severity)
+        return (gint)other->severity - (gint)one->severity;
+    return (g_strcmp0(other->label, "note") == 0) - (g_strcmp0(one->label, "note") == 0);
 }
 
 void chapter_rank(struct chapter *chapter)
@@ -103,7 +129,7 @@ bool chapter_permits_harm(const struct chapter *chapter)
 bool chapter_holds_in_doubt(const struct chapter *chapter)
 {
     for (guint i = 0; i < chapter->blocks->len && verdict_outcome(chapter->verdict) == OUTCOME_HELD; i++) {
-        const char *text = ((const struct page_block *)chapter->blocks->pdata[i])->text;
+        g_autofree char *text = block_sentence(chapter->blocks->pdata[i]);
         if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
             return true;
     }
@@ -119,7 +145,7 @@ char *chapter_badge(const struct chapter *chapter)
         occurred[((const struct page_block *)chapter->blocks->pdata[i])->severity] = true;
     GString *badge = g_string_new(NULL);
     for (enum severity severity = SEVERITY_LOST; severity > SEVERITY_NONE; severity--)
-        if (occurred[severity])
+        if (occurred[severity] || (chapter->severities >> severity & 1) != 0)
             g_string_append_printf(badge, "%s%s", badge->len > 0 ? ", " : "harm: ", severity_words(severity));
     return g_string_free(badge, FALSE);
 }

@@ -72,6 +72,8 @@ struct chapter {
     GArray *cases;        /* struct judgement: the name of each case is its key */
     bool continues;       /* the terminal has already shown title and origin */
     bool verbose;         /* the terminal shows the details */
+    bool concluded;       /* see chapter_conclude() */
+    unsigned severities;  /* a bit for each enum severity that occurred, if the statements do not have all */
 };
 
 struct chapter *chapter_new(void);
@@ -82,7 +84,10 @@ struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kin
                                     const char *format, ...) G_GNUC_PRINTF(4, 5);
 /* Adds a statement of the conclusion that tells harm. With SEVERITY_NONE, it is like any other statement. */
 void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
-/* Moves the leading statements before all others, and then those that tell harm, the worst first. */
+/* Ends a conclusion that must fit a screen. Its doubts, its statements after the fifth, and all that follow become
+ * lines with the label "doubtful" or "note". */
+void chapter_conclude(struct chapter *chapter);
+/* Moves the leading statements before all others, and then those that tell harm, the worst first, and the notes. */
 void chapter_rank(struct chapter *chapter);
 enum severity chapter_severity(const struct chapter *chapter);
 /* Whether it held although harm occurred. Such a result has a colour of its own. */

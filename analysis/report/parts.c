@@ -250,13 +250,3 @@ void idle_answer_add(const struct subject *subject)
                 field_text(idle, "queue"), text->str);
     idle_remedy_add(subject, idle);
 }
-
-void evidence_answers_add(const struct subject *subject, const char *list)
-{
-    g_autoptr(GPtrArray) doubts = conclusion_doubts(field(subject->result, list));
-    for (guint i = 0; i < doubts->len; i++)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", (const char *)doubts->pdata[i]);
-    g_autoptr(GPtrArray) lines = conclusion_evidence(field(subject->result, list));
-    for (guint i = 0; i < lines->len; i++)
-        chapter_labelled(subject->chapter, BLOCK_ANSWER, "evidence", "%s", (const char *)lines->pdata[i]);
-}

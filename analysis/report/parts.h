@@ -32,7 +32,7 @@ void later_losses_answer_add(const struct subject *subject);
 /* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
  * of its variants or points. */
 void idle_answer_add(const struct subject *subject);
-/* One statement for each different `evidence` and doubt in a list of variants or points. */
+/* conclusion.c: one line for each different `evidence` and doubt in a list of variants or points. */
 void evidence_answers_add(const struct subject *subject, const char *list);
 
 /* chapter_live.c: the prediction beside the measurement; the commands that show more of wishes.directory. */

@@ -68,7 +68,7 @@ void describe_completion(void)
            "    [[ \" $with_value \" != *\" $3 \"* ]] || place=$command$3\n"
            "    case $place in\n"
            "    option) words=$options ;;\n"
-           "    example) words=$(\"$1\" example 2>/dev/null | sed 's/ .*//; p; s|.*/||' | sort -u) ;;\n");
+           "    example) words=$(\"$1\" example --all 2>/dev/null | sed 's/ .*//; p; s|.*/||' | sort -u) ;;\n");
     case_print("help", command_name_at);
     for (size_t i = 0; command_at(i) != NULL; i++)
         values_print(command_at(i));

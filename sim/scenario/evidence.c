@@ -12,7 +12,7 @@
 #define NAMED_MAX 8
 
 struct evidence {
-    char *line;
+    char *line, *lack;
     unsigned queues;        /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
     GArray *doubts;         /* struct recorded_doubt, or NULL */
     GPtrArray *client_gaps; /* struct profile_gap of the libraries of consumers, if their queue is in its scope */
@@ -202,8 +202,8 @@ static char *rules_refusal(const struct scenario *scenario, unsigned *ret_rules)
         unsigned used = of_cluster | rules_of_queue(&scenario->queues[i]);
         unsigned foreign = used & ~(scenario->queues[i].quorum ? profile->quorum_rules : profile->rules);
         if (foreign != 0)
-            return g_strdup_printf(OWN_BROKER ", because such a queue of %s %s does not have crashq's %s",
-                                   profile->title, profile->version, rule_name(foreign));
+            return g_strdup_printf("such a queue of %s %s does not have crashq's %s", profile->title, profile->version,
+                                   rule_name(foreign));
         all |= used;
     }
     *ret_rules = all;
@@ -223,22 +223,27 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
     const struct tree_node *queue;
     g_autoptr(GPtrArray) changes = g_ptr_array_new();
     unsigned queues = 0;
+    unsigned rules = 0;
     if (scenario->exchange_count > 0 && !profile->exchanges)
-        return g_strdup_printf(OWN_BROKER ", because %s has no exchanges", profile->title);
+        evidence->lack = g_strdup_printf("%s has no exchanges", profile->title);
+    else
+        evidence->lack = rules_refusal(scenario, &rules);
+    bool imitated = evidence->lack == NULL;
     changes_add(changes, tree_get(root, "cluster"), IN_CLUSTER);
     for (guint i = 0; (queue = tree_entry(root, "queues", i)) != NULL; i++) {
-        if (queue_scope(profile, queue) == 0)
-            return g_strdup_printf(OWN_BROKER ", because %s %s has no 'replication: %s'", profile->title,
-                                   profile->version, tree_get(queue, "replication")->text);
+        if ((profile_queue_scope(queue) & profile->queues) == 0) {
+            g_free(evidence->lack);
+            evidence->lack = g_strdup_printf("%s %s has no 'replication: %s'", profile->title, profile->version,
+                                             tree_get(queue, "replication")->text);
+        }
+        imitated = imitated && queue_scope(profile, queue) != 0;
         queues |= queue_scope(profile, queue);
         changes_add(changes, queue, IN_QUEUE);
     }
+    if (!imitated)
+        return g_strconcat(OWN_BROKER ", because ", evidence->lack, NULL);
     if (!g_str_equal(tree_get(root, "profile-revision")->text, G_STRINGIFY(PROFILE_REVISION)))
         word_add(changes, "profile-revision");
-    unsigned rules = 0;
-    char *refusal = rules_refusal(scenario, &rules);
-    if (refusal)
-        return refusal;
     struct coverage coverage;
     coverage_init(&coverage);
     bool recorded = coverage_find(&coverage, scenario, tree);
@@ -282,6 +287,7 @@ void evidence_free(struct evidence *evidence)
     g_clear_pointer(&evidence->doubts, g_array_unref);
     g_ptr_array_unref(evidence->client_gaps);
     g_free(evidence->line);
+    g_free(evidence->lack);
     g_free(evidence);
 }
 
@@ -290,6 +296,11 @@ char *evidence_text(const struct scenario *scenario)
     if (scenario->model != MODEL_BROKER)
         return g_strdup("describes only this model");
     return g_strdup(scenario->evidence ? scenario->evidence->line : OWN_BROKER "; 'profile:' chooses a real one");
+}
+
+const char *evidence_lack(const struct scenario *scenario)
+{
+    return scenario->evidence ? scenario->evidence->lack : NULL;
 }
 
 /* ---- doubts about runs ---- */

@@ -10,6 +10,9 @@
 /* One line without a label or a full stop. It begins with "measured", "recorded", "read" or "describes". The caller
  * frees it. */
 char *evidence_text(const struct scenario *scenario);
+/* What the scenario asks of its profile's broker in vain: "RabbitMQ 4.2.5 has no 'replication: passive'". NULL: the
+ * broker has everything, or there is no profile. */
+const char *evidence_lack(const struct scenario *scenario);
 
 /* A sentence (char*) for each figure that runs have made doubtful: they met a rule that crashq lacks, or a fault of a
  * recording that differs from its prediction. `struck` is by fault. `unmet`: bits of enum profile_situation that the

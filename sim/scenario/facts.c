@@ -351,7 +351,7 @@ static void clients_gather(struct gathering *gathering, const struct tree_node *
     number_add(gathering, FACT_PRODUCER_COUNT, producers, FACT_BETWEEN);
     number_add(gathering, FACT_CONSUMER_COUNT, consumers, FACT_BETWEEN);
     number_add(gathering, "messages per second", all_messages * NS_PER_S / (double)scenario->duration_ns, FACT_AT_MOST);
-    number_add(gathering, "backlog", MAX(backlog, 0), FACT_AT_MOST);
+    number_add(gathering, FACT_BACKLOG, MAX(backlog, 0), FACT_AT_MOST);
 }
 
 /* ---- the case ---- */

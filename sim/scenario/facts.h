@@ -16,6 +16,7 @@
 #define FACT_OF_CONSUMERS "consumers.*."
 #define FACT_PRODUCER_COUNT "producers per queue"
 #define FACT_CONSUMER_COUNT "consumers per queue"
+#define FACT_BACKLOG "backlog" /* that slow consumers leave without any fault */
 #define FACTS_NO_FAULT "no fault"
 
 enum fact_match {

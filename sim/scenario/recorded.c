@@ -4,8 +4,9 @@
  * - the keys of its faults, and the places of its clients, lie within those of these cases, and
  * - each other fact lies within the cases that have its replication and a fault of this kind, for each of its kinds.
  *
- * A difference between a recording and its prediction casts doubt on each case that shares a fault with it, unless a
- * recording without that difference is nearer to the case, and further from it in no fact. */
+ * A difference between a recording and its prediction casts doubt on each case with the same mechanism, unless a
+ * recording without that difference is nearer to the case, and further from it in no fact. The mechanism is the same if
+ * the case has each fault of the recording, and for a difference in delivery also its overloaded consumers. */
 #include "sim/scenario/recorded.h"
 
 #include <math.h>
@@ -217,14 +218,43 @@ static bool doubt_is_refuted(const struct comparing *comparing, guint recorded, 
     return false;
 }
 
-/* `recorded`: the position of doubt.recorded among the cases. If the fault that both have is `of_consumer`, another
- * fault of the recording has caused its differences in publishing. */
-static void doubts_add(struct coverage *coverage, const struct comparing *comparing, guint recorded,
-                       struct recorded_doubt doubt, bool of_consumer)
+static bool fault_is(const struct fact_fault *fault, const char *faults)
 {
-    bool spares_publishing = of_consumer && strchr(doubt.recorded->faults, ',') != NULL;
+    return faults_have(faults, fault->words, ",") || (fault->akin != NULL && faults_have(faults, fault->akin, ","));
+}
+
+/* Faults of the clients of other queues, and those that the recording only counts, are not compared. */
+static bool faults_are_shared(const struct recorded_case *recorded, const struct facts *facts)
+{
+    g_auto(GStrv) faults = g_strsplit(recorded->faults, ", ", -1);
+    for (char **words = faults; *words != NULL; words++) {
+        bool shared = strstr(*words, " of another client") != NULL || g_str_has_suffix(*words, " more");
+        for (guint i = 0; i < facts->each_fault->len; i++)
+            shared = shared || fault_is(&g_array_index(facts->each_fault, struct fact_fault, i), *words);
+        if (!shared)
+            return false;
+    }
+    return true;
+}
+
+/* Behind overloaded consumers, it is the length of the wait that makes an outage of delivery. */
+static bool only_recording_is_overloaded(const struct recorded_case *recorded, const struct facts *facts)
+{
+    for (guint i = 0; i < facts->list->len; i++) {
+        const struct fact *fact = &g_array_index(facts->list, struct fact, i);
+        if (g_str_equal(fact->name, FACT_BACKLOG) && g_str_equal(fact->value, "0"))
+            return strstr(recorded->facts, "\n" FACT_BACKLOG "=0") == NULL;
+    }
+    return false;
+}
+
+/* `recorded`: the position of doubt.recorded among the cases. */
+static void doubts_add(struct coverage *coverage, const struct comparing *comparing, guint recorded,
+                       struct recorded_doubt doubt)
+{
+    bool spares_delivery = only_recording_is_overloaded(doubt.recorded, comparing->facts);
     for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
-        if (!(spares_publishing && strstr(doubt.difference->figure, "publish") != NULL) &&
+        if (!(spares_delivery && strstr(doubt.difference->figure, "delivery") != NULL) &&
             !doubt_is_refuted(comparing, recorded, doubt.difference->figure))
             g_array_append_val(coverage->doubts, doubt);
 }
@@ -251,13 +281,12 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
         if (g_str_equal(recorded->faults, facts->faults) && !g_ptr_array_find(coverage->alike, recorded, NULL))
             g_ptr_array_add(coverage->alike, kin->pdata[i]);
         if (g_str_equal(recorded->faults, FACTS_NO_FAULT))
-            doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX}, false);
-        for (guint n = 0; n < facts->each_fault->len; n++) {
+            doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, UINT32_MAX});
+        bool same_faults = recorded->differences[0].figure != NULL && faults_are_shared(recorded, facts);
+        for (guint n = 0; same_faults && n < facts->each_fault->len; n++) {
             const struct fact_fault *fault = &g_array_index(facts->each_fault, struct fact_fault, n);
-            if (faults_have(recorded->faults, fault->words, ",") ||
-                (fault->akin != NULL && faults_have(recorded->faults, fault->akin, ",")))
-                doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, fault->entry},
-                           strstr(fault->words, " of a consumer") != NULL);
+            if (fault_is(fault, recorded->faults))
+                doubts_add(coverage, &comparing, i, (struct recorded_doubt){recorded, NULL, queue, fault->entry});
         }
     }
     if (kin->len == 0)

@@ -10,9 +10,11 @@
 
 #define SUFFIX ".yaml"
 #define FIRST_FOLDER "start-here/"
+#define QUESTIONS_FOLDER "questions/"
 
 struct example_options {
     GPtrArray *files;
+    bool all;
 };
 
 /* `folder` is empty or ends with a slash. */
@@ -46,28 +48,51 @@ static const char *name_short(const char *name)
     return slash != NULL ? slash + 1 : name;
 }
 
-/* NULL: an error was printed. */
-static const char *name_find(const GPtrArray *names, const char *written)
+/* The first example with this name, with or without its folder. NULL: there is none. */
+static const char *name_find(const GPtrArray *names, const char *wanted)
 {
-    g_autofree char *wanted = g_strdup(written + (g_str_has_prefix(written, "scenarios/") ? strlen("scenarios/") : 0));
-    if (g_str_has_suffix(wanted, SUFFIX))
-        wanted[strlen(wanted) - strlen(SUFFIX)] = '\0';
+    for (guint i = 0; i < names->len; i++)
+        if (g_str_equal(names->pdata[i], wanted) || g_str_equal(name_short(names->pdata[i]), wanted))
+            return names->pdata[i];
+    return NULL;
+}
+
+static int name_refuse(const GPtrArray *names, const char *written, const char *wanted)
+{
     struct nearest nearest = {.text = name_short(wanted)};
-    for (guint i = 0; i < names->len; i++) {
-        const char *name = names->pdata[i];
-        if (g_str_equal(name, wanted) || g_str_equal(name_short(name), wanted))
-            return name;
-        nearest_offer(&nearest, name_short(name));
-    }
+    for (guint i = 0; i < names->len; i++)
+        nearest_offer(&nearest, name_short(names->pdata[i]));
     g_autofree char *shown = g_strescape(written, NULL);
     if (nearest.best != NULL)
         cli_say(stderr, "crashq: there is no example '%s', did you mean '%s'?\n", shown, nearest.best);
     else
-        cli_say(stderr, "crashq: there is no example '%s'; 'crashq example' lists them\n", shown);
-    return NULL;
+        cli_say(stderr, "crashq: there is no example '%s'; 'crashq example --all' lists them\n", shown);
+    return EXIT_USAGE;
 }
 
-static int examples_list(const char *root, const GPtrArray *names)
+/* `folder` NULL: the starter scenarios and the questions. */
+static bool name_is_listed(const char *name, const char *folder)
+{
+    if (folder != NULL)
+        return g_str_has_prefix(name, folder);
+    return name_rank(name) < 2 || g_str_has_prefix(name, QUESTIONS_FOLDER);
+}
+
+static void folders_tell(struct chapter *chapter, const GPtrArray *names)
+{
+    g_autoptr(GPtrArray) folders = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < names->len; i++) {
+        g_autofree char *folder = g_strndup(names->pdata[i], strcspn(names->pdata[i], "/"));
+        if (!name_is_listed(names->pdata[i], NULL) &&
+            !g_ptr_array_find_with_equal_func(folders, folder, g_str_equal, NULL))
+            g_ptr_array_add(folders, g_steal_pointer(&folder));
+    }
+    g_autofree char *list = names_words(folders, G_MAXUINT);
+    chapter_add(chapter, BLOCK_TEXT, "'crashq example NAME' prints one, or lists one of the folders %s.", list);
+}
+
+/* The first screen leaves out a folder that the name does not need. */
+static int examples_list(const char *root, const GPtrArray *names, const char *folder)
 {
     int status = EXIT_HELD;
     struct chapter *chapter = chapter_new();
@@ -75,6 +100,8 @@ static int examples_list(const char *root, const GPtrArray *names)
     table->flush = table->whole = true; /* the completion reads the first word of each line */
     for (guint i = 0; i < names->len; i++) {
         const char *name = names->pdata[i];
+        if (!name_is_listed(name, folder))
+            continue;
         g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
         g_autoptr(GPtrArray) problems = NULL;
         bool unreadable = false;
@@ -84,10 +111,12 @@ static int examples_list(const char *root, const GPtrArray *names)
             status = exit_worst(status, unreadable ? EXIT_IO : EXIT_USAGE);
             continue;
         }
-        cell_add(table, name);
+        cell_add(table, folder == NULL && name_find(names, name_short(name)) == name ? name_short(name) : name);
         cell_add(table, scenario->name);
         scenario_free(scenario);
     }
+    if (folder == NULL)
+        folders_tell(chapter, names);
     chapter_print(chapter);
     return status;
 }
@@ -118,8 +147,25 @@ static int example_print(const char *root, const char *name)
     return EXIT_HELD;
 }
 
-static int examples_show(const GPtrArray *asked)
+static int example_show(const char *root, const GPtrArray *names, const char *written)
 {
+    g_autofree char *wanted = g_strdup(written + (g_str_has_prefix(written, "scenarios/") ? strlen("scenarios/") : 0));
+    if (g_str_has_suffix(wanted, SUFFIX))
+        wanted[strlen(wanted) - strlen(SUFFIX)] = '\0';
+    const char *name = name_find(names, wanted);
+    if (name != NULL)
+        return example_print(root, name);
+    g_autofree char *folder = g_strconcat(wanted, g_str_has_suffix(wanted, "/") ? "" : "/", NULL);
+    for (guint i = 0; i < names->len; i++)
+        if (name_is_listed(names->pdata[i], folder))
+            return examples_list(root, names, folder);
+    return name_refuse(names, written, wanted);
+}
+
+static int example_main(const void *parsed)
+{
+    const struct example_options *options = parsed;
+    const GPtrArray *asked = options->files;
     if (asked->len > 1) {
         cli_say(stderr, "crashq: example takes one name; to save an example: crashq example NAME >FILE\n");
         return EXIT_USAGE;
@@ -131,19 +177,13 @@ static int examples_show(const GPtrArray *asked)
     names_collect(root, "", names);
     g_ptr_array_sort(names, names_order);
     if (asked->len == 0)
-        return examples_list(root, names);
-    const char *name = name_find(names, asked->pdata[0]);
-    return name != NULL ? example_print(root, name) : EXIT_USAGE;
-}
-
-static int example_main(const void *parsed)
-{
-    const struct example_options *options = parsed;
-    return examples_show(options->files);
+        return examples_list(root, names, options->all ? "" : NULL);
+    return example_show(root, names, asked->pdata[0]);
 }
 
 static const char about[] =
-    "Lists the scenarios that ship with crashq. With a name, with or without its folder, it prints that scenario:\n"
+    "Lists the scenarios to start from, and the questions that a scenario answers. With a folder, it lists the\n"
+    "scenarios in that folder. With a name, with or without its folder, it prints that scenario:\n"
     "\n"
     "  crashq example primary-crash >crash.yaml\n"
     "  crashq compare crash.yaml --runs 30";
@@ -151,6 +191,7 @@ static const char about[] =
 #define OPTIONS struct example_options
 static const struct option_row rows[] = {
     {ARGUMENTS("[NAME]", files)},
+    {"all", NULL, "list every shipped scenario, also the recordings and the studies", FLAG(all)},
 };
 
 const struct command command_example = {

@@ -86,7 +86,7 @@ static struct study tune_study(const struct tune *tune, char **words)
 static int tune_finish(struct tune *tune, struct resume *resume, const char *directory)
 {
     if (tune_search(tune, &resume->runner))
-        return exit_worst(tune->status, tune_write(tune, resume, directory));
+        return exit_worst(judgements_rank(tune->judgements)->status, tune_write(tune, resume, directory));
     cli_say(stderr, "crashq: interrupted before a winner was confirmed: there is no result\n");
     return EXIT_INTERRUPTED;
 }

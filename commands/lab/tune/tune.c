@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/setting_names.h"
 
 /* ---- runs ---- */
@@ -108,14 +109,36 @@ static gboolean some_run_stopped(const struct experiment *experiment)
     return FALSE;
 }
 
+/* Whether the scenario and all its candidates ask for this thing that the broker lacks, so that it is no choice. */
+static gboolean lack_is_given(const struct tune *tune, const char *lack)
+{
+    gboolean given = g_strcmp0(evidence_lack(tune->scenario), lack) == 0;
+    for (uint32_t i = 0; given && i < tune->scenario->point_count; i++)
+        given = g_strcmp0(evidence_lack(tune->scenario->points[i]), lack) == 0;
+    return given;
+}
+
 /* Why the real broker or client does not accept a candidate; NULL: it does. */
 static char *candidate_refusal(const struct tune *tune, const struct scenario *point)
 {
     struct scenario named = tune_named(tune, point);
-    char *refusal = NULL;
+    const char *lack = evidence_lack(point);
+    char *refusal = lack != NULL && !lack_is_given(tune, lack) ? g_strdup(lack) : NULL;
     for (uint32_t i = 0; refusal == NULL && i < point->varied_count; i++)
         refusal = profile_setting_refusal(&named, point->varied[i].path, point->varied[i].value);
     return refusal;
+}
+
+/* Why the value of a candidate cannot be ranked; NULL: it can. The race sees the lower end of a value that was cut
+ * short, which flatters only where less is better. */
+static char *value_doubt(const struct tune *tune, const struct experiment *experiment)
+{
+    struct interval value = estimate_interval(experiment, tune->path);
+    if (value.count == 0)
+        return g_strdup_printf("no run measured %s", tune->path);
+    g_autofree char *range = range_words(tune->unit, value.centre, value.range);
+    bool open = value.range.cut && value.range.at_most > 1.02 * value.range.at_least;
+    return open && !tune->maximize ? g_strdup_printf("the runs show only that the value is %s", range) : NULL;
 }
 
 /* More seeds can cure a vacuous result, except a run that stopped early, whose measures also prove no failure. */
@@ -126,10 +149,11 @@ static void contender_judge(struct tune *tune, struct contender *contender, stru
     g_autoptr(GArray) judged = experiment_judgements(experiment);
     g_autofree char *vacuous = g_strdup(judgements_untested(judged));
     if (judgements_rank(judged)->outcome == OUTCOME_BUG)
-        tune->status = EXIT_INTERNAL;
-    if (complete && vacuous == NULL && estimate_interval(experiment, tune->path).count == 0)
-        vacuous = g_strdup_printf("no run measured %s", tune->path);
+        judgement_add(tune->judgements, OUTCOME_BUG, NULL, NULL);
+    if (complete && vacuous == NULL)
+        vacuous = value_doubt(tune, experiment);
     contender->reason = candidate_refusal(tune, experiment->scenario);
+    contender->excluded = contender->reason != NULL;
     if (contender->reason == NULL && !stopped)
         contender->reason = tune_failure(experiment, complete);
     if (contender->reason != NULL) {
@@ -197,6 +221,7 @@ void tune_begin(struct tune *tune)
     tune->race = race_new(tune->path, ideal, tune->seeds, count);
     tune->contenders = g_new0(struct contender, count);
     tune->experiments = g_ptr_array_new();
+    tune->judgements = judgements_new();
     for (guint i = 0; i < count; i++) {
         tune->contenders[i].experiment = experiment_new(tune->scenario->points[i]);
         tune->contenders[i].entrant = &tune->race->entrants[i];
@@ -218,9 +243,12 @@ gboolean tune_search(struct tune *tune, struct runner *runner)
             break;
     }
     progress_end(&runner->progress);
+    if (tune->winner != NULL)
+        judgement_add(tune->judgements, OUTCOME_HELD, NULL, NULL);
     for (guint i = 0; tune->winner == NULL && i < tune->race->count; i++)
-        tune->status =
-            exit_worst(tune->status, tune->contenders[i].standing == STANDING_UNTESTED ? EXIT_VACUOUS : EXIT_VIOLATED);
+        judgement_add(tune->judgements,
+                      tune->contenders[i].standing == STANDING_UNTESTED ? OUTCOME_UNTESTED : OUTCOME_FAILED, NULL,
+                      NULL);
     return going;
 }
 
@@ -233,6 +261,7 @@ void tune_clear(struct tune *tune)
     experiment_free(tune->confirmed);
     experiment_free(tune->before);
     g_ptr_array_unref(tune->experiments);
+    g_array_unref(tune->judgements);
     g_free(tune->contenders);
     race_free(tune->race);
 }

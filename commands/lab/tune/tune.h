@@ -21,7 +21,8 @@ struct contender { /* a combination of values */
     struct experiment *experiment;
     struct entrant *entrant;
     enum standing standing;
-    char *reason; /* why it cannot win; NULL: it can */
+    char *reason;      /* why it cannot win; NULL: it can */
+    gboolean excluded; /* the reason is that the real broker or client refuses it */
 };
 
 struct tune {
@@ -39,7 +40,7 @@ struct tune {
     const struct contender *winner;        /* NULL: none qualifies */
     struct experiment *confirmed, *before; /* the winner and the unchanged scenario, on the fresh seeds */
     guint64 runs_used;
-    int status;
+    GArray *judgements;    /* of the search; their rank is the exit status */
     struct runner *runner; /* during tune_search() */
     GArray *tasks;         /* struct task: of its current step; NULL in a shard */
 };

@@ -117,6 +117,9 @@ static void json_winner(struct json *json, const struct tune *tune)
     json_unsigned(json, "expectations", point->expectation_count);
     json_rivals(json, tune);
     harm_json(json, tune->confirmed);
+    json_open(json, "present", '{');
+    harm_json(json, tune->before);
+    json_close(json, '}');
     struct scenario named = tune_named(tune, point);
     json_open(json, "changes", '[');
     for (const struct scenario_varied *varied = point->varied; varied < point->varied + point->varied_count; varied++) {
@@ -144,6 +147,7 @@ static void json_contenders(struct json *json, const struct tune *tune)
         json_values(json, contender->experiment->scenario);
         json_string(json, "outcome", standing_names[contender->standing]);
         json_string(json, "reason", contender->reason);
+        json_bool(json, "excluded", contender->excluded);
         json_unsigned(json, "runs", contender->experiment->results->len);
         estimate_json(json, "interval", &interval);
         json_close(json, '}');
@@ -173,7 +177,7 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
     json_string(&json, "variant", scenario_variant(tune->scenario));
     json_unsigned(&json, "seed", tune->seed);
     json_unsigned(&json, "runs", tune->seeds);
-    json_string(&json, "verdict", status_verdict(tune->status));
+    json_string(&json, "verdict", judgements_rank(tune->judgements)->verdict);
     json_string(&json, "evidence", evidence);
     if (tune->winner != NULL)
         doubts_json(&json, tune->confirmed);
