@@ -214,9 +214,10 @@ char *timeout_words(struct json_object *timeout)
     const char *side = field_is(timeout, "of", "delivery") ? "delivery" : "publishing";
     g_autofree char *remaining = value_words(MEASURE_SECONDS, field_number(timeout, "remaining"));
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "'%s' (%s) held the clients; with%s%s, ", field_text(timeout, "key"),
+    g_string_printf(text, "'%s' (%s) held the clients; with%s%s%s, ", field_text(timeout, "key"),
                     field_text(timeout, "value"), field_is(timeout, "tried", "0s") ? "out" : " ",
-                    field_is(timeout, "tried", "0s") ? " it" : field_text(timeout, "tried"));
+                    field_is(timeout, "tried", "0s") ? " it" : field_text(timeout, "tried"),
+                    field_is(timeout, "faster_heartbeats", "true") ? " and faster heartbeats" : "");
     if (field_number(timeout, "remaining") > 0)
         g_string_append_printf(text, "the outage of %s is %s.", side, remaining);
     else

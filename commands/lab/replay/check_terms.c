@@ -2,6 +2,7 @@
 #include "commands/lab/replay/door.h"
 
 #include "analysis/measures/expect.h"
+#include "analysis/measures/expect_harm.h"
 
 bool expectation_forbids_loss(const struct scenario_expectation *expectation)
 {
@@ -13,8 +14,11 @@ bool expectation_forbids_loss(const struct scenario_expectation *expectation)
 
 static bool forbids_any_loss(const struct scenario *scenario, const struct scenario_expectation *expectation)
 {
-    return expectation_forbids_loss(expectation) &&
-           (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages."));
+    bool of_harm = expectation->list == EXPECT_HARM;
+    for (size_t i = 0; of_harm && i < HARM_KINDS; i++)
+        of_harm = harm_kinds[i].severity != SEVERITY_LOST || harm_permitted(expectation, &harm_kinds[i]) == 0;
+    return of_harm || (expectation_forbids_loss(expectation) &&
+                       (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages.")));
 }
 
 struct property_set properties_expected(const struct scenario *scenario)

@@ -42,6 +42,7 @@ struct search {
     struct harm outage;
     struct tree_node *tree; /* a copy, which has the values of the next repetition */
     GArray *suspects;       /* struct suspect */
+    GArray *beats;          /* struct suspect: the intervals of heartbeats, which some timeouts must exceed */
     GArray *occurrences;
     guint64 events_left;
 };
@@ -50,6 +51,7 @@ struct timeout_proof {
     guint64 seed;
     struct harm outage;
     int64_t remaining_ns;
+    bool beats_faster;
     char *path, *value, *shorter, *setting;
     const char *software, *source;
 };
@@ -125,6 +127,15 @@ static void suspect_add(struct search *search, const struct key *key, const char
     g_array_append_val(search->suspects, suspect);
 }
 
+static void beat_add(struct search *search, struct tree_node *node)
+{
+    int64_t ns;
+    struct suspect beat = {
+        .nodes = g_ptr_array_new(), .value = g_strdup(node->text), .shorter = durations_divide(node->text, 10, &ns)};
+    g_ptr_array_add(beat.nodes, node);
+    g_array_append_val(search->beats, beat);
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): the table of keys limits the depth */
 static void suspects_add(struct search *search, enum key_place place, const char *prefix, const struct tree_node *map)
 {
@@ -133,8 +144,10 @@ static void suspects_add(struct search *search, enum key_place place, const char
         suspects_add(search, place, path, map->items->pdata[i]);
     }
     for (const struct key *key = keys; map->kind == TREE_MAP && key->name != NULL; key++) {
-        const struct tree_node *node = key->place == place ? tree_get(map, key->name) : NULL;
+        struct tree_node *node = key->place == place ? tree_get(map, key->name) : NULL;
         g_autofree char *path = node != NULL ? g_strconcat(prefix, ".", key->name, NULL) : NULL;
+        if (node != NULL && g_str_equal(key->name, place == IN_DETECTOR ? "timeout" : "heartbeat-interval"))
+            beat_add(search, node);
         if (node != NULL && key->shape == KEY_MAP)
             suspects_add(search, key->inner, path, node);
         else if (node != NULL && node->kind == TREE_TEXT &&
@@ -176,24 +189,39 @@ static void suspects_find(struct search *search)
 
 static void suspects_write(const struct suspect *suspects, guint count, bool shorter)
 {
-    for (const struct suspect *suspect = suspects; suspect < suspects + count; suspect++)
-        for (guint i = 0; i < suspect->nodes->len; i++) {
-            struct tree_node *node = suspect->nodes->pdata[i];
+    for (guint at = 0; at < count; at++)
+        for (guint i = 0; i < suspects[at].nodes->len; i++) {
+            struct tree_node *node = suspects[at].nodes->pdata[i];
             g_free(node->text);
-            node->text = g_strdup(shorter ? suspect->shorter : suspect->value);
+            node->text = g_strdup(shorter ? suspects[at].shorter : suspects[at].value);
         }
+}
+
+/* The scenario in which these suspects are short, with faster heartbeats if it needs them. NULL: it is invalid. */
+static struct scenario *scenario_with(const struct search *search, const struct suspect *suspects, guint count,
+                                      bool *ret_beats_faster)
+{
+    const struct suspect *beats = (const struct suspect *)(void *)search->beats->data;
+    struct scenario *changed = NULL;
+    for (int attempt = 0; attempt < 2 && changed == NULL; attempt++) {
+        g_autoptr(GPtrArray) problems = NULL;
+        *ret_beats_faster = attempt > 0;
+        suspects_write(beats, search->beats->len, *ret_beats_faster);
+        suspects_write(suspects, count, true);
+        changed = scenario_load_tree(search->scenario->file, search->tree, NULL, &problems);
+    }
+    suspects_write(beats, search->beats->len, false);
+    suspects_write(suspects, count, false);
+    return changed;
 }
 
 /* How much of the outage remains if these suspects are short. AMOUNT_UNKNOWN: the scenario forbids their values, or the
  * repetition did not end. */
 static int64_t remaining_with(struct search *search, const struct suspect *suspects, guint count)
 {
-    g_autoptr(GPtrArray) problems = NULL;
-    if (search->events_left == 0 || cli_interrupted())
-        return AMOUNT_UNKNOWN;
-    suspects_write(suspects, count, true);
-    struct scenario *changed = scenario_load_tree(search->scenario->file, search->tree, NULL, &problems);
-    suspects_write(suspects, count, false);
+    bool beats_faster;
+    bool may_run = search->events_left > 0 && !cli_interrupted();
+    struct scenario *changed = may_run ? scenario_with(search, suspects, count, &beats_faster) : NULL;
     if (changed == NULL)
         return AMOUNT_UNKNOWN;
     struct world_shape *shape = shape_new(changed, SHAPE_RUN);
@@ -293,6 +321,7 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
                                   .path = g_strdup(culprit->path),
                                   .value = g_strdup(culprit->value),
                                   .shorter = g_strdup(culprit->shorter)};
+    scenario_free(scenario_with(search, culprit, 1, &proof.beats_faster));
     g_autofree char *refusal = profile_setting_refusal(scenario, proof.path, proof.value);
     proof.setting = refusal == NULL ? profile_setting_text(scenario, proof.path, proof.value) : NULL;
     if (proof.setting != NULL) {
@@ -314,7 +343,10 @@ struct timeout_proof *timeout_prove(const struct scenario *scenario, const struc
         return NULL;
     g_autoptr(GArray) occurrences = occurrences_of(scenario, run->measures);
     g_autoptr(GArray) suspects = g_array_new(FALSE, FALSE, sizeof(struct suspect));
+    g_autoptr(GArray) beats = g_array_new(FALSE, FALSE, sizeof(struct suspect));
     g_array_set_clear_func(suspects, suspect_clear);
+    g_array_set_clear_func(beats, suspect_clear);
+    search.beats = beats;
     search.occurrences = occurrences;
     search.suspects = suspects;
     search.tree = tree_copy(scenario->tree);
@@ -350,6 +382,7 @@ void timeout_json(struct json *json, const struct scenario *scenario, const stru
     json_string(json, "key", proof->path);
     json_string(json, "value", proof->value);
     json_string(json, "tried", proof->shorter);
+    json_bool(json, "faster_heartbeats", proof->beats_faster);
     json_number(json, "remaining", in_seconds(proof->remaining_ns));
     json_string(json, "software", proof->software);
     json_string(json, "setting", proof->setting);
