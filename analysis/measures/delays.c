@@ -142,7 +142,6 @@ static void side_settle(const struct recorder *recorder, struct queue_traffic *t
         } else if (wait->kind != ASIDE_IN_VAIN) {
             g_hash_table_add(delayed, &wait->message);
             report->longest_delay_ns = MAX(report->longest_delay_ns, wait->until_ns - wait->since_ns);
-            report->delay_lasts |= wait->until_ns >= recorder->end_ns;
         }
     }
     report->delayed = g_hash_table_size(delayed);

@@ -1,4 +1,4 @@
-/* Compares measures with `expect:`.
+/* Compares measures with `expect:`. A measure that was cut short is a range, and must meet the condition as a whole.
  *
  * A mean is `near` a value if its 99.9 % confidence interval contains the value and is not wider than the tolerance on
  * either side. If the interval contains the value but is wider, there were too few runs, and the expectation is neither
@@ -95,8 +95,11 @@ static enum measure_unit value_unit(const struct scenario_expectation *expectati
     return measures_get(run, expectation->path).unit;
 }
 
-static char *run_actual(const struct scenario_expectation *expectation, const struct measures *run, double value)
+static char *run_actual(const struct scenario_expectation *expectation, const struct measures *run, double value,
+                        struct value_range range)
 {
+    if (range.cut != 0)
+        return range_words(value_unit(expectation, run), value, range);
     return isnan(value)   ? g_strdup("nothing measured")
            : isinf(value) ? g_strdup("never")
                           : value_words_precise(value_unit(expectation, run), value);
@@ -110,11 +113,13 @@ static void judge_every_run(const struct scenario *scenario, struct expectation_
         g_autoptr(GString) parts = g_string_new(NULL);
         double value = run_value(result->expectation, runs[run]) +
                        expectation_log_losses(scenario, result->expectation, runs[run], parts);
-        enum outcome_kind verdict = expectation_verdict(result->expectation, value, (struct value_range){0});
+        struct value_range range = expectation_range(scenario, result->expectation, runs[run]);
+        enum outcome_kind verdict = expectation_verdict(result->expectation, value, range);
         if (run > 0 && (verdict == OUTCOME_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];
-        g_autofree char *actual = run_actual(result->expectation, runs[run], value);
+        result->range = range;
+        g_autofree char *actual = run_actual(result->expectation, runs[run], value, range);
         judged(result, verdict, value, g_strconcat(actual, parts->str, NULL));
     }
 }
@@ -123,7 +128,9 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
                        const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
     g_autofree double *values = g_new(double, count);
+    g_autofree struct value_range *ranges = g_new(struct value_range, count);
     for (size_t run = 0; run < count; run++) {
+        ranges[run] = expectation_range(scenario, result->expectation, runs[run]);
         values[run] = run_value(result->expectation, runs[run]) +
                       expectation_log_losses(scenario, result->expectation, runs[run], NULL);
         if (isnan(values[run])) {
@@ -132,29 +139,76 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
             return;
         }
     }
-    struct interval interval = statistics_mean(values, count, CONFIDENCE);
+    struct interval interval = statistics_within(statistics_mean, values, ranges, count, CONFIDENCE);
+    result->range = interval.range;
     enum measure_unit unit = value_unit(result->expectation, runs[0]);
     g_autofree char *mean = interval_phrase(unit, interval, false);
     if (count < 2) {
-        judged(result, OUTCOME_UNTESTED, interval.centre,
+        judged(result, OUTCOME_UNTESTED, interval.mean,
                g_strdup_printf("%s in a single run, too few for a mean: add --runs 30", mean));
         return;
     }
-    result->half_width = interval.high - interval.centre;
-    bool inside = fabs(interval.centre - result->expectation->low) <= result->half_width;
-    bool narrow = result->half_width <= result->expectation->high;
+    result->half_width = interval.half_width;
+    double wanted = result->expectation->low, tolerance = result->expectation->high;
+    bool inside = interval.range.cut != 0 ? interval.low <= wanted && wanted <= interval.high
+                                          : fabs(interval.centre - wanted) <= interval.high - interval.centre;
+    bool narrow = (interval.high - interval.low) / 2 <= tolerance, needs_runs = interval.half_width > tolerance;
     judged(result,
            !inside  ? OUTCOME_FAILED
            : narrow ? OUTCOME_HELD
                     : OUTCOME_UNTESTED,
-           interval.centre,
-           g_strdup_printf("%s%s", mean, inside && !narrow ? ", not precise enough to decide: add runs" : ""));
+           interval.mean,
+           g_strdup_printf("%s%s", mean, inside && needs_runs ? ", not precise enough to decide: add runs" : ""));
+}
+
+/* The measure that leaves the expectation undecided in this run; NULL: none does. */
+static const char *undecided_path(const struct scenario *scenario, const struct expectation_result *result,
+                                  const struct measures *run)
+{
+    const struct scenario_expectation *expectation = result->expectation;
+    for (const struct harm_kind *kind = harm_kinds; expectation->list == EXPECT_HARM && kind < harm_kinds + HARM_KINDS;
+         kind++)
+        if (measures_get(run, kind->path).range.cut != 0 && isfinite(harm_permitted(expectation, kind)))
+            return kind->path;
+    struct value_range range = expectation_range(scenario, expectation, run);
+    bool decides = expectation->over == EXPECT_MEAN ? range.at_most - range.at_least <= expectation->high
+                                                    : expectation_verdict(expectation, 0, range) == OUTCOME_HELD;
+    return range.cut != 0 && !decides ? expectation->path : NULL;
+}
+
+/* `harm` names the downtime of a queue by itself, but also cannot see a fault that no message has met. */
+static char *harm_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                             const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    char *reason = NULL;
+    for (int delivery = 0; delivery < 2 && reason == NULL; delivery++) {
+        const struct harm_kind *kind = harm_kind_named(delivery ? "delivery_outage" : "publish_outage");
+        g_autofree char *path = g_strdup(kind->path);
+        struct scenario_expectation limit = {
+            .path = path, .text = path, .condition = CONDITION_AT_MOST, .low = harm_permitted(expectation, kind)};
+        reason = expectation_blind_spot(scenario, &limit, runs, seeds, count);
+    }
+    return reason;
+}
+
+static void gap_explain(const struct scenario *scenario, struct expectation_result *result,
+                        const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    for (size_t run = 0; run < count && result->gap == NULL; run++) {
+        const char *path = undecided_path(scenario, result, runs[run]);
+        if (path == NULL)
+            continue;
+        g_autofree char *why = cut_reason(scenario, runs[run], path);
+        result->gap = reason_of_run(why, seeds[run], count);
+        result->remedy = cut_remedy(scenario, runs[run], path);
+    }
 }
 
 static void result_clear(void *result)
 {
     g_free(((struct expectation_result *)result)->actual);
     g_free(((struct expectation_result *)result)->gap);
+    g_free(((struct expectation_result *)result)->remedy);
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
@@ -174,7 +228,10 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
         else
             judge_every_run(scenario, &result, runs, seeds, count);
         if (result.verdict == OUTCOME_HELD)
-            result.gap = expectation_gap(scenario, result.expectation, runs, seeds, count);
+            result.gap = (result.expectation->list == EXPECT_HARM ? harm_blind_spot : expectation_blind_spot)(
+                scenario, result.expectation, runs, seeds, count);
+        else if (result.verdict == OUTCOME_UNTESTED)
+            gap_explain(scenario, &result, runs, seeds, count);
         if (result.gap != NULL)
             result.verdict = OUTCOME_UNTESTED;
         g_array_append_val(results, result);

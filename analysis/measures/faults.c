@@ -45,6 +45,20 @@ static struct cause faults_cause(const struct recorder *recorder, const struct q
     return (struct cause){0};
 }
 
+enum repair faults_repair(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side,
+                          int64_t now_ns)
+{
+    enum repair repair = REPAIR_NONE;
+    for (guint i = 0; i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        const struct scenario_fault *fault = &recorder->scenario->faults[active->fault];
+        bool over = fault->ends && variate_at(&fault->length, UINT64_MAX) <= now_ns - active->since_ns;
+        if (!over && active_fault_concerns(recorder, active, traffic, side == SIDE_PUBLISH))
+            repair = MAX(repair, fault->recurring && fault->ends ? REPAIR_OF_REPEATING : REPAIR_OF_ONE);
+    }
+    return repair;
+}
+
 static void active_fault_end(struct recorder *recorder, const struct history_event *event)
 {
     guint i = 0;

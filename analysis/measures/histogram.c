@@ -142,7 +142,14 @@ int64_t histogram_max_ns(const struct histogram *histogram)
 
 int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
 {
-    int128 wanted = MAX(((int128)histogram->count * per_100k + 99999) / 100000, 1);
+    return histogram_percentile_among_ns(histogram, per_100k, histogram->count);
+}
+
+int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_100k, uint64_t count)
+{
+    int128 wanted = MAX(((int128)count * per_100k + 99999) / 100000, 1);
+    if (count > histogram->count && wanted > histogram->count)
+        return INT64_MAX;
     if (histogram->count == histogram->recent_count && wanted <= histogram->count) {
         int64_t value = gsl_stats_long_select(histogram->recent, 1, histogram->recent_count, (size_t)wanted - 1);
         return MIN(slot_upper(value_bucket(value), value_slot(value, value_bucket(value))), histogram->max_ns);

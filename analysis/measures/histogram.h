@@ -21,5 +21,7 @@ int64_t histogram_max_ns(const struct histogram *histogram);
 /* The lowest recorded value that at least `per_100k` of 100,000 values do not exceed. The result is the upper end of
  * its slot, but not more than the maximum. */
 int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k);
+/* The same among `count` values, of which those that it lacks are the highest. INT64_MAX: it is one of those. */
+int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_100k, uint64_t count);
 
 #endif

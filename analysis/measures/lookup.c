@@ -8,8 +8,8 @@ bool measures_path_is_of_a_queue(const char *path)
     return strncmp(path, "queues.", strlen("queues.")) == 0;
 }
 
-/* The length of "queues.NAME" in a path. Only a name has quotes. */
-static size_t queue_subject_length(const char *path)
+/* Only a name has quotes. */
+size_t measures_queue_length(const char *path)
 {
     const char *name = path + strlen("queues.");
     return (size_t)((*name == '"' ? strrchr(name, '"') + 1 : strchrnul(name, '.')) - path);
@@ -27,11 +27,11 @@ static GHashTable *queue_index_new(const GArray *list)
     if (first == list->len)
         return index;
     const char *subject = measure[first].path;
-    size_t length = queue_subject_length(subject);
+    size_t length = measures_queue_length(subject);
     for (; first + each < list->len && strncmp(measure[first + each].path, subject, length + 1) == 0; each++)
         g_hash_table_insert(index, g_strdup(measure[first + each].path + length), GUINT_TO_POINTER(each + 1));
     for (guint i = first; i < list->len && measures_path_is_of_a_queue(measure[i].path); i += each)
-        g_hash_table_insert(index, g_strndup(measure[i].path, queue_subject_length(measure[i].path)),
+        g_hash_table_insert(index, g_strndup(measure[i].path, measures_queue_length(measure[i].path)),
                             GUINT_TO_POINTER(i + 1));
     return index;
 }
@@ -42,7 +42,7 @@ static guint queue_measure_find(const struct measures *measures, const char *pat
     GHashTable **index = (GHashTable **)(guintptr)&measures->of_queues;
     if (g_once_init_enter(index))
         g_once_init_leave(index, queue_index_new(measures->list));
-    size_t length = queue_subject_length(path);
+    size_t length = measures_queue_length(path);
     g_autofree char *subject = g_strndup(path, length);
     guint first = GPOINTER_TO_UINT(g_hash_table_lookup(*index, subject));
     guint offset = path[length] == '.' ? GPOINTER_TO_UINT(g_hash_table_lookup(*index, path + length)) : 0;

@@ -196,14 +196,16 @@ static double outage_time(const struct measured_run *run)
     return seconds(run->name == 0 ? outage->start_ns : outage->end_ns);
 }
 
-static double latency_value(struct histogram *histogram, uint32_t name)
+double latency_value(struct histogram *histogram, uint32_t name, uint64_t lacking)
 {
     static const uint32_t per_100k[] = {0, 10000, 25000, 50000, 75000, 90000, 99000, 99900, 99990}; /* after the mean */
-    if (histogram_count(histogram) == 0)
-        return NAN;
-    return name == 0                       ? histogram_mean_ns(histogram) / (double)NS_PER_S
-           : name < G_N_ELEMENTS(per_100k) ? seconds(histogram_percentile_ns(histogram, per_100k[name]))
-                                           : seconds(histogram_max_ns(histogram));
+    uint64_t count = histogram_count(histogram);
+    bool percentile = name > 0 && name < G_N_ELEMENTS(per_100k);
+    if (count == 0 || (lacking > 0 && !percentile))
+        return lacking > 0 ? INFINITY : NAN;
+    if (!percentile)
+        return name == 0 ? histogram_mean_ns(histogram) / (double)NS_PER_S : seconds(histogram_max_ns(histogram));
+    return fmin(seconds(histogram_percentile_among_ns(histogram, per_100k[name], count + lacking)), INFINITY);
 }
 
 static double latency_count(const struct measured_run *run)
@@ -213,7 +215,7 @@ static double latency_count(const struct measured_run *run)
 
 static double latency(const struct measured_run *run)
 {
-    return latency_value(run->traffic->latency[run->subject], run->name);
+    return latency_value(run->traffic->latency[run->subject], run->name, 0);
 }
 
 static double latency_by_fault_count(const struct measured_run *run)
@@ -223,7 +225,7 @@ static double latency_by_fault_count(const struct measured_run *run)
 
 static double latency_by_fault(const struct measured_run *run)
 {
-    return latency_value(run->traffic->latency[LATENCY_FAULTS + run->subject], run->name);
+    return latency_value(run->traffic->latency[LATENCY_FAULTS + run->subject], run->name, 0);
 }
 
 static double throughput(const struct measured_run *run)

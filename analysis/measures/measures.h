@@ -15,7 +15,9 @@ enum cut {
     CUT_BY_REPAIR = 1,   /* the drain ended a fault */
     CUT_BY_LOAD_END = 2, /* no further message came due to show when the service returns */
     CUT_BY_RUN_END = 4,
-    CUT_BY_LOSS = 8, /* a message will never arrive */
+    CUT_BY_LOSS = 8,      /* a message will never arrive */
+    CUT_BY_DOWNTIME = 16, /* the run ended, and the queue was still down */
+    CUT_BY_LOOP = 32,     /* ... or a group still repeated the same messages */
 };
 
 struct measure {
@@ -45,6 +47,7 @@ struct outage {
     int64_t start_ns, end_ns;
     const char *cause;      /* name of a fault in the scenario, or "none" */
     int64_t cause_since_ns; /* the time at which it began */
+    uint64_t cut;           /* the bits of enum cut */
 };
 
 struct outages {    /* of one side of a queue */
@@ -58,13 +61,10 @@ enum { OUTAGES_LISTED = 1000, OUTAGES_LISTED_OF_MANY_RUNS = 100 }; /* the longes
 /* The length below which a wait in this queue is ordinary latency. */
 int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue);
 
-enum { DOWNTIME_LASTS = 1, DOWNTIME_MAY_LAST }; /* with `heal: none`; no client of a real broker saw its end */
-
 /* The periods in which a queue with clients could not serve, as far as its outages of publishing do not show them. */
 struct downtime {
     uint32_t queue;
-    uint16_t has_producers;
-    uint16_t lasts; /* not 0: it was still down when the run ended. Such an entry has no times */
+    uint32_t has_producers;
     int64_t longest_ns, total_ns;
 };
 
@@ -92,6 +92,8 @@ enum recorder_view {
 void recorder_restrict(struct recorder *recorder, enum recorder_view view);
 /* A client library keeps its connections to itself. */
 void recorder_hide_connections(struct recorder *recorder);
+/* No client saw that this queue of a real broker works after the faults. Call it before recorder_measures(). */
+void recorder_doubt_return(struct recorder *recorder, uint32_t queue);
 /* The trail of a dead letter that the scenario does not route is this plus the queue of its first death, or 0. */
 #define TRAIL_FROM_QUEUE 0x8000u
 /* Instead of recorder_measures(): each struct message of messages.dead_letters_lost. The caller frees the array. */
@@ -172,6 +174,8 @@ struct measures *recorder_measures_compact(struct recorder *recorder, const stru
                                            const struct measure_names *names);
 
 bool measures_path_is_of_a_queue(const char *path);
+/* The length of "queues.NAME" in such a path. */
+size_t measures_queue_length(const char *path);
 /* NULL: there is no such path. */
 const struct measure *measures_find(const struct measures *measures, const char *path);
 /* The values (double) of a list, such as failover.recovery or availability.publish.outages.start. Entries that did not

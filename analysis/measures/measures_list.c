@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/measures/cuts.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/topics.h"
@@ -20,6 +21,7 @@ struct column {
     char **parts;  /* "queues", "*" and "length_max"; the last one can contain further dots */
     char **subjects; /* the first two parts of its paths; NULL if the scenario has the names */
     bool is_list;
+    range_getter *get_range; /* NULL: it is always exact */
     guint together; /* the first column of a subject: the number of its columns */
     int place[3];  /* in result.json: of its first part, of its first two parts, and of the measure */
 };
@@ -107,6 +109,7 @@ static GArray *columns_new(void)
             column.parts = g_strsplit(column.pattern, ".", 3);
             column.subjects = fixed_subjects(column.parts[0], column.parts[1]);
             column.is_list = strstr(column.pattern, "[]") != NULL;
+            column.get_range = cuts_range_getter(column.pattern);
             g_array_append_val(columns, column);
         }
     }
@@ -154,8 +157,18 @@ static guint subject_count(const struct scenario *scenario, const struct column 
 }
 
 /* `path` is in measures->paths, or NULL. */
-static void value_add(struct measures *measures, char *path, enum measure_unit unit, double value)
+static void value_add(struct measures *measures, char *path, const struct column *column,
+                      const struct measured_run *run, bool visible)
 {
+    enum measure_unit unit = column->row->unit;
+    double value = visible ? column->row->get(run) : NAN;
+    struct cut_measure cut = {.index = measures->list->len};
+    if (column->get_range != NULL && !isnan(value))
+        cut.range = column->get_range(run, value);
+    if (cut.range.cut != 0) {
+        measures->cuts = measures->cuts != NULL ? measures->cuts : g_array_new(FALSE, FALSE, sizeof cut);
+        g_array_append_val(measures->cuts, cut);
+    }
     struct measure measure = {.path = path,
                               .unit = isnan(value) ? MEASURE_NULL : unit,
                               .unit_of_row = unit,
@@ -207,7 +220,7 @@ static void column_measure(struct measures *measures, struct measured_run *run, 
     run->name = column->name;
     if (path == NULL) {
         if (!column->is_list)
-            value_add(measures, NULL, column->row->unit, visible ? column->row->get(run) : NAN);
+            value_add(measures, NULL, column, run, visible);
         return;
     }
     gsize subject = path->len;
@@ -215,7 +228,7 @@ static void column_measure(struct measures *measures, struct measured_run *run, 
         g_string_append(g_string_append_c(path, '.'), column->parts[2]);
     if (!column->is_list) {
         char *stored = g_string_chunk_insert_len(measures->paths, path->str, (gssize)path->len);
-        value_add(measures, stored, column->row->unit, visible ? column->row->get(run) : NAN);
+        value_add(measures, stored, column, run, visible);
     } else if (visible) { /* the name of a queue can contain the mark of a list, too */
         char *own = g_strdup(path->str);
         entries_add(measures, own, g_strrstr(own, "[]"), column->row, run);
@@ -436,6 +449,7 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
     measures->downtimes = service_downtimes(recorder);
+    cuts_close(recorder, &all);
     traffic_judge(recorder, &all);
     outages_judge(recorder, &all, named ? OUTAGES_LISTED : OUTAGES_LISTED_OF_MANY_RUNS);
     all.risk = recorder->risk;

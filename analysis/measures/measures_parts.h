@@ -16,6 +16,9 @@ static inline double ratio(double part, double whole)
     return whole > 0 ? part / whole : NAN;
 }
 
+/* measures.c: one of the statistics of a latency, if so many further messages are infinitely slow. */
+double latency_value(struct histogram *histogram, uint32_t name, uint64_t lacking);
+
 /* measures_cluster.c */
 double measured_suspicions(const struct measured_run *run);
 double measured_detection_time(const struct measured_run *run);

@@ -83,7 +83,7 @@ GArray *outages_of(struct serving *serving, enum side side)
     return serving->outages[side];
 }
 
-static bool delivery_is_measured(const struct recorder *recorder, const struct queue_traffic *traffic)
+bool delivery_is_measured(const struct recorder *recorder, const struct queue_traffic *traffic)
 {
     return traffic->consumed && !models[recorder->scenario->model].facts.keeps_messages;
 }
@@ -390,7 +390,6 @@ static void side_judge(const struct recorder *recorder, struct outage_report *al
         report_count(report, listed_max);
         all->measured |= report->measured;
         all->delayed += report->delayed;
-        all->delay_lasts |= report->delay_lasts;
         all->longest_delay_ns = MAX(all->longest_delay_ns, report->longest_delay_ns);
         longest_ns = MAX(longest_ns, report->longest_ns);
     }

@@ -29,6 +29,8 @@ struct wait {
 /* Returns whether the wait counts. */
 bool outages_wait_was_long(const struct recorder *recorder, struct wait wait);
 
+bool delivery_is_measured(const struct recorder *recorder, const struct queue_traffic *traffic);
+
 /* The message has come due. */
 static inline void outages_waits_begin(const struct recorder *recorder, struct queue_traffic *traffic,
                                        struct ledger_entry *entry, int64_t now_ns)

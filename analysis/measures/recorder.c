@@ -3,6 +3,7 @@
  *
  * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
  * it. */
+#include "analysis/measures/cuts.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
@@ -119,6 +120,7 @@ void recorder_free(struct recorder *recorder)
         producer_end(recorder, &recorder->producers[record]);
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
         traffic_clear(&recorder->traffic[queue]);
+    cuts_free(recorder->cuts);
     g_free(recorder->traffic);
     timeline_free(recorder->timeline);
     g_free(recorder->producers);
@@ -591,6 +593,8 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_PHASE:
         if (event->value == PHASE_END)
             recorder->end_ns = event->time_ns;
+        else if (event->value == PHASE_DRAIN && recorder->scenario->heal && recorder->guest == UINT32_MAX)
+            cuts_repair(recorder, event->time_ns);
         break;
     case HISTORY_GUEST_WAITED:
         outages_guest_waited(recorder, event);

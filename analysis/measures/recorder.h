@@ -117,7 +117,6 @@ struct serving { /* how a queue serves its clients; see outages.h */
 
 struct outage_report {
     bool measured;
-    bool delay_lasts; /* a delayed message still waited at the end of the run */
     uint64_t count, delayed;
     int64_t longest_ns, total_ns, longest_delay_ns, waiting_ns;
     GArray *list; /* struct outage: the longest ones, in ascending order */
@@ -146,6 +145,7 @@ struct queue_traffic {
     uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
     uint16_t risky;                             /* bit per leader that has fallen back */
     struct spell risk;
+    struct cuts *cuts;              /* cuts.h; NULL only before the end of the run */
     struct outage_report outage[2]; /* by side; computed at the end of the run */
 };
 
@@ -279,6 +279,8 @@ struct recorder {
     int64_t crashed_ns;       /* the last crash of a node */
     bool may_undo;            /* a quorum queue has removed a message: see rules_served() */
     uint32_t guest;           /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
+    struct cuts *cuts;        /* of all queues together; NULL: none so far */
+    int64_t repair_ns;        /* when the drain ended the faults */
     int64_t end_ns;
 };
 
@@ -345,6 +347,10 @@ void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, str
 
 /* faults.c */
 void faults_change(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+enum repair { REPAIR_NONE, REPAIR_OF_REPEATING, REPAIR_OF_ONE };
+/* The faults that are active now, would go on, and can disturb one side of a queue: whether all of them repeat. */
+enum repair faults_repair(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side,
+                          int64_t now_ns);
 
 void silence_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
 /* Why `listener` cannot hear `speaker`; NULL: it can. With the same node twice: why that node does not run. */

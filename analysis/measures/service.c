@@ -131,7 +131,7 @@ static int64_t period_shown_ns(const struct down_period *period, const GArray *o
 }
 
 /* An outage begins only with the next message, so it may be a tenth shorter than the period. */
-static GArray *unnoticed_downtimes(struct recorder *recorder)
+GArray *service_downtimes(struct recorder *recorder)
 {
     GArray *periods = recorder->down_periods, *downtimes = NULL;
     struct downtime *last = NULL;
@@ -156,20 +156,6 @@ static GArray *unnoticed_downtimes(struct recorder *recorder)
         last->longest_ns = MAX(last->longest_ns, length_ns);
         last->total_ns += length_ns;
         recorder->downtime_ns = MAX(recorder->downtime_ns, length_ns);
-    }
-    return downtimes;
-}
-
-GArray *service_downtimes(struct recorder *recorder)
-{
-    const struct scenario *scenario = recorder->scenario;
-    GArray *downtimes = unnoticed_downtimes(recorder);
-    for (uint32_t queue = 0; recorder->view == VIEW_ALL && !scenario->heal && queue < scenario->queue_count; queue++) {
-        if (!recorder->watches[queue].has_producers || !service_is_down(recorder, queue))
-            continue;
-        struct downtime open = {.queue = queue, .has_producers = true, .lasts = DOWNTIME_LASTS};
-        downtimes = downtimes != NULL ? downtimes : g_array_new(FALSE, FALSE, sizeof open);
-        g_array_append_val(downtimes, open);
     }
     return downtimes;
 }

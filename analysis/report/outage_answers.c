@@ -2,6 +2,7 @@
  * each outage below the deadline. */
 #include <math.h>
 
+#include "analysis/report/cut_note.h"
 #include "analysis/report/door.h"
 #include "analysis/report/private.h"
 
@@ -10,24 +11,25 @@ static double outage_length(struct json_object *outage)
     return round((field_number(outage, "end") - field_number(outage, "start")) * 1e9) / 1e9;
 }
 
-static const char *ending_words(struct json_object *result, struct json_object *outage)
+/* Earlier releases stored no bounds, but an outage that lasted to the end of its run shows one. */
+static struct value_range longest_range(struct json_object *result, struct json_object *outage,
+                                        const struct over_runs *longest)
 {
-    double end = field_number(outage, "end"), load = field_number(result, "time.load");
-    if (!outages_are_exact(result))
-        return end >= load ? ", to the end of the load phase" : "";
-    if (end >= field_number(result, "time.simulated") ||
-        (field(result, "program.ended_at") != NULL && end >= field_number(result, "program.ended_at")))
-        return ", which had not ended when the run did";
-    return end >= load && field_number(outage, "start") < load ? ", beyond the end of the load phase" : "";
+    const char *end = !outages_are_exact(result)                  ? "time.load"
+                      : field(result, "program.ended_at") != NULL ? "program.ended_at"
+                                                                  : "time.simulated";
+    bool lasts = field(result, "bounded") == NULL && field_number(outage, "end") >= field_number(result, end);
+    return lasts ? (struct value_range){true, longest->most, INFINITY} : longest->range;
 }
 
-static void longest_append(GString *text, struct json_object *result, const char *side, double count, double seconds)
+static void longest_append(GString *text, struct json_object *result, const char *side, double count,
+                           const struct over_runs *over)
 {
     struct json_object *outage, *longest = NULL;
     for (guint i = 0; (outage = field_item(result, "summary.outages", i)) != NULL; i++)
         if (field_is(outage, "of", side) && (longest == NULL || outage_length(outage) > outage_length(longest)))
             longest = outage;
-    g_autofree char *length = value_words(MEASURE_SECONDS, seconds);
+    g_autofree char *length = range_words(MEASURE_SECONDS, over->most, longest_range(result, longest, over));
     if (count == 1)
         g_string_append_printf(text, " had an outage of %s", length);
     else
@@ -38,7 +40,7 @@ static void longest_append(GString *text, struct json_object *result, const char
     }
     if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
         g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
-    g_string_append_printf(text, " from %.6g s on%s.", field_number(longest, "start"), ending_words(result, longest));
+    g_string_append_printf(text, " from %.6g s on.", field_number(longest, "start"));
     outage_cause_append(text, result, longest);
 }
 
@@ -56,7 +58,7 @@ static void slowest_append(GString *text, struct json_object *result, bool deliv
         g_string_append(text, delivery ? " No delivery was measured." : " No confirm was measured.");
     if (slowest.measured == 0 || (outage > 0 && slowest.most <= outage + window))
         return;
-    g_autofree char *time = value_words(MEASURE_SECONDS, slowest.most);
+    g_autofree char *time = range_words(MEASURE_SECONDS, slowest.most, slowest.range);
     g_string_append_printf(text, " The slowest %s took %s", delivery ? "delivery" : "confirm", time);
     if (slowest.runs > 1)
         g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", slowest.seed);
@@ -87,11 +89,13 @@ static void side_answer_add(const struct subject *subject, bool delivery)
     struct over_runs longest = summary_entry(result, field(counts, "longest"));
     g_autoptr(GString) text = g_string_new(delivery ? "Delivery" : "Publishing");
     if (longest.runs == 1 && field_number(counts, "outages") > 0) {
-        longest_append(text, result, side, field_number(counts, "outages"), longest.most);
+        longest_append(text, result, side, field_number(counts, "outages"), &longest);
     } else if (longest.hits > 0) {
         g_string_append_printf(text, " had outages in %.0f of %.0f runs, the longest ", longest.hits, longest.runs);
         over_runs_append(text, &longest, MEASURE_SECONDS);
         largest_cause_append(g_string_append_c(text, '.'), result, side);
+    } else if (longest.range.cut != 0) {
+        g_string_append(text, " had no outage as far as it was measured.");
     } else {
         g_string_append(text,
                         outages_are_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");
@@ -158,27 +162,24 @@ static void letter_wait_answer_add(const struct subject *subject)
     chapter_add(subject->chapter, BLOCK_ANSWER, "The slowest dead letter waited %s%s for its delivery.", time, seed);
 }
 
-static void cut_short_note_add(const struct subject *subject)
+/* A fault that the drain has ended is worth a note even if no harm was cut short. */
+static void repair_note_add(const struct subject *subject)
 {
-    struct json_object *cut = field(subject->result, "summary.fault_cut_short");
-    if (cut == NULL)
-        return;
-    g_autofree char *length = length_words(subject->result, cut);
-    chapter_add(
-        subject->chapter, BLOCK_ANSWER,
-        "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration', or set 'drain.heal: none'.",
-        field_text(cut, "fault"), length);
-}
-
-static void without_end_note_add(const struct subject *subject)
-{
-    struct json_object *cut = field(subject->result, "summary.fault_without_end");
-    if (cut == NULL)
-        return;
-    g_autofree char *length = length_words(subject->result, cut);
-    chapter_add(subject->chapter, BLOCK_ANSWER,
-                "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.", field_text(cut, "fault"),
-                length);
+    struct json_object *summary = field(subject->result, "summary");
+    struct json_object *early = field(summary, "fault_cut_short"), *endless = field(summary, "fault_without_end");
+    g_autofree char *cut = entry_harm_is_cut(summary) ? entry_cut_words(summary) : NULL;
+    g_autofree char *length = length_words(subject->result, early != NULL ? early : endless);
+    if (cut != NULL && !g_str_has_prefix(field_text(subject->result, "vacuous"), field_text(summary, "cut.why")))
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", cut);
+    else if (cut == NULL && early != NULL)
+        chapter_add(
+            subject->chapter, BLOCK_ANSWER,
+            "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration', or set 'drain.heal: none'.",
+            field_text(early, "fault"), length);
+    else if (cut == NULL && endless != NULL)
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",
+                    field_text(endless, "fault"), length);
 }
 
 void outage_answers_add(const struct subject *subject)
@@ -205,8 +206,7 @@ void outage_answers_add(const struct subject *subject)
     delay_answer_add(subject, true);
     unserved_answer_add(subject);
     letter_wait_answer_add(subject);
-    cut_short_note_add(subject);
-    without_end_note_add(subject);
+    repair_note_add(subject);
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
     if (early != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,

@@ -2,13 +2,14 @@
 
 #include <math.h>
 
+#include "analysis/report/cut_note.h"
 #include "analysis/report/door.h"
 #include "analysis/report/parts.h"
 
 static char *mean_words(struct json_object *result, const char *path)
 {
     struct over_runs over = summary_over(result, path);
-    return value_words(measure_unit_at(path), over_runs_mean(&over));
+    return over_runs_mean_words(&over, measure_unit_at(path));
 }
 
 /* A value of `measures:` in the scenario. Earlier releases have it only in repro.yaml. */
@@ -32,7 +33,8 @@ static void span_cells_add(struct page_table *table, struct json_object *span)
 {
     double start = field_number(span, "start");
     cell_take(table, g_strdup_printf(MOMENT, start));
-    cell_take(table, value_words(MEASURE_SECONDS, round((field_number(span, "end") - start) * 1e9) / 1e9));
+    cell_take(table, range_words(MEASURE_SECONDS, round((field_number(span, "end") - start) * 1e9) / 1e9,
+                                 field_range(field(span, "bounds"))));
 }
 
 static gint earlier_first(gconstpointer a, gconstpointer b)
@@ -277,12 +279,15 @@ static void queues_fill(struct page_table *table, struct json_object *result, co
     cell_take(table, count == 1 ? g_strdup(queues[0].name) : g_strdup_printf("%u others", count));
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
         enum measure_unit unit = measure_unit_at(paths[i]);
+        struct over_runs over = {0};
         double sum = 0;
         for (guint queue = 0; queue < count; queue++) {
-            struct over_runs over = summary_of_queue(result, queues[queue].name, paths[i]);
+            over = summary_of_queue(result, queues[queue].name, paths[i]);
             sum += over_runs_mean(&over);
         }
-        cell_take(table, count == 1 || unit == MEASURE_COUNT ? value_words(unit, sum) : g_strdup(""));
+        cell_take(table, count == 1              ? over_runs_mean_words(&over, unit)
+                         : unit == MEASURE_COUNT ? value_words(unit, sum)
+                                                 : g_strdup(""));
     }
     row_mark(table, queues[0].lost);
 }
@@ -333,6 +338,9 @@ static void intervals_add(const struct subject *subject)
 void measure_tables_add(const struct subject *subject)
 {
     chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
+    g_autofree char *cut = entry_cut_words(field(subject->result, "summary"));
+    if (cut != NULL && !entry_harm_is_cut(field(subject->result, "summary")))
+        chapter_add(subject->chapter, BLOCK_TEXT, "%s", cut);
     messages_add(subject);
     sides_add(subject);
     costs_add(subject);

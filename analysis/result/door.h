@@ -92,13 +92,14 @@ struct over_runs {
     double runs, measured, hits; /* all; those with a value; those with a value above 0 */
     double sum, least, most;
     guint64 seed; /* the first one with the value `most` */
-    struct value_range range; /* of `most`; it is cut if the value of any run is */
+    struct value_range range, sum_range; /* of `most` and `sum`; they are cut if the value of any run is */
 };
 
 void over_runs_add(struct over_runs *over, guint64 seed, double value); /* NAN: this run has no value */
 void over_runs_add_within(struct over_runs *over, guint64 seed, double value, struct value_range range);
 bool over_runs_differ(const struct over_runs *over);
 double over_runs_mean(const struct over_runs *over); /* over the runs that have a value; NAN: none */
+char *over_runs_mean_words(const struct over_runs *over, enum measure_unit unit); /* the caller frees it */
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over);
 
 /* ---- results.c ---- */

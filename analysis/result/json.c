@@ -251,7 +251,7 @@ static void json_failovers(struct json *json, const struct measures *measures)
 
 static void json_cuts(struct json *json, const struct measures *measures)
 {
-    json_open(json, "bounds", '{');
+    json_open(json, "bounded", '{');
     for (guint i = 0; measures->cuts != NULL && i < measures->cuts->len; i++) {
         struct measure measure = measures_at(measures, g_array_index(measures->cuts, struct cut_measure, i).index);
         json_range(json, measure.path, measure.range);

@@ -33,7 +33,7 @@ struct json_object;
 /* Writes a value that was read (fields.c), with all that it contains. */
 void json_copy(struct json *json, const char *key, struct json_object *value);
 /* Writes all measures. Dotted paths become nested objects. The object `availability` also contains the lists of
- * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. The object `bounds`
+ * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. The object `bounded`
  * has the range of each measure that was cut short. */
 void json_measures(struct json *json, const struct measures *measures, double wall_s);
 

@@ -15,10 +15,14 @@ void over_runs_add_within(struct over_runs *over, guint64 seed, double value, st
     over->runs++;
     if (isnan(value))
         return;
-    if ((over->range.cut | range.cut) != 0)
-        over->range = (struct value_range){over->range.cut | range.cut,
-                                           fmax(range_low(over->most, over->range), range_low(value, range)),
-                                           fmax(range_high(over->most, over->range), range_high(value, range))};
+    unsigned cut = over->range.cut | range.cut;
+    if (cut != 0) {
+        double low = range_low(value, range), high = range_high(value, range);
+        over->range = (struct value_range){cut, fmax(range_low(over->most, over->range), low),
+                                           fmax(range_high(over->most, over->range), high)};
+        over->sum_range = (struct value_range){cut, range_low(over->sum, over->sum_range) + low,
+                                               range_high(over->sum, over->sum_range) + high};
+    }
     if (over->measured == 0 || value > over->most) {
         over->most = value;
         over->seed = seed;
@@ -41,6 +45,13 @@ double over_runs_mean(const struct over_runs *over)
     return over->least < over->most ? over->sum / over->measured : over->most;
 }
 
+char *over_runs_mean_words(const struct over_runs *over, enum measure_unit unit)
+{
+    struct value_range sum = over->sum_range;
+    return range_words(unit, over_runs_mean(over),
+                       (struct value_range){sum.cut, sum.at_least / over->measured, sum.at_most / over->measured});
+}
+
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over)
 {
     gboolean one_line = json->one_line;
@@ -53,6 +64,7 @@ void over_runs_json(struct json *json, const char *key, const struct over_runs *
     json_number(json, "most", over->most);
     json_unsigned(json, "most_in_seed", over->seed);
     json_range(json, "bounds", over->range);
+    json_range(json, "sum_bounds", over->sum_range);
     json_close(json, '}');
     json->one_line = one_line;
 }

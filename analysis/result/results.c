@@ -79,7 +79,7 @@ static int lower_seed_first(const void *a, const void *b)
 /* A spreadsheet may have saved the rows in another order. */
 static void bounds_sort(gpointer path, gpointer list, G_GNUC_UNUSED gpointer unused)
 {
-    if (g_str_has_prefix(path, "bounds."))
+    if (g_str_has_prefix(path, "bounded."))
         g_array_sort(list, lower_seed_first);
 }
 
@@ -422,7 +422,7 @@ double *result_values(const struct result_variant *variant, const char *path, si
 /* NAN: the measure is exact in this run, or has no limit on this side. */
 static double result_bound(const struct result_variant *variant, const char *path, const char *end, guint64 seed)
 {
-    g_autofree char *name = g_strconcat("bounds.", path, ".", end, NULL);
+    g_autofree char *name = g_strconcat("bounded.", path, ".", end, NULL);
     GArray *list = g_hash_table_lookup(variant->measures, name);
     guint at;
     return list != NULL && g_array_binary_search(list, &(struct run_value){.seed = seed}, lower_seed_first, &at)

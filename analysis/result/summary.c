@@ -22,7 +22,8 @@ struct over_runs summary_entry(struct json_object *result, struct json_object *e
                               .least = field_number(entry, "least"),
                               .most = field_number(entry, "most"),
                               .seed = g_ascii_strtoull(field_text(entry, "most_in_seed"), NULL, 10),
-                              .range = field_range(field(entry, "bounds"))};
+                              .range = field_range(field(entry, "bounds")),
+                              .sum_range = field_range(field(entry, "sum_bounds"))};
 }
 
 /* A measure without an entry has the value of the stored run in all runs. */
@@ -35,8 +36,9 @@ static struct over_runs over_find(struct json_object *result, const char *path, 
     if (isnan(value))
         return (struct over_runs){.runs = runs};
     guint64 seed = g_ascii_strtoull(field_text(result, "seed"), NULL, 10);
-    struct value_range range = field_range(field_member(field(result, "bounds"), path));
-    return (struct over_runs){runs, runs, value > 0 ? runs : 0, runs * value, value, value, seed, range};
+    struct value_range range = field_range(field_member(field(result, "bounded"), path));
+    return (struct over_runs){runs, runs, value > 0 ? runs : 0, runs * value, value, value, seed, range,
+                              {range.cut, runs * range.at_least, runs * range.at_most}};
 }
 
 struct over_runs summary_over(struct json_object *result, const char *path)

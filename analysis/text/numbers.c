@@ -69,8 +69,10 @@ static char *range_write(enum measure_unit unit, struct value_range range, bool 
     g_autofree char *low = value_words(unit, range.at_least), *high = value_words(unit, range.at_most);
     const char *low_sign = difference && range.at_least > 0 ? "+" : "";
     const char *high_sign = difference && range.at_most > 0 ? "+" : "";
+    if (isinf(range.at_most) && (isinf(range.at_least) || (range.at_least == 0 && !difference)))
+        return g_strdup("unknown");
     if (isinf(range.at_least))
-        return isinf(range.at_most) ? g_strdup("unknown") : g_strconcat("at most ", high_sign, high, NULL);
+        return g_strconcat("at most ", high_sign, high, NULL);
     if (isinf(range.at_most) || g_str_equal(low, high))
         return g_strconcat(isinf(range.at_most) ? "at least " : "", low_sign, low, NULL);
     return g_strconcat(low_sign, low, " to ", high_sign, high, NULL);

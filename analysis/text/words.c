@@ -122,3 +122,9 @@ char *names_words(const GPtrArray *names, guint most)
         g_string_append_printf(text, " and %u more", names->len - shown);
     return g_string_free(text, FALSE);
 }
+
+char *longer_run_words(const char *options)
+{
+    return options != NULL ? g_strconcat(". For the exact value, give it time to recover: add ", options, NULL)
+                           : g_strdup("");
+}

@@ -360,8 +360,9 @@ static bool limit_is_tested(void)
 {
     violated(0);
     const struct measures *run = judged.measures;
-    g_autofree char *gap = expectation_gap(scenario, &scenario->expectations[0], &run, (uint64_t[]){1}, 1);
-    assert_true(gap == NULL || strstr(gap, "no client saw that the queue q works") != NULL);
+    g_autoptr(GArray) results = expect_judge(scenario, &run, (uint64_t[]){1}, 1);
+    const char *gap = g_array_index(results, struct expectation_result, 0).gap;
+    assert_true(gap == NULL || strstr(gap, "the queue q") != NULL);
     return gap == NULL;
 }
 

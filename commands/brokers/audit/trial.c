@@ -15,19 +15,15 @@ struct reading {
     uint32_t queue;
 };
 
-static double measure_of(const void *source, const char *name)
+static struct measure queue_measure(const struct reading *reading, const char *name)
 {
-    const struct reading *reading = source;
-    g_autofree char *subject = measures_subject("queues", reading->scenario->queues[reading->queue].name);
-    g_autofree char *path = g_strconcat(subject, ".", name, NULL);
-    return measures_get(reading->run->measures, path).value;
+    g_autofree char *path = queue_measure_path(reading->scenario, reading->queue, name);
+    return measures_get(reading->run->measures, path);
 }
 
-static bool outage_lasts(const struct reading *reading, bool delivery)
+static double measure_of(const void *source, const char *name)
 {
-    const GArray *outages = measures_outages(reading->run->measures, reading->queue, delivery);
-    return outages->len > 0 &&
-           g_array_index(outages, struct outage, outages->len - 1).end_ns > reading->scenario->duration_ns - NS_PER_S;
+    return queue_measure(source, name).value;
 }
 
 /* Of equal figures, the first case and seed stay, in whichever order the runs finish. */
@@ -36,13 +32,19 @@ static void figure_offer(const struct reading *reading, enum harm harm, double v
     struct audit_figure *worst = &reading->source->trial->cells[reading->queue].figures[harm];
     if (isnan(value))
         return;
-    worst->at_least |= harm_is_outage(harm) && outage_lasts(reading, harm == HARM_DELIVERY_OUTAGE);
     if (value < worst->value)
         return;
     if (value == worst->value &&
         (reading->source != worst->source ? reading->source > worst->source : reading->run->seed > worst->seed))
         return;
     *worst = (struct audit_figure){value, worst->at_least, reading->source, reading->run->seed};
+}
+
+static void outage_offer(const struct reading *reading, enum harm harm, const char *name)
+{
+    struct measure outage = queue_measure(reading, name);
+    reading->source->trial->cells[reading->queue].figures[harm].at_least |= outage.range.cut != 0;
+    figure_offer(reading, harm, outage.value);
 }
 
 static bool all_use_confirms(const struct scenario *scenario, uint32_t queue)
@@ -76,13 +78,13 @@ static void figures_read(const struct reading *reading)
         return;
     figure_offer(reading, HARM_REJECTED, rejected);
     figure_offer(reading, HARM_DUPLICATED, measure_of(reading, "messages.duplicated"));
-    figure_offer(reading, HARM_PUBLISH_OUTAGE, measure_of(reading, "outage.publish.longest"));
+    outage_offer(reading, HARM_PUBLISH_OUTAGE, "outage.publish.longest");
     if (reading->source->backlog)
         return;
     struct cell *cell = &reading->source->trial->cells[reading->queue];
     cell->confirm_s = fmax(cell->confirm_s, measure_of(reading, "latency.confirm.p50"));
     figure_offer(reading, HARM_EXPIRED, expired + discarded);
-    figure_offer(reading, HARM_DELIVERY_OUTAGE, measure_of(reading, "outage.delivery.longest"));
+    outage_offer(reading, HARM_DELIVERY_OUTAGE, "outage.delivery.longest");
     figure_offer(reading, HARM_STUCK, measure_of(reading, "messages.stuck"));
 }
 

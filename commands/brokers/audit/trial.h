@@ -21,7 +21,7 @@ struct audit_case {
 
 struct audit_figure {
     double value;  /* NAN: not measured */
-    bool at_least; /* an outage lasted to the end of the load */
+    bool at_least; /* an outage was cut short */
     const struct audit_case *source;
     guint64 seed;
 };

@@ -446,8 +446,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     totals->exercised[PROPERTY_DELIVERED] = totals->exercised[PROPERTY_NO_PHANTOM] > 0 && tally_is_done(judge.tally);
     totals->simulated_ns = judge.now_ns;
     totals->events = live_log_count(log);
+    recovery_judge(log, judge.tally, judge.recorder);
     judge.result.measures = recorder_measures(judge.recorder, totals);
-    recovery_judge(log, judge.tally, judge.result.measures);
     for (uint32_t i = 0; i < views; i++)
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);

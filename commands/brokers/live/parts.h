@@ -221,7 +221,7 @@ static inline uint16_t producer_queue_at(const struct scenario *scenario, const 
 /* ---- recovery.c ---- */
 
 /* Adds a struct downtime that lasts for each such queue. The tally has the whole log. */
-void recovery_judge(const struct live_log *log, const struct tally *tally, struct measures *measures);
+void recovery_judge(const struct live_log *log, const struct tally *tally, struct recorder *recorder);
 
 /* ---- removals.c ----
  * The witness reports expired and dropped messages only at the end of a run, so they would seem to wait until then.

@@ -53,7 +53,7 @@ static bool producer_was_served(const struct ending *ending, const struct tally 
     return copy->confirmed || copy->delivered > 0 || (!producer->confirms && copy->sent > 0 && ending->lasting_ns < 0);
 }
 
-void recovery_judge(const struct live_log *log, const struct tally *tally, struct measures *measures)
+void recovery_judge(const struct live_log *log, const struct tally *tally, struct recorder *recorder)
 {
     const struct world_shape *shape = tally->shape;
     struct ending ending = ending_of(log, shape->scenario);
@@ -67,11 +67,7 @@ void recovery_judge(const struct live_log *log, const struct tally *tally, struc
             down[queue] |= !producer_was_served(&ending, tally, actor, queue);
         }
     }
-    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++) {
-        struct downtime open = {.queue = queue, .has_producers = true, .lasts = DOWNTIME_MAY_LAST};
-        if (down[queue] && measures->downtimes == NULL)
-            measures->downtimes = g_array_new(FALSE, FALSE, sizeof open);
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
         if (down[queue])
-            g_array_append_val(measures->downtimes, open);
-    }
+            recorder_doubt_return(recorder, queue);
 }

@@ -8,6 +8,15 @@
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/door.h"
 
+/* ---- cut_json.c ---- */
+
+struct json;
+
+/* Writes the member `cut`, if a harm or a latency was cut short in some run. */
+void cut_json(struct json *json, const struct experiment *experiment);
+/* Why this measure is only a bound, and the remedy; NULL: it is exact in all runs. Free it with g_free(). */
+char *experiment_cut_words(const struct experiment *experiment, const char *path);
+
 /* ---- doubts.c ---- */
 
 struct json;

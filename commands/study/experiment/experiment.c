@@ -212,14 +212,13 @@ static bool property_needs_test(const struct world_shape *shape, enum property p
            (property != PROPERTY_DETECTION || detectors_are_judged(shape, false));
 }
 
-/* The name of a queue that could not serve at the end of the first run; NULL: none. */
-static const char *queue_left_down(const struct experiment *experiment)
+/* That a queue could not serve at the end of the first run; NULL: all could. */
+static char *downtime_reason(const struct experiment *experiment)
 {
-    const GArray *downtimes = experiment->results->len > 0 ? result_at(experiment, 0)->measures->downtimes : NULL;
-    for (guint i = 0; downtimes != NULL && i < downtimes->len; i++)
-        if (g_array_index(downtimes, struct downtime, i).lasts == DOWNTIME_LASTS)
-            return experiment->scenario->queues[g_array_index(downtimes, struct downtime, i).queue].name;
-    return NULL;
+    const char *path = "outage.publish.longest";
+    const struct measures *run = experiment->results->len > 0 ? result_at(experiment, 0)->measures : NULL;
+    bool down = run != NULL && (measures_get(run, path).range.cut & CUT_BY_DOWNTIME) != 0;
+    return down ? cut_reason(experiment->scenario, run, path) : NULL;
 }
 
 /* After a violation, the oracle tests no other property. */
@@ -234,9 +233,9 @@ static char *vacuous_promise(const struct experiment *experiment, bool pending_t
         const char *reason = nothing_happened(experiment, (enum property)property);
         if (*reason != '\0')
             return g_strdup_printf("%s'%s' was not tested", reason, property_name(property));
-        if (properties_has(PROPERTIES_OF_LIVENESS, property) && queue_left_down(experiment) != NULL)
-            return g_strdup_printf("the queue %s was still down when the run ended, so '%s' was not tested",
-                                   queue_left_down(experiment), property_name(property));
+        g_autofree char *down = properties_has(PROPERTIES_OF_LIVENESS, property) ? downtime_reason(experiment) : NULL;
+        if (down != NULL)
+            return g_strdup_printf("%s, so '%s' was not tested", down, property_name(property));
         return g_strdup_printf("no event could have broken '%s' (%s)", property_name(property),
                                property_description(property));
     }
@@ -250,8 +249,9 @@ static char *vacuous_expectation(const struct experiment *experiment)
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
         const char *text = result->expectation->text;
+        g_autofree char *remedy = longer_run_words(result->remedy);
         if (result->gap != NULL)
-            return g_strdup_printf("%s, so '%s' was not tested", result->gap, text);
+            return g_strdup_printf("%s, so '%s' was not tested%s", result->gap, text, remedy);
         if (result->verdict == OUTCOME_UNTESTED)
             return g_strdup_printf("'%s' was not tested", text);
     }

@@ -35,6 +35,7 @@ static void json_expectations(struct json *json, const struct experiment *experi
         json_bool(json, "held", result->verdict == OUTCOME_HELD);
         json_bool(json, "tested", result->verdict != OUTCOME_UNTESTED);
         json_number(json, "actual", result->value);
+        json_range(json, "bounds", result->range);
         json_string(json, "got", result->actual);
         if (result->expectation->over == EXPECT_MEAN)
             json_number(json, "half_width", result->half_width);

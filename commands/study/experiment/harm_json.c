@@ -78,5 +78,6 @@ void harm_json(struct json *json, const struct experiment *experiment)
         json_close(json, '}');
     }
     json_close(json, '}');
+    cut_json(json, experiment);
     not_covered_json(json, experiment);
 }

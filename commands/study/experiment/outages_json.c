@@ -133,7 +133,8 @@ static void side_json(struct json *json, const struct experiment *experiment, bo
         outages_find_side(found, experiment, run, delivery);
         for (guint at = first; at < found->len; at++)
             most_ns = MAX(most_ns, found_length(&g_array_index(found, struct found_outage, at)));
-        over_runs_add(&longest, run->seed, in_seconds(most_ns));
+        const char *path = delivery ? "outage.delivery.longest" : "outage.publish.longest";
+        over_runs_add_within(&longest, run->seed, in_seconds(most_ns), measures_get(run->measures, path).range);
     }
     json_open(json, delivery ? "delivery" : "publish", '{');
     json_unsigned(json, "outages", found->len - before);
@@ -183,6 +184,7 @@ void outages_json(struct json *json, const struct experiment *experiment)
         json_unsigned(json, "seed", one->run->seed);
         json_number(json, "start", in_seconds(one->outage.start_ns));
         json_number(json, "end", in_seconds(one->outage.end_ns));
+        json_range(json, "bounds", (struct value_range){one->outage.cut != 0, in_seconds(found_length(one)), INFINITY});
         json_string(json, "cause", cause);
         json_close(json, '}');
     }

@@ -41,7 +41,7 @@ static GPtrArray *runs_csv_paths(const struct measures *measures)
 /* The bounds of a measure are rows with their paths in result.json, so that all rows keep their columns. */
 static void bound_row_append(GString *rows, const char *start, const char *path, const char *end, double bound)
 {
-    g_autofree char *name = g_strconcat("bounds.", path, ".", end, NULL);
+    g_autofree char *name = g_strconcat("bounded.", path, ".", end, NULL);
     csv_append(g_string_append(rows, start), name);
     g_string_append_c(rows, ',');
     if (isfinite(bound))

@@ -1,0 +1,309 @@
+/* A run can stop a measure before its subject is over. Its value is then only one end of a range.
+ *
+ *     load                  | drain                  |
+ *              fault--------|                              the drain repairs the fault
+ *              outage----------|. . . . . . .>             ... and so ends an outage that would have gone on
+ *                 wait-------------------------------|. .> the run ends before the message arrives
+ *
+ * A length that is cut short is at least what was measured. A latency is a statistic of messages, so its lower end
+ * counts each open wait as it stands, and its upper end counts each message that was cut short as infinitely slow.
+ *
+ * A fault that repeats is active at the end of some runs, however long they are. Its last occurrence cuts nothing short
+ * if an earlier one did more harm, and the same goes for rejections that come and go. */
+#include "analysis/measures/cuts.h"
+
+#include "analysis/measures/measures_parts.h"
+#include "analysis/measures/outages.h"
+
+static struct cuts *cuts_of(struct cuts **cuts)
+{
+    if (*cuts == NULL)
+        *cuts = g_new0(struct cuts, 1);
+    return *cuts;
+}
+
+void cuts_free(struct cuts *cuts)
+{
+    for (int kind = 0; cuts != NULL && kind < LATENCY_KINDS; kind++) {
+        histogram_free(cuts->latency[kind].exact);
+        histogram_free(cuts->latency[kind].least);
+    }
+    g_free(cuts);
+}
+
+static struct histogram *histogram_of(struct histogram **histogram)
+{
+    if (*histogram == NULL)
+        *histogram = histogram_new();
+    return *histogram;
+}
+
+static void histogram_join(struct histogram **histogram, const struct histogram *other)
+{
+    if (other != NULL)
+        histogram_merge(histogram_of(histogram), other);
+}
+
+static bool queue_is_down(const struct recorder *recorder, uint32_t queue)
+{
+    const struct scenario *scenario = recorder->scenario;
+    if (recorder->view != VIEW_ALL || queue == scenario->queue_count || !recorder->watches[queue].has_producers)
+        return false;
+    for (uint32_t i = 0; i < queue_partitions(&scenario->queues[queue]); i++)
+        if (service_is_down(recorder, scenario_partition(scenario, queue, i)))
+            return true;
+    return false;
+}
+
+/* Notes the states that go on at this moment, and whose length is a measure. */
+static void lasting_note(struct recorder *recorder, int64_t now_ns, enum cut cut)
+{
+    for (uint32_t client = recorder->producing; client < recorder->clients; client++) {
+        const struct producer_record *consumer = &recorder->producers[client];
+        if (consumer->hangs == 0 || consumer->traffic->counts.delivered == consumer->traffic->counts.consumed)
+            continue;
+        unsigned *lasting = cuts_of(&consumer->traffic->cuts)->lasting;
+        lasting[LASTING_STUCK] |= cut;
+        lasting[LASTING_HANG] |= now_ns - consumer->hung_ns <= recorder->scenario->deadline_ns ? cut : 0;
+    }
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++)
+        if (recorder->traffic[queue].risk.holders > 0)
+            cuts_of(&recorder->traffic[queue].cuts)->lasting[LASTING_RISK] |= cut;
+    if (recorder->alarmed.holders > 0)
+        cuts_of(&recorder->cuts)->lasting[LASTING_ALARM] |= cut;
+    if (recorder->two_primaries)
+        cuts_of(&recorder->cuts)->lasting[LASTING_TWO_PRIMARIES] |= cut;
+}
+
+/* ---- the repair ---- */
+
+static void availability_keep(struct cuts *cuts, const struct queue_traffic *first, uint32_t count)
+{
+    g_autofree const struct availability **queues = g_new(const struct availability *, count);
+    for (enum side side = SIDE_PUBLISH; side <= SIDE_DELIVERY; side++) {
+        for (uint32_t i = 0; i < count; i++)
+            queues[i] = side == SIDE_PUBLISH ? first[i].publish : first[i].delivery;
+        availability_judge(queues, count, &cuts->before[side]);
+        g_clear_pointer(&cuts->before[side].outages, g_array_unref);
+    }
+}
+
+/* Only the end of the run shows whether the repair has ended an outage, so this keeps what was measured until now. */
+void cuts_repair(struct recorder *recorder, int64_t now_ns)
+{
+    enum repair most = REPAIR_NONE;
+    recorder->repair_ns = now_ns;
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct queue_traffic *traffic = &recorder->traffic[queue];
+        enum repair repair = faults_repair(recorder, traffic, SIDE_DELIVERY, now_ns);
+        if (repair == REPAIR_NONE)
+            continue;
+        struct cuts *cuts = cuts_of(&traffic->cuts);
+        most = MAX(most, repair);
+        cuts->repair[SIDE_DELIVERY] = repair;
+        cuts->repair[SIDE_PUBLISH] = faults_repair(recorder, traffic, SIDE_PUBLISH, now_ns);
+        cuts->was_down = queue_is_down(recorder, queue);
+        availability_keep(cuts, traffic, 1);
+        for (int kind = 0; kind < LATENCY_KINDS; kind++)
+            histogram_join(&cuts->latency[kind].exact, traffic->latency[kind]);
+    }
+    if (most != REPAIR_NONE)
+        availability_keep(cuts_of(&recorder->cuts), recorder->traffic, recorder->scenario->queue_count + 1);
+    if (most == REPAIR_OF_ONE)
+        lasting_note(recorder, now_ns, CUT_BY_REPAIR);
+}
+
+/* ---- the end of the run ---- */
+
+static int64_t waits_end_ns(const struct recorder *recorder)
+{
+    return recorder->waits_end_ns > 0 ? MIN(recorder->waits_end_ns, recorder->end_ns) : recorder->end_ns;
+}
+
+static void latency_open(struct cuts *cuts, enum latency_kind kind, bool goes_on, int64_t waited_ns)
+{
+    if (goes_on)
+        histogram_add(histogram_of(&cuts->latency[kind].least), waited_ns);
+    else
+        cuts->latency[kind].gone++;
+}
+
+/* A rejection and a rule end the way of a message, so it lacks no latency. A real program leaves when it likes. */
+void cuts_message_open(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                       const struct ledger_entry *entry, enum open_fate fate)
+{
+    struct queue_traffic *traffic = producer->traffic;
+    if (!recorder_counts(recorder, entry->intended_ns) || (entry->flags & LEDGER_REJECTED) != 0)
+        return;
+    struct cuts *cuts = cuts_of(&traffic->cuts);
+    int64_t waited_ns = MAX(waits_end_ns(recorder) - entry->intended_ns, 0);
+    bool pending = entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER && sequence >= producer->served_max[SIDE_PUBLISH];
+    if ((entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_NO_CONFIRM)) == 0 &&
+        (pending || producer->client != recorder->guest)) {
+        latency_open(cuts, LATENCY_CONFIRM, pending, waited_ns);
+        latency_open(cuts, (entry->flags & LEDGER_IN_FAULT) != 0 ? LATENCY_FAULTS : LATENCY_OTHERWISE, pending,
+                     waited_ns);
+    }
+    if (!delivery_is_measured(recorder, traffic) || traffic->serving.subscribed_ns > 0 || fate == OPEN_REMOVED ||
+        (entry->flags & (LEDGER_COMPLETED | LEDGER_DEAD_LETTERED)) != 0)
+        return;
+    bool goes_on = fate == OPEN_GOES_ON || pending || waited_ns < traffic->serving.min_length_ns;
+    latency_open(cuts, LATENCY_COMPLETION, goes_on, waited_ns);
+    if ((entry->flags & LEDGER_DELIVERED) == 0)
+        latency_open(cuts, LATENCY_DELIVERY, goes_on, waited_ns);
+    if (!goes_on && sequence > producer->served_max[SIDE_DELIVERY] && entry->delivered_ns == 0) /* not in a crash */
+        cuts->vanished_ns = MAX(cuts->vanished_ns, entry->intended_ns);
+}
+
+/* Marks the outage that goes on at this moment, or that would begin with it if `down`. With `repeats`, it must be the
+ * longest one. Returns `cut`, or 0 if there is none. */
+static unsigned outage_cut(GArray *outages, int64_t at_ns, bool down, bool repeats, enum cut cut)
+{
+    struct outage unseen = {0}, *own = down ? &unseen : NULL;
+    int64_t longest_ns = 0;
+    for (guint i = 0; outages != NULL && i < outages->len; i++) {
+        struct outage *outage = &g_array_index(outages, struct outage, i);
+        own = outage->start_ns <= at_ns && at_ns <= outage->end_ns ? outage : own;
+        longest_ns = MAX(longest_ns, outage->end_ns - outage->start_ns);
+    }
+    if (own == NULL || (repeats && own->end_ns - own->start_ns < longest_ns))
+        return 0;
+    own->cut |= cut;
+    return cut;
+}
+
+/* Whether an overtaken message, or one that must be redelivered, waits at this moment. `repeats` is as above. */
+static bool delay_goes_on(const struct queue_traffic *traffic, enum side side, int64_t at_ns, bool repeats)
+{
+    const GArray *waits = traffic->serving.aside[side];
+    for (guint i = 0; waits != NULL && i < waits->len; i++) {
+        const struct aside_wait *wait = &g_array_index(waits, struct aside_wait, i);
+        if (wait->kind != ASIDE_IN_VAIN && wait->served_ns <= at_ns && at_ns <= wait->until_ns &&
+            (!repeats || wait->until_ns - wait->since_ns >= traffic->outage[side].longest_delay_ns))
+            return true;
+    }
+    return false;
+}
+
+/* `failed_ns`: a moment at which messages failed, and after which none succeeded; 0: there is none. */
+static void side_close(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
+                       int64_t failed_ns)
+{
+    struct cuts *cuts = traffic->cuts;
+    GArray *outages = traffic->serving.outages[side];
+    bool repaired = cuts->repair[side] != REPAIR_NONE, repeats = cuts->repair[side] != REPAIR_OF_ONE;
+    if (repaired)
+        cuts->outage[side] |= outage_cut(outages, recorder->repair_ns, cuts->was_down, repeats, CUT_BY_REPAIR);
+    if (failed_ns > 0)
+        cuts->outage[side] |=
+            outage_cut(outages, failed_ns, false, repeats, repaired ? CUT_BY_REPAIR : CUT_BY_LOAD_END);
+    cuts->outage[side] |= outage_cut(outages, waits_end_ns(recorder), false, false, CUT_BY_RUN_END);
+    if (repaired && delay_goes_on(traffic, side, recorder->repair_ns, repeats))
+        cuts->delay[side] |= CUT_BY_REPAIR;
+    if (delay_goes_on(traffic, side, waits_end_ns(recorder), false))
+        cuts->delay[side] |= CUT_BY_RUN_END;
+}
+
+/* Each run with a short drain ends with messages on their way. They are few, and waited no longer than others. */
+static bool waits_are_ordinary(const struct recorder *recorder, const struct queue_traffic *traffic,
+                               enum latency_kind kind)
+{
+    const struct histogram *open = traffic->cuts->latency[kind].least;
+    if (open == NULL || histogram_max_ns(open) < traffic->serving.min_length_ns)
+        return true;
+    return (kind == LATENCY_DELIVERY || kind == LATENCY_COMPLETION) &&
+           histogram_max_ns(open) <= MIN(traffic->slowest_ns[kind], recorder->scenario->deadline_ns) &&
+           100 * histogram_count(open) <= histogram_count(traffic->latency[kind]);
+}
+
+static void latency_close(const struct recorder *recorder, struct queue_traffic *traffic, enum latency_kind kind)
+{
+    struct cuts *cuts = traffic->cuts;
+    struct latency_cut *latency = &cuts->latency[kind];
+    enum side side = kind == LATENCY_DELIVERY || kind == LATENCY_COMPLETION ? SIDE_DELIVERY : SIDE_PUBLISH;
+    unsigned held_up =
+        cuts->outage[side] | cuts->delay[side] | (kind == LATENCY_COMPLETION ? cuts->lasting[LASTING_STUCK] : 0);
+    if (waits_are_ordinary(recorder, traffic, kind))
+        g_clear_pointer(&latency->least, histogram_free);
+    latency->cut = (held_up & CUT_BY_REPAIR) | (latency->gone > 0 ? CUT_BY_LOSS : 0) |
+                   (latency->least != NULL ? CUT_BY_RUN_END | (held_up & CUT_BY_DOWNTIME) : 0);
+    if (latency->cut != 0)
+        histogram_join(&latency->least, traffic->latency[kind]);
+    if ((latency->cut & CUT_BY_REPAIR) != 0)
+        return;
+    g_clear_pointer(&latency->exact, histogram_free);
+    if (latency->cut != 0)
+        histogram_join(&latency->exact, traffic->latency[kind]);
+}
+
+static void queue_close(struct recorder *recorder, uint32_t queue, int64_t failing_ns)
+{
+    struct queue_traffic *traffic = &recorder->traffic[queue];
+    struct cuts *cuts = cuts_of(&traffic->cuts);
+    side_close(recorder, traffic, SIDE_PUBLISH, failing_ns);
+    side_close(recorder, traffic, SIDE_DELIVERY, cuts->vanished_ns);
+    if (!recorder->scenario->heal && queue_is_down(recorder, queue) &&
+        faults_repair(recorder, traffic, SIDE_PUBLISH, recorder->end_ns) != REPAIR_OF_REPEATING) {
+        cuts->outage[SIDE_PUBLISH] |= CUT_BY_DOWNTIME;
+        cuts->outage[SIDE_DELIVERY] |= CUT_BY_DOWNTIME;
+    }
+    if (traffic->counts.looping > 0) {
+        cuts->outage[SIDE_DELIVERY] |= CUT_BY_LOOP; /* its messages were delivered, but the group gets nowhere */
+        cuts->lasting[LASTING_STUCK] |= CUT_BY_LOOP;
+    }
+    cuts->lasting[LASTING_DOWNTIME] = cuts->outage[SIDE_PUBLISH] & (cuts->was_down ? CUT_BY_REPAIR : CUT_BY_DOWNTIME);
+    for (enum latency_kind kind = 0; kind < LATENCY_KINDS; kind++)
+        latency_close(recorder, traffic, kind);
+}
+
+static void cuts_merge(struct cuts *all, const struct cuts *own)
+{
+    for (int side = 0; side < 2; side++) {
+        all->outage[side] |= own->outage[side];
+        all->delay[side] |= own->delay[side];
+    }
+    for (int state = 0; state < LASTINGS; state++)
+        all->lasting[state] |= own->lasting[state];
+    for (int kind = 0; kind < LATENCY_KINDS; kind++) {
+        all->latency[kind].cut |= own->latency[kind].cut;
+        all->latency[kind].gone += own->latency[kind].gone;
+    }
+}
+
+static void latencies_merge(const struct recorder *recorder, struct latency_cut *all, enum latency_kind kind)
+{
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
+        const struct queue_traffic *traffic = &recorder->traffic[queue];
+        const struct latency_cut *own = &traffic->cuts->latency[kind];
+        histogram_join(&all->exact, own->cut != 0 ? own->exact : traffic->latency[kind]);
+        histogram_join(&all->least, own->cut != 0 ? own->least : traffic->latency[kind]);
+    }
+}
+
+void cuts_close(struct recorder *recorder, struct queue_traffic *all)
+{
+    uint32_t count = recorder->scenario->queue_count + 1;
+    g_autofree int64_t *failing_ns = g_new0(int64_t, count);
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        const struct producer_record *producer = &recorder->producers[i];
+        int64_t *since_ns = &failing_ns[producer->traffic - recorder->traffic];
+        *since_ns = producer->failing ? MAX(*since_ns, MAX(producer->failing_since_ns, 1)) : *since_ns;
+    }
+    lasting_note(recorder, recorder->end_ns, CUT_BY_RUN_END);
+    all->cuts = cuts_of(&recorder->cuts);
+    recorder->cuts = NULL;
+    for (uint32_t queue = 0; queue < count; queue++) {
+        queue_close(recorder, queue, failing_ns[queue]);
+        cuts_merge(all->cuts, recorder->traffic[queue].cuts);
+    }
+    for (enum latency_kind kind = 0; kind < LATENCY_KINDS; kind++)
+        if (all->cuts->latency[kind].cut != 0)
+            latencies_merge(recorder, &all->cuts->latency[kind], kind);
+}
+
+void recorder_doubt_return(struct recorder *recorder, uint32_t queue)
+{
+    struct cuts *cuts = cuts_of(&recorder->traffic[queue].cuts);
+    cuts->outage[SIDE_PUBLISH] |= CUT_BY_LOAD_END;
+    cuts->outage[SIDE_DELIVERY] |= CUT_BY_LOAD_END;
+}

@@ -1,0 +1,48 @@
+/* What cut the measures of a run short, and the ranges that follow. Private to the recorder. */
+#ifndef CRASHQ_CUTS_H
+#define CRASHQ_CUTS_H
+
+#include "analysis/measures/recorder.h"
+
+enum lasting {
+    LASTING_STUCK,
+    LASTING_HANG, /* of a consumer whose messages do not count as stuck yet */
+    LASTING_ALARM,
+    LASTING_TWO_PRIMARIES,
+    LASTING_RISK,
+    LASTING_DOWNTIME,
+    LASTINGS
+};
+
+struct latency_cut {
+    unsigned cut;
+    struct histogram *exact; /* the latencies that nothing has cut short */
+    struct histogram *least; /* the open waits; after cuts_close(), with all measured latencies */
+    uint64_t gone;           /* messages that will never arrive */
+};
+
+struct cuts { /* of a queue, or of all of them. Each `unsigned` has the bits of enum cut */
+    unsigned outage[2], delay[2], lasting[LASTINGS];
+    struct latency_cut latency[LATENCY_KINDS];
+    struct availability_report before[2]; /* at the repair, with all open requests as failures */
+    enum repair repair[2];
+    bool was_down;
+    int64_t vanished_ns; /* the last time at which a message came due that is gone, and that none has overtaken */
+};
+
+/* The load has ended, and the drain is about to end the active faults. */
+void cuts_repair(struct recorder *recorder, int64_t now_ns);
+
+enum open_fate { OPEN_GOES_ON, OPEN_REMOVED, OPEN_GONE }; /* a queue or a consumer has it; by a rule; neither */
+/* At the end of the run: for each open message before its waits are ended, and once before outages_judge(). */
+void cuts_message_open(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                       const struct ledger_entry *entry, enum open_fate fate);
+void cuts_close(struct recorder *recorder, struct queue_traffic *all);
+void cuts_free(struct cuts *cuts);
+
+/* cut_ranges.c: the range of a measure with this value. */
+typedef struct value_range range_getter(const struct measured_run *run, double value);
+/* For a pattern of the table of measures with one name in its last part. NULL: nothing cuts this measure short. */
+range_getter *cuts_range_getter(const char *pattern);
+
+#endif

@@ -1,0 +1,285 @@
+/* The range on which an expectation is judged. It is that of its measure, with two changes.
+ *
+ * A measure can be blind to a harm that its name suggests: only a confirmed message counts as lost, and only a waiting
+ * message makes an outage. The range then reaches up to the value that the measure would have if it saw that harm.
+ *
+ * A scenario can have another expectation for what a measure leaves out. Then the measure is about the rest. */
+#include <math.h>
+#include <string.h>
+
+#include "analysis/measures/expect.h"
+#include "analysis/measures/measures_parts.h"
+#include "analysis/text/numbers.h"
+#include "analysis/text/severity.h"
+
+struct question {
+    const struct scenario *scenario;
+    const struct scenario_expectation *expectation;
+    const struct measures *run;
+    const char *scope; /* the beginning of its path: "queues.orders.", or "" for the whole run */
+    const char *name;  /* the rest of the path */
+};
+
+static double scope_value(const void *source, const char *name)
+{
+    const struct question *question = source;
+    g_autofree char *path = g_strconcat(question->scope, name, NULL);
+    return measures_get(question->run, path).value;
+}
+
+/* The caller frees it. */
+static char *queue_scope(const struct scenario *scenario, uint32_t queue)
+{
+    g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+    return g_strconcat(subject, ".", NULL);
+}
+
+static char *path_scope(const char *path)
+{
+    return g_strndup(path, measures_path_is_of_a_queue(path) ? measures_queue_length(path) + 1 : 0);
+}
+
+static bool scope_has(const struct question *question, uint32_t queue)
+{
+    if (*question->scope == '\0' || queue >= question->scenario->queue_count)
+        return *question->scope == '\0';
+    g_autofree char *scope = queue_scope(question->scenario, queue);
+    return g_str_equal(question->scope, scope);
+}
+
+static bool is_expected(const struct question *question, const char *name)
+{
+    g_autofree char *own = g_strconcat(question->scope, name, NULL);
+    for (uint32_t i = 0; i < question->scenario->expectation_count; i++) {
+        const char *path = question->scenario->expectations[i].path;
+        if (g_str_equal(path, own) || g_str_equal(path, name))
+            return true;
+    }
+    return false;
+}
+
+/* ---- what other expectations cover ---- */
+
+/* The sum of a harm over the logs in which no expectation names it. */
+static double logs_harm(const struct question *question, const struct harm_kind *kind)
+{
+    double sum = 0;
+    for (uint32_t queue = 0; queue < question->scenario->queue_count; queue++) {
+        if (!question->scenario->queues[queue].is_log || !scope_has(question, queue))
+            continue;
+        g_autofree char *scope = queue_scope(question->scenario, queue);
+        const struct question own = {question->scenario, .run = question->run, .scope = scope};
+        if (!is_expected(&own, kind->path))
+            sum += fmax(0, harm_amount(kind, scope_value, &own));
+    }
+    return sum;
+}
+
+double expectation_log_losses(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                              const struct measures *run, GString *words)
+{
+    static const char *const harms[] = {"erased", "expired", "lost_after_delivery"};
+    if (!scenario->has_logs || !g_str_has_suffix(expectation->path, "messages.lost") ||
+        !expectation_accepts(expectation, 0))
+        return 0;
+    g_autofree char *scope = path_scope(expectation->path);
+    const struct question question = {scenario, .run = run, .scope = scope};
+    size_t count = scenario->counts_all_losses ? G_N_ELEMENTS(harms) : 1;
+    double sum = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct harm_kind *kind = harm_kind_named(harms[i]);
+        double amount = logs_harm(&question, kind);
+        if (amount > 0 && words != NULL)
+            g_string_append_printf(words, "%s %.0f of '%s'", sum > 0 ? " and" : ", with", amount, kind->path);
+        sum += amount;
+    }
+    return sum;
+}
+
+/* Whether expectations count all messages that lack this latency. */
+static bool latency_is_covered(const struct question *question)
+{
+    static const char *const counts[] = {"messages.unanswered", "messages.missing",          "messages.lost",
+                                         "messages.kept",       "messages.kept_unconfirmed", "messages.unprocessed"};
+    if (g_str_has_prefix(question->name, "latency.confirm"))
+        return is_expected(question, "messages.unanswered");
+    double covered = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(counts); i++)
+        covered += is_expected(question, counts[i]) ? fmax(0, scope_value(question, counts[i])) : 0;
+    return covered > 0 && covered >= scope_value(question, "messages.missing") -
+                                         scope_value(question, "messages.rejected") -
+                                         fmax(0, scope_value(question, "messages.expired"));
+}
+
+struct value_range expectation_range(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                     const struct measures *run)
+{
+    struct value_range exact = {0};
+    struct value_range range = expectation->list == EXPECT_VALUE ? measures_get(run, expectation->path).range : exact;
+    if (range.cut == 0 || (range.cut & CUT_BY_REPAIR) != 0)
+        return range;
+    g_autofree char *scope = path_scope(expectation->path);
+    const struct question question = {scenario, expectation, run, scope, expectation->path + strlen(scope)};
+    if (range.cut == CUT_BY_LOOP)
+        return logs_harm(&question, &(struct harm_kind){.path = "looping"}) == 0 ? exact : range;
+    return g_str_has_prefix(question.name, "latency.") && latency_is_covered(&question) ? exact : range;
+}
+
+/* ---- blind spots ----
+ *
+ * Each function returns the value that the measure could have had in a run, and sets the reason; NAN: it saw all. */
+
+static double without_any_confirm(const struct question *question, GString *why)
+{
+    g_string_assign(why,
+                    *question->scope != '\0' ? "nothing was acknowledged in its queue" : "nothing was acknowledged");
+    return scope_value(question, "messages.acknowledged") == 0 ? INFINITY : NAN;
+}
+
+static bool scope_has_producer_without_confirms(const struct question *question)
+{
+    const struct scenario *scenario = question->scenario;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        for (uint32_t at = 0; !producer->confirms && at <= producer->further_count; at++)
+            if (scope_has(question, at == 0 ? producer->queue : producer->further[at - 1]))
+                return true;
+    }
+    return scenario->guest != NULL; /* it chooses for each message */
+}
+
+/* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds the count. */
+static double with_unconfirmed(const struct question *question, GString *why)
+{
+    const struct harm_kind *undelivered = harm_kind_named("undelivered");
+    const struct question all = {.run = question->run, .scope = ""};
+    if (!scope_has_producer_without_confirms(question) || is_expected(question, "messages.missing"))
+        return NAN;
+    g_string_assign(why, "messages without confirms were not delivered, and only 'missing' counts them");
+    return scope_value(question, question->name) +
+           fmin(harm_amount(undelivered, scope_value, question), harm_amount(undelivered, scope_value, &all));
+}
+
+/* A producer of Kafka retries a refused publish, and then gives it up without an answer. */
+static double with_given_up(const struct question *question, GString *why)
+{
+    if (is_expected(question, "messages.unanswered") ||
+        logs_harm(question, &(struct harm_kind){.path = "retriable_errors"}) == 0)
+        return NAN;
+    g_string_assign(why, "publishes failed after retriable errors, and only 'messages.unanswered' counts them");
+    return scope_value(question, question->name) + scope_value(question, "messages.unanswered");
+}
+
+/* The value of a measure of outages if a message had waited for all of these periods. */
+static double outage_if_waited(const struct question *question, double longest_s, double total_s)
+{
+    if (g_str_has_suffix(question->name, ".count"))
+        return 1;
+    if (g_str_has_suffix(question->name, ".max_outage"))
+        return longest_s - seconds(question->scenario->deadline_ns);
+    return g_str_has_suffix(question->name, ".total") ? total_s : longest_s;
+}
+
+static double with_downtime(const struct question *question, GString *why)
+{
+    const GArray *downtimes = question->run->downtimes;
+    double most = NAN;
+    for (guint i = 0; downtimes != NULL && i < downtimes->len; i++) {
+        const struct downtime *down = &g_array_index(downtimes, struct downtime, i);
+        double value = outage_if_waited(question, seconds(down->longest_ns), seconds(down->total_ns));
+        if (!down->has_producers || !scope_has(question, down->queue) || value <= most)
+            continue;
+        g_autofree char *length = value_words(MEASURE_SECONDS, seconds(down->longest_ns));
+        g_string_printf(why, "the queue %s was down for %s, but no message waited that long",
+                        question->scenario->queues[down->queue].name, length);
+        most = value;
+    }
+    return most;
+}
+
+/* This also covers the faults that stop only some clients. */
+static double with_unmet_fault(const struct question *question, GString *why)
+{
+    const GArray *spans = question->run->fault_spans;
+    double longest_s = 0;
+    if (scope_value(question, "latency.confirm_during_faults.count") != 0 ||
+        scope_value(question, "messages.acknowledged") != scope_value(question, "messages.attempted"))
+        return NAN;
+    for (guint i = 0; spans != NULL && i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        longest_s = fmax(longest_s, seconds(span->end_ns - MAX(span->begin_ns, question->scenario->warm_up_ns)));
+    }
+    g_string_assign(why, "no message was due during a fault");
+    return longest_s < scope_value(question, "outage.min_length") ? 0
+                                                                  : outage_if_waited(question, longest_s, longest_s);
+}
+
+/* A window succeeds if all of its messages went to partitions that work, and so it splits the outage of another one. */
+static double with_dead_partition(const struct question *question, GString *why)
+{
+    const struct scenario *scenario = question->scenario;
+    double longest_s = NAN;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        if (!scenario->queues[queue].is_log || scenario->queues[queue].partitions < 2 || !scope_has(question, queue))
+            continue;
+        g_autofree char *scope = queue_scope(scenario, queue);
+        double outage_s =
+            scope_value(&(struct question){.run = question->run, .scope = scope}, "outage.publish.longest");
+        if (!(outage_s > fmax(longest_s, 0)))
+            continue;
+        g_autofree char *length = value_words(MEASURE_SECONDS, longest_s = outage_s);
+        g_string_printf(why, "the windows of 'measures.deadline' hide an outage of %s in the partitions of %s", length,
+                        scenario->queues[queue].name);
+    }
+    return outage_if_waited(question, longest_s, longest_s);
+}
+
+#define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count max-outage "
+
+static const struct blind_spot {
+    const char *names; /* between spaces */
+    double (*most)(const struct question *question, GString *why);
+    bool of_all_runs; /* one run without it tests the expectation */
+} blind_spots[] = {
+    {" messages.lost messages.expired messages.kept ", without_any_confirm, true},
+    {" messages.lost ", with_unconfirmed, false},
+    {" messages.rejected ", with_given_up, false},
+    {" max-outage ", with_dead_partition, false},
+    {OF_PUBLISHING, with_downtime, false},
+    {OF_PUBLISHING "outage.delivery.longest outage.delivery.total outage.delivery.count ", with_unmet_fault, true},
+};
+
+/* One run does not decide a mean. */
+static char *spot_reason(const struct blind_spot *spot, struct question question, const struct measures *const *runs,
+                         const uint64_t *seeds, size_t count)
+{
+    g_autoptr(GString) why = g_string_new(NULL);
+    g_autofree char *reason = NULL;
+    for (size_t run = 0; run < count; run++) {
+        question.run = runs[run];
+        double value = scope_value(&question, question.name), most = spot->most(&question, why);
+        if (isnan(most) && spot->of_all_runs)
+            return NULL;
+        if (reason != NULL || !(most > value) || (question.expectation->over == EXPECT_MEAN && isfinite(most)) ||
+            expectation_verdict(question.expectation, value, (struct value_range){true, value, most}) == OUTCOME_HELD)
+            continue;
+        reason = reason_of_run(why->str, seeds[run], spot->of_all_runs ? 1 : count);
+    }
+    return g_steal_pointer(&reason);
+}
+
+/* The failed windows stand for the time without service only under the name max-outage. */
+char *expectation_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                             const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    g_autofree char *scope = path_scope(expectation->path);
+    const struct question question = {scenario, expectation, NULL, scope, expectation->path + strlen(scope)};
+    bool windows = g_str_equal(question.name, "availability.publish.max_outage") &&
+                   strstr(expectation->text, "availability.") == NULL;
+    g_autofree char *name = g_strconcat(" ", windows ? "max-outage" : question.name, " ", NULL);
+    char *reason = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(blind_spots) && reason == NULL; i++)
+        if (strstr(blind_spots[i].names, name) != NULL)
+            reason = spot_reason(&blind_spots[i], question, runs, seeds, count);
+    return reason;
+}

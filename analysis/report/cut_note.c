@@ -1,0 +1,15 @@
+#include "analysis/report/cut_note.h"
+
+bool entry_harm_is_cut(struct json_object *entry)
+{
+    return field(entry, "cut") != NULL && !g_str_has_prefix(field_text(entry, "cut.measure"), "latency.");
+}
+
+char *entry_cut_words(struct json_object *entry)
+{
+    if (field(entry, "cut") == NULL)
+        return NULL;
+    g_autofree char *remedy = longer_run_words(field_text_or_null(entry, "cut.remedy"));
+    return g_strdup_printf("Some %s are only bounds, because %s%s.", entry_harm_is_cut(entry) ? "values" : "latencies",
+                           field_text(entry, "cut.why"), remedy);
+}
