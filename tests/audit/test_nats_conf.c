@@ -69,6 +69,7 @@ static void wrong_syntax_has_its_line_and_quotes_nothing(G_GNUC_UNUSED void **st
                    {{STORED("") "token: \"hunter2\n"}, .problem = "nats.conf:2: this quote"},
                    {{STORED("") "token: my hunter2"}, .problem = "nats.conf:2: expected a new line"},
                    {{STORED("") "token: \"\\hunter2\""}, .problem = "only the escapes"},
+                   {{"a\nserver_name:\njetstream: on"}, .problem = "a:1: expected a value"},
                    {{STORED("") "routes: [a,, b]"}, .problem = "expected a value"},
                    {{STORED("") "a: [[[[[[[[[[[[[[[[[[[[[[[[[[[[[["}, .problem = "24 levels"});
 }

@@ -96,7 +96,7 @@ struct imported_queue {
     const struct tree_node *entry; /* in the definitions; NULL in NATS and Kafka */
     const char *type;              /* "classic", "quorum" or "stream"; NULL in NATS and Kafka */
     bool measured;                 /* its rate and its consumers come from a file */
-    /* NATS: a consumer that has fewer replicas than the stream, and their number; or NULL and 0 */
+    /* NATS: a consumer whose own number of replicas is below 3 or that of the stream, and this number; or NULL and 0 */
     const char *consumer;
     uint32_t consumer_replicas;
 };

@@ -137,10 +137,12 @@ static void consumer_replicas_note(const struct stream *stream, const struct tre
     if (replicas == 0 && *text_at(config, "durable_name", "") == '\0' &&
         g_str_equal(text_at(stream->config, "retention", "limits"), "limits"))
         replicas = 1;
-    if (replicas < 1 || replicas >= import_number(import, stream->queue, "replicas", 1))
+    gint64 of_stream = import_number(import, stream->queue, "replicas", 1);
+    if (replicas < 1 || replicas >= MAX(of_stream, REPLICAS_USUAL))
         return;
-    notes_add(import->gaps, config->at, "it has fewer replicas than its stream, which is not simulated", "consumer",
-              name, NULL);
+    if (replicas < of_stream)
+        notes_add(import->gaps, config->at, "it has fewer replicas than its stream, which is not simulated", "consumer",
+                  name, NULL);
     if (stream->origin->consumer == NULL || replicas < stream->origin->consumer_replicas) {
         stream->origin->consumer = name;
         stream->origin->consumer_replicas = (uint32_t)replicas;

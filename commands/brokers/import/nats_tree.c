@@ -62,7 +62,7 @@ static void refuse(struct parser *parser, const char *message)
 /* Skips these characters, and comments up to the end of their line. */
 static void skip(struct parser *parser, const char *characters)
 {
-    for (parser->at += strspn(parser->at, characters); *parser->at == '#' || g_str_has_prefix(parser->at, "//");) {
+    for (parser->at += strspn(parser->at, characters); *parser->at == '#' || strncmp(parser->at, "//", 2) == 0;) {
         parser->at += strcspn(parser->at, "\n");
         parser->at += strspn(parser->at, characters);
     }
@@ -213,7 +213,7 @@ static void entry_parse(struct parser *parser, const struct scope *scope, guint 
         return;
     }
     parser->at += *parser->at == ':' || *parser->at == '=';
-    parser->at += strspn(parser->at, SPACES);
+    parser->at += strspn(parser->at, scope->outer != NULL ? SPACES : BLANKS);
     entry_put(parser, scope->map, key, value_new(parser, scope, depth));
 }
 

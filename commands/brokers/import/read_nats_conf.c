@@ -10,7 +10,7 @@
 #include "models/base/units.h"
 #include "sim/scenario/value.h"
 
-/* In YAML, a key at the margin can end its line. */
+/* In YAML, a key at the margin can have its value in the next lines. */
 static unsigned conf_recognize(const struct document *document)
 {
     static const char signs[] =
@@ -18,7 +18,8 @@ static unsigned conf_recognize(const struct document *document)
         "(cluster|leafnodes|gateway|accounts|authorization)\\s*=?\\s*[{]|cluster\"?:\\s*[{][^{}]*\\broutes\\b|"
         "(server_name|store_dir)\"?[ \\t]*[:=]|(port|listen)\"?[ \\t]*[:= ].*4222)";
     return document->is_text && document_matches(document, signs) && format_helm.recognize(document) == 0 &&
-                   !document_matches(document, "^[\\w.-]+:[ \\t]*(#.*)?$|^(services|spring)[:.]|^#!|"
+                   !document_matches(document, "^[\\w.-]+:[ \\t]*(#.*)?\\n(?:[ \\t]*(#.*)?\\n)*+(-|[ \\t]+[^\\s{\\[])|"
+                                               "^(services|spring)[:.]|^#!|"
                                                "\\bapiVersion\"?:|\"(server_id|services)\"")
                ? BROKER_NATS
                : 0;

@@ -70,6 +70,12 @@ static void layer_add(struct import *import, const struct document *document, co
 /* A line `#---` begins the next document. */
 static void properties_file_read(struct import *import, const struct document *document)
 {
+    enum { LINES_MAX = 2000000 }; /* the keys and values of YAML */
+    if (document->lines > LINES_MAX) {
+        problem_add(&import->problems, document_place(document, 1), "the file has more than %d lines: remove some",
+                    LINES_MAX);
+        return;
+    }
     g_auto(GStrv) texts = g_regex_split_simple("^[#!]---[ \\t]*$", document->text, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
     struct place at = document_place(document, 1);
     for (char **text = texts; *text != NULL; text++) {
@@ -150,8 +156,10 @@ static const char *outer_find(const char *text, const char *end, char wanted)
 /* ${NAME} and ${NAME:DEFAULT}. crashq does not look at its own environment. */
 static void resolve(struct resolution *resolution, GString *result, const char *text, const char *end, guint depth)
 {
+    if (end - text > VALUE_MAX_BYTES)
+        resolution->source = SPRING_UNKNOWN;
     while (text < end && resolution->source != SPRING_UNKNOWN) {
-        const char *closing = g_str_has_prefix(text, "${") ? outer_find(text + 2, end, '}') : NULL;
+        const char *closing = strncmp(text, "${", 2) == 0 ? outer_find(text + 2, end, '}') : NULL;
         if (closing == NULL) {
             g_string_append_c(result, *text++);
             continue;
