@@ -86,10 +86,12 @@ static void others_note(struct import *import, const struct tree_node *map, cons
 {
     for (guint i = 0; item_at(map, i) != NULL; i += 2) {
         const struct tree_node *key = item_at(map, i);
+        if (text_matches(key->text, known))
+            continue;
         bool is_name = text_matches(key->text, "\\A[a-z]+(\\.[a-z][a-z0-9_]*)+\\z");
         g_autofree char *line = g_strconcat(key->text, "=", text_at(item_at(map, i + 1), "", "?"), NULL);
         bool can_lose = text_matches(line, CAN_HIDE_LOSS);
-        if (can_lose || (!text_matches(key->text, known) && !text_matches(key->text, WITHOUT_EFFECT)))
+        if (can_lose || !text_matches(key->text, WITHOUT_EFFECT))
             notes_add(can_lose ? import->gaps : import->notes, key->at, "not simulated", "setting",
                       is_name ? key->text : "...", NULL);
     }
