@@ -72,8 +72,8 @@ static void limits_answers_add(const struct subject *subject)
     guint problems = field_count(result, "problems");
     guint shown = subject->wishes.all ? problems : MIN(problems, STATEMENTS_MAX);
     if (*unread != '\0')
-        leading(chapter_add(subject->chapter, BLOCK_ANSWER, "Parts of the files were not read or not simulated: %s.",
-                            unread));
+        leading(chapter_add(subject->chapter, BLOCK_ANSWER,
+                            "Parts of the files were guessed, not read or not simulated: %s.", unread));
     if (field_is(result, "imported.has_queues", "false"))
         leading(chapter_add(subject->chapter, BLOCK_ANSWER, "The files have no queue, so the audit tests an example."));
     for (guint i = 0; i < shown; i++) {

@@ -19,7 +19,7 @@ static void limits_note(struct audit *audit)
 {
     const struct scenario *scenario = audit->input.scenario;
     const struct imported *imported = audit->input.imported;
-    if (imported != NULL)
+    if (imported != NULL && !imported->has_clients)
         note_add(audit, "the clients are examples with confirms, persistent messages and manual acks: to audit yours, "
                         "edit the output of 'crashq import'");
     for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)

@@ -194,7 +194,7 @@ static void input_judge(struct gate_result *result, const struct audit *audit)
     if (imported->version_guessed)
         undecided_add(result, g_strdup("the version is a guess: name it with --set profile=NAME"));
     if (imported->unread->len > 0)
-        undecided_add(result, g_strdup("parts of the files were not read, or are not simulated"));
+        undecided_add(result, g_strdup("parts of the files were guessed, not read or not simulated"));
     if (imported_queue(imported, audit_queue_name(audit, 0)) == NULL)
         undecided_add(result, g_strdup("the files have no queue, so only an example was tested"));
 }

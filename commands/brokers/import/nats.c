@@ -211,7 +211,8 @@ static void servers_note(struct import *import)
     }
     if (standalone != NULL && import->nodes_named == 0 && import->nodes_seen == 0)
         import_nodes_put(import, 1, standalone->at);
-    else if (standalone != NULL && import->nodes_seen > 0)
+    else if (standalone != NULL &&
+             (import->nodes_seen > 0 || (import->nodes_named > 1 && !has_any(import->deployment, "contained"))))
         import_unread(import, standalone->at, "this server has no 'cluster', but the scenario has one cluster of all");
 }
 
