@@ -1,6 +1,6 @@
 /* crashq import: prints the files of a broker as a scenario. */
-#include "commands/cli/door.h"
 #include "commands/brokers/import/door.h"
+#include "commands/cli/door.h"
 
 struct import_options {
     struct input_options input;

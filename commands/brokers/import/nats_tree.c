@@ -76,7 +76,7 @@ static void escape_add(struct parser *parser, GString *text)
     const char *at = parser->at + 1, *letter = *at != '\0' ? strchr(letters, *at) : NULL;
     if (*at == 'x' && g_ascii_isxdigit(at[1]) && g_ascii_isxdigit(at[2])) {
         int byte = 16 * g_ascii_xdigit_value(at[1]) + g_ascii_xdigit_value(at[2]);
-        g_string_append_c(text, byte > 0 && byte <= G_MAXINT8 ? (char)byte : '?');
+        g_string_append_c(text, (char)(byte > 0 && byte <= G_MAXINT8 ? byte : '?'));
         parser->at = at + 3;
     } else if (letter != NULL) {
         g_string_append_c(text, meanings[letter - letters]);
@@ -90,7 +90,8 @@ static void escape_add(struct parser *parser, GString *text)
 static char *text_new(struct parser *parser, const char *ends)
 {
     struct place start = place_of(parser);
-    const char quote[] = {*parser->at == '"' || *parser->at == '\'' ? *parser->at++ : '\0', '\0'};
+    const char *quote = *parser->at == '"' ? "\"" : *parser->at == '\'' ? "'" : "";
+    parser->at += strlen(quote);
     GString *text = g_string_new(NULL);
     while (!parser->reading->failed && strchr(*quote != '\0' ? quote : ends, *parser->at) == NULL) {
         if (*parser->at == '\\' && *quote != '\'')
