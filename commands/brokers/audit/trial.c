@@ -136,7 +136,7 @@ static struct tree_node *case_tree(void *cases, guint index)
 static void case_read(void *cases, guint index, const struct experiment *experiment, const struct run_result *run)
 {
     struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
-    if (one->evidence == NULL)
+    if (one->evidence == NULL && one == one->trial->cases && *one->trial->setup->label == '\0') /* no other is told */
         one->evidence = evidence_text(experiment->scenario);
     run_read(one, experiment, run);
 }
