@@ -8,4 +8,4 @@ producers: {web: {queue: orders, rate: 200/s}}
 consumers: {worker: {queue: orders, count: 2, prefetch: 10}}
 faults:
   - {name: outage, at: 20s, power-off: n1, restart: 5s}
-expect: {lost: 0, max-outage: 10s}
+expect: {harm: {duplicates: any, outage: 10s}}

@@ -171,12 +171,13 @@ static const char *narrow_name(const char *path)
 }
 
 /* Whether a reader of the expectation would take it to cover this kind. The word max-outage names no side. */
-static bool is_of_its_kind(const struct scenario_expectation *expectation, const char *name,
-                           const struct harm_kind *kind)
+static bool is_of_its_kind(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                           const char *name, const struct harm_kind *kind)
 {
     bool delivery = strstr(name, ".delivery.") != NULL;
-    if (g_str_equal(name, "messages.lost"))
-        return kind->severity == SEVERITY_LOST && !kind->repeats;
+    if (g_str_equal(name, "messages.lost")) /* what retention removes is gone for a group that has not read it */
+        return (kind->severity == SEVERITY_LOST && !kind->repeats) ||
+               (scenario->has_logs && g_str_equal(kind->key, "expired"));
     if (strstr(expectation->text, "availability.") != NULL)
         return false;
     if (g_str_equal(kind->key, "unanswered"))
@@ -213,7 +214,7 @@ static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
     bool adds = !g_str_has_suffix(name, ".longest") && !g_str_has_suffix(name, ".max_outage");
     double measured = scope_value(scope, name), sum = measured;
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        if (!is_of_its_kind(expectation, name, kind) || is_expected(scenario, scope->beginning, kind))
+        if (!is_of_its_kind(scenario, expectation, name, kind) || is_expected(scenario, scope->beginning, kind))
             continue;
         double amount = scope_harm(scenario, scope, kind);
         double more = kind->severity == SEVERITY_REJECTED ? INFINITY : g_str_has_suffix(name, ".count") ? 1 : amount;
@@ -227,6 +228,23 @@ static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
         g_ptr_array_set_size(phrases, 0);
 }
 
+/* Short delays that follow each other, and long waits that ended in a rejection or a removal. */
+static char *waiting_uncovered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                               const struct scope *scope, const char *name)
+{
+    bool delivery = g_str_has_prefix(name, "outage.delivery.");
+    double measured = scope_value(scope, name);
+    double beyond = scope_value(scope, delivery ? "outage.delivery.waiting" : "outage.publish.waiting") -
+                    scope_value(scope, delivery ? "outage.delivery.total" : "outage.publish.total");
+    if (!g_str_has_prefix(name, "outage.") || !(beyond > 0) || !expectation_accepts(expectation, measured) ||
+        expectation_accepts(expectation, measured + (g_str_has_suffix(name, ".count") ? 1 : beyond)) ||
+        is_expected(scenario, scope->beginning, harm_kind_named(delivery ? "delivery_delay" : "publish_delay")) ||
+        is_expected(scenario, scope->beginning, harm_kind_named("unanswered")))
+        return NULL;
+    g_autofree char *time = value_words(MEASURE_SECONDS, beyond);
+    return g_strdup_printf("the waits of single messages beyond the outages (%s in all)", time);
+}
+
 char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
                        const struct measures *run)
 {
@@ -235,6 +253,7 @@ char *harm_not_covered(const struct scenario *scenario, const struct scenario_ex
         return NULL;
     g_autofree char *beginning = g_strndup(expectation->path, (size_t)(name - expectation->path));
     g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
-    uncovered_add(phrases, scenario, expectation, &(struct scope){beginning, run});
-    return phrases->len > 0 ? list_words(phrases) : NULL;
+    const struct scope scope = {beginning, run};
+    uncovered_add(phrases, scenario, expectation, &scope);
+    return phrases->len > 0 ? list_words(phrases) : waiting_uncovered(scenario, expectation, &scope, name);
 }

@@ -71,6 +71,9 @@ static bool open_at_consumer(const struct open_messages *open, const struct ledg
 void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     uint32_t client = seen->actor - recorder->nodes;
+    bool of_node = seen->kind == OBSERVE_CRASHED && seen->actor < recorder->nodes;
+    for (uint32_t other = recorder->producing; of_node && other < recorder->clients; other++)
+        recorder->producers[other].attached &= (uint16_t) ~(1u << seen->actor);
     if (client >= recorder->clients || recorder->producers[client].consumes == NULL)
         return;
     struct producer_record *consumer = &recorder->producers[client];
@@ -94,7 +97,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool held = end == LETTER_KEPT, removed = end == LETTER_REMOVED;
     bool kept = acknowledged && !delivered && held;
     bool kept_unconfirmed = !delivered && held && (entry->flags & LEDGER_NO_CONFIRM) != 0;
-    bool abandoned = open->deserted && (kept || kept_unconfirmed);
+    bool abandoned =
+        open->deserted && (kept || kept_unconfirmed || (delivered && held && (entry->flags & LEDGER_COMPLETED) == 0));
     bool expired = acknowledged && !delivered && removed;
     bool lost = acknowledged && !delivered && !held && !removed;
     bool unprocessed = delivered && (entry->flags & LEDGER_COMPLETED) == 0 && !held &&

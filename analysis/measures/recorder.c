@@ -468,8 +468,6 @@ static void recorder_crashed(struct recorder *recorder, int64_t now_ns, const st
     if (seen->actor < recorder->nodes) {
         recorder->serving &= (uint16_t) ~(1u << seen->actor);
         rules_crashed(recorder, now_ns, seen->actor);
-        for (uint32_t client = recorder->producing; client < recorder->clients; client++)
-            recorder->producers[client].attached &= (uint16_t) ~(1u << seen->actor);
         if (seen->tag & (CRASH_DAMAGED | CRASH_WIPED))
             disks_damaged(recorder, seen->actor);
     }

@@ -174,8 +174,8 @@ static void variants_table_add(const struct subject *subject, struct json_object
 {
     struct page_table *table = chapter_table(
         subject->chapter,
-        "Medians of the simulated seeds (5 to 95 %), and of the real runs (lowest to highest). Lost messages are "
-        "always shown, and other measures unless they are 0 everywhere.",
+        "Medians of the simulated seeds (5 to 95 %), and of the real runs (lowest to highest). Measures that are "
+        "0 everywhere are left out, except for the losses between confirm and delivery.",
         "t:measure|k:variant|k:queue|n:predicted|n:measured|k:outcome");
     for (size_t i = 0; i < COMPARED_MEASURES; i++) {
         const struct compared_measure *measure = &compared_measures[i];

@@ -83,6 +83,21 @@ static double total(struct json_object *result, const char *path)
     return summary_over(result, path).sum;
 }
 
+static double total_of(const void *result, const char *path)
+{
+    struct over_runs over = summary_over((struct json_object *)(guintptr)result, path);
+    return over.measured == 0 ? NAN : measure_unit_at(path) == MEASURE_COUNT ? over.sum : over.sum / over.measured;
+}
+
+/* In all runs together. Earlier releases have only the measures. */
+static double harm_total(struct json_object *result, const char *key)
+{
+    struct json_object *harms = field(result, "summary.harm"), *harm = field(harms, key);
+    if (harms == NULL)
+        return harm_amount(harm_kind_named(key), total_of, result);
+    return harm != NULL ? round(field_number(harm, "mean") * field_number(harm, "runs")) : 0;
+}
+
 static bool setting_is_on(struct json_object *result, const char *name)
 {
     return field_is(field(result, "summary.settings"), name, "true");
@@ -109,11 +124,13 @@ static void lost_append(GString *text, struct json_object *result)
 {
     struct over_runs lost = summary_over(result, "messages.lost");
     double confirmed = total(result, "messages.acknowledged");
-    bool later = total(result, "messages.unprocessed") > total(result, "messages.in_progress") ||
-                 total(result, "messages.erased") > 0;
-    g_autofree char *when =
-        g_strconcat(later ? " before its delivery" : "",
-                    total(result, "messages.expired") > 0 ? ", apart from those that expired" : "", NULL);
+    bool later = harm_total(result, "lost_after_delivery") > 0 || harm_total(result, "erased") > 0;
+    bool expired = total(result, "messages.expired") > 0;
+    g_autofree char *when = g_strconcat(later ? ", apart from the losses after a delivery" : "",
+                                        !expired ? ""
+                                        : later  ? " and those that expired"
+                                                 : ", apart from those that expired",
+                                        NULL);
     if (lost.hits > 0 && lost.runs == 1) {
         g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
                                lost.sum == 1 ? "was" : "were");
@@ -127,26 +144,12 @@ static void lost_append(GString *text, struct json_object *result)
     } else if (lost.runs == 1) {
         g_string_append_printf(text, "No confirmed message was lost%s (%.0f confirmed)", when, confirmed);
     } else {
-        g_autofree char *bound = bound_sentence(result, "a loss");
+        g_autofree char *bound =
+            bound_sentence(result, loss_is_counted(result) ? "a loss between confirm and delivery" : "a loss");
         g_string_append_printf(text, "No run of %.0f lost a confirmed message%s. %s", lost.measured, when, bound);
         return;
     }
     g_string_append_c(text, '.');
-}
-
-static double total_of(const void *result, const char *path)
-{
-    struct over_runs over = summary_over((struct json_object *)(guintptr)result, path);
-    return over.measured == 0 ? NAN : measure_unit_at(path) == MEASURE_COUNT ? over.sum : over.sum / over.measured;
-}
-
-/* In all runs together. Earlier releases have only the measures. */
-static double harm_total(struct json_object *result, const char *key)
-{
-    struct json_object *harms = field(result, "summary.harm"), *harm = field(harms, key);
-    if (harms == NULL)
-        return harm_amount(harm_kind_named(key), total_of, result);
-    return harm != NULL ? round(field_number(harm, "mean") * field_number(harm, "runs")) : 0;
 }
 
 /* `verbs` are those for several messages and for one. `key` is that of the harm, or NULL. */
@@ -188,6 +191,7 @@ static void fates_add(const struct subject *subject)
         fate_add(subject, NULL, total(result, "messages.reordered"), "were was", "delivered out of order");
     harm_fate_add(subject, "expired", "were was", "expired, dropped or purged");
     harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
+    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that never returned");
     g_autoptr(GString) cause = g_string_new(NULL);
     largest_cause_append(cause, result, "unfinished");
     if (unfinished > 0)
@@ -196,8 +200,8 @@ static void fates_add(const struct subject *subject)
                      summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
                      unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
     harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
-    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that never returned");
-    if (!(harm_total(result, "abandoned") >= harm_total(result, "kept") + harm_total(result, "kept_unconfirmed"))) {
+    double left = unfinished + harm_total(result, "kept") + harm_total(result, "kept_unconfirmed");
+    if (!(harm_total(result, "abandoned") >= left)) {
         harm_fate_add(subject, "kept", "are is", "still in a queue");
         harm_fate_add(subject, "kept_unconfirmed", "are is", "still in a queue, without a confirm");
     }
@@ -217,12 +221,16 @@ static void unconfirmed_add(const struct subject *subject, bool missing_told)
     bool all_unanswered = !unasked && !(rejected > 0) && missing <= unanswered;
     bool all_rejected = !unasked && !(unanswered > 0) && missing == rejected;
     const char *counted = setting_is_on(result, "fans_out") ? ", counted once for each queue" : "";
-    g_autoptr(GString) fate = g_string_new("never confirmed or rejected");
+    g_autoptr(GString) fate = g_string_new(NULL);
     if (!missing_told && all_unanswered && missing == unanswered)
-        g_string_assign(fate, "never confirmed, rejected or delivered");
+        g_string_assign(fate, " or a delivery");
     else if (!missing_told && all_unanswered && missing > 0)
-        g_string_append_printf(fate, " (%.0f of them never delivered)", missing);
-    harm_fate_add(subject, "unanswered", "were was", g_string_append(fate, counted)->str);
+        g_string_printf(fate, " (%.0f of them never delivered)", missing);
+    largest_cause_append(g_string_append_c(g_string_append(fate, counted), '.'), result, "unanswered");
+    if (unanswered > 0)
+        chapter_harm(subject->chapter, harm_kind_named("unanswered")->severity,
+                     "%s%.0f publish%s never got an answer%s", summary_runs(result) > 1 ? TOGETHER : "", unanswered,
+                     unanswered == 1 ? "" : "es", fate->str);
     g_string_printf(fate, "neither confirmed nor delivered%s", counted);
     if (missing_told || all_unanswered || all_rejected)
         return;

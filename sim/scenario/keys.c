@@ -138,7 +138,7 @@ const struct key keys[] = {
      .range = "0|9*1|7*2|3*3", .tier = TIER_BASIC},
     {IN_SCENARIO, "faults", KEY_LIST, .inner = IN_FAULT, .line = "list of faults", .range = "3*1|4*2|3*3|<4..6>",
      .tier = TIER_BASIC},
-    {IN_SCENARIO, "expect", KEY_NAMED, .inner = IN_EXPECT, .line = "conditions on measures, such as {lost: 0}",
+    {IN_SCENARIO, "expect", KEY_NAMED, .inner = IN_EXPECT, .line = "{harm: none}, or conditions such as {lost: 0}",
      .not_drawn = "the promised properties judge a drawn scenario", .tier = TIER_BASIC},
     {IN_SCENARIO, "check", KEY_MAP, FIELD(scenario, check), .inner = IN_CHECK, .optional = true,
      .line = "bounds of 'crashq check'", .range = "-" /* see commands/lab/search/draw_checks.c */},

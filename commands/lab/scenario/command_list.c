@@ -303,7 +303,7 @@ static int list_main(const void *parsed)
 }
 
 static const char about[] =
-    "Explains the entries of a topic, one per line. Topics: keys, faults, measures, properties, events,\n"
+    "Explains the entries of a topic, one per line. Topics: keys, faults, measures, harms, properties, events,\n"
     "marks (rare situations that a hunt looks for), distributions, plots, profiles (real brokers and clients).";
 
 #define OPTIONS struct list_options
@@ -314,7 +314,7 @@ static const struct option_row rows[] = {
 
 const struct command command_list = {
     .name = "list",
-    .line = "explain keys, faults, measures, properties, events, marks, distributions or plots",
+    .line = "explain keys, faults, measures, harms, properties, events, marks, distributions or plots",
     .about = about,
     OPTION_TABLE(rows),
     .run = list_main,

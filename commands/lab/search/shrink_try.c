@@ -42,7 +42,7 @@ char *shrink_drawn_cause(const struct failure *failure)
     if (failure->check != NULL)
         return g_strdup(failure->check);
     if (failure->harm != NULL)
-        return g_strdup_printf("harm failed with %s", failure->harm);
+        return g_strdup_printf("harm failed with '%s'", failure->harm);
     return failure->property != NULL ? g_strconcat(failure->property, " broken", NULL)
                                      : g_strconcat(failure->expectation, " failed", NULL);
 }
