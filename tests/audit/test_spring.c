@@ -37,6 +37,7 @@ static void listeners_of_kafka_commit_after_each_poll(G_GNUC_UNUSED void **state
          .has = "commit: auto, offset-reset: earliest"},
         {{KAFKA("consumer: {max-poll-interval: PT1M30S}"), LOG}, .has = "poll-timeout: 90s"},
         {{KAFKA("listener: {ack-mode: MANUAL_IMMEDIATE}"), LOG}, .has = "commit: manual"},
+        {{KAFKA("properties: {session.timeout.ms: 3000}")}, .problem = "application.yml:1: 'properties.session"},
         {{KAFKA("listener: {ack-mode: count-time}"), LOG}, .doubt = "commits after"},
         {{KAFKA("listener: {ack-mode: manual}, consumer: {enable-auto-commit: true}")}, .problem = "Spring refuses"});
 }

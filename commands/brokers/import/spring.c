@@ -164,6 +164,22 @@ static void kafka_amounts_read(struct spring *spring)
     }
 }
 
+/* The loader refuses this too, but cannot name the file. */
+static void kafka_session_check(struct spring *spring)
+{
+    enum { USUAL_HEARTBEAT_S = 3, USUAL_SESSION_S = 45 };
+    struct value heartbeat = kafka_value(spring, "consumer", "heartbeat.interval.ms", "heartbeatinterval");
+    struct value session = kafka_value(spring, "consumer", "session.timeout.ms", NULL);
+    if (problems_any(&spring->import->problems))
+        return;
+    guint64 heartbeat_ns = heartbeat.text ? duration_ns(spring, heartbeat, NS_PER_MS) : USUAL_HEARTBEAT_S * NS_PER_S;
+    guint64 session_ns = session.text ? duration_ns(spring, session, NS_PER_MS) : USUAL_SESSION_S * NS_PER_S;
+    if (heartbeat_ns >= session_ns)
+        value_refuse(spring, session.text != NULL ? session : heartbeat,
+                     session.text != NULL ? "longer than the interval of heartbeats"
+                                          : "shorter than the session of 45 s");
+}
+
 /* ProducerConfig.java in 3.8.0: a conflict turns idempotence off, unless the user has asked for it. */
 static void kafka_producer_read(struct spring *spring)
 {
@@ -320,6 +336,7 @@ void spring_apply(struct import *import)
         kafka_producer_read(&spring);
         kafka_consumer_read(&spring);
         kafka_amounts_read(&spring);
+        kafka_session_check(&spring);
     } else {
         rabbit_producer_read(&spring);
         rabbit_consumer_read(&spring);
