@@ -215,6 +215,13 @@ static struct scenario *scenario_with(const struct search *search, const struct 
     return changed;
 }
 
+/* The drain repairs the faults, so such an outage can seem shorter than it is. */
+static bool reaches_drain(const struct harm *outage, const struct scenario *scenario, const struct run_result *run)
+{
+    return scenario->heal && outage->start_ns < scenario->duration_ns &&
+           harm_reach_in(outage, scenario, run).end_ns >= scenario->duration_ns;
+}
+
 /* How much of the outage remains if these suspects are short. AMOUNT_UNKNOWN: the scenario forbids their values, or the
  * repetition did not end. */
 static int64_t remaining_with(struct search *search, const struct suspect *suspects, guint count)
@@ -227,7 +234,8 @@ static int64_t remaining_with(struct search *search, const struct suspect *suspe
     struct world_shape *shape = shape_new(changed, SHAPE_RUN);
     struct run_result *result = run_repeat(shape, search->run->seed, search->occurrences,
                                            harm_settled_ns(&search->outage, search->scenario), search->events_left);
-    int64_t left_ns = result->measures != NULL ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
+    bool ended = result->measures != NULL && !reaches_drain(&search->outage, changed, result);
+    int64_t left_ns = ended ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
     search->events_left -= MIN(result->totals.events, search->events_left);
     run_result_free(result);
     shape_free(shape);
