@@ -8,6 +8,7 @@
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"
+#include "analysis/measures/timeline.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/numbers.h"
 #include "models/base/check.h"
@@ -176,7 +177,8 @@ static const char *undecided_path(const struct scenario *scenario, const struct 
     return range.cut != 0 && !decides ? expectation->path : NULL;
 }
 
-/* `harm` names the downtime of a queue by itself, but also cannot see a fault that no message has met. */
+/* `harm` names the downtime of a queue by itself, but also cannot see a fault of the warm-up, or one that no message
+ * has met. */
 static char *harm_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
                              const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
@@ -187,6 +189,12 @@ static char *harm_blind_spot(const struct scenario *scenario, const struct scena
         struct scenario_expectation limit = {
             .path = path, .text = path, .condition = CONDITION_AT_MOST, .low = harm_permitted(expectation, kind)};
         reason = expectation_blind_spot(scenario, &limit, runs, seeds, count);
+        for (size_t run = 0; run < count && reason == NULL && isfinite(limit.low); run++) {
+            const struct fault_span *early = fault_span_in_warm_up(scenario, runs[run]->fault_spans);
+            if (early != NULL)
+                reason = g_strdup_printf("the fault %s struck only in the warm-up, whose outages are not measured",
+                                         scenario->faults[early->fault].name);
+        }
     }
     return reason;
 }

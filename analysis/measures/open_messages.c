@@ -161,8 +161,18 @@ static bool *queues_with_auto_ack(const struct scenario *scenario)
     return auto_ack;
 }
 
-/* By queue, a bit for each group of its consumers: whether they all hang or have no subscription at a running node.
- * Only a log has several groups. A real program may end when it likes. Free it with g_free(). */
+/* A consumer that runs may be about to reconnect, and a member of a group may wait for a rebalance. */
+static bool consumer_is_away(const struct recorder *recorder, const struct producer_record *consumer, uint32_t actor)
+{
+    if (recorder->down[actor] || consumer->hangs > 0)
+        return true;
+    return !recorder->scenario->queues[consumer->consumes->queue].is_log && consumer->attached == 0 &&
+           !consumer->work.works &&
+           recorder->end_ns - consumer->work.spare.idle_since_ns > recorder->scenario->deadline_ns;
+}
+
+/* By queue, a bit for each group whose consumers are all away. Only a log has several groups. A real program may end
+ * when it likes. Free it with g_free(). */
 static uint32_t *groups_away(const struct recorder *recorder)
 {
     uint32_t *away = g_new0(uint32_t, recorder->scenario->queue_count + 1);
@@ -172,7 +182,7 @@ static uint32_t *groups_away(const struct recorder *recorder)
         if (consumer->consumes == NULL)
             continue;
         uint32_t queue = consumer->consumes->queue, group = 1U << consumer->consumes->member.number;
-        present[queue] |= consumer->attached != 0 && consumer->hangs == 0 ? group : 0;
+        present[queue] |= consumer_is_away(recorder, consumer, recorder->nodes + client) ? 0 : group;
         away[queue] = (away[queue] | group) & ~present[queue];
     }
     return away;

@@ -253,3 +253,16 @@ void faults_csv(GString *text, const char *variant, const struct scenario *scena
         g_string_append_c(text, '\n');
     }
 }
+
+const struct fault_span *fault_span_in_warm_up(const struct scenario *scenario, const GArray *spans)
+{
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        bool again = false;
+        for (guint next = i + 1; next < spans->len && span->begin_ns < scenario->warm_up_ns && !again; next++)
+            again = g_array_index(spans, struct fault_span, next).fault == span->fault;
+        if (span->begin_ns < scenario->warm_up_ns && !again)
+            return span;
+    }
+    return NULL;
+}

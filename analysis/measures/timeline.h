@@ -66,5 +66,7 @@ void faults_csv(GString *text, const char *variant, const struct scenario *scena
 /* Appends the nodes and clients that a fault hit, such as "n2, n3", "n1 <-> n2", or "n1 | n2, n3" for a partition. */
 void fault_targets_text(GString *text, const struct scenario *scenario, const struct fault_span *span,
                         const char *separator);
+/* The first fault that struck only during the warm-up, when outages are not measured; NULL: there is none. */
+const struct fault_span *fault_span_in_warm_up(const struct scenario *scenario, const GArray *spans);
 
 #endif
