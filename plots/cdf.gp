@@ -1,21 +1,24 @@
-# The distribution function of latencies, from 10 % on, because results have no lower percentiles.
-#   entry[], caption, axis[2]   for latencies as x and as y
+# The distribution function of latencies.
+#   entry[], axis, x_text, caption[1]
 #   $percentiles   row, share, latency, low, high
+#   $curves        row, share, latency, solid (0: a range without any latency)
 
 eval measure_legend
-left = 4.0 * em; right = 1.6 * em; bottom = 3.0 * em + extra(caption, width)
-top = legend_height + 1.9 * em
-height = top + 0.45 * width + bottom
+eval measure_captions
+left = wide("100") + 1.2 * em; right = 1.6 * em
+ceiling = legend_height + 1.9 * em + caption_extra; panel = smaller(0.45 * width, 20 * em)
+height = ceiling + panel + x_title_height(x_text)
 eval terminal
-eval axis[1]
+eval axis
 set grid lc rgb grid lw 0.6 lt 1
-set lmargin at screen left / width; set rmargin at screen 1 - right / width
-set tmargin at screen 1 - top / height; set bmargin at screen bottom / height
+eval place_panel
 set yrange [0:102]
 set ytics 0, 25
-x_text = caption; eval x_title
-set label 1 "share of requests (%)" at screen 0.5 * em / width, screen 1 - (top - 1.0 * em) / height left
+eval x_title
+p = 1; eval caption_label
 eval legend
-plot for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2):(to_x($4)):(to_x($5)) with xerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2) with lines lw 1.4 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2) with points pt mark(i) ps 0.8 * size lc rgb colour(i)
+plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? to_x($3) : NaN):(100 * $2) \
+         with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2):(to_x(low(3))):(to_x(high(3))) with xerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i && opens(3, 1) ? to_x($3) : NaN):(100 * $2):(reach_x(1)):(0) with @bound lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2) with points pt mark(i) ps 0.7 * size lc rgb colour(i)

@@ -1,24 +1,26 @@
-# The phases of each failover on a logarithmic axis: one row for each fault, and a mark where each phase ends.
-#   row[], axis
+# The phases of each failover: one row for each fault, and a line from the fault to the end of each phase.
+#   row[], remark[] (of a row without a failover), entry[] (phases), axis, x_text
 #   $failovers   row, time of the fault, and the seconds from there until: detected elected first_confirm recovery
 
-array entry[4] = ["detected", "elected", "first confirm", "in sync"]
-entry_count = 4
 eval measure_legend
 eval measure_rows
-left = names + 1.2 * em; right = 1.2 * em; bottom = 3.0 * em
-top = legend_height + 0.2 * em
-height = top + (1.6 * em + row_extra) * row_count + bottom
+left = names + 1.0 * em; right = 1.2 * em
+line = larger(3.4 * em, 1.6 * em + row_extra)
+ceiling = legend_height + 0.3 * em; panel = line * row_count
+height = ceiling + panel + x_title_height(x_text)
 eval terminal
 eval axis
 set grid xtics lc rgb grid lw 0.6 lt 1
 set border 1
-set lmargin at screen left / width; set rmargin at screen 1 - right / width
-set tmargin at screen 1 - top / height; set bmargin at screen bottom / height
+eval place_panel
 set yrange [row_count + 0.5:0.5]
 unset ytics
-x_text = "time since the fault"; eval x_title
+eval x_title
 eval legend
-do for [i = 1:row_count] { eval row_label }
-plot for [c = 3:5] $failovers using (to_x(column(c))):1:(to_x(column(c + 1)) - to_x(column(c))):(0) with vectors nohead lw 2 lc rgb pale, \
-     for [c = 3:6] $failovers using (to_x(column(c))):1 with points pt mark(c - 2) ps size lc rgb colour(c - 2)
+do for [i = 1:row_count] {
+    eval row_label
+    set label remark[i] at first to_x(0), first i left offset screen 0.3 * em / width, 0 front tc rgb frame
+}
+at(r, phase) = r + (phase - 2.5) * 0.62 * em / line
+plot for [k = 1:4] $failovers using (to_x(0)):(at($1, k)):(to_x(column(k + 2)) - to_x(0)):(0) with vectors nohead lw 1.2 lc rgb colour(k), \
+     for [k = 1:4] $failovers using (to_x(column(k + 2))):(at($1, k)) with points pt mark(k) ps 0.85 * size lc rgb colour(k)

@@ -12,13 +12,11 @@ eval terminal
 eval legend
 set border 1
 set multiplot
-set lmargin at screen left / width; set rmargin at screen 1 - right / width
 unset ytics
 bins = 50.0
 do for [p = 1:panels] {
     ceiling = legend_height + (p - 1) * (above + panel + below) + above
-    set tmargin at screen 1 - ceiling / height
-    set bmargin at screen 1 - (ceiling + panel) / height
+    eval place_panel
     set xrange [*:*]; set yrange [*:*]
     runs = values[p]
     stats runs using 1 nooutput name "simulated"
@@ -33,7 +31,7 @@ do for [p = 1:panels] {
     set yrange [0:1.25 * counts_max]
     set boxwidth 0.9 * bin
     set style fill solid 1 noborder
-    set label 1 caption[p] at screen left / width, screen 1 - (ceiling - 0.8 * em) / height left
+    set label 1 caption[p] at screen left / width, screen from_top(ceiling - 0.8 * em) left
     set label 2 "" at median[p], 1.15 * counts_max point pt 13 ps 1.2 * size lc rgb colours[2]
     set arrow 1 from least[p], 1.15 * counts_max to most[p], 1.15 * counts_max nohead lw 1.5 lc rgb colours[2]
     set arrow 2 from median[p], 0 to median[p], 1.15 * counts_max nohead front lw 0.7 dt 2 lc rgb colours[2]

@@ -1,23 +1,25 @@
 # Latencies by percentile, on the axis of HdrHistogram: 90, 99 and 99.9 % have equal distances.
-#   entry[], caption, axis[2]   for latencies as x and as y
-#   $percentiles   row, share, latency, low, high
+#   entry[], axis, x_text, caption[1], share_max
+#   $percentiles, $curves   as for cdf.gp
 
 eval measure_legend
-left = 4.6 * em; right = 2.3 * em; bottom = 3.0 * em
-top = legend_height + 1.9 * em + extra(caption, width)
-height = top + 0.5 * width + bottom
+eval measure_captions
+left = y_ticks + 1.2 * em; right = 1.6 * em
+ceiling = legend_height + 1.9 * em + caption_extra; panel = smaller(0.5 * width, 20 * em)
+height = ceiling + panel + x_title_height(x_text)
 eval terminal
-eval axis[2]
+eval axis
 set grid lc rgb grid lw 0.6 lt 1
-set lmargin at screen left / width; set rmargin at screen 1 - right / width
-set tmargin at screen 1 - top / height; set bmargin at screen bottom / height
-nines(share) = -log10(1 - share)
-set xrange [0:*]
-set xtics ("50 %%" nines(0.5), "90 %%" 1, "99 %%" 2, "99.9 %%" 3, "99.99 %%" 4)
-x_text = "percentile"; eval x_title
-set label 1 wrapped(caption, width) at screen 0.5 * em / width, screen 1 - (legend_height + 0.9 * em) / height left
+eval place_panel
+nines(share) = -log10(larger(1 - share, 1e-6))
+low_x = 0.0; high_x = nines(share_max) + 0.1; taken_low = 1e9; taken_high = -1e9
+set xrange [low_x:high_x]
+set xtics (tick_x("50", 0.301) 0.301, tick_x("90", 1) 1, tick_x("99", 2) 2, tick_x("99.9", 3) 3, tick_x("99.99", 4) 4)
+eval x_title
+p = 1; eval caption_label
 eval legend
-plot for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)):(nines($2)):(nines($2)):(to_y($4)):(to_y($5)) \
-         with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)) with lines lw 1.4 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)) with points pt mark(i) ps 0.8 * size lc rgb colour(i)
+plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? nines($2) : NaN):(to_y($3)) \
+         with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)):(to_y(low(3))):(to_y(high(3))) with yerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i && opens(3, 1) ? nines($2) : NaN):(to_y($3)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
+     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)) with points pt mark(i) ps 0.7 * size lc rgb colour(i)

@@ -1,18 +1,21 @@
-# The style that all figures share. crashq puts it before the file of the kind. Lengths are in pixels; 96 are an inch.
+# The style that all figures share. crashq puts it before the data and the file of the kind. Lengths are in pixels; 96 are an inch.
 #   figure, kind (svg, png or pdf), width, em (size of the text)    from the command line; 0: not given
+#   title, note          stand above and below the layout of each kind
 #   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. In grey, the marks
 #                        distinguish them.
-#   eval terminal        begins a figure with the variables width and height
-#   eval x_title         writes x_text below the axis
-#   eval measure_legend  sets legend_height from entry[] and entry_count
-#   eval legend          draws the legend at the top, after legend_title
+#   wide(text)           the room for a text. It suffices in DejaVu Sans, the widest font that stands in for Helvetica
 #   wrapped(text, room)  the text in lines of this width; extra(text, room) is the height of all lines but the first
+#   eval terminal        begins a figure with the variables width and height
+#   from_top(y), from_bottom(y)   a position in the layout, for `screen`
+#   eval place_panel     begins a panel between left and right, with the height `panel` below `ceiling`
+#   eval x_title         writes x_text below the axis
+#   eval measure_legend  sets legend_height from entry[] and entry_count; eval legend draws it at the top, after legend_title
 #   eval measure_rows    sets names (their width) and row_extra from row[]; eval row_label writes row[i]
 #   eval measure_captions  sets caption_extra from caption[]; eval caption_label writes caption[p] above ceiling
+#   low(c), high(c)      the ends of the interval in the columns from c on; opens(c, side): it has no end on the side -1 or 1
 
 set encoding utf8
 mm = 96 / 25.4; point = 96 / 72.0
-given_width = width; given_em = em
 width = width > 0 ? width : 88 * mm
 em = em > 0 ? em : 8 * point
 array colours[8] = ["#0072B2", "#D55E00", "#009E73", "#E69F00", "#56B4E9", "#CC79A7", "#000000", "#7F7F7F"]
@@ -21,54 +24,84 @@ colour(i) = colours[(i - 1) % 8 + 1]
 mark(i) = marks[(i - 1) % 8 + 1]
 pale = "#B8B8B8"; frame = "#444444"; grid = "#E4E4E4"
 size = em / (kind eq "svg" ? 16.0 : 13.0) # of marks
-
-terminal = 'if (kind eq "svg") { set terminal svg size width, height fixed font sprintf("Helvetica,Arial,sans-serif,%g", em) background "white" };' \
-    .'if (kind eq "png") { set terminal pngcairo size 3 * width, 3 * height font sprintf("Helvetica,%g", em / point) fontscale 3 linewidth 3 pointscale 3 };' \
-    .'if (kind eq "pdf") { set terminal pdfcairo size width / 96.0, height / 96.0 font sprintf("Helvetica,%g", em / point) fontscale 0.75 linewidth 1.5 };' \
-    .'set output figure; set border 3 lc rgb frame lw 0.7; set tics nomirror out scale 0.4, 0.2 tc rgb "black"; set key noautotitle; unset key; set errorbars 0.6; set termoption noenhanced;' \
-    .'set xtics offset 0, 0.45; set ytics offset 0.4, 0'
-
-x_title = 'set label 900 wrapped(x_text, width) at screen inside(0.5 * (left + width - right), x_text) / width,' \
-    .' screen (0.6 * em + extra(x_text, width)) / height center'
 no_mark = 0.02 # size of an invisible mark; some readers of SVG do not accept 0
-
+title = ""; note = ""; legend_title = ""
 larger(a, b) = a > b ? a : b
 smaller(a, b) = a < b ? a : b
-wide(text) = 0.6 * em * strlen(text) # an estimate
-leading = 1.5 * em
-letters(room) = larger(3, int(room / (0.6 * em) + 0.01))
-break_at(text, n, i) = i <= larger(n / 3, n - 40) ? n : strstrt(" .,-_:/(", text[i:i]) > 0 ? i : break_at(text, n, i - 1)
-folded(text, n, spare) = strlen(text) <= n ? text : spare == 0 ? text[1:n - 1]."…" : \
-    text[1:break_at(text, n, n)]."\n".folded(text[break_at(text, n, n) + 1:*], n, spare - 1)
-breaks(text, n, spare) = strlen(text) <= n || spare == 0 ? 0 : 1 + breaks(text[break_at(text, n, n) + 1:*], n, spare - 1)
-wrapped(text, room) = folded(text, letters(room), 11)
-extra(text, room) = leading * breaks(text, letters(room), 11)
-inside(centre, text) = smaller(centre, width - 0.5 * smaller(wide(text), width))
+
+# ---- texts ----
+glyph(letter) = 0.64 # in units of em; crashq replaces it by a table
+wide(text) = em * (sum [at = 1:smaller(strlen(text), 400)] glyph(text[at:at]))
+letters(text, room) = (used = 0.0, larger(2, int(sum [at = 1:smaller(strlen(text), int(4 * room / em))] \
+    (used = used + em * glyph(text[at:at]), used <= room + 0.01))))
+is_gap(text, i) = text[i:i] eq " " && strstrt("|s |s)|s.|s,|ms|% |", "|".(text."  ")[i + 1:i + 2]."|") == 0 # no break before a unit
+break_at(text, n, i) = i <= larger(n / 3, n - 40) ? n : is_gap(text, i + 1) ? i + 1 : strstrt(",-_:/", text[i:i]) > 0 ? i : break_at(text, n, i - 1)
+line_end(text, n) = n >= strlen(text) ? strlen(text) : break_at(text, n, n)
+unspaced(text) = text[strlen(text):*] eq " " ? text[1:strlen(text) - 1] : text
+folded(text, room, end, spare) = end >= strlen(text) ? text : spare == 0 ? text[1:end - 2]."…" : \
+    unspaced(text[1:end])."\n".folded(text[end + 1:*], room, line_end(text[end + 1:*], letters(text[end + 1:*], room)), spare - 1)
+wrapped(text, room) = folded(text, room, line_end(text, letters(text, room)), 19)
+breaks(text) = strstrt(text, "\n") == 0 ? 0 : 1 + breaks(text[strstrt(text, "\n") + 1:*])
+leading = (kind eq "svg" ? 1.5 : 1.25) * em # as gnuplot sets it
+extra(text, room) = leading * breaks(wrapped(text, room))
+page = width - 0.6 * em
+inside(centre, half) = larger(half, smaller(centre, width - half))
 # `with labels` reads the escapes of a computed text once more
 literal(text) = strlen(text) > 1 ? literal(text[1:strlen(text) / 2]).literal(text[strlen(text) / 2 + 1:*]) : \
     text eq "\134" ? "\134134" : text eq "\0042" ? "\1340042" : text
 
+# ---- the canvas ----
+from_top(y) = 1 - (title_height + y) / canvas
+from_bottom(y) = (note_height + y) / canvas
+terminal = 'title_height = title eq "" ? 0 : 1.7 * em + extra(title, page); note_height = note eq "" ? 0 : 1.5 * em + extra(note, page);' \
+    .'canvas = title_height + height + note_height;' \
+    .'if (kind eq "svg") { set terminal svg size width, canvas fixed font sprintf("Helvetica,Arial,sans-serif,%g", em) background "white" };' \
+    .'if (kind eq "png") { set terminal pngcairo size 3 * width, 3 * canvas font sprintf("Helvetica,%g", em / point) fontscale 3 linewidth 3 pointscale 3 };' \
+    .'if (kind eq "pdf") { set terminal pdfcairo size width / 96.0, canvas / 96.0 font sprintf("Helvetica,%g", em / point) fontscale 0.75 linewidth 1.5 };' \
+    .'set output figure; set border 3 lc rgb frame lw 0.7; set tics nomirror out scale 0.4, 0.2 tc rgb "black"; set key noautotitle; unset key; set errorbars 0.6; set termoption noenhanced;' \
+    .'set xtics offset 0, 0.45; set ytics offset 0.4, 0;' \
+    .'set label 901 wrapped(title, page) at screen 0.5, screen 1 - 0.9 * em / canvas center;' \
+    .'set label 902 wrapped(note, page) at screen 0.3 * em / width, screen from_bottom(-0.7 * em) left tc rgb frame'
+place_panel = 'set lmargin at screen left / width; set rmargin at screen 1 - right / width;' \
+    .'set tmargin at screen from_top(ceiling); set bmargin at screen from_top(ceiling + panel)'
+x_title = 'set label 900 wrapped(x_text, page) center at screen inside(0.5 * (left + width - right), 0.5 * smaller(wide(x_text), page) + 0.3 * em) / width,' \
+    .' screen from_bottom(0.8 * em + extra(x_text, page))'
+x_title_height(text) = 3.1 * em + extra(text, page) # with the ticks
+
 measure_rows = 'names = 0.0; do for [i = 1:row_count] { names = smaller(larger(names, wide(row[i])), 0.45 * width) };' \
     .'row_extra = 0.0; do for [i = 1:row_count] { row_extra = larger(row_extra, extra(row[i], names)) }'
-row_label = 'set label wrapped(row[i], names) at graph 0, first i right offset char -0.8, 0.5 * extra(row[i], names) / leading'
-measure_captions = 'caption_extra = 0.0; do for [i = 1:|caption|] { caption_extra = larger(caption_extra, extra(caption[i], width)) }'
-caption_label = 'set label 1 wrapped(caption[p], width) at screen larger(0.2 * em, smaller(left, width - wide(caption[p]))) / width,' \
-    .' screen 1 - (ceiling - 0.8 * em - extra(caption[p], width)) / height left'
+row_label = 'set label wrapped(row[i], names) at graph 0, first i right offset screen -0.6 * em / width, screen 0.5 * extra(row[i], names) / canvas'
+measure_captions = 'caption_extra = 0.0; do for [i = 1:|caption|] { caption_extra = larger(caption_extra, extra(caption[i], page)) }'
+caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em, smaller(left, page - wide(caption[p]))) / width,' \
+    .' screen from_top(ceiling - 0.9 * em - extra(caption[p], page)) left'
 
-if (!exists("legend_title")) { legend_title = "" }
 measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em;' \
-    .'legend_end = wide(legend_title); legend_height = extra(legend_title, width);' \
+    .'legend_end = wide(legend_title) + (legend_title ne "") * 0.4 * em; legend_height = extra(legend_title, page);' \
     .'do for [i = 1:entry_count] {' \
     .'if (legend_end > 0 && legend_end + wide(entry[i]) > legend_room) { legend_height = legend_height + 1.4 * em; legend_end = 0.0; };' \
-    .'legend_x[i] = legend_end + em; legend_y[i] = legend_height + 0.9 * em; legend_end = legend_end + wide(entry[i]) + 2.2 * em;' \
+    .'legend_x[i] = legend_end + em; legend_y[i] = legend_height + 0.9 * em; legend_end = legend_end + wide(entry[i]) + 2.0 * em;' \
     .'legend_height = legend_height + extra(entry[i], legend_room); };' \
     .'legend_height = entry_count > 0 ? legend_height + 1.4 * em : 0'
-legend_shift = kind eq "svg" ? -0.25 : -0.08 # text is as high as its mark
-legend = 'set label 1000 wrapped(legend_title, width) left at screen 0.3 * em / width, screen 1 - 0.9 * em / height;' \
-    .'do for [i = 1:entry_count] { set label 1000 + i wrapped(entry[i], legend_room) noenhanced left' \
-    .' at screen legend_x[i] / width, screen 1 - legend_y[i] / height' \
-    .' offset char 0.8, legend_shift point pt entry_mark(i) ps size lc rgb entry_colour(i) }'
+legend = 'set label 1000 wrapped(legend_title, page) left at screen 0.3 * em / width, screen from_top(0.9 * em);' \
+    .'do for [i = 1:entry_count] { set label 1000 + i wrapped(entry[i], legend_room) left at screen (legend_x[i] + 0.8 * em) / width, screen from_top(legend_y[i]);' \
+    .'set label 2000 + i "" at screen legend_x[i] / width, screen from_top(legend_y[i]) point pt entry_mark(i) ps size lc rgb entry_colour(i) }'
 entry_colour(i) = colour(i)
 entry_mark(i) = mark(i)
-tick_x(text) = text
-tick_y(text) = text
+
+# ---- axes: their commands set low_x and high_x, or low_y and high_y, and ask for the text of each tick ----
+x_named = 1; y_named = 1
+y_ticks = em # the width of the widest text
+spaced(text, at, half) = at - half < taken_high && at + half > taken_low ? "" : \
+    (taken_low = smaller(taken_low, at - half), taken_high = larger(taken_high, at + half), text)
+x_pixel(at) = left + (at - low_x) / (high_x - low_x) * (width - left - right)
+tick_x(text, at) = x_named && x_pixel(at) + 0.5 * wide(text) < width ? spaced(text, x_pixel(at), 0.5 * wide(text) + 0.2 * em) : ""
+tick_y(text, at) = y_named ? spaced(text, (at - low_y) / (high_y - low_y) * panel, 0.55 * em) : ""
+
+# ---- intervals ----
+endless(c) = valid(c) && abs(column(c)) > 1e90
+low(c) = valid(c + 1) && !endless(c + 1) ? column(c + 1) : column(c)
+high(c) = valid(c + 2) && !endless(c + 2) ? column(c + 2) : column(c)
+opens(c, side) = endless(side < 0 ? c + 1 : c + 2)
+reach_x(side) = side * smaller(0.17, 1.6 * em / (width - left - right)) * (high_x - low_x)
+reach_y(side) = side * smaller(0.17, 1.6 * em / panel) * (high_y - low_y)
+bound = 'vectors head filled size screen 0.45 * em / width, 25 fixed lw 1.1'

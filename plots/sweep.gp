@@ -1,27 +1,27 @@
 # Measures, or their paired differences, over a varied parameter. Each measure has a panel for each facet, and all of them share their axes.
 #   entry[], lines                 names and number of the lines
-#   along, value[], place[], place_min, place_max, numeric     the parameter on the x axis
+#   x_text, value[], place[], place_min, place_max, numeric     the parameter on the x axis
 #   facets, heading[], row_length  each facet has as many headings; a row of the grid has row_length facets if they fit
 #   panels, axis[], caption[]      the measures
 #   $points                        panel line place value low high filled
 
 eval measure_legend
 eval measure_captions
-left = 4.4 * em; right = 0.8 * em; gap = 1.0 * em
+left = y_ticks + 1.2 * em; right = 0.8 * em; gap = 1.0 * em
 fitting = larger(1, int((width - left - right + gap) / (7.5 * em + gap)))
 across = facets <= smaller(fitting, 4) ? facets : ceil(1.0 * row_length / ceil(1.0 * row_length / fitting))
 down = ceil(1.0 * facets / across)
 span = (width - left - right - (across - 1) * gap) / across
-panel = facets == 1 ? (panels == 1 ? 0.42 : 0.28) * width : larger(6.5 * em, smaller(0.6 * span, 10 * em))
+panel = facets == 1 ? (panels == 1 ? 0.42 : 0.28) * smaller(width, 45 * em) : larger(6.5 * em, smaller(0.6 * span, 10 * em))
 
 each = heading_count / facets
-room = 1.15 * (span + gap) # wide() is generous
+room = span + 0.6 * gap
 headings = 0.0
 do for [f = 0:facets - 1] { headings = larger(headings, 0.3 * em * (each > 0) + (sum [k = 1:each] (1.2 * em + extra(heading[f * each + k], room)))) }
 
 # A value has a text if it fits beside the earlier ones. Names are wrapped to their share of the axis.
-slot = numeric ? span : larger(span / value_count, 3 * em)
-half(i) = 0.5 * smaller(wide(value[i]), slot)
+slot = numeric ? span : larger(span / value_count - 0.3 * em, 3 * em)
+half(i) = 0.5 * smaller(wide(value[i]), slot) + 0.15 * em
 centre(i) = larger(half(i) - 0.4 * gap, smaller(span * (place[i] - place_min) / (place_max - place_min), span + 0.4 * gap - half(i)))
 array named[value_count]; values = 1.3 * em
 do for [i = 1:value_count] {
@@ -30,41 +30,40 @@ do for [i = 1:value_count] {
     values = larger(values, 1.3 * em + named[i] * extra(value[i], slot))
 }
 
-above = 1.6 * em + caption_extra; storey = headings + panel + em
+above = 1.8 * em + caption_extra; storey = headings + panel + em
 block = above + down * storey + (facets > 1 ? values : 0)
 top = legend_height + 0.3 * em
-height = top + panels * block + (facets > 1 ? 0 : values) + 0.9 * em + extra(along, width)
+height = top + panels * block + (facets > 1 ? 0 : values) + 1.3 * em + extra(x_text, page)
 eval terminal
-low(c) = valid(c + 1) ? column(c + 1) : column(c)
-high(c) = valid(c + 2) ? column(c + 2) : column(c)
-beside(i) = smaller(0.25 * em / span, 0.12 / lines) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
+beside(i) = (numeric ? smaller(0.25 * em / span, 0.12 / lines) : smaller(0.8 * em / span, 0.7 / lines / value_count)) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
 own(i) = column(1) == (p - 1) * facets + f + 1 && column(2) == i ? column(3) + beside(i) : NaN
 set grid lc rgb grid lw 0.6 lt 1
 set multiplot
 set xrange [place_min:place_max]
 set xtics ("" place[1]); do for [i = 2:value_count] { set xtics add ("" place[i]) }
 eval legend
-x_text = along; eval x_title
+eval x_title
 do for [p = 1:panels] {
     ceiling = top + (p - 1) * block + above
     eval caption_label
     do for [f = 0:facets - 1] {
         west = left + (f % across) * (span + gap); north = ceiling + (f / across) * storey + headings
         set lmargin at screen west / width; set rmargin at screen (west + span) / width
-        set tmargin at screen 1 - north / height; set bmargin at screen 1 - (north + panel) / height
-        tick_y(text) = f % across > 0 ? "" : text
+        set tmargin at screen from_top(north); set bmargin at screen from_top(north + panel)
+        y_named = f % across == 0
         eval axis[p]
         do for [i = 1:each] {
             set label wrapped(heading[f * each + i], room) center tc rgb frame \
-                at graph 0.5, screen 1 - (north - headings + (sum [k = 1:i - 1] (1.2 * em + extra(heading[f * each + k], room))) + 0.7 * em) / height
+                at graph 0.5, screen from_top(north - headings + (sum [k = 1:i - 1] (1.2 * em + extra(heading[f * each + k], room))) + 0.7 * em)
         }
         do for [i = 1:value_count] {
             if (named[i] && f + across >= facets && (facets > 1 || p == panels)) {
-                set label wrapped(value[i], slot) center at screen (west + centre(i)) / width, screen 1 - (north + panel + em) / height
+                set label wrapped(value[i], slot) center at screen (west + centre(i)) / width, screen from_top(north + panel + em)
             }
         }
-        plot for [i = 1:lines] $points using (own(i)):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
+        plot for [i = 1:lines] $points using (numeric ? own(i) : NaN):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
+             for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
              for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.45 * size lc rgb "white"
         unset label

@@ -29,7 +29,7 @@ bool figure_directory_exists(const char *file);
 
 /* The text of a file in plots/. The caller frees it. NULL: an error was printed. */
 char *figure_template(const char *name);
-/* The same for the complete gnuplot script: variables and data, the common style, and the file of the kind. */
+/* The same for the complete gnuplot script: the common style, variables and data, and the file of the kind. */
 char *figure_script_whole(const struct drawing *drawing, const struct figure_kind *kind, const char *format,
                           const char *file);
 
@@ -62,6 +62,7 @@ struct timeline_column {
     GArray *marks;  /* struct lane_mark; those of a lane are in the order of time */
     guint recorded; /* bit per lane that the result records */
     bool older;     /* timeline.csv has no marks; `marks` has the outages and failovers of result.json, if any */
+    guint cut;      /* bit per lane of outages whose last one was cut short */
     double lost;    /* according to result.json; NAN: it describes another seed */
     double load_end;
 };

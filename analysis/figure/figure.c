@@ -16,10 +16,11 @@ const struct figure_kind figure_kinds[] = {
     {"failover", "time from a fault until detection, election, first confirm and recovery", figure_failover, true},
     {"availability", "faults and outages over time, with the causes that were proved", figure_availability, true},
     {"latency", "confirm latency by percentile, from 10 % to 99.99 %", figure_latency, false},
-    {"cdf", "share of confirms within a latency", figure_latency, false},
+    {"cdf", "share of confirms within a latency", figure_cdf, false},
     {"timeline", "faults, lost and rejected messages, outages, elections, rates and latency of a run over time",
      figure_timeline, true},
     {"live", "predicted beside measured, for a result of 'crashq live'", figure_live, true},
+    {"tune", "the measure of each candidate, for a result of 'crashq tune'", figure_tune, false},
     {NULL, NULL, NULL, false},
 };
 
@@ -33,6 +34,8 @@ const struct figure_kind *figure_kind_find(const char *name)
 
 const struct figure_kind *figure_kind_fitting(const struct results *results)
 {
+    if (field(results->trees->pdata[0], "tune.measure") != NULL)
+        return figure_kind_find("tune");
     if (results->varied != NULL)
         return figure_kind_find("sweep");
     if (results->trees->len == 1 && results->variants->len > 0 &&

@@ -10,8 +10,17 @@ struct figure_size {
     double width_px, font_px; /* 96 pixels are an inch, 72 points too; 0: the default of the kind */
 };
 
+/* The texts that the user has set. */
+struct figure_texts {
+    char *title, *axes[2]; /* the labels of x and y; NULL: the default */
+    GHashTable *labels;    /* name -> text */
+    GPtrArray *shown;      /* after drawing: the names that the figure has looked up */
+    bool labelled[2];      /* ... and whether it has one label for this axis */
+};
+
 struct drawing {
     struct figure_size size;
+    struct figure_texts *texts; /* NULL: none */
     GStrv measures;  /* paths from --measure; NULL: the default of the kind */
     GString *script; /* for gnuplot: variables and data blocks */
     GString *table;  /* the numbers as CSV */
@@ -19,6 +28,7 @@ struct drawing {
     const char *along, *panels, *against; /* of a sweep, as on the command line; NULL: the default */
     const char *layout;                   /* set by a kind that uses the file of another one in plots/ */
     bool coarse;                          /* a timeline keeps only the windows that a screen can tell apart */
+    bool bounded;                         /* set when an arrow marks a bound */
     GString *refusal;                     /* receives the text of figure_refuse(); NULL: it is printed */
 };
 /* Tells why this kind of figure cannot show the results. */
@@ -47,6 +57,8 @@ int figure_sweep_differences(struct drawing *drawing, const struct results *resu
 int figure_detector(struct drawing *drawing, const struct results *results);
 int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);
+int figure_cdf(struct drawing *drawing, const struct results *results);
+int figure_tune(struct drawing *drawing, const struct results *results);
 
 bool variants_all_have(const struct results *results, const char *path);
 /* The measure to draw for a default path: results of earlier releases have outages only in whole windows. */
@@ -65,8 +77,11 @@ void script_quote(GString *script, const char *bytes);
 void script_text(GString *script, const char *text);
 /* A text as the value of a variable, and a line break. */
 void script_string(GString *script, const char *text);
-/* An array of strings and its length, in the variable NAME_count. */
-void script_strings(GString *script, const char *name, const GPtrArray *texts);
+/* Sets a variable to a text, and frees the text. */
+void script_take(GString *script, const char *variable, char *text);
+/* An array of names as figure_phrase() shows them, and its length in the variable NAME_count. */
+void script_names(struct drawing *drawing, const char *variable, const GPtrArray *names);
+const char *number_text(double number, char digits[G_ASCII_DTOSTR_BUF_SIZE]);
 void script_number(GString *script, double number); /* followed by a space */
 
 /* Rows with numbers for gnuplot, and the same rows with names for the CSV file. `head` is the first line of this
@@ -75,20 +90,20 @@ void table_begin(struct drawing *drawing, const char *name, const char *head);
 void table_text(struct drawing *drawing, const char *text);                    /* only in the CSV file */
 void table_position(struct drawing *drawing, guint position);                  /* only for gnuplot */
 void table_number(struct drawing *drawing, double number);                     /* NAN: empty */
-void table_interval(struct drawing *drawing, const struct interval *interval); /* three numbers */
+void table_interval(struct drawing *drawing, const struct interval *interval); /* three numbers, perhaps infinite */
 void table_row_end(struct drawing *drawing);
 void table_end(struct drawing *drawing);
 
 /* ---- axes ---- */
 
-/* The range and the ticks of an axis. It is linear, or logarithmic if the values differ much. With a 0 or with negative
- * values, the logarithmic axis has a linear part around 0. */
+/* The range and the ticks of an axis. It is linear and includes 0, except for shares, or it is logarithmic if the
+ * values differ much. With a 0 or with negative values, the logarithmic axis has a linear part around 0. */
 struct axis {
     enum measure_unit unit;
     double least, most;       /* of all values and ends of intervals */
     double smallest, largest; /* distances of values from 0, except 0 itself */
     bool values;              /* there are some */
-    bool floating;            /* it can begin above 0 */
+    bool arrows[2];           /* it needs room for an arrow below; above */
     guint ticks;              /* about this many fit; 0: four */
 };
 void axis_value(struct axis *axis, double value); /* NAN is ignored */
@@ -98,7 +113,48 @@ void axis_interval(struct axis *axis, const struct interval *interval);
 void script_axis(GString *script, char letter, const struct axis *axis);
 /* The approximate position of a value on the axis, from 0 to 1. */
 double axis_place(const struct axis *axis, double value);
-/* Such as "lost messages" or "confirm latency, median (ms)". Free it with g_free(). */
-char *measure_title(const char *path, const struct axis *axis);
+/* For its label: such as "ms", "per run", "log scale" if each tick has a unit, or "". */
+const char *axis_unit(const struct axis *axis);
+
+/* ---- texts.c. The caller frees each char*. ---- */
+
+struct figure_texts *figure_texts_new(void);
+void figure_texts_free(struct figure_texts *texts);
+/* These two never replace a text that is already set. The second one reads the scenario of a result. */
+void figure_label_add(struct figure_texts *texts, const char *name, const char *text);
+void figure_texts_read(struct figure_texts *texts, const char *directory);
+/* After drawing: whether this is a measure, or a name that the figure has looked up. */
+bool figure_label_is_known(const struct figure_texts *texts, const char *name);
+
+/* The user's label for a name, or the name. */
+const char *figure_label(const struct drawing *drawing, const char *name);
+/* The same for each name in a phrase such as "sync, timeout = 2s". */
+char *figure_phrase(const struct drawing *drawing, const char *phrase);
+char *measure_words(const struct drawing *drawing, const char *path);
+/* Words for one of these varied keys, such as "detector timeout". The list ends with NULL. */
+char *setting_words(const struct drawing *drawing, const char *const *paths, guint index);
+/* The words with their unit. If the figure has only this label for the axis x or y, `letter` names the axis, and the
+ * user's label for it replaces the words. Otherwise it is 0. */
+char *axis_label(const struct drawing *drawing, char letter, const char *words, const char *unit);
+/* The same for a measure: "confirm latency, median (ms)". */
+char *measure_title(const struct drawing *drawing, char letter, const char *path, const struct axis *axis);
+
+/* The room for a text, in units of its size. It suffices for Helvetica and for the fonts that stand in for it. */
+double text_ems(const char *text);
+/* Gives the same widths to wide() in plots/style.gp. */
+void script_glyphs(GString *script);
+
+/* ---- notes.c ---- */
+
+/* Adds a sentence below the figure. Not between table_begin() and table_end(). */
+void figure_note(struct drawing *drawing, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* "a, b and c" with the user's labels. The caller frees it. */
+char *figure_list(const struct drawing *drawing, const GPtrArray *names);
+/* Names the variants that have no value of a measure that others have. */
+void missing_note(struct drawing *drawing, const struct results *results, const char *path);
+/* Says which seeds a figure of the stored runs shows. */
+void seeds_caption_append(GString *caption, const struct results *results);
+/* Whether a measure is only a lower bound in the run with the seed of this result.json. */
+bool run_is_cut(const struct result_variant *variant, const char *path, struct json_object *run);
 
 #endif

@@ -20,46 +20,92 @@ static int rows_check(const struct drawing *drawing, const GPtrArray *rows, guin
 
 /* ---- failover ---- */
 
-static const char *const phases[] = {"detected", "elected", "first_confirm", "recovery"};
+static const struct {
+    const char *field, *words;
+} phases[] = {
+    {"detected", "detected"}, {"elected", "new leader"}, {"first_confirm", "first confirm"}, {"recovery", "in sync"}};
 
-/* All failovers after one fault of one variant share a row. */
-static void failovers_write(struct drawing *drawing, const struct result_variant *variant, bool named, GPtrArray *rows,
-                            struct axis *axis)
+struct failovers {
+    struct drawing *drawing;
+    GPtrArray *rows, *remarks;
+    GPtrArray *unreached; /* "in sync with async" */
+    bool several_variants, several_faults;
+    struct axis axis;
+};
+
+static bool faults_differ(const struct results *results)
 {
+    g_autoptr(GPtrArray) faults = g_ptr_array_new_with_free_func(g_free);
+    struct json_object *failover;
+    for (guint variant = 0; variant < results->variants->len; variant++)
+        for (guint i = 0; (failover = field_item(variant_at(results, variant)->result, "failover", i)) != NULL; i++)
+            text_index(faults, field_text(failover, "fault"));
+    return faults->len > 1;
+}
+
+/* All failovers after one fault of one variant share a row. A variant without any has a row that says so. */
+static void failovers_write(struct failovers *failovers, const struct result_variant *variant)
+{
+    struct drawing *drawing = failovers->drawing;
     struct json_object *failover;
     for (guint i = 0; (failover = field_item(variant->result, "failover", i)) != NULL; i++) {
         const char *fault = field_text(failover, "fault");
-        g_autofree char *row = named ? g_strdup_printf("%s: %s", variant->name, fault) : g_strdup(fault);
+        g_autofree char *row = !failovers->several_variants ? g_strdup(fault)
+                               : failovers->several_faults  ? g_strdup_printf("%s: %s", variant->label, fault)
+                                                            : g_strdup(variant->label);
         table_text(drawing, variant->name);
         table_text(drawing, fault);
-        table_position(drawing, text_index(rows, row) + 1);
+        table_position(drawing, text_index(failovers->rows, row) + 1);
         table_number(drawing, field_number(failover, "at"));
         for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++) {
-            double seconds = field_number(failover, phases[phase]);
+            double seconds = field_number(failover, phases[phase].field);
+            g_autofree char *name = figure_phrase(drawing, row);
+            g_autofree char *where = g_strdup_printf("%s (%s)", figure_label(drawing, phases[phase].words), name);
             table_number(drawing, seconds);
-            axis_value(axis, seconds > 0 ? seconds : NAN);
+            axis_value(&failovers->axis, seconds);
+            if (isnan(seconds))
+                text_index(failovers->unreached, where);
         }
         table_row_end(drawing);
     }
+    bool none = field_count(variant->result, "failover") == 0;
+    if (none)
+        g_ptr_array_add(failovers->rows, g_strdup(variant->label));
+    while (failovers->remarks->len < failovers->rows->len)
+        g_ptr_array_add(failovers->remarks, g_strdup(none ? "no failover" : ""));
 }
 
 int figure_failover(struct drawing *drawing, const struct results *results)
 {
-    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free);
-    struct axis axis = {.unit = MEASURE_SECONDS, .ticks = 6};
+    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free),
+                         remarks = g_ptr_array_new_with_free_func(g_free),
+                         unreached = g_ptr_array_new_with_free_func(g_free), entries = g_ptr_array_new();
+    struct failovers failovers = {drawing, rows, remarks, unreached, results->variants->len > 1, faults_differ(results),
+                                  {.unit = MEASURE_SECONDS, .ticks = 6}};
     table_begin(drawing, "failovers", "variant,fault,at,detected,elected,first_confirm,recovery");
     for (guint i = 0; i < results->variants->len; i++)
-        failovers_write(drawing, results->variants->pdata[i], results->variants->len > 1, rows, &axis);
+        failovers_write(&failovers, variant_at(results, i));
     table_end(drawing);
-    if (!axis.values) {
+    if (!failovers.axis.values) {
         figure_refuse(drawing, "the results have no failover: no fault stopped the leader of a queue with "
                       "'replication: passive'");
         return EXIT_USAGE;
     }
-    script_strings(drawing->script, "row", rows);
-    g_string_append(drawing->script, "axis = ");
-    script_axis(drawing->script, 'x', &axis);
-    g_string_append(drawing->caption, "Time since the fault that stopped the leader.");
+    axis_value(&failovers.axis, 0);
+    failovers.axis.smallest = 0; /* always linear, because the lengths of the lines are compared */
+    for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++)
+        g_ptr_array_add(entries, (char *)(guintptr)phases[phase].words);
+    script_names(drawing, "entry", entries);
+    script_names(drawing, "row", rows);
+    script_names(drawing, "remark", remarks);
+    script_take(drawing->script, "x_text",
+                axis_label(drawing, 'x', figure_label(drawing, "time since the fault"), axis_unit(&failovers.axis)));
+    script_axis(g_string_append(drawing->script, "axis = "), 'x', &failovers.axis);
+    g_autofree char *list = names_words(unreached, 4);
+    if (unreached->len > 0)
+        figure_note(drawing, "Not reached before the run ended: %s.", list);
+    g_string_append(drawing->caption, "Time from the fault that stopped the leader until the end of each phase.");
+    seeds_caption_append(drawing->caption, results);
     return rows_check(drawing, rows, FAILOVERS_MAX);
 }
 
@@ -76,6 +122,8 @@ struct lanes {
     guint first; /* lane of the faults, from 0 */
     GPtrArray *causes;
     struct axis axis;
+    bool proved; /* the cause of some outage */
+    bool cut;    /* the next bar is a lower bound */
 };
 
 static void lane_bar(struct lanes *lanes, guint lane, const char *kind, const char *cause, double begin, double end)
@@ -88,8 +136,11 @@ static void lane_bar(struct lanes *lanes, guint lane, const char *kind, const ch
     table_number(drawing, begin);
     table_number(drawing, end);
     table_text(drawing, cause);
+    table_position(drawing, lanes->cut);
     table_row_end(drawing);
     axis_value(&lanes->axis, end);
+    lanes->axis.arrows[1] = drawing->bounded = drawing->bounded || lanes->cut;
+    lanes->cut = false;
 }
 
 #define UNPROVED "cause not proved"
@@ -114,13 +165,17 @@ static char *outage_cause(struct json_object *result, const char *side, struct j
 }
 
 /* Results of earlier releases have only the windows in which requests failed. */
-static void outages_write(struct lanes *lanes, struct json_object *result)
+static void outages_write(struct lanes *lanes, const struct result_variant *variant)
 {
+    struct json_object *result = variant->result;
     bool exact = field(result, "outage") != NULL;
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
         struct json_object *of_side = field(field(result, exact ? "outage" : "availability"), sides[side]), *outage;
+        g_autofree char *longest = g_strdup_printf("outage.%s.longest", sides[side]);
         for (guint i = 0; (outage = field_item(of_side, exact ? "periods" : "outages", i)) != NULL; i++) {
             g_autofree char *cause = outage_cause(result, sides[side], outage);
+            lanes->proved = lanes->proved || !g_str_equal(cause, UNPROVED);
+            lanes->cut = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, result);
             lane_bar(lanes, side + 1, sides[side], cause, field_number(outage, "start"), field_number(outage, "end"));
         }
     }
@@ -142,6 +197,23 @@ static void shares_write(GPtrArray *shares, struct json_object *result)
     }
 }
 
+/* A comparison seeks no causes. Its legend then just says "outage". */
+static void legend_write(const struct lanes *lanes)
+{
+    g_autoptr(GPtrArray) titles = g_ptr_array_new();
+    guint unproved = 0;
+    bool listed = g_ptr_array_find_with_equal_func(lanes->causes, UNPROVED, g_str_equal, &unproved);
+    if (listed) {
+        g_free(lanes->causes->pdata[unproved]);
+        lanes->causes->pdata[unproved] = g_strdup(lanes->proved ? "outage without a proved cause" : "outage");
+    }
+    script_names(lanes->drawing, "entry", lanes->causes);
+    g_string_append_printf(lanes->drawing->script, "unproved = %u\n", listed ? unproved + 1 : 0);
+    for (const char *const *title = (const char *[]){"faults", "publishing", "delivery", NULL}; *title != NULL; title++)
+        g_ptr_array_add(titles, (char *)(guintptr)*title);
+    script_names(lanes->drawing, "lane", titles);
+}
+
 int figure_availability(struct drawing *drawing, const struct results *results)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new(), causes = g_ptr_array_new_with_free_func(g_free),
@@ -153,24 +225,28 @@ int figure_availability(struct drawing *drawing, const struct results *results)
         const struct result_variant *variant = results->variants->pdata[i];
         lanes.variant = variant->name;
         lanes.first = i * LANES;
-        g_ptr_array_add(names, variant->name);
+        g_ptr_array_add(names, variant->label);
         shares_write(shares, variant->result);
         status =
             stored_csv_read(variant->directory, stored_json_format(variant->result), &faults_layout, fault_row, &lanes);
-        outages_write(&lanes, variant->result);
+        outages_write(&lanes, variant);
         axis_value(&lanes.axis, field_number(variant->result, "time.load"));
     }
     table_end(drawing);
-    script_strings(drawing->script, "row", names);
-    script_strings(drawing->script, "cause", causes);
-    script_strings(drawing->script, "share", shares);
+    legend_write(&lanes);
+    script_names(drawing, "row", names);
+    script_names(drawing, "share", shares);
     lanes.axis.smallest = 0; /* always linear */
     lanes.axis.least = 0;
+    script_take(drawing->script, "x_text",
+                axis_label(drawing, 'x', figure_label(drawing, "time"), axis_unit(&lanes.axis)));
     g_string_append(drawing->script, "time_max = ");
     script_number(drawing->script, lanes.axis.most);
     g_string_append(drawing->script, "\naxis = ");
     script_axis(drawing->script, 'x', &lanes.axis);
-    g_string_append(drawing->caption, "Faults and outages. An outage has the colour of a fault only if the result "
-                                      "proves this cause. Right: requests that succeeded within the deadline.");
+    g_string_append_printf(drawing->caption,
+                           "Faults and outages.%s Right: requests that succeeded within the deadline.",
+                           lanes.proved ? " An outage has the mark of the fault that is proved to cause it." : "");
+    seeds_caption_append(drawing->caption, results);
     return status == EXIT_HELD ? rows_check(drawing, names, LANES_MAX) : status;
 }

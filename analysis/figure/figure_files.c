@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "analysis/launch/door.h"
+#include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
 #include "analysis/text/shipped.h"
 #include "sim/scenario/text_file.h"
@@ -106,7 +107,15 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
     script_number(script, drawing->size.width_px);
     g_string_append(script, "\nem = ");
     script_number(script, drawing->size.font_px);
-    g_string_append_printf(script, "\n%s\n%s\n%s", drawing->script->str, style, template);
+    g_string_append_printf(script, "\n%s\n", style);
+    script_glyphs(script);
+    g_string_append(script, drawing->script->str);
+    if (drawing->texts != NULL && drawing->texts->title != NULL)
+        script_string(g_string_append(script, "title = "), drawing->texts->title);
+    if (drawing->bounded)
+        figure_note(&(struct drawing){.script = script},
+                    "An arrow marks a bound: a run ended before the value was known.");
+    g_string_append_printf(script, "\n%s", template);
     return g_string_free(script, FALSE);
 }
 
@@ -114,7 +123,8 @@ bool figure_file_is_of_result(const char *path)
 {
     g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
     static const char *const files[] = {"timeline.csv",  "faults.csv", "runs.csv",      "result.json",
-                                        "scenario.yaml", "repro.yaml", "measured.json", NULL};
+                                        "scenario.yaml", "repro.yaml", "measured.json", HISTOGRAMS_FILE,
+                                        NULL};
     return g_strv_contains(files, name) && directory_has(directory, "result.json");
 }
 

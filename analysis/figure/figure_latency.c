@@ -1,11 +1,27 @@
 /* The numbers for two figures of latencies: by percentile, on the axis of HdrHistogram, and as a distribution
- * function. */
+ * function. Curves come only from the stored histograms. A line between two percentiles would invent latencies: after a
+ * failover, there may be none between 5 ms and 2 s. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
+#include "sim/scenario/version.h"
+
+enum { HISTOGRAM_LATENCY, HISTOGRAM_RUNS, HISTOGRAM_FROM, HISTOGRAM_TO, HISTOGRAM_COUNT };
+static const struct csv_layout histograms_layout = {
+    .file = HISTOGRAMS_FILE,
+    .columns = {{"latency", CSV_TEXT},
+                {"runs", CSV_NUMBER},
+                {"from", CSV_NUMBER},
+                {"to", CSV_NUMBER_OR_EMPTY},
+                {"count", CSV_NUMBER}},
+    .unquoted = "latency",
+};
+
+#define GAP 2 /* a range without latencies is dotted if its ends differ by this factor */
 
 static const struct {
     const char *name;
@@ -13,33 +29,152 @@ static const struct {
 } percentiles[] = {{"p10", 0.1}, {"p25", 0.25}, {"p50", 0.5},    {"p75", 0.75},
                    {"p90", 0.9}, {"p99", 0.99}, {"p999", 0.999}, {"p9999", 0.9999}};
 
-static void latency_write(struct drawing *drawing, const struct result_variant *variant, guint index, const char *kind,
-                          struct axis *axis)
+struct bin {
+    double from, to, count;
+};
+
+struct latencies {
+    struct drawing *drawing;
+    const char *kind; /* such as latency.confirm */
+    struct axis axis;
+    GString *curves;
+    double share_max, runs;
+    GArray *bins;          /* of the present variant */
+    double total, endless; /* its requests; those without an end */
+};
+
+static void percentiles_write(struct latencies *latencies, const struct result_variant *variant, guint row)
 {
-    g_autofree char *counted = g_strdup_printf("%s.count", kind);
+    g_autofree char *counted = g_strdup_printf("%s.count", latencies->kind);
     double count = result_interval(variant, counted).centre;
     for (size_t i = 0; i < G_N_ELEMENTS(percentiles); i++) {
-        g_autofree char *path = g_strdup_printf("%s.%s", kind, percentiles[i].name);
+        g_autofree char *path = g_strdup_printf("%s.%s", latencies->kind, percentiles[i].name);
         struct interval interval = result_interval(variant, path);
         if (isnan(interval.centre) || (1 - percentiles[i].share) * count < 1) /* too few */
             continue;
-        table_text(drawing, variant->name);
-        table_position(drawing, index + 1);
-        table_number(drawing, percentiles[i].share);
-        table_interval(drawing, &interval);
-        table_row_end(drawing);
-        axis_interval(axis, &interval);
+        table_text(latencies->drawing, variant->name);
+        table_position(latencies->drawing, row);
+        table_number(latencies->drawing, percentiles[i].share);
+        table_interval(latencies->drawing, &interval);
+        table_row_end(latencies->drawing);
+        axis_interval(&latencies->axis, &interval);
+        latencies->share_max = fmax(latencies->share_max, percentiles[i].share);
     }
 }
 
-int figure_latency(struct drawing *drawing, const struct results *results)
+static const char *bin_read(void *context, const struct csv_row *row)
+{
+    struct latencies *latencies = context;
+    struct bin bin = {row->numbers[HISTOGRAM_FROM], row->numbers[HISTOGRAM_TO], row->numbers[HISTOGRAM_COUNT]};
+    guint count = latencies->bins->len;
+    if (!g_str_equal(row->texts[HISTOGRAM_LATENCY], latencies->kind))
+        return NULL;
+    if (bin.from < 0 || bin.to < bin.from || bin.count <= 0)
+        return "is no range of latencies with a count above 0";
+    if (!isnan(bin.to) && count > 0 && bin.from < g_array_index(latencies->bins, struct bin, count - 1).to)
+        return "is not in the order of the latencies";
+    if (isnan(bin.to))
+        latencies->endless += bin.count;
+    else
+        g_array_append_val(latencies->bins, bin);
+    latencies->total += bin.count;
+    latencies->runs = fmax(latencies->runs, row->numbers[HISTOGRAM_RUNS]);
+    return NULL;
+}
+
+static void corner_write(struct latencies *latencies, guint row, double share, double latency, bool solid)
+{
+    g_string_append_printf(latencies->curves, "%u ", row);
+    script_number(latencies->curves, share);
+    script_number(latencies->curves, latency);
+    g_string_append_printf(latencies->curves, "%d\n", solid);
+    axis_value(&latencies->axis, latency);
+}
+
+static void curve_write(struct latencies *latencies, const struct result_variant *variant, guint row)
+{
+    double seen = 0, end = NAN;
+    for (guint i = 0; i < latencies->bins->len; i++) {
+        struct bin bin = g_array_index(latencies->bins, struct bin, i);
+        if (bin.from > GAP * end) {
+            corner_write(latencies, row, seen / latencies->total, end, false);
+            corner_write(latencies, row, seen / latencies->total, bin.from, false);
+        }
+        corner_write(latencies, row, seen / latencies->total, bin.from, true);
+        seen += bin.count;
+        end = bin.to;
+        corner_write(latencies, row, seen / latencies->total, end, true);
+        csv_append(latencies->drawing->table, variant->name);
+        char share[G_ASCII_DTOSTR_BUF_SIZE], latency[G_ASCII_DTOSTR_BUF_SIZE];
+        g_string_append_printf(latencies->drawing->table, ",%s,%s,,\n", number_text(seen / latencies->total, share),
+                               number_text(end, latency));
+    }
+}
+
+/* Returns the exit status. */
+static int curves_write(struct latencies *latencies, const struct results *results)
+{
+    struct drawing *drawing = latencies->drawing;
+    g_autoptr(GPtrArray) without = g_ptr_array_new(), endless = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        bool stored = variant->directory != NULL && directory_has(variant->directory, HISTOGRAMS_FILE);
+        g_array_set_size(latencies->bins, 0);
+        latencies->total = latencies->endless = 0;
+        int status = EXIT_HELD;
+        if (stored)
+            status = stored_csv_read(variant->directory, CRASHQ_FORMAT, &histograms_layout, bin_read, latencies);
+        if (status != EXIT_HELD)
+            return status;
+        curve_write(latencies, variant, i + 1);
+        g_autofree char *share = value_words(MEASURE_SHARE, latencies->endless / fmax(latencies->total, 1));
+        if (latencies->endless > 0)
+            g_ptr_array_add(endless, g_strdup_printf("%s with %s", share, figure_label(drawing, variant->label)));
+        if (latencies->total == 0)
+            g_ptr_array_add(without, variant->label);
+    }
+    g_autofree char *open = list_words(endless), *lacking = figure_list(drawing, without);
+    if (endless->len > 0)
+        figure_note(drawing, "Lost, or still waiting at the end: %s.", open);
+    if (without->len > 0 && without->len < results->variants->len)
+        figure_note(drawing, "There is no histogram for %s.", lacking);
+    g_string_append(drawing->caption,
+                    "Marks: percentiles of a run, as the median over the seeds with its 95 % interval. ");
+    if (without->len == results->variants->len)
+        g_string_append(drawing->caption, "The result has no histogram of this latency, so there are no curves.");
+    else
+        g_string_append_printf(drawing->caption,
+                               "Curves: all messages of %.0f run%s; no latency lies in a dotted range.",
+                               latencies->runs, plural_ending(latencies->runs));
+    g_string_append_printf(drawing->script, "$curves << END_OF_DATA\n0 0 1 0\n%sEND_OF_DATA\n", latencies->curves->str);
+    return EXIT_HELD;
+}
+
+/* `letter` is the axis of the latencies. */
+static void axes_write(const struct latencies *latencies, char letter)
+{
+    struct drawing *drawing = latencies->drawing;
+    bool cdf = letter == 'x';
+    const char *words = figure_label(drawing, cdf ? "share of messages within this latency" : "percentile");
+    g_string_append(drawing->script, "array caption[1]\n");
+    script_take(drawing->script, cdf ? "x_text" : "caption[1]",
+                measure_title(drawing, letter, latencies->kind, &latencies->axis));
+    script_take(drawing->script, cdf ? "caption[1]" : "x_text", axis_label(drawing, cdf ? 'y' : 'x', words, "%"));
+    script_number(g_string_append(drawing->script, "share_max = "), latencies->share_max);
+    script_axis(g_string_append(drawing->script, "\naxis = "), letter, &latencies->axis);
+}
+
+static int latencies_draw(struct drawing *drawing, const struct results *results, char letter)
 {
     enum { VARIANTS_MAX = 8 };
     const char *measure = drawing->measures != NULL ? drawing->measures[0] : "latency.confirm.p99";
     const char *dot = strrchr(measure, '.');
     g_autofree char *kind = g_strndup(measure, dot != NULL ? (gsize)(dot - measure) : strlen(measure));
-    struct axis axis = {.unit = MEASURE_SECONDS};
+    g_autofree char *median = g_strconcat(kind, ".p50", NULL);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GString) curves = g_string_new(NULL);
+    g_autoptr(GArray) bins = g_array_new(FALSE, FALSE, sizeof(struct bin));
+    struct latencies latencies = {drawing, kind, {.unit = MEASURE_SECONDS, .ticks = 5}, curves, 0.9, .bins = bins};
     if (results->variants->len > VARIANTS_MAX) {
         figure_refuse(drawing,
                       "the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
@@ -49,23 +184,28 @@ int figure_latency(struct drawing *drawing, const struct results *results)
     }
     table_begin(drawing, "percentiles", "variant,share,latency,low,high");
     for (guint i = 0; i < results->variants->len; i++) {
-        latency_write(drawing, results->variants->pdata[i], i, kind, &axis);
-        g_ptr_array_add(names, ((struct result_variant *)results->variants->pdata[i])->label);
+        percentiles_write(&latencies, variant_at(results, i), i + 1);
+        g_ptr_array_add(names, variant_at(results, i)->label);
     }
     table_end(drawing);
-    if (!axis.values) {
+    if (!latencies.axis.values) {
         figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s",
                       kind, "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;
     }
-    script_strings(drawing->script, "entry", names);
-    g_autofree char *title = measure_title(kind, &axis);
-    g_string_append(drawing->script, "caption = ");
-    script_string(drawing->script, title);
-    g_string_append(drawing->script, "array axis[2]\naxis[1] = ");
-    script_axis(drawing->script, 'x', &axis);
-    g_string_append(drawing->script, "axis[2] = ");
-    script_axis(drawing->script, 'y', &axis);
-    g_string_append(drawing->caption, "Median over the seeds, with its 95 % interval.");
-    return EXIT_HELD;
+    missing_note(drawing, results, median);
+    int status = curves_write(&latencies, results);
+    script_names(drawing, "entry", names);
+    axes_write(&latencies, letter);
+    return status;
+}
+
+int figure_latency(struct drawing *drawing, const struct results *results)
+{
+    return latencies_draw(drawing, results, 'y');
+}
+
+int figure_cdf(struct drawing *drawing, const struct results *results)
+{
+    return latencies_draw(drawing, results, 'x');
 }

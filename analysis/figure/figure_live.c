@@ -96,7 +96,7 @@ int figure_live(struct drawing *drawing, const struct results *results)
             variant_write(drawing, results, variant_at(results, at), path, captions->len + 1, rows, &axis);
         if (!axis.values)
             continue;
-        g_ptr_array_add(captions, measure_title(path, &axis));
+        g_ptr_array_add(captions, measure_title(drawing, 0, path, &axis));
         g_string_append_printf(panels, "last[%u] = %u\naxis[%u] = ", captions->len, rows->len, captions->len);
         script_axis(panels, 'x', &axis);
     }
@@ -108,10 +108,11 @@ int figure_live(struct drawing *drawing, const struct results *results)
                       rows->len, ROWS_MAX);
         return EXIT_USAGE;
     }
-    script_strings(drawing->script, "row", rows);
-    script_strings(drawing->script, "caption", captions);
-    g_string_append_printf(drawing->script, "%smeasured = ", panels->str);
-    script_string(drawing->script, measured);
+    script_names(drawing, "row", rows);
+    script_names(drawing, "caption", captions);
+    g_string_append_printf(drawing->script, "%sentry_count = 2\narray entry[2]\n", panels->str);
+    script_take(drawing->script, "entry[1]", figure_phrase(drawing, "predicted"));
+    script_take(drawing->script, "entry[2]", figure_phrase(drawing, measured));
     g_string_append(drawing->caption, "Medians. Lines span 5 to 95 % of the simulated seeds, and all real runs. Counts "
                                       "that are 0 everywhere are left out.");
     return EXIT_HELD;

@@ -19,13 +19,13 @@ static int not_measured(const struct drawing *drawing, const char *path)
 
 static void panels_begin(struct drawing *drawing, guint panels, const GPtrArray *rows)
 {
-    script_strings(drawing->script, "row", rows);
+    script_names(drawing, "row", rows);
     g_string_append_printf(drawing->script, "panels = %u\narray axis[%u]\narray caption[%u]\n", panels, panels, panels);
 }
 
-static void panel_axis(struct drawing *drawing, guint panel, const char *path, const struct axis *axis)
+static void panel_axis(struct drawing *drawing, guint panel, guint panels, const char *path, const struct axis *axis)
 {
-    g_autofree char *title = measure_title(path, axis);
+    g_autofree char *title = measure_title(drawing, panels == 1 ? 'x' : 0, path, axis);
     g_string_append_printf(drawing->script, "caption[%u] = ", panel + 1);
     script_string(drawing->script, title);
     g_string_append_printf(drawing->script, "axis[%u] = ", panel + 1);
@@ -145,11 +145,12 @@ int figure_compare(struct drawing *drawing, const struct results *results)
     if (panels == 0)
         return EXIT_USAGE;
     panels_begin(drawing, panels, names);
-    g_string_append(drawing->script, "base = ");
-    script_string(drawing->script, base);
+    g_autofree char *heading = g_strconcat("difference to ", figure_label(drawing, base), NULL);
+    script_take(drawing->script, "heading", g_strdup(figure_label(drawing, heading)));
     for (guint i = 0; i < panels; i++) {
         struct axis axis = differences_axis(comparison, paths->pdata[i], names);
-        panel_axis(drawing, i, paths->pdata[i], &axis);
+        panel_axis(drawing, i, panels, paths->pdata[i], &axis);
+        missing_note(drawing, results, paths->pdata[i]);
     }
     int status = EXIT_HELD;
     table_begin(drawing, "differences", "measure,variant,to,difference,low,high,significant");
@@ -179,6 +180,7 @@ static struct axis seeds_axis(const struct results *results, const char *path)
         struct interval interval = result_interval(variant_at(results, variant), path);
         if (count > 0)
             axis_interval(&axis, &interval);
+        axis.arrows[1] = axis.arrows[1] || interval.range.cut != 0;
     }
     return axis;
 }
@@ -213,7 +215,11 @@ static void seeds_panel(struct drawing *drawing, const struct results *results, 
             table_position(drawing, panel + 1);
             table_position(drawing, at + 1);
             table_number(drawing, (double)value->seed);
+            struct value_range range = result_range(variant, path, value->seed);
             table_number(drawing, value->value);
+            table_position(drawing, range.cut != 0);
+            table_number(drawing, range.cut != 0 ? range.at_most : NAN);
+            drawing->bounded = drawing->bounded || range.cut != 0;
             table_row_end(drawing);
         }
     }
@@ -249,10 +255,11 @@ int figure_seeds(struct drawing *drawing, const struct results *results)
         struct axis axis = seeds_axis(results, paths->pdata[i]);
         if (!axis.values)
             return not_measured(drawing, paths->pdata[i]);
-        panel_axis(drawing, i, paths->pdata[i], &axis);
+        panel_axis(drawing, i, panels, paths->pdata[i], &axis);
+        missing_note(drawing, results, paths->pdata[i]);
     }
     g_string_append_printf(drawing->script, "seeds = %zu\n", results_seeds(results));
-    table_begin(drawing, "runs", "measure,variant,seed,value");
+    table_begin(drawing, "runs", "measure,variant,seed,value,at_most");
     for (guint i = 0; i < panels; i++)
         seeds_panel(drawing, results, i, paths->pdata[i]);
     table_end(drawing);

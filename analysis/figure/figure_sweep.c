@@ -27,25 +27,26 @@ static const struct swept_point *point_at(const struct swept *swept, guint index
 static void lines_write(struct drawing *drawing, const struct swept *swept)
 {
     g_autoptr(GPtrArray) none = g_ptr_array_new();
-    g_autofree char *paths = swept_paths(swept, SWEPT_LINE);
+    g_autofree char *paths = swept_role_words(swept, SWEPT_LINE);
     g_autofree char *title = g_strconcat(paths, *paths != '\0' ? ":" : "", NULL);
-    script_strings(drawing->script, "entry", swept->lines->len > 1 ? swept->lines : none);
+    script_names(drawing, "entry", swept->lines->len > 1 ? swept->lines : none);
     script_string(g_string_append(drawing->script, "legend_title = "), title);
-    g_string_append_printf(drawing->script, "lines = %u\nalong = ", swept->lines->len);
-    script_string(drawing->script, swept->results->varied[swept->along]);
+    g_string_append_printf(drawing->script, "lines = %u\n", swept->lines->len);
 }
 
 /* "async" or "nodes = 3". The caller frees it. */
 static char *base_name(const struct swept *swept)
 {
     if (swept->against == 0)
-        return g_strdup(swept->against_value);
-    return g_strdup_printf("%s = %s", parameter_short(swept->results, swept->against), swept->against_value);
+        return g_strdup(figure_label(swept->drawing, swept->against_value));
+    g_autofree char *words = swept_words(swept, swept->against);
+    g_autofree char *value = figure_phrase(swept->drawing, swept->against_value);
+    return g_strdup_printf("%s = %s", words, value);
 }
 
 static void caption_write(struct drawing *drawing, const struct swept *swept)
 {
-    g_autofree char *lines = swept_paths(swept, SWEPT_LINE), *facets = swept_paths(swept, SWEPT_FACET);
+    g_autofree char *lines = swept_role_words(swept, SWEPT_LINE), *facets = swept_role_words(swept, SWEPT_FACET);
     g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
     if (base != NULL)
         g_string_append_printf(drawing->caption, "Differences to %s, seed by seed. ", base);
@@ -62,7 +63,9 @@ static void places_write(struct drawing *drawing, const struct swept *swept)
 {
     GString *script = drawing->script;
     double least = INFINITY, most = -INFINITY;
-    script_strings(script, "value", swept->values);
+    script_names(drawing, "value", swept->values);
+    g_autofree char *along = swept_words(swept, swept->along);
+    script_take(script, "x_text", axis_label(drawing, 'x', along, swept->logarithmic ? "log scale" : ""));
     g_string_append_printf(script, "numeric = %d\narray place[value_count]", swept->numeric);
     for (guint i = 0; i < swept->places->len; i++) {
         double place = g_array_index(swept->places, double, i);
@@ -86,7 +89,7 @@ static void facets_write(struct drawing *drawing, const struct swept *swept)
         for (guint part = 0; parts[part] != NULL; part++)
             g_ptr_array_add(titles, g_strdup(parts[part]));
     }
-    script_strings(drawing->script, "heading", titles);
+    script_names(drawing, "heading", titles);
     g_string_append_printf(drawing->script, "facets = %u\nrow_length = %u\n", swept->facets->len, swept->row_length);
 }
 
@@ -170,12 +173,13 @@ static bool axes_write(struct drawing *drawing, const struct swept *swept, const
         }
         if (base != NULL)
             axis.smallest = 0; /* linear: a difference near 0 is noise, and needs no room */
-        g_autofree char *name = measure_title(paths->pdata[panel], &axis);
+        g_autofree char *name = measure_title(drawing, paths->len == 1 ? 'y' : 0, paths->pdata[panel], &axis);
         g_autofree char *title = base != NULL ? g_strdup_printf("%s, difference to %s", name, base) : g_strdup(name);
         g_string_append_printf(drawing->script, "caption[%u] = ", panel + 1);
         script_string(drawing->script, title);
         g_string_append_printf(drawing->script, "axis[%u] = ", panel + 1);
         script_axis(drawing->script, 'y', &axis);
+        missing_note(drawing, swept->results, paths->pdata[panel]);
     }
     return true;
 }
@@ -240,7 +244,7 @@ int figure_sweep_differences(struct drawing *drawing, const struct results *resu
 /* ---- detector ---- */
 
 struct point_place {
-    double x, y;
+    double x, y, width; /* relative to the panel */
 };
 
 /* Whether the text of a point hides no earlier one. */
@@ -248,7 +252,7 @@ static bool place_take(GArray *taken, struct point_place place)
 {
     for (guint i = 0; i < taken->len; i++) {
         const struct point_place *other = &g_array_index(taken, struct point_place, i);
-        if (fabs(other->x - place.x) < 0.18 && fabs(other->y - place.y) < 0.09)
+        if (place.x < other->x + other->width && other->x < place.x + place.width && fabs(other->y - place.y) < 0.09)
             return false;
     }
     g_array_append_val(taken, place);
@@ -263,7 +267,8 @@ static void detector_points(struct drawing *drawing, const struct swept *swept, 
         const struct swept_point *point = point_at(swept, i);
         struct interval mistakes = result_interval(point->variant, paths[0]);
         struct interval detection = result_interval(point->variant, paths[1]);
-        struct point_place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre)};
+        struct point_place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre),
+                                    (text_ems(swept->values->pdata[point->value]) + 1) / 20};
         bool named = !isnan(place.x) && !isnan(place.y) && place_take(taken, place);
         table_position(drawing, named ? point->value + 1 : 0);
         point_write(drawing, swept, point);
@@ -277,6 +282,7 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
 {
     static const char *const paths[] = {"detector.mistakes", "detector.detection_time.mean"};
     struct axis axes[G_N_ELEMENTS(paths)];
+    g_string_append(drawing->script, "array caption[1]\n");
     lines_write(drawing, swept);
     for (guint i = 0; i < G_N_ELEMENTS(paths); i++) {
         axes[i] = sweep_axis(swept->results, paths[i]);
@@ -284,18 +290,20 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
             figure_refuse(drawing, "the results have no values of %s", paths[i]);
             return EXIT_USAGE;
         }
-        g_autofree char *title = measure_title(paths[i], &axes[i]);
-        g_string_append_printf(drawing->script, "caption_%c = ", "xy"[i]);
-        script_string(drawing->script, title);
+        script_take(drawing->script, i == 0 ? "x_text" : "caption[1]",
+                    measure_title(drawing, "xy"[i], paths[i], &axes[i]));
+        missing_note(drawing, swept->results, paths[i]);
         g_string_append_printf(drawing->script, "axis_%c = ", "xy"[i]);
         script_axis(drawing->script, "xy"[i], &axes[i]);
     }
-    script_strings(drawing->script, "value", swept->values);
+    script_names(drawing, "value", swept->values);
     g_autofree char *head =
         table_head(swept->results, "mistakes,mistakes.low,mistakes.high,detection,detection.low,detection.high");
     table_begin(drawing, "points", head);
     detector_points(drawing, swept, paths, axes);
     table_end(drawing);
+    g_autofree char *along = swept_words(swept, swept->along);
+    figure_note(drawing, "Beside the marks: %s.", along);
     caption_write(drawing, swept);
     return EXIT_HELD;
 }

@@ -118,19 +118,29 @@ static char *timeline_title(const struct results *results)
     return g_strjoinv("; ", (char **)titles->pdata);
 }
 
-/* The size of the text, if it is not given. */
-static double text_px(const struct figure_size *size)
-{
-    return size->font_px > 0 ? size->font_px : size->width_px > 0 ? 8 * 96 / 72.0 : 12;
-}
+/* The horizontal layout, in units of the size of the text. */
+struct margins {
+    double left, right, gap, span; /* the margins, the distance of the columns, and the width of one */
+};
 
-/* The width of the panel of one column. plots/timeline.gp has the same margins. */
-static double panel_px(const struct figure_size *size, guint columns)
+static const char *const axis_words[] = {"messages/s", "latency", "messages"};
+
+/* Without a width, a timeline fills both columns of a paper, or more. A narrow one wraps the names of its lanes. */
+static struct margins margins_fit(const struct drawing *drawing, guint columns)
 {
-    double em = text_px(size);
-    if (size->width_px > 0)
-        return (size->width_px - (7.6 + 1.3) * em - 1.7 * em * (columns - 1)) / columns;
-    return (columns == 1 ? 34.3 : columns == 2 ? 22.2 : 16.5) * em;
+    enum { ROOMY = 10 };
+    double em = drawing->size.font_px > 0 ? drawing->size.font_px : 8 * 96 / 72.0, lines = 1;
+    double width = drawing->size.width_px > 0 ? drawing->size.width_px / em
+                                              : fmax(180 / 25.4 * 96 / em, 10 + (ROOMY + 1.2) * columns);
+    for (size_t i = 0; i < G_N_ELEMENTS(axis_words); i++) {
+        double ems = text_ems(figure_label(drawing, axis_words[i]));
+        lines = fmax(lines, ems > 8 ? ceil(ems / 6) : 1);
+    }
+    struct margins margins = {.left = 5.1 + 1.5 * lines, .right = 1, .gap = 1.2};
+    double rest = width - margins.right - margins.gap * (columns - 1), unwrapped = text_ems("delivery outage") + 1;
+    margins.left = (rest - unwrapped) / columns >= ROOMY ? fmax(margins.left, unwrapped) : margins.left;
+    margins.span = (rest - margins.left) / columns;
+    return margins;
 }
 
 int figure_timeline(struct drawing *drawing, const struct results *results)
@@ -157,7 +167,7 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
                       columns->len, COLUMNS_MAX);
         return EXIT_USAGE;
     }
-    if (panel_px(&drawing->size, columns->len) < (9 - 0.8 / columns->len) * text_px(&drawing->size)) {
+    if (margins_fit(drawing, columns->len).span < 6.5) {
         figure_refuse(drawing,
                       "%u variants are too many for this --width: use a larger one, or choose variants with --only "
                       "a,b",
@@ -283,7 +293,7 @@ static char *column_name(const GPtrArray *columns, const struct timeline_column 
     }
     if (strcmp(column->variant, "base") == 0 && together == 1)
         return g_strdup(directory);
-    return same > 1 ? g_strdup_printf("%s %s", directory, column->variant) : g_strdup(column->variant);
+    return same > 1 ? g_strdup_printf("%s: %s", directory, column->variant) : g_strdup(column->variant);
 }
 
 /* Marks the rows with the least and the greatest of each value among `count` rows, so no dip or peak is lost. */
@@ -396,13 +406,12 @@ static bool line_free(const GArray *placed, const struct label *label)
     return true;
 }
 
-/* Uses the first line on which the label does not overlap another one. If there is none, only the first label of a name
- * is drawn, over another one. */
+/* Uses the first line on which the label does not overlap another one. If there is none, it is left out. */
 static void label_place(struct label *label, GArray *placed)
 {
     while (label->line < LABEL_LINES && !line_free(placed, label))
         label->line++;
-    label->placed = !label->again || label->line < LABEL_LINES;
+    label->placed = label->placed && label->line < LABEL_LINES;
     label->line %= LABEL_LINES;
     if (label->placed)
         g_array_append_val(placed, *label);
@@ -410,7 +419,8 @@ static void label_place(struct label *label, GArray *placed)
 
 /* Places a label for each fault. `panel` is the width of the panel, relative to the size of the text. Repeated names
  * come last and get the remaining space. Free the result with g_free(). */
-static struct label *labels_place(const struct timeline_column *column, double time_max, double panel)
+static struct label *labels_place(const struct drawing *drawing, const struct timeline_column *column, double time_max,
+                                  double panel)
 {
     guint count = column->faults->len;
     struct label *labels = g_new0(struct label, count);
@@ -418,7 +428,8 @@ static struct label *labels_place(const struct timeline_column *column, double t
     g_autoptr(GArray) placed = g_array_new(FALSE, FALSE, sizeof *labels);
     for (guint i = 0; i < count; i++) {
         const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
-        double room = (0.6 * (double)g_utf8_strlen(fault->name, -1) + 0.5) * time_max / panel;
+        double room = (text_ems(figure_label(drawing, fault->name)) + 0.5) * time_max / panel;
+        labels[i].placed = room <= time_max;
         labels[i].again = !g_hash_table_add(names, fault->name);
         labels[i].leftwards = fault->begin + room > time_max && fault->begin > room;
         labels[i].from = labels[i].leftwards ? fault->begin - room : fmax(0, fmin(fault->begin, time_max - room));
@@ -432,21 +443,28 @@ static struct label *labels_place(const struct timeline_column *column, double t
 }
 
 /* A fault without duration is drawn as a thin line. The first row is invisible; gnuplot does not accept an empty data
- * set. Returns the number of lines that the names need. */
-static guint script_faults(GString *script, const struct timeline_column *column, double time_max, double panel)
+ * set. Returns the number of lines that the names need, and adds the faults whose name has no room to `unnamed`. */
+static guint script_faults(struct drawing *drawing, const struct timeline_column *column, double time_max, double panel,
+                           GPtrArray *unnamed)
 {
-    g_autofree struct label *labels = labels_place(column, time_max, panel);
+    GString *script = drawing->script;
+    g_autofree struct label *labels = labels_place(drawing, column, time_max, panel);
     guint lines = 0;
     g_string_append(script, "\"\" -9 -9 0 0\n");
     for (guint i = 0; i < column->faults->len; i++) {
         const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
-        script_text(script, labels[i].placed ? fault->name : "");
+        const char *name = figure_label(drawing, fault->name);
+        g_autofree char *begin = value_words(MEASURE_SECONDS, fault->begin);
+        g_autofree char *told = g_strdup_printf("%s at %s", name, begin);
+        if (!labels[i].placed && !labels[i].again)
+            text_index(unnamed, told);
+        script_text(script, labels[i].placed ? name : "");
         g_string_append_c(script, ' ');
         script_number(script, fault->begin);
         script_number(script, fmin(time_max, fmax(fault->end, fault->begin + time_max / 300)));
         g_string_append_printf(script, "%u %d\n", labels[i].line, labels[i].leftwards);
         if (labels[i].placed)
-            lines = MAX(lines, labels[i].to - labels[i].from > time_max ? LABEL_LINES : labels[i].line + 1);
+            lines = MAX(lines, labels[i].line + 1);
     }
     g_string_append(script, "\n\n");
     return lines;
@@ -484,23 +502,33 @@ static void table_points(GString *table, const GPtrArray *columns)
     }
 }
 
+static void script_margins(struct drawing *drawing, const GPtrArray *columns, const struct margins *margins)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free), labels = g_ptr_array_new();
+    for (guint i = 0; i < columns->len; i++)
+        g_ptr_array_add(names, column_name(columns, columns->pdata[i]));
+    for (size_t i = 0; i < G_N_ELEMENTS(axis_words); i++)
+        g_ptr_array_add(labels, (char *)(guintptr)axis_words[i]);
+    script_names(drawing, "names", names);
+    script_names(drawing, "labels", labels);
+    script_take(drawing->script, "x_text", axis_label(drawing, 'x', figure_label(drawing, "time"), "s"));
+    script_number(g_string_append(drawing->script, "columns = names_count; left = em * "), margins->left);
+    script_number(g_string_append(drawing->script, "; right = em * "), margins->right);
+    script_number(g_string_append(drawing->script, "; gap = em * "), margins->gap);
+    script_number(g_string_append(drawing->script, "; span = em * "), margins->span);
+    g_string_append_c(drawing->script, '\n');
+}
+
 void timeline_script(struct drawing *drawing, const GPtrArray *columns, const char *title)
 {
     GString *script = drawing->script;
     struct ranges ranges = figure_ranges(columns);
     guint count = columns->len;
-    double em = text_px(&drawing->size), panel = panel_px(&drawing->size, count);
-    g_string_append_printf(script, "columns = %u\narray names[%u]\npanel = ", count, count);
-    script_number(script, panel);
-    g_string_append(script, "\ntimeline_em = ");
-    script_number(script, em);
-    g_string_append(script, "\ntitle = ");
-    script_string(script, title);
-    for (guint i = 0; i < count; i++) {
-        g_autofree char *name = column_name(columns, columns->pdata[i]);
-        g_string_append_printf(script, "names[%u] = ", i + 1);
-        script_string(script, name);
-    }
+    struct margins margins = margins_fit(drawing, count);
+    g_autoptr(GPtrArray) unnamed = g_ptr_array_new_with_free_func(g_free);
+    script_margins(drawing, columns, &margins);
+    if (drawing->size.width_px == 0) /* with a width, it is meant for a page that has a caption */
+        script_string(g_string_append(script, "title = "), title);
     script_ranges(script, &ranges);
     g_string_append(script, "$rows << END_OF_DATA\n");
     for (guint i = 0; i < count; i++)
@@ -514,10 +542,13 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const ch
     g_string_append(script, "END_OF_DATA\n$faults << END_OF_DATA\n");
     guint name_lines = 0;
     for (guint i = 0; i < count; i++) {
-        guint lines = script_faults(script, columns->pdata[i], ranges.time, panel / em);
+        guint lines = script_faults(drawing, columns->pdata[i], ranges.time, margins.span, unnamed);
         name_lines = MAX(name_lines, lines);
     }
     g_string_append_printf(script, "END_OF_DATA\nname_lines = %u\n", name_lines);
-    marks_script(drawing, columns, ranges.time, ranges.time * em / panel);
+    g_autofree char *list = list_words(unnamed);
+    if (unnamed->len > 0)
+        figure_note(drawing, "Faults without a label: %s.", list);
+    marks_script(drawing, columns, ranges.time, ranges.time / margins.span);
     table_points(drawing->table, columns);
 }

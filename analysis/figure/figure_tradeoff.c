@@ -100,27 +100,32 @@ static bool differs_slightly(const struct results *results, const char *path)
     return axis.unit == MEASURE_SECONDS && axis.least > 0.95 * axis.most;
 }
 
-/* Gives the panels to the first measures, and names the others in the caption. */
-static void panels_assign(struct choice *choice, const struct results *results, const GPtrArray *paths,
-                          GString *caption)
+/* Gives the panels to the first measures. A note names the others, lest a variant seem free of these harms. */
+static void panels_assign(struct drawing *drawing, struct choice *choice, const struct results *results,
+                          const GPtrArray *paths)
 {
-    guint clear = 0, omitted = 0;
+    g_autoptr(GString) omitted = g_string_new(NULL);
+    guint clear = 0;
     for (guint i = 0; i < paths->len; i++)
         clear += !differs_slightly(results, paths->pdata[i]);
     for (guint i = 0; i < paths->len; i++) {
         bool slight = clear > 0 && differs_slightly(results, paths->pdata[i]);
-        g_autofree char *name = measure_name(paths->pdata[i]);
-        if (choice->panels < PANELS_MAX && !slight)
+        if (choice->panels < PANELS_MAX && !slight) {
             choice->paths[++choice->panels] = paths->pdata[i];
-        else
-            g_string_append_printf(caption, "%s%s%s", omitted++ == 0 ? " The variants also differ in: " : "; ", name,
-                                   slight ? " (by less than 5 %)" : "");
+            continue;
+        }
+        g_autofree char *name = measure_words(drawing, paths->pdata[i]);
+        g_autofree char *least = value_words(MEASURE_SECONDS, centres_axis(results, paths->pdata[i]).least);
+        g_string_append_printf(omitted, "%s%s", omitted->len > 0 ? "; " : "", name);
+        if (slight)
+            g_string_append_printf(omitted, " (at least %s in each variant)", least);
     }
-    g_string_append(caption, omitted > 0 ? "." : "");
+    if (omitted->len > 0)
+        figure_note(drawing, "Not shown: %s.", omitted->str);
 }
 
 /* A variant without the price would have no point, so all variants must have it. */
-static struct choice choice_make(const struct results *results, GString *caption)
+static struct choice choice_make(struct drawing *drawing, const struct results *results)
 {
     struct choice choice = {0};
     g_autoptr(GPtrArray) paths = harms_differing(results);
@@ -136,8 +141,8 @@ static struct choice choice_make(const struct results *results, GString *caption
     if (paths->len == 0 && choice.paths[0] != NULL)
         g_ptr_array_add(paths, (char *)(guintptr)g_steal_pointer(&choice.paths[0]));
     if (!harmful && paths->len > 0)
-        g_string_append(caption, " The variants do not differ in harm.");
-    panels_assign(&choice, results, paths, caption);
+        g_string_append(drawing->caption, " The variants do not differ in harm.");
+    panels_assign(drawing, &choice, results, paths);
     return choice;
 }
 
@@ -182,19 +187,38 @@ static void trades_legend(struct drawing *drawing, const struct results *results
             g_ptr_array_add(names, g_strdup(variant_at(results, i)->label));
     if (styles < results->variants->len)
         g_ptr_array_add(names, g_strdup_printf("%u others", results->variants->len - styles));
-    script_strings(drawing->script, "entry", names);
+    script_names(drawing, "entry", names);
     g_string_append_printf(drawing->script, "styles = %u\n", styles);
 }
 
+/* A mark is larger for each later one that lies on it, so that all of them can be seen. */
+static double mark_size(const struct trade *trade, const struct trade *end, const struct axis *axes, guint panel)
+{
+    double size = 1;
+    for (const struct trade *later = trade + 1; later < end && axes[0].values; later++) {
+        double across = axis_place(&axes[0], later->values[0].centre) - axis_place(&axes[0], trade->values[0].centre);
+        double up = axis_place(&axes[panel], later->values[panel].centre) -
+                    axis_place(&axes[panel], trade->values[panel].centre);
+        size += later->style > 0 && fabs(across) < 0.012 && fabs(up) < 0.04 ? 0.7 : 0;
+    }
+    return fmin(size, 3.1);
+}
+
+/* Programs read this column by the noun that its harm had in release 0.4.0. */
+static const char *column_name(const char *path)
+{
+    return harm_of_noun(path) == harm_kind_named("undelivered") ? "undelivered messages" : path;
+}
+
 static void trades_table(struct drawing *drawing, const struct results *results, const struct trade *trades,
-                         const struct choice *choice)
+                         const struct choice *choice, const struct axis *axes)
 {
     g_autoptr(GString) head = g_string_new("variant");
     static const char *const ends[] = {"", ".low", ".high"};
     guint first = choice->paths[0] == NULL;
     for (guint i = first; i <= choice->panels; i++)
         for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
-            g_autofree char *name = g_strconcat(choice->paths[i], ends[end], NULL);
+            g_autofree char *name = g_strconcat(column_name(choice->paths[i]), ends[end], NULL);
             csv_append(g_string_append_c(head, ','), name);
         }
     table_begin(drawing, "points", head->str);
@@ -205,25 +229,31 @@ static void trades_table(struct drawing *drawing, const struct results *results,
             table_position(drawing, variant + 1);
         for (guint i = first; i <= choice->panels; i++)
             table_interval(drawing, &trades[variant].values[i]);
+        for (guint i = 1; i <= choice->panels; i++)
+            script_number(drawing->script, mark_size(&trades[variant], trades + results->variants->len, axes, i));
         table_row_end(drawing);
     }
     table_end(drawing);
 }
 
 /* Without a price, the points are side by side in the order of the variants, above `instead`. */
-static void trades_axes(GString *script, const struct choice *choice, const struct axis *axes, guint variants,
+static void trades_axes(struct drawing *drawing, const struct choice *choice, const struct axis *axes, guint variants,
                         const char *instead)
 {
+    GString *script = drawing->script;
     g_string_append_printf(script, "panels = %u\narray axis[panels + 1]\narray caption[panels + 1]\n", choice->panels);
     for (guint i = 0; i <= choice->panels; i++) {
-        g_autofree char *title = choice->paths[i] != NULL ? measure_title(choice->paths[i], &axes[i]) : NULL;
+        const char *letter = i == 0 ? "x" : choice->panels == 1 ? "y" : "";
+        g_autofree char *title =
+            choice->paths[i] != NULL ? measure_title(drawing, *letter, choice->paths[i], &axes[i]) : NULL;
         g_string_append_printf(script, "caption[%u] = ", i + 1);
         script_string(script, title != NULL ? title : instead);
         g_string_append_printf(script, "axis[%u] = ", i + 1);
         if (title != NULL)
             script_axis(script, i == 0 ? 'x' : 'y', &axes[i]);
         else
-            g_string_append_printf(script, "'to_x(v) = v; unset xtics; set xrange [0.5:%u.5]'\n", variants);
+            g_string_append_printf(script, "'to_x(v) = v; low_x = 0.5; high_x = %u.5; unset xtics; %s'\n", variants,
+                                   "set xrange [low_x:high_x]");
     }
 }
 
@@ -238,13 +268,13 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
         return EXIT_USAGE;
     }
     g_string_append(drawing->caption, "Means over the seeds (median for percentiles), with 95 % intervals.");
-    struct choice choice = given == 0 ? choice_make(results, drawing->caption) : (struct choice){.panels = given - 1};
+    struct choice choice = given == 0 ? choice_make(drawing, results) : (struct choice){.panels = given - 1};
     for (guint i = 0; i < given; i++)
         choice.paths[i] = drawing->measures[i];
     g_autofree struct trade *trades = g_new0(struct trade, count + 1);
     struct axis axes[1 + PANELS_MAX] = {{0}};
     for (guint i = choice.paths[0] == NULL; i <= choice.panels; i++) {
-        axes[i] = (struct axis){.unit = trade_unit(choice.paths[i]), .floating = i == 0};
+        axes[i] = (struct axis){.unit = trade_unit(choice.paths[i])};
         axes[i].ticks = i > 0 && choice.panels > 2 ? 3 : 0;
         for (guint variant = 0; variant < count; variant++) {
             trades[variant].values[i] = trade_interval(variant_at(results, variant), choice.paths[i]);
@@ -254,12 +284,13 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
             figure_refuse(drawing, "the results have no values of %s", choice.paths[i]);
             return EXIT_USAGE;
         }
+        missing_note(drawing, results, choice.paths[i]);
     }
     if (choice.panels == 0)
         g_string_assign(drawing->caption, count > 1 ? "The variants do not differ in harm, latency or cost."
                                                     : "There is no other variant to compare with.");
     trades_legend(drawing, results, trades, trades_style(trades, count, &choice));
-    trades_table(drawing, results, trades, &choice);
-    trades_axes(drawing->script, &choice, axes, count, choice.panels > 0 ? "variant" : drawing->caption->str);
+    trades_table(drawing, results, trades, &choice, axes);
+    trades_axes(drawing, &choice, axes, count, choice.panels > 0 ? "variant" : drawing->caption->str);
     return EXIT_HELD;
 }

@@ -106,12 +106,19 @@ static void others_assign(struct swept *swept, bool all_lines)
             swept->row_length = values_count(swept->results, i);
 }
 
-char *swept_paths(const struct swept *swept, enum swept_role role)
+char *swept_words(const struct swept *swept, guint parameter)
+{
+    return setting_words(swept->drawing, (const char *const *)swept->results->varied, parameter);
+}
+
+char *swept_role_words(const struct swept *swept, enum swept_role role)
 {
     GString *text = g_string_new(NULL);
-    for (guint i = 0; swept->results->varied[i] != NULL; i++)
-        if (swept->roles[i] == role)
-            g_string_append_printf(text, "%s%s", text->len > 0 ? ", " : "", swept->results->varied[i]);
+    for (guint i = 0; swept->results->varied[i] != NULL; i++) {
+        g_autofree char *words = swept->roles[i] == role ? swept_words(swept, i) : NULL;
+        if (words != NULL)
+            g_string_append_printf(text, "%s%s", text->len > 0 ? ", " : "", words);
+    }
     return g_string_free(text, FALSE);
 }
 
@@ -124,8 +131,9 @@ static guint point_group(const struct swept *swept, const struct result_variant 
         if (swept->roles[i] != role)
             continue;
         g_string_append(text, text->len == 0 ? "" : role == SWEPT_LINE ? ", " : "\n");
-        if (role == SWEPT_FACET && i > 0)
-            g_string_append_printf(text, "%s = ", parameter_short(swept->results, i));
+        g_autofree char *words = role == SWEPT_FACET && i > 0 ? swept_words(swept, i) : NULL;
+        if (words != NULL)
+            g_string_append_printf(text, "%s = ", words);
         g_string_append(text, point->texts[i]);
     }
     return text_index(role == SWEPT_LINE ? swept->lines : swept->facets, text->str);
@@ -144,7 +152,8 @@ static void values_place(struct swept *swept)
         least = fmin(least, place);
         most = fmax(most, place);
     }
-    for (guint i = 0; swept->numeric && least > 0 && most / least > 8 && i < swept->places->len; i++)
+    swept->logarithmic = swept->numeric && least > 0 && most / least > 8;
+    for (guint i = 0; swept->logarithmic && i < swept->places->len; i++)
         g_array_index(swept->places, double, i) = log10(g_array_index(swept->places, double, i));
 }
 
@@ -189,7 +198,8 @@ static void points_arrange(struct swept *swept)
 bool swept_begin(struct swept *swept, const struct drawing *drawing, const struct results *results,
                  enum swept_style style)
 {
-    *swept = (struct swept){.results = results,
+    *swept = (struct swept){.drawing = drawing,
+                            .results = results,
                             .values = g_ptr_array_new_with_free_func(g_free),
                             .places = g_array_new(FALSE, FALSE, sizeof(double)),
                             .lines = g_ptr_array_new_with_free_func(g_free),
@@ -235,8 +245,7 @@ struct interval swept_difference(const struct swept_point *point, const char *pa
     const GArray *own = g_hash_table_lookup(point->variant->measures, path);
     const GArray *base = point->base != NULL ? g_hash_table_lookup(point->base->measures, path) : NULL;
     g_autoptr(GHashTable) by_seed = g_hash_table_new(g_int64_hash, g_int64_equal);
-    g_autofree double *differences = g_new(double, own != NULL ? own->len + 1 : 1);
-    size_t count = 0;
+    g_autoptr(GArray) differences = g_array_new(FALSE, FALSE, sizeof(struct measure));
     for (guint i = 0; base != NULL && i < base->len; i++) {
         struct run_value *run = &g_array_index(base, struct run_value, i);
         g_hash_table_insert(by_seed, &run->seed, run);
@@ -244,12 +253,16 @@ struct interval swept_difference(const struct swept_point *point, const char *pa
     for (guint i = 0; own != NULL && i < own->len; i++) {
         const struct run_value *run = &g_array_index(own, struct run_value, i);
         const struct run_value *partner = g_hash_table_lookup(by_seed, &run->seed);
-        if (partner != NULL)
-            differences[count++] = run->value - partner->value;
+        if (partner == NULL)
+            continue;
+        struct measure value = {.value = run->value, .range = result_range(point->variant, path, run->seed)};
+        struct measure less = {.value = partner->value, .range = result_range(point->base, path, run->seed)};
+        struct measure difference = measure_less(value, less);
+        if (point->base == point->variant) /* 0, wherever a cut value lies */
+            difference.range.cut = 0;
+        g_array_append_val(differences, difference);
     }
-    struct interval interval = comparison_interval_of(path, differences, count);
-    *ret_p = point->base == point->variant ? NAN
-             : interval.of_median          ? statistics_median_p_value(differences, count)
-                                           : statistics_mean_p_value(differences, count);
+    struct interval interval = comparison_interval_within(path, differences, ret_p);
+    *ret_p = point->base == point->variant ? NAN : *ret_p;
     return interval;
 }

@@ -16,11 +16,13 @@ struct swept_point {
 };
 
 struct swept {
+    const struct drawing *drawing;
     const struct results *results;
     enum swept_role *roles; /* by parameter */
     guint along, against;   /* parameters */
     const char *against_value;
     bool numeric;      /* all values along the axis are numbers; otherwise they have equal distances */
+    bool logarithmic;
     GPtrArray *values; /* char*: these values as written */
     GArray *places;    /* double: their positions */
     GPtrArray *lines;  /* char* */
@@ -33,8 +35,9 @@ struct swept {
 bool swept_begin(struct swept *swept, const struct drawing *drawing, const struct results *results,
                  enum swept_style style);
 void swept_end(struct swept *swept);
-/* The paths with this role, separated by commas. The caller frees them. */
-char *swept_paths(const struct swept *swept, enum swept_role role);
+/* Words for a parameter, and for all with a role, separated by commas. The caller frees them. */
+char *swept_words(const struct swept *swept, guint parameter);
+char *swept_role_words(const struct swept *swept, enum swept_role role);
 /* The difference to the base, over the seeds that both have. *ret_p is its p-value, or NAN. */
 struct interval swept_difference(const struct swept_point *point, const char *path, double *ret_p);
 

@@ -112,9 +112,9 @@ static void older_marks_add(struct timeline_column *column, enum mark_lane lane,
     column->recorded |= 1u << lane;
 }
 
-/* The result.json of the scenario of a column. NULL: there is none. */
-static struct json_object *column_result(const struct timeline_column *column, const struct results *results,
-                                         bool *ret_same_seed)
+/* NULL: the results do not have the variant of this column. */
+static const struct result_variant *column_variant(const struct timeline_column *column, const struct results *results,
+                                                   bool *ret_same_seed)
 {
     g_autofree char *own = g_build_filename(column->directory, column->variant, NULL);
     for (guint i = 0; i < results->variants->len; i++) {
@@ -126,7 +126,7 @@ static struct json_object *column_result(const struct timeline_column *column, c
         for (guint at = 0; at < results->comparisons->len; at++)
             matches += field_is(results->comparisons->pdata[at], "seed", field_text(variant->result, "seed"));
         *ret_same_seed = *ret_same_seed || matches == results->comparisons->len;
-        return variant->result;
+        return variant;
     }
     return NULL;
 }
@@ -134,7 +134,13 @@ static struct json_object *column_result(const struct timeline_column *column, c
 void marks_complete(struct timeline_column *column, const struct results *results)
 {
     bool same_seed = false;
-    struct json_object *result = column_result(column, results, &same_seed);
+    const struct result_variant *variant = column_variant(column, results, &same_seed);
+    struct json_object *result = variant != NULL ? variant->result : NULL;
+    if (variant != NULL) {
+        struct json_object *shown = same_seed ? result : results->comparisons->pdata[0];
+        column->cut = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
+                      (guint)run_is_cut(variant, "outage.delivery.longest", shown) << LANE_DELIVERY;
+    }
     column->load_end = field_number(result, "time.load");
     column->lost = same_seed ? field_number(result, "messages.lost") : NAN;
     column->older = !lane_is_recorded(column, LANE_LOST);
@@ -149,6 +155,7 @@ void marks_complete(struct timeline_column *column, const struct results *result
 /* Neighbouring marks of a lane, which share a label. */
 struct cluster {
     double begin, end, count, longest;
+    bool cut; /* its last outage is a lower bound */
 };
 
 struct lane_drawing {
@@ -163,12 +170,12 @@ static char *cluster_text(const struct cluster *cluster, enum mark_lane lane)
     if (lanes[lane].first != NULL)
         return value_words(MEASURE_COUNT, cluster->count);
     g_autofree char *longest = value_words(MEASURE_SECONDS, cluster->longest);
-    return g_strconcat(cluster->count > 1 ? "max " : "", longest, NULL);
+    return g_strconcat(cluster->count > 1 ? "max " : "", cluster->cut ? "≥ " : "", longest, NULL);
 }
 
 static double text_seconds(const struct lane_drawing *drawing, const char *text)
 {
-    return (0.5 * (double)g_utf8_strlen(text, -1) + 0.4) * drawing->em_s;
+    return (text_ems(text) + 0.2) * drawing->em_s;
 }
 
 static void note_write(struct lane_drawing *drawing, const char *text, double begin)
@@ -192,13 +199,14 @@ static bool cluster_label(struct lane_drawing *drawing, const struct cluster *cl
         return false;
     if (lane == LANE_ELECTION && cluster->count == 1)
         drawing->taken = right;
-    else if (right + wide <= drawing->time_max + 2 * gap) { /* the margin has room, too */
+    else if (right + wide <= drawing->time_max + gap) { /* the margin has room, too */
         note_write(drawing, text, right);
         drawing->taken = right + wide;
-    } else
-        note_write(drawing, text,
-                   left >= drawing->taken ? left
-                                          : fmin(drawing->time_max - wide, (cluster->begin + cluster->end - wide) / 2));
+    } else if (left >= drawing->taken)
+        note_write(drawing, text, left);
+    else if (lanes[lane].first != NULL || cluster->cut || wide < 0.8 * (cluster->end - cluster->begin))
+        note_write(drawing, text, /* but it must not hide a whole outage */
+                   fmax(drawing->taken, fmin(drawing->time_max - wide, (cluster->begin + cluster->end - wide) / 2)));
     return true;
 }
 
@@ -225,6 +233,7 @@ static void lane_write(struct lane_drawing *drawing, const struct timeline_colum
         script_number(drawing->marks, mark->end);
         g_string_append_c(drawing->marks, '\n');
     }
+    cluster.cut = (column->cut >> lane & 1) != 0;
     if (cluster.count > 0)
         cluster_label(drawing, &cluster, lane, INFINITY);
     if (lane_is_recorded(column, lane))
@@ -281,7 +290,7 @@ static void caption_write(GString *caption, const GPtrArray *columns, guint show
 void marks_script(struct drawing *drawing, const GPtrArray *columns, double time_max, double em_s)
 {
     GString *script = drawing->script;
-    guint shown = 0, older = 0;
+    guint shown = 0, older = 0, cut = 0;
     g_string_append_printf(script, "array load_end[%u]\narray lane_kind[%d]\nlane_kind[1] = 0\n", columns->len,
                            LANE_COUNT);
     for (guint i = 0; i < columns->len; i++) {
@@ -289,6 +298,7 @@ void marks_script(struct drawing *drawing, const GPtrArray *columns, double time
         for (guint mark = 0; mark < column->marks->len; mark++)
             shown |= 1u << mark_at(column, mark)->lane;
         older += column->older;
+        cut |= column->cut;
         g_string_append_printf(script, "load_end[%u] = ", i + 1);
         script_number(script, column->load_end);
         g_string_append_c(script, '\n');
@@ -302,7 +312,7 @@ void marks_script(struct drawing *drawing, const GPtrArray *columns, double time
             g_ptr_array_add(titles, (char *)(guintptr)lanes[lane].title);
             g_string_append_printf(script, "lane_kind[%u] = %u\n", titles->len, (guint)lane);
         }
-    script_strings(script, "lane", titles);
+    script_names(drawing, "lane", titles);
     g_string_append(script, "delivered_name = ");
     script_string(script, older == columns->len ? "processed" : "delivered");
     g_autoptr(GString) marks = g_string_new(NULL), notes = g_string_new(NULL);
@@ -317,6 +327,8 @@ void marks_script(struct drawing *drawing, const GPtrArray *columns, double time
     }
     g_string_append_printf(script, "$marks << END_OF_DATA\n%sEND_OF_DATA\n$notes << END_OF_DATA\n%sEND_OF_DATA\n",
                            marks->str, notes->str);
+    if ((cut & shown) != 0)
+        figure_note(drawing, "≥ marks a lower bound: the run ended before the outage was over by itself.");
     caption_write(drawing->caption, columns, older == columns->len ? shown & ~(1u << LANE_LOST) : shown, time_max);
 }
 

@@ -5,6 +5,7 @@
  * values needs no buckets, which take 8 KiB each. */
 #include "analysis/measures/histogram.h"
 
+#include <assert.h>
 #include <glib.h>
 #include <gsl/gsl_statistics_long.h>
 #include <stdbool.h>
@@ -169,4 +170,24 @@ int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_
         }
     }
     return histogram->max_ns;
+}
+
+#define SLOTS_OF_BIN 32u
+
+void histogram_bins_add(const struct histogram *histogram, uint64_t counts[HISTOGRAM_BINS])
+{
+    static_assert(HISTOGRAM_BINS * SLOTS_OF_BIN == BUCKETS * SLOTS, "the bins cover all slots");
+    for (uint32_t i = 0; histogram != NULL && i < histogram->recent_count; i++) {
+        uint32_t number = value_bucket(histogram->recent[i]);
+        counts[(number * SLOTS + value_slot(histogram->recent[i], number)) / SLOTS_OF_BIN]++;
+    }
+    for (uint32_t number = 0; histogram != NULL && number < BUCKETS; number++)
+        for (uint32_t slot = 0; histogram->buckets[number] != NULL && slot < SLOTS; slot++)
+            counts[(number * SLOTS + slot) / SLOTS_OF_BIN] += histogram->buckets[number]->slots[slot];
+}
+
+double histogram_bin_ns(uint32_t bin)
+{
+    uint32_t slots = bin * SLOTS_OF_BIN;
+    return slots == 0 ? 0 : (double)slot_upper((slots - 1) / SLOTS, (slots - 1) % SLOTS) + 1;
 }

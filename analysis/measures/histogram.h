@@ -24,4 +24,11 @@ int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k);
 /* The same among `count` values, of which those that it lacks are the highest. INT64_MAX: it is one of those. */
 int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_100k, uint64_t count);
 
+/* For figures, 32 slots form a bin, which is up to 3 % wide. */
+enum { HISTOGRAM_BINS = 54 * 32 };
+/* Adds the counts to those of the bins. NULL counts as empty. */
+void histogram_bins_add(const struct histogram *histogram, uint64_t counts[HISTOGRAM_BINS]);
+/* The lowest value of a bin, which is also the end of the bin before it. */
+double histogram_bin_ns(uint32_t bin);
+
 #endif

@@ -223,6 +223,7 @@ static void candidates_add(const struct subject *subject, const char *path)
     g_autoptr(GString) more = g_string_new(NULL);
     guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
     chapter_add(chapter, BLOCK_SECTION, "Candidates");
+    figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
     struct page_table *best =
         candidates_table(chapter, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
     chapter_add(chapter, BLOCK_NOTE, "The value is %s: %s.", path, definition);

@@ -8,6 +8,7 @@
 #include "analysis/result/door.h"
 #include "models/base/check.h"
 #include "sim/scenario/profile.h"
+#include "sim/scenario/stored_tree.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -19,7 +20,7 @@ static const struct result_kind {
     const char *each;
 } result_kinds[] = {
     {"test.failures", "Test of a program", chapter_of_test, false, ""},
-    {"tune.measure", "Tuning", chapter_of_tuning, false, " of each finalist"},
+    {"tune.measure", "Tuning", chapter_of_tuning, true, " of each finalist"},
     {"reproducer", "Replay", chapter_of_replay, false, ""},
     {"cells", "Audit", chapter_of_audit, false, " of each case"},
     {"live_variants", "Variants on a real broker", chapter_of_live_variants, true, ""},
@@ -41,29 +42,11 @@ bool subject_has(const struct subject *subject, const char *file)
     return subject->directory != NULL && directory_has(subject->directory, file);
 }
 
-/* NULL: the text is no mapping. */
-static struct tree_node *tree_parse(const char *text)
-{
-    struct problems problems;
-    problems_init(&problems, "");
-    struct tree_node *tree = tree_read(text, strlen(text), (struct place){0, 1, 1}, &problems);
-    problems_clear(&problems);
-    if (tree != NULL && tree->kind != TREE_MAP)
-        g_clear_pointer(&tree, tree_free);
-    return tree;
-}
-
-static const char *member_text(const struct tree_node *map, const char *key)
-{
-    const struct tree_node *node = map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
-    return node != NULL && node->kind == TREE_TEXT ? node->text : "";
-}
-
 static void source_open(struct subject *subject)
 {
     g_autofree char *path = g_build_filename(subject->directory, "scenario.yaml", NULL);
     subject->source = stored_read(path, subject->status);
-    if (subject->source != NULL && (subject->tree = tree_parse(subject->source)) == NULL)
+    if (subject->source != NULL && (subject->tree = stored_tree_parse(subject->source)) == NULL)
         subject_fail(subject, stored_refuse(path, "it is not a scenario"));
 }
 
@@ -100,15 +83,10 @@ void subject_close(struct subject *subject)
 
 char *subject_yardstick(const struct subject *subject, const char *key)
 {
-    g_autofree char *path = g_build_filename(subject->directory, "repro.yaml", NULL), *text = NULL;
-    struct tree_node *repro = g_file_test(path, G_FILE_TEST_IS_REGULAR) && g_file_get_contents(path, &text, NULL, NULL)
-                                  ? tree_parse(text)
-                                  : NULL;
-    struct tree_node *scenario = tree_parse(member_text(repro, "scenario"));
-    const char *value = member_text(scenario != NULL ? tree_get(scenario, "measures") : NULL, key);
+    struct tree_node *scenario = stored_tree_load(subject->directory, "repro.yaml");
+    const char *value = stored_tree_text(stored_tree_member(scenario, "measures"), key);
     char *words = *value != '\0' ? g_strdup(value) : g_strconcat("measures.", key, NULL);
     g_clear_pointer(&scenario, tree_free);
-    g_clear_pointer(&repro, tree_free);
     return words;
 }
 
@@ -116,7 +94,7 @@ const char *subject_variant(const struct subject *subject)
 {
     const struct tree_node *variants = subject->tree != NULL ? tree_get(subject->tree, "variants") : NULL;
     if (variants == NULL || variants->kind != TREE_MAP ||
-        field_is(subject->result, "scenario", member_text(subject->tree, "name")))
+        field_is(subject->result, "scenario", stored_tree_text(subject->tree, "name")))
         return NULL;
     for (guint i = 0; i < variants->items->len; i += 2) {
         const char *name = ((const struct tree_node *)variants->items->pdata[i])->text;
@@ -235,9 +213,9 @@ static void head_write(const struct subject *subject, const struct result_kind *
     if (field(result, "evidence") != NULL && field(result, "live") == NULL)
         chapter_labelled(chapter, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
     answers_copy(subject, "doubts", "");
-    if (*member_text(subject->tree, "description") != '\0') {
+    if (*stored_tree_text(subject->tree, "description") != '\0') {
         chapter_add(chapter, BLOCK_SECTION, "The scenario, in its author's words")->page_only = true;
-        chapter_add(chapter, BLOCK_TEXT, "%s", member_text(subject->tree, "description"));
+        chapter_add(chapter, BLOCK_TEXT, "%s", stored_tree_text(subject->tree, "description"));
     }
 }
 

@@ -1,4 +1,4 @@
-/* Words each result once, for the terminal, HTML, Markdown and JUnit XML. */
+/* Words each result once, for the terminal, HTML, Markdown, LaTeX and JUnit XML. */
 #ifndef CRASHQ_PAGE_DOOR_H
 #define CRASHQ_PAGE_DOOR_H
 
@@ -98,6 +98,7 @@ struct page_format {
     bool (*write)(GString *out, const GPtrArray *chapters);
     bool stories;  /* it shows them, so the command must repeat runs */
     bool pictures; /* it shows figures and the player */
+    bool labels;   /* its tables use the labels of the scenario */
 };
 
 extern const struct page_format page_formats[]; /* ends with a NULL name */

@@ -131,6 +131,7 @@ char *block_sentence(const struct page_block *block);
 bool page_text(GString *out, const GPtrArray *chapters);
 bool page_html(GString *out, const GPtrArray *chapters);
 bool page_markdown(GString *out, const GPtrArray *chapters);
+bool page_latex(GString *out, const GPtrArray *chapters);
 bool page_junit(GString *out, const GPtrArray *chapters);
 /* Prints a chapter as page_text() writes it, and frees it. Title, origin and verdict can be NULL. */
 void chapter_print(struct chapter *chapter);

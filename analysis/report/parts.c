@@ -20,7 +20,7 @@ static void description_remove(GString *svg)
 
 /* NULL: `refusal` has the reason, or the subject has failed. */
 static GString *svg_draw(const struct subject *subject, const struct figure_wish *wish, double width_px,
-                         GString *caption, GString *refusal)
+                         const struct figure_texts *texts, GString *caption, GString *refusal)
 {
     const struct figure_kind *kind = figure_kind_find(wish->kind);
     char *measures[] = {(char *)wish->measure, NULL};
@@ -32,6 +32,8 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
                               .table = table,
                               .caption = g_string_truncate(caption, 0),
                               .refusal = g_string_truncate(refusal, 0)};
+    /* One title, or one label of an axis, would not suit all figures of a page. */
+    drawing.texts = &(struct figure_texts){.labels = texts->labels, .shown = texts->shown};
     int status = kind->draw(&drawing, subject->results);
     if (status != EXIT_HELD) {
         subject_fail(subject, refusal->len > 0 ? EXIT_HELD : status);
@@ -55,7 +57,11 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
     g_autoptr(GString) caption = g_string_new(NULL), refusal = g_string_new(NULL);
     if (!subject->wishes.figures || *subject->status != EXIT_HELD)
         return;
-    GString *narrow = svg_draw(subject, &wish, NARROW_PX, caption, refusal);
+    struct figure_texts *texts = figure_texts_new();
+    figure_texts_read(texts, subject->directory);
+    GString *narrow = svg_draw(subject, &wish, NARROW_PX, texts, caption, refusal);
+    GString *wide = narrow != NULL && wish.wide ? svg_draw(subject, &wish, WIDE_PX, texts, caption, refusal) : NULL;
+    figure_texts_free(texts);
     if (narrow == NULL) {
         chapter_add(subject->chapter, BLOCK_NOTE, "The figure of 'crashq plot --kind %s' is left out: %s.", wish.kind,
                     refusal->str);
@@ -64,7 +70,7 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
     struck_caption_append(caption, subject->results);
     struct page_block *block = chapter_add(subject->chapter, BLOCK_FIGURE, "%s %s", wish.lead, caption->str);
     block->figure.narrow = narrow;
-    block->figure.wide = wish.wide ? svg_draw(subject, &wish, WIDE_PX, caption, refusal) : NULL;
+    block->figure.wide = wide;
     block->figure.about = figure_kind_find(wish.kind)->line;
 }
 

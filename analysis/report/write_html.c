@@ -69,7 +69,8 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     g_string_append(out, "</tr>\n");
 }
 
-static void table_write(struct html *html, const struct page_block *block)
+/* With `folded`, the caption opens the table, and the caller ends the element details. */
+static void table_write(struct html *html, const struct page_block *block, bool folded)
 {
     enum { ROWS_ON_ONE_SHEET = 14 };
     const struct page_table *table = &block->table;
@@ -78,17 +79,19 @@ static void table_write(struct html *html, const struct page_block *block)
     if (rows < 2)
         return;
     guint number = ++html->tables;
-    g_string_append_printf(out, "<div class=\"table%s\"><p class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
-                           rows <= ROWS_ON_ONE_SHEET ? " short" : "", number, number);
+    const char *caption = folded ? "summary" : "p";
+    g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
+                           folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
+                           number);
     markup_append(out, block->text);
     g_string_append_printf(
-        out, "</p>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
-        number);
+        out, "</%s>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
+        caption, number);
     for (guint row = 0; row < rows; row++) {
         row_write(out, table, row);
         g_string_append(out, row == 0 ? "</thead><tbody>\n" : "");
     }
-    g_string_append(out, "</tbody></table></div></div>\n");
+    g_string_append(out, folded ? "</tbody></table></div>\n" : "</tbody></table></div></div>\n");
     if (table->omitted > 0)
         g_string_append_printf(out, "<p class=\"note\">%" G_GUINT64_FORMAT " more rows are left out.</p>\n",
                                table->omitted / table->aligns->len);
@@ -127,7 +130,7 @@ static void diagram_write(struct html *html, const struct page_block *block)
                            ++html->figures);
     element(out, "", block->text, "</figcaption></figure>\n");
     g_string_append(out, "<details class=\"events\"><summary>The events as a table</summary>\n");
-    table_write(html, block);
+    table_write(html, block, false);
     g_string_append(out, "</details>\n");
 }
 
@@ -157,6 +160,11 @@ static void poster_write(struct html *html, const struct chapter *chapter, guint
     }
 }
 
+static bool is_heading(const struct page_block *block)
+{
+    return block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED;
+}
+
 static bool is_grid(const struct page_block *block)
 {
     return block != NULL && block->kind == BLOCK_TABLE && block->table.tones != NULL;
@@ -172,7 +180,7 @@ static void grids_write(struct html *html, const struct chapter *chapter)
         if (!is_grid(block))
             continue;
         g_string_append(html->out, before);
-        table_write(html, block);
+        table_write(html, block, false);
         before = is_grid(next) ? "" : "<div class=\"grids\">";
         g_string_append(html->out, *before != '\0' ? "</div>\n" : "");
         if (next != NULL && next->kind == BLOCK_NOTE)
@@ -189,7 +197,7 @@ static void block_write(struct html *html, const struct page_block *block)
     else if (block->kind == BLOCK_TABLE && block->table.diagram != NULL && block->table.diagram->len > 0)
         diagram_write(html, block);
     else if (block->kind == BLOCK_TABLE)
-        table_write(html, block);
+        table_write(html, block, false);
     else if (block->kind == BLOCK_FIGURE)
         figure_write(html, block);
     else if (block->kind == BLOCK_FILM)
@@ -233,10 +241,41 @@ static void conclusion_write(const struct html *html, const struct chapter *chap
     g_string_append(out, "</nav>\n");
 }
 
+/* A section of details is folded, unless it has a figure. */
+static bool section_folds(const struct chapter *chapter, guint heading)
+{
+    const struct page_block *block = chapter->blocks->pdata[heading];
+    if (block->kind == BLOCK_FOLDED || !block->detail)
+        return block->kind == BLOCK_FOLDED;
+    for (guint i = heading + 1; i < chapter->blocks->len; i++) {
+        block = chapter->blocks->pdata[i];
+        if (block->kind == BLOCK_FIGURE || is_heading(block))
+            return is_heading(block);
+    }
+    return true;
+}
+
+/* A table that the terminal leaves out is folded, with the remarks after it. Returns the last block that it wrote. */
+static guint details_write(struct html *html, const struct chapter *chapter, guint index)
+{
+    const struct page_block *table = chapter->blocks->pdata[index];
+    bool shown = page_table_rows(&table->table) > 1;
+    table_write(html, table, true);
+    for (; shown && index + 1 < chapter->blocks->len; index++) {
+        const struct page_block *next = chapter->blocks->pdata[index + 1];
+        if (next->kind != BLOCK_NOTE && !(next->kind == BLOCK_TEXT && next->detail))
+            break;
+        block_write(html, next);
+    }
+    g_string_append(html->out, shown ? "</details>\n" : "");
+    return index;
+}
+
 static void chapter_write(struct html *html, const struct chapter *chapter)
 {
     GString *out = html->out;
     const char *end = "";
+    bool folded = false;
     g_string_append_printf(out, "<article id=\"r%u\">", ++html->chapter);
     heading(out, html->level, chapter->title);
     g_string_append(out, "\n<p class=\"origin\">");
@@ -247,13 +286,17 @@ static void chapter_write(struct html *html, const struct chapter *chapter)
     conclusion_write(html, chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
-        bool folded = block->kind == BLOCK_FOLDED;
         if (is_grid(block) || (block->kind == BLOCK_NOTE && i > 0 && is_grid(chapter->blocks->pdata[i - 1])))
             continue;
-        if (!folded && block->kind != BLOCK_SECTION) {
-            block_write(html, block);
+        if (!is_heading(block)) {
+            bool plain = block->kind == BLOCK_TABLE && block->table.diagram == NULL;
+            if (plain && !folded && (block->detail || block->page_only))
+                i = details_write(html, chapter, i);
+            else
+                block_write(html, block);
             continue;
         }
+        folded = section_folds(chapter, i);
         g_string_append_printf(out, "%s<%s id=\"r%u-%u\">%s", end, folded ? "details" : "section", html->chapter, i,
                                folded ? "<summary>" : "");
         heading(out, html->level + 1, block->text);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "analysis/result/served.h"
+#include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
@@ -299,7 +300,7 @@ void repro_free(struct repro *repro)
 static gboolean name_taken(const GPtrArray *recordings, const char *name)
 {
     static const char *const own[] = {"result.json", "repro.yaml", "scenario.yaml", "runs.csv", "timeline.csv",
-                                      "faults.csv",  SERVED_PROGRAM_FILE, SERVED_INPUTS_FILE, NULL};
+                                      "faults.csv",  HISTOGRAMS_FILE, SERVED_PROGRAM_FILE, SERVED_INPUTS_FILE, NULL};
     if (g_strv_contains(own, name))
         return TRUE;
     for (guint i = 0; i < recordings->len; i++)

@@ -346,6 +346,8 @@ static int result_read(struct results *results, const char *directory)
         return comparison_read(results, directory, tree);
     if (field(tree, "messages.attempted") != NULL)
         return run_read(results, directory, tree);
+    if (field(tree, "tune.measure") != NULL) /* its candidates have no runs, so they are no variants */
+        return EXIT_HELD;
     if (field_count(tree, "cells") > 0)
         cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);
     if (field(field_item(tree, "points", 0), "variant") != NULL)

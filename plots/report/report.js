@@ -24,6 +24,7 @@
 
 const STEPS = 1000;
 const LIST_MAX = 12;
+const FOLLOWED_MAX = 12; // messages whose steps are events
 const EVENTS_SHOWN = 5;
 const FAULT_LANES = 4;
 const PLAY_SECONDS = 15; // for a run without events
@@ -181,14 +182,20 @@ function clientView(film, state, places, { actor, name, consumes }) {
   return { view, text, links: nodes.flatMap((node) => linkView(state, places, actor, node, "connection")) };
 }
 
+/** The lower edge of the picture. @param {Point[]} places */
+function bottomOf(places) {
+  return Math.max(...Object.values(places).map(({ y }) => y)) + 54;
+}
+
 /** The frames on their way, and the followed message at each node that has it.
  * @param {Film} film @param {State} state @param {Point[]} places */
 function tokensView(film, { time }, places) {
-  /** @param {Point} place @param {boolean} followed @param {string} kind @param {string} text */
+  /** The text stands below the cluster, where it covers no name.
+   * @param {Point} place @param {boolean} followed @param {string} kind @param {string} text */
   const token = ({ x, y }, followed, kind, text) =>
     svg("g", { class: `token ${kind}${followed ? " followed" : ""}`, transform: `translate(${x} ${y})` },
       followed ? svg("path", { d: "M-11-8h22v16h-22zM11-8L0 2L-11-8" }) : svg("circle", { r: 6 }),
-      svg("text", { y: -12 }, text));
+      svg("text", { x: -x, y: bottomOf(places) - 5 - y }, text));
   const flying = (film.flights ?? []).filter(([sent, ended, from, to]) =>
     sent <= time && time < ended && places[from] && places[to]);
   const message = film.logs?.messages.find(([name]) => name === film.logs?.followed);
@@ -198,7 +205,7 @@ function tokensView(film, { time }, places) {
       ? [token({ x: places[node].x + 26, y: places[node].y - 24 }, true, "kept", "")] : []),
     ...flying.map(([sent, ended, from, to, arrived, followed, text], index) => {
       const [a, b] = [places[from], places[to]];
-      const margin = 32 / Math.hypot(a.x - b.x, a.y - b.y);
+      const margin = 46 / Math.hypot(a.x - b.x, a.y - b.y);
       const share = margin + (1 - 2 * margin) * (time - sent) / (ended - sent) * (arrived ? 1 : 0.6);
       const place = { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
       return token(place, followed && text.includes(film.logs?.followed ?? ""), "flying", index === 0 ? text : "");
@@ -215,9 +222,8 @@ function clusterView(film, state) {
   const all = Object.values(places);
   const right = Math.max(150, ...all.map(({ x }) => Math.abs(x))) + 41;
   const top = Math.min(...all.map(({ y }) => y)) - 38;
-  const bottom = Math.max(...all.map(({ y }) => y)) + 36;
   const label = [...nodes, ...clients].map(({ text }) => text).join(", ");
-  const viewBox = `${-right} ${top} ${2 * right} ${bottom - top}`;
+  const viewBox = `${-right} ${top} ${2 * right} ${bottomOf(places) - top}`;
   return svg("svg", { class: "cluster", viewBox, role: "img", "aria-label": label },
     ...links, ...clients.flatMap((client) => client.links), ...[...nodes, ...clients].map(({ view }) => view),
     ...tokensView(film, state, places));
@@ -301,25 +307,34 @@ function actorName(film, actor) {
   return film.nodes[actor] ?? film.clients.find((client) => client.actor === actor)?.name ?? "a client";
 }
 
-/** Adds the losses, and what happens to the followed message, to the events. @param {Film} film */
+/** All messages if they are few, or else the lost ones if they are few, or else the followed one. @param {Film} film */
+function messagesTold(film) {
+  const all = film.logs?.messages ?? [];
+  const lost = all.filter(([, isLost]) => isLost);
+  return [all, lost].find(({ length }) => length <= FOLLOWED_MAX) ??
+    all.filter(([name]) => name === film.logs?.followed);
+}
+
+/** Adds the losses, and what happens to single messages, to the events. @param {Film} film */
 function eventsOf(film) {
-  const name = film.logs?.followed;
-  const steps = film.logs?.messages.find((message) => message[0] === name)?.[2] ?? [];
   const verbs = ["restarts without", "has", "removed", "discarded"];
   /** @type {[number, string][]} */
   const events = [...film.events];
-  for (const [at, row, cell] of steps) {
-    const restores = steps.some((step) => step[0] === at && step[1] === row && step[2] > 0);
-    if (row === film.nodes.length) events.push([at, `${name} is confirmed`]);
-    else if (row < film.nodes.length && (cell > 0 || !restores))
-      events.push([at, `${film.nodes[row]} ${verbs[cell]} ${name}`]);
+  for (const [name, , steps] of messagesTold(film)) {
+    for (const [at, row, cell] of steps) {
+      const restores = steps.some((step) => step[0] === at && step[1] === row && step[2] > 0);
+      if (row >= film.nodes.length) events.push([at, `${name} is ${row > film.nodes.length ? "delivered" : "confirmed"}`]);
+      else if (cell > 0 || !restores) events.push([at, `${film.nodes[row]} ${verbs[cell]} ${name}`]);
+    }
   }
   for (const [sent, , from, to, , followed, text] of film.flights ?? []) {
     if (followed) events.push([sent, `${actorName(film, from)} → ${actorName(film, to)}: ${text}`]);
   }
   for (const [from, to, count] of film.losses ?? []) {
-    events.push([from,
-      `${lossText(count)}${to > from ? ` until ${seconds(to)}` : from === film.end ? " by the end" : ""}`]);
+    const when = to > from ? ` until ${seconds(to)}` : from === film.end ? " by the end" : "";
+    const lost = messagesTold(film).filter(([, isLost]) => isLost).map(([name]) => name);
+    const named = film.losses?.length === 1 && lost.length === count;
+    events.push([from, `${lossText(count)}${when}${named ? `: ${lost.join(", ")}` : ""}`]);
   }
   return events.filter(([at]) => at <= film.end).sort((a, b) => a[0] - b[0]);
 }
@@ -353,7 +368,9 @@ function listView(kind, title, texts) {
 
 /** @param {Film} film @param {State} state @param {number} longest */
 function factsView(film, state, longest) {
-  const events = film.events.filter(([at]) => at <= state.time).slice(-EVENTS_SHOWN);
+  const past = film.events.filter(([at]) => at <= state.time);
+  const present = past.filter(([at]) => at === state.time).length; // "Next event" passes them in one step
+  const events = past.slice(-Math.min(Math.max(EVENTS_SHOWN, present), LIST_MAX));
   return [
     html("div", {}, ...listView("events", "Latest events", events.map(([at, text]) => `${seconds(at)}: ${text}`))),
     html("div", {}, film.queues.length > 0 ? queuesView(film, state, longest) : "",
@@ -548,6 +565,7 @@ function playerAdd(box, film) {
     timelineView(film, lanes, html("div", { class: "over" }, slider, head)), facts);
   pause(film.start);
   return (/** @type {number} */ time) => {
+    box.closest("details")?.setAttribute("open", "");
     box.scrollIntoView();
     play.focus({ preventScroll: true });
     start(time);

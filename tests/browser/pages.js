@@ -68,14 +68,14 @@ for (const file of files(".html")) {
       await assertFits(page, viewport);
       if (SHOTS) await page.screenshot({ path: `${SHOTS}/${file}-${name}.png`, fullPage: true });
     }
+    await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+    assert.equal(await page.locator("details:not([open])").count(), 0);
     for (const film of await page.locator(".film").all()) {
       await film.locator("input").press("End");
       const [now, end] = (await film.locator("output").innerText()).match(/[\d.]+/g).map(Number);
       assert.ok(Math.abs(now - end) < 1e-6);
       await film.locator("input").fill("400");
     }
-    await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
-    assert.equal(await page.locator("details:not([open])").count(), 0);
     await assertReadable(page);
     await page.emulateMedia({ colorScheme: "dark" });
     await assertReadable(page, { runOnly: ["color-contrast"] });
@@ -288,6 +288,39 @@ pageTest("without a repetition, the player shows only stored values", "stored.ht
 pageTest("the player of a real run follows its history", "live.html", async (page) => {
   assert.deepEqual((await clusterAt(page, 2)).down, ["n1"]);
   assert.deepEqual((await clusterAt(page, 3)).down, []);
+});
+
+pageTest("stepping shows each of six messages, and no label covers a name", "six.html", async (page) => {
+  await page.locator(".film input").press("Home");
+  const { told, covered, labels } = await page.locator(".film").evaluate((film) => {
+    const next = [...film.querySelectorAll("button")].pop();
+    const seen = { told: [], covered: [], labels: 0 };
+    const boxes = (selector) => [...film.querySelectorAll(selector)].filter((part) => part.tagName !== "text" || part.textContent)
+      .map((part) => part.getBoundingClientRect());
+    while (next.getAttribute("aria-disabled") === "false") {
+      next.click();
+      const now = film.querySelector("output").value.split(" of ")[0];
+      seen.told.push(...[...film.querySelectorAll(".events li")].map((item) => item.textContent).filter((text) => text.startsWith(now)));
+      seen.labels += boxes(".flying text").length;
+      for (const a of boxes(".token > *")) {
+        if (boxes(".name").some((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)) seen.covered.push(now);
+      }
+    }
+    return seen;
+  });
+  for (const number of [1, 2, 3, 4, 5, 6]) assert.ok(told.some((text) => text.endsWith(`alice.1/${number} is confirmed`)), number);
+  assert.ok(told.some((text) => /2 confirmed messages are lost: alice\.1\/\d, alice\.1\/\d$/.test(text)));
+  assert.ok(labels > 0);
+  assert.deepEqual(covered, []);
+});
+
+pageTest("the page of the demo is short, and has each picture once", "demo.html", async (page) => {
+  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight) <= 6000);
+  const pictures = await page.evaluate(() => [...document.images].map(({ src }) => src));
+  assert.equal(new Set(pictures).size, pictures.length);
+  assert.equal(await page.locator(".cluster:visible").count(), 1);
+  await page.getByText("Watch it happen").click();
+  assert.ok(await page.locator(".film .cluster").isVisible());
 });
 
 pageTest("hostile names stay text", "hostile.html", async (page) => {

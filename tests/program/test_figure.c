@@ -30,7 +30,8 @@ static GPtrArray *columns_with(struct timeline_column *column, const struct time
 static char *faults_told(const GPtrArray *columns)
 {
     g_autoptr(GString) caption = g_string_new(NULL);
-    struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
+    struct drawing drawing = {
+        .size.width_px = 470, .script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
     timeline_script(&drawing, columns, "title");
     const char *begin = strstr(drawing.script->str, "$faults << END_OF_DATA\n\"\" -9 -9 0 0\n");
     assert_non_null(begin);
@@ -113,9 +114,9 @@ static char *axis_told(enum measure_unit unit, const double *values, size_t coun
 static void similar_values_have_a_linear_axis_from_zero(void **state)
 {
     (void)state;
-    char *text = axis_told(MEASURE_SECONDS, (double[]){0.1, 0.2}, 2);
+    char *text = axis_told(MEASURE_SECONDS, (double[]){0.19, 0.2}, 2);
     assert_non_null(strstr(text, "to_y(v) = v;"));
-    assert_non_null(strstr(text, "tick_y(\"0\") to_y(0), tick_y(\"50\") to_y(0.05), tick_y(\"100\") to_y(0.1)"));
+    assert_non_null(strstr(text, "tick_y(\"0\", to_y(0)) to_y(0), tick_y(\"50\", to_y(0.05)) to_y(0.05), "));
     g_free(text);
 }
 
@@ -124,7 +125,7 @@ static void values_that_differ_much_have_a_logarithmic_axis(void **state)
     (void)state;
     char *text = axis_told(MEASURE_SECONDS, (double[]){0.0005, 2}, 2);
     assert_non_null(strstr(text, "to_y(v) = v > 0 ? log10(v) : NaN;"));
-    assert_non_null(strstr(text, "tick_y(\"100 ms\") to_y(0.1)"));
+    assert_non_null(strstr(text, "tick_y(\"100 ms\", to_y(0.1))"));
     g_free(text);
 }
 
@@ -132,9 +133,39 @@ static void a_logarithmic_axis_with_zero_is_linear_around_it(void **state)
 {
     (void)state;
     char *text = axis_told(MEASURE_COUNT, (double[]){0, 3, 4000}, 3);
-    assert_non_null(strstr(text, "to_y(v) = asinh(v / 1);"));
-    assert_non_null(strstr(text, "(tick_y(\"0\") 0, tick_y(\"1\") to_y(1)"));
+    assert_non_null(strstr(text, "to_y(v) = asinh(1.0 * v / 1);"));
+    assert_non_null(strstr(text, "tick_y(\"0\", to_y(0)) to_y(0), tick_y(\"1\", to_y(1))"));
     g_free(text);
+}
+
+static void words_are(char *words, const char *expected)
+{
+    assert_string_equal(words, expected);
+    g_free(words);
+}
+
+static void paths_become_words(void **state)
+{
+    (void)state;
+    struct drawing drawing = {0};
+    const char *const varied[] = {"queues.a.ship.every", "producers.web.rate", "producers.app.rate", NULL};
+    words_are(setting_words(&drawing, varied, 0), "interval of replication");
+    words_are(setting_words(&drawing, varied, 2), "publish rate of app");
+    words_are(measure_words(&drawing, "throughput.consumed"), "consumed messages per second");
+    words_are(measure_words(&drawing, "queues.\"a.b\".latency.confirm.p999"), "confirm latency, p99.9: a.b");
+}
+
+static void a_label_keeps_the_unit_of_its_axis(void **state)
+{
+    (void)state;
+    struct drawing drawing = {.texts = figure_texts_new()};
+    struct axis axis = {.unit = MEASURE_SECONDS};
+    axis_value(&axis, 0.005);
+    figure_label_add(drawing.texts, "confirm.p50", "Wait");
+    figure_label_add(drawing.texts, "confirm.p99", "Tail [ms]");
+    words_are(measure_title(&drawing, 0, "latency.confirm.p50", &axis), "Wait (ms)");
+    words_are(measure_title(&drawing, 0, "latency.confirm.p99", &axis), "Tail [ms]");
+    figure_texts_free(drawing.texts);
 }
 
 int main(void)
@@ -147,6 +178,8 @@ int main(void)
         cmocka_unit_test(similar_values_have_a_linear_axis_from_zero),
         cmocka_unit_test(values_that_differ_much_have_a_logarithmic_axis),
         cmocka_unit_test(a_logarithmic_axis_with_zero_is_linear_around_it),
+        cmocka_unit_test(paths_become_words),
+        cmocka_unit_test(a_label_keeps_the_unit_of_its_axis),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

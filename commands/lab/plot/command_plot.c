@@ -12,7 +12,8 @@
 struct plot_options {
     GPtrArray *files;
     const char *kind, *output, *measure, *only, *along, *panels, *against;
-    const char **wheres;
+    const char *title, *x_label, *y_label;
+    const char **wheres, **labels;
     double width_in, font_in; /* 0: not given */
     bool data, quiet;
 };
@@ -79,6 +80,13 @@ static void kind_unknown(const char *kind)
         cli_say(stderr, "crashq: unknown kind of figure '%s'. Kinds: %s\n", kind, known->str);
 }
 
+static const char *label_malformed(const char *const *labels)
+{
+    while (*labels != NULL && **labels != '=' && strchr(*labels, '=') != NULL)
+        labels++;
+    return *labels;
+}
+
 static gboolean plot_arguments_valid(const struct plot_options *options)
 {
     if (options->files->len == 0)
@@ -87,6 +95,9 @@ static gboolean plot_arguments_valid(const struct plot_options *options)
         kind_unknown(options->kind);
     else if (options->output == NULL || figure_format(options->output) == NULL)
         cli_say(stderr, "crashq: plot needs -o FILE.svg, -o FILE.png or -o FILE.pdf\n");
+    else if (label_malformed(options->labels) != NULL)
+        cli_say(stderr, "crashq: --label takes NAME=TEXT, such as 'async=Asynchronous replication', not '%s'\n",
+                label_malformed(options->labels));
     else
         return figure_directory_exists(options->output);
     return FALSE;
@@ -144,12 +155,51 @@ static bool sweep_options_apply(struct results *results, const struct figure_kin
     return true;
 }
 
+/* The command line comes before the scenarios, and its last label of a name before the earlier ones. */
+static struct figure_texts *texts_gather(const struct plot_options *options)
+{
+    struct figure_texts *texts = figure_texts_new();
+    texts->title = g_strdup(options->title);
+    texts->axes[0] = g_strdup(options->x_label);
+    texts->axes[1] = g_strdup(options->y_label);
+    for (guint i = g_strv_length((GStrv)(guintptr)options->labels); i-- > 0;) {
+        g_auto(GStrv) sides = g_strsplit(options->labels[i], "=", 2);
+        figure_label_add(texts, sides[0], sides[1]);
+    }
+    for (guint i = 0; i < options->files->len; i++)
+        figure_texts_read(texts, options->files->pdata[i]);
+    return texts;
+}
+
+/* An unknown name is only a warning, so that one list of labels serves all kinds. False: an error was printed. */
+static bool texts_check(const struct figure_texts *texts, const struct plot_options *options)
+{
+    g_autofree char *shown = names_words(texts->shown, 20);
+    for (guint i = 0; options->labels[i] != NULL; i++) {
+        g_autofree char *name = g_strndup(options->labels[i], strcspn(options->labels[i], "="));
+        if (!figure_label_is_known(texts, name))
+            cli_say(stderr, "crashq: warning: --label: this figure does not show '%s'. It shows: %s\n", name, shown);
+    }
+    bool x_unused = options->x_label != NULL && !texts->labelled[0];
+    if (!x_unused && (options->y_label == NULL || texts->labelled[1]))
+        return true;
+    cli_say(stderr,
+            "crashq: --%c-label: this figure has no single label for this axis. Use --label NAME=TEXT for: %s\n",
+            x_unused ? 'x' : 'y', shown);
+    return false;
+}
+
 static int results_draw(struct drawing *drawing, struct results *results, const struct plot_options *options)
 {
     const char *name = options->kind == NULL && options->against != NULL ? "compare" : options->kind;
     const struct figure_kind *kind = name != NULL ? figure_kind_find(name) : figure_kind_fitting(results);
     if (!sweep_options_apply(results, kind, options))
         return EXIT_USAGE;
+    for (guint i = 0; kind->draw != figure_tune && i < results->trees->len; i++)
+        if (field(results->trees->pdata[i], "tune.measure") != NULL) {
+            cli_say(stderr, "crashq: a result of 'crashq tune' keeps no runs. Try --kind tune\n");
+            return EXIT_USAGE;
+        }
     if (kind->runs && results->varied != NULL) {
         cli_say(stderr,
                 "crashq: a figure of the kind %s shows single runs, and a sweep does not keep them. Try --kind sweep\n",
@@ -162,6 +212,8 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
             return EXIT_USAGE;
         }
     int status = kind->draw(drawing, results);
+    if (status == EXIT_HELD && !texts_check(drawing->texts, options))
+        return EXIT_USAGE;
     struck_caption_append(drawing->caption, results);
     return status == EXIT_HELD ? figure_write(drawing, kind, options) : status;
 }
@@ -181,12 +233,14 @@ static int plot_results(const struct plot_options *options)
         g_strfreev(drawing.measures);
         drawing.measures = measures_parse(options->measure, true);
     }
+    drawing.texts = texts_gather(options);
     drawing.script = g_string_new(NULL);
     drawing.table = g_string_new(NULL);
     drawing.caption = g_string_new(NULL);
     if (results != NULL)
         status = results_draw(&drawing, results, options);
     results_free(results);
+    figure_texts_free(drawing.texts);
     g_string_free(drawing.script, TRUE);
     g_string_free(drawing.table, TRUE);
     g_string_free(drawing.caption, TRUE);
@@ -223,13 +277,14 @@ static const char *kind_at(size_t index)
 }
 
 static const char about[] =
-    "Draws a figure of one or more results directories of 'crashq run' or 'crashq compare'. It needs gnuplot.\n"
+    "Draws a figure of one or more results directories of 'crashq run', 'compare' or 'tune'. It needs gnuplot.\n"
     "\n"
     "'crashq list plots' explains the kinds. Without --kind, it draws the trade-off or the differences of a\n"
     "comparison, the distribution over many seeds, or the timeline of one run. plots/README.md shows an example of\n"
     "each kind, and the files in plots/ set colours and layout.\n"
     "\n"
-    "The default width is a column of a two-column paper, 88 mm, with text of 8 pt. A timeline is wider.";
+    "The default width is a column of a two-column paper, 88 mm, with text of 8 pt. A timeline has 180 mm.\n"
+    "The key 'figures' of a scenario sets the same texts as --title, --x-label, --y-label and --label.";
 
 #define OPTIONS struct plot_options
 static const struct option_row rows[] = {
@@ -245,6 +300,11 @@ static const struct option_row rows[] = {
     {"panels", "PATH,...", "a panel for each value of these parameters of a sweep; the others become lines",
      STRING(panels)},
     {"against", "PATH=VALUE", "draw the paired differences to this value of a sweep, or to a variant", STRING(against)},
+    {"title", "TEXT", "a title above the figure", STRING(title)},
+    {"x-label", "TEXT", "the label of the horizontal axis; crashq adds the unit", STRING(x_label)},
+    {"y-label", "TEXT", "the same for the vertical axis", STRING(y_label)},
+    {"label", "NAME=TEXT", "show this text for a variant, fault, measure or varied key; can be repeated",
+     REPEATED(option_append, labels)},
     {"width", "LENGTH", "width of the figure, such as 88mm or 3.5in", PARSED(length_parse, double, width_in)},
     {"font", "LENGTH", "size of the text, such as 8pt; it does not depend on the width",
      PARSED(length_parse, double, font_in)},

@@ -1,4 +1,4 @@
-/* crashq report: turns results into one page, a comment for a pull request, or test results for CI. */
+/* crashq report: turns results into a page, a comment for a pull request, tables for a paper, or tests for CI. */
 
 #include "analysis/figure/door.h"
 #include "analysis/report/door.h"
@@ -57,6 +57,24 @@ static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *direc
     }
 }
 
+/* Cells that name a variant or a measure get the label that the scenario has for it. */
+static void tables_label(const struct chapter *chapter, const char *directory)
+{
+    struct figure_texts *texts = figure_texts_new();
+    figure_texts_read(texts, directory);
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        for (guint cell = 0; block->kind == BLOCK_TABLE && cell < block->table.cells->len; cell++) {
+            const char *label = g_hash_table_lookup(texts->labels, block->table.cells->pdata[cell]);
+            if (label == NULL)
+                continue;
+            g_free(block->table.cells->pdata[cell]);
+            block->table.cells->pdata[cell] = g_strdup(label);
+        }
+    }
+    figure_texts_free(texts);
+}
+
 static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format,
                          bool verbose)
 {
@@ -73,6 +91,8 @@ static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, cons
             g_ptr_array_add(chapters, chapter);
         if (chapter == NULL || cli_interrupted())
             return cli_interrupted() ? EXIT_INTERRUPTED : status;
+        if (format->labels)
+            tables_label(chapter, directories->pdata[i]);
     }
     if (format->pictures && gnuplot == NULL)
         cli_say(stderr, "crashq: the report has no figures, because gnuplot is missing: apt-get install gnuplot-nox\n");
@@ -123,22 +143,23 @@ static const char about[] =
     "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
     "\n"
     "HTML is one file that needs no network. For a run, it has a player that shows the cluster. Markdown is for\n"
-    "pull requests, and JUnit XML for CI. The exit status is 0 if the report was written, whatever the verdicts are.";
+    "pull requests, LaTeX has the tables for a paper, and JUnit XML is for CI. For a PDF, print the HTML page. The\n"
+    "exit status is 0 if the report was written, whatever the verdicts are.";
 
 #define OPTIONS struct report_options
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
-    {"output", "FILE", "FILE.html, FILE.md, FILE.xml or FILE.txt (default: standard output)", STRING(output),
+    {"output", "FILE", "FILE.html, FILE.md, FILE.xml, FILE.tex or FILE.txt (default: standard output)", STRING(output),
      .letter = 'o'},
-    {"as", "FORMAT", "such as html, markdown, junit or text (default: by the name of the file, or text)", STRING(as),
-     .word_at = format_name_at},
+    {"as", "FORMAT", "such as html, markdown, junit, latex or text (default: by the name of the file, or text)",
+     STRING(as), .word_at = format_name_at},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
     {"verbose", NULL, "a text also has the details, which the other formats always have", FLAG(verbose)},
 };
 
 const struct command command_report = {
     .name = "report",
-    .line = "write results as one page, as Markdown or as JUnit XML",
+    .line = "write results as one page, as Markdown, LaTeX or JUnit XML",
     .about = about,
     OPTION_TABLE(rows),
     .run = report_main,

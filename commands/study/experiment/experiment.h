@@ -44,6 +44,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     struct conduct *conduct;       /* of a guest, whose runs are never resumed; otherwise NULL */
     struct guest_verdict guest;    /* ... and its verdict */
     struct busy_times *busy;       /* by group of consumers; NULL if the measures are compact */
+    GArray *latencies;             /* struct latency_bin; NULL: histograms.csv does not count this run */
 };
 
 /* The value of a measure in one run; NAN: not measured. */

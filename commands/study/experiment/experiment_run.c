@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "analysis/measures/latency_bins.h"
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
 #include "commands/study/experiment/door.h"
@@ -101,6 +102,7 @@ void run_result_free(struct run_result *result)
     g_free(result->breaches);
     g_free(result->faults);
     g_free(result->busy);
+    g_clear_pointer(&result->latencies, g_array_unref);
     g_free(result->failure);
     g_free(result);
 }
@@ -110,10 +112,15 @@ static void run_result_unref(gpointer result)
     run_result_free(result);
 }
 
-/* With `names`, the measures are compact. */
+struct run_detail {
+    const struct measure_names *names; /* with them, the measures are compact */
+    bool latencies;
+};
+
 static struct run_result *run_within(const struct world_shape *shape, guint64 seed, gboolean may_cut,
-                                     guint64 events_max, const struct measure_names *names, gint64 *ret_cut_ns)
+                                     guint64 events_max, struct run_detail detail, gint64 *ret_cut_ns)
 {
+    const struct measure_names *names = detail.names;
     struct run_result *result = g_new0(struct run_result, 1);
     gint64 began_us = g_get_monotonic_time();
     result->seed = seed;
@@ -146,6 +153,7 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
                                          : recorder_measures(observer.recorder, &result->totals);
         if (result->conduct != NULL)
             result->measures->program = guest_judge.measures(result->conduct);
+        result->latencies = detail.latencies ? latency_bins_of(observer.recorder) : NULL;
         result->wall_us = g_get_monotonic_time() - began_us;
     }
     recorder_free(observer.recorder);
@@ -154,19 +162,19 @@ static struct run_result *run_within(const struct world_shape *shape, guint64 se
 
 struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns)
 {
-    return run_within(shape, seed, may_cut, G_MAXUINT64, NULL, ret_cut_ns);
+    return run_within(shape, seed, may_cut, G_MAXUINT64, (struct run_detail){0}, ret_cut_ns);
 }
 
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max)
 {
     gint64 cut_ns;
-    return run_within(shape, seed, TRUE, events_max, NULL, &cut_ns);
+    return run_within(shape, seed, TRUE, events_max, (struct run_detail){0}, &cut_ns);
 }
 
 struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max)
 {
     gint64 cut_ns;
-    return run_within(shape, seed, FALSE, events_max, NULL, &cut_ns);
+    return run_within(shape, seed, FALSE, events_max, (struct run_detail){0}, &cut_ns);
 }
 
 struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
@@ -257,8 +265,11 @@ static void *series_perform(void *context, const struct task *task)
     struct series *series = context;
     struct experiment *experiment = task_experiment(series, task);
     bool compact = !task_needs_details(series, task);
-    struct run_result *result = run_within(experiment->shape, task->seed, series->single, G_MAXUINT64,
-                                           compact ? g_atomic_pointer_get(&experiment->names) : NULL, &series->cut_ns);
+    struct run_detail detail = {
+        .names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
+        .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX && experiment->scenario->varied_count == 0};
+    struct run_result *result =
+        run_within(experiment->shape, task->seed, series->single, G_MAXUINT64, detail, &series->cut_ns);
     if (result != NULL && compact)
         run_compact(experiment, result);
     return result;
@@ -367,7 +378,7 @@ static GPtrArray *experiments_new(const GPtrArray *scenarios)
 int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory)
 {
     g_autoptr(GPtrArray) experiments = experiments_new(scenarios);
-    struct series series = {.experiments = experiments};
+    struct series series = {.experiments = experiments, .first = study->seed};
     return runner_shard(study, directory, study->request->jobs, series_work(&series, study->seed, study->seeds));
 }
 
@@ -379,8 +390,10 @@ static void run_restore(const struct experiment *experiment, guint64 seed)
     gint64 cut_ns;
     if ((*result)->measures->timeline != NULL)
         return;
+    GArray *latencies = g_steal_pointer(&(*result)->latencies);
     run_result_free(*result);
     *result = run_one(experiment->shape, seed, FALSE, &cut_ns);
+    (*result)->latencies = latencies;
 }
 
 /* If only the analysis found the first loss, its message is among the details of this run. */

@@ -1,6 +1,7 @@
 /* The texts of the files in the result of a run. */
 #include <math.h>
 
+#include "analysis/measures/latency_bins.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/result/door.h"
 #include "analysis/text/csv.h"
@@ -114,6 +115,14 @@ static void result_clear(void *file)
     g_free((char *)(guintptr)((struct result_file *)file)->text);
 }
 
+static char *result_histograms(const struct experiment *experiment)
+{
+    g_autoptr(GPtrArray) runs = g_ptr_array_new();
+    for (guint i = 0; i < MIN(experiment->results->len, HISTOGRAM_RUNS_MAX); i++)
+        g_ptr_array_add(runs, ((const struct run_result *)experiment->results->pdata[i])->latencies);
+    return latency_bins_csv(runs);
+}
+
 GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result)
 {
     GArray *files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
@@ -125,5 +134,6 @@ GArray *result_files_of_run(const struct experiment *experiment, const struct ru
     result_add(files, "repro.yaml", result_repro(experiment, result));
     result_add(files, "timeline.csv", g_string_free(timeline, FALSE));
     result_add(files, "faults.csv", g_string_free(faults, FALSE));
+    result_add(files, HISTOGRAMS_FILE, result_histograms(experiment));
     return files;
 }

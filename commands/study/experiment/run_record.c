@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "analysis/measures/latency_bins.h"
 #include "analysis/measures/timeline.h"
 
 #define WORD_BYTES sizeof(guint64)
@@ -134,6 +135,7 @@ char *run_record_text(const struct experiment *experiment, const struct run_resu
     word_put(text, (guint64)result->broken);
     word_put(text, (guint64)result->wall_us);
     measures_put(text, result->measures, experiment->scenario);
+    array_put(text, result->latencies);
     for (enum property property = HEAD_PROPERTIES; property < PROPERTY_COUNT; property++)
         later_property_put(text, result, property);
     return g_string_free(text, FALSE);
@@ -336,6 +338,7 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     result->broken = word_take(&reader) != 0;
     result->wall_us = (gint64)word_take(&reader);
     result->measures = measures_take(&reader, experiment);
+    result->latencies = array_take(&reader, sizeof(struct latency_bin));
     while (!reader.bad && reader.at != reader.end)
         later_property_take(&reader, result);
     if (reader.bad || !indexes_fit(experiment, result))

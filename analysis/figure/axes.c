@@ -1,0 +1,176 @@
+/* The ranges and ticks of the axes of figures. */
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+#include "analysis/text/numbers.h"
+
+void axis_value(struct axis *axis, double value)
+{
+    if (!isfinite(value))
+        return;
+    value = fabs(value) < 1e-30 ? 0 : value; /* the distance of ticks would underflow */
+    double size = fabs(value);
+    axis->least = axis->values ? fmin(axis->least, value) : value;
+    axis->most = axis->values ? fmax(axis->most, value) : value;
+    if (size > 0 && (axis->smallest == 0 || size < axis->smallest))
+        axis->smallest = size;
+    axis->largest = fmax(axis->largest, size);
+    axis->values = true;
+}
+
+void axis_interval(struct axis *axis, const struct interval *interval)
+{
+    axis_value(axis, interval->centre);
+    axis->least = isfinite(interval->low) ? fmin(axis->least, interval->low) : axis->least;
+    axis->most = isfinite(interval->high) ? fmax(axis->most, interval->high) : axis->most;
+    axis->arrows[0] = axis->arrows[0] || isinf(interval->low);
+    axis->arrows[1] = axis->arrows[1] || isinf(interval->high);
+}
+
+static double axis_reach(const struct axis *axis)
+{
+    return fmax(fabs(axis->least), fabs(axis->most));
+}
+
+static bool axis_is_logarithmic(const struct axis *axis)
+{
+    if (axis->unit == MEASURE_SHARE || axis->smallest <= 0)
+        return false;
+    return axis->least > 0 ? axis_reach(axis) / axis->smallest > 20 : axis->largest / axis->smallest > 100;
+}
+
+const char *axis_unit(const struct axis *axis)
+{
+    if (axis->unit == MEASURE_COUNT)
+        return axis_is_logarithmic(axis) ? "per run, log scale" : "per run";
+    return axis_is_logarithmic(axis) ? "log scale" : unit_scale_of(axis->unit, axis_reach(axis)).name;
+}
+
+/* The ends of an axis, and the mapping of values to positions. */
+struct extent {
+    enum { LINEAR, LOGARITHMIC, LINEAR_AROUND_ZERO } scale;
+    double linear;    /* LINEAR_AROUND_ZERO: up to about this value */
+    double low, high; /* positions */
+};
+
+static double extent_position(const struct extent *extent, double value)
+{
+    return extent->scale == LINEAR        ? value
+           : extent->scale == LOGARITHMIC ? log10(value)
+                                          : asinh(value / extent->linear);
+}
+
+static struct extent axis_extent(const struct axis *axis)
+{
+    struct extent extent = {.scale = !axis_is_logarithmic(axis) ? LINEAR
+                                     : axis->least > 0          ? LOGARITHMIC
+                                                                : LINEAR_AROUND_ZERO};
+    double low = axis->least, high = axis->most;
+    if (extent.scale == LINEAR_AROUND_ZERO)
+        extent.linear = pow(10, floor(log10(fmax(axis->smallest, axis_reach(axis) / 1e4))));
+    if (extent.scale == LINEAR && (axis->unit != MEASURE_SHARE || low < 0.6 * high || low == high)) {
+        low = fmin(low, 0);
+        high = fmax(high, 0);
+    }
+    if (high - low <= 1e-9 * axis_reach(axis)) /* all values are 0, or equal shares */
+        high += axis->unit == MEASURE_COUNT ? 1 : 1e-3;
+    low = extent_position(&extent, low);
+    high = extent_position(&extent, high);
+    extent.low = low - (axis->arrows[0] ? 0.28 : 0.05) * (high - low);
+    extent.high = high + (axis->arrows[1] ? 0.28 : 0.06) * (high - low);
+    return extent;
+}
+
+double axis_place(const struct axis *axis, double value)
+{
+    struct extent extent = axis_extent(axis);
+    return (extent_position(&extent, value) - extent.low) / (extent.high - extent.low);
+}
+
+struct ticks {
+    GString *text;
+    char letter;
+    const struct axis *axis;
+    double widest; /* text, in units of its size */
+};
+
+/* A tick of a logarithmic axis has its own unit, such as "10 ms". */
+static void tick_append(struct ticks *ticks, double value, bool named, const struct unit_scale *scale)
+{
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
+    g_autofree char *number = value_words_precise(MEASURE_NUMBER, value * scale->factor);
+    g_autofree char *shown = g_strconcat(number, scale->name[0] != '\0' ? " " : "", scale->name, NULL);
+    g_autofree char *at = g_strdup_printf("to_%c(%s)", ticks->letter, number_text(value, digits));
+    if (!named) {
+        g_string_append_printf(ticks->text, ", \"\" %s 1", at);
+        return;
+    }
+    g_string_append_printf(ticks->text, ", tick_%c(\"%s\", %s) %s", ticks->letter, shown, at, at);
+    ticks->widest = fmax(ticks->widest, text_ems(shown));
+}
+
+static void ticks_linear(struct ticks *ticks, double low, double high)
+{
+    const struct axis *axis = ticks->axis;
+    struct unit_scale scale = unit_scale_of(axis->unit, axis_reach(axis));
+    double length = (high - low) / (axis->ticks > 0 ? axis->ticks : 4), power = pow(10, floor(log10(length)));
+    double rest = length / power, step = power * (rest <= 1.25 ? 1 : rest <= 2.5 ? 2 : rest <= 6 ? 5 : 10);
+    if (axis->unit == MEASURE_COUNT && high >= 2) /* below, there are only means */
+        step = fmax(step, 1);
+    scale.name = "";
+    /* A text that would touch an earlier one is left out, so the order is outwards from 0. */
+    for (double i = fmax(0, ceil(low / step)); i * step <= high; i++)
+        tick_append(ticks, i == 0 ? 0 : i * step, true, &scale);
+    for (double i = -1; i * step >= low; i--)
+        tick_append(ticks, i * step, true, &scale);
+}
+
+/* Ticks at the powers of ten from `from` to `to`, with unnamed ticks between them. `sign` is 1 or -1. */
+static void ticks_powers(struct ticks *ticks, double from, double to, double sign)
+{
+    const struct axis *axis = ticks->axis;
+    if (to <= from)
+        return;
+    int first = (int)ceil(log10(from) - 1e-9), last = (int)floor(log10(to) + 1e-9);
+    int most = axis->ticks > 0 ? (int)axis->ticks : 4, step = 1 + (last - first) / most;
+    bool crowded = axis->least < 0 && axis->most > 0; /* the ticks next to 0 */
+    for (int power = first - 1; power <= last; power++)
+        for (int digit = 1; digit <= 9; digit++) {
+            double value = digit * pow(10, power);
+            struct unit_scale scale = unit_scale_of(axis->unit, value);
+            bool between = !crowded && last - first < 1 && (digit == 2 || digit == 5);
+            if (value >= from * 0.999 && value <= to * 1.001)
+                tick_append(ticks, sign * value,
+                            between || (digit == 1 && (last - power) % step == 0 && !(crowded && power == first)),
+                            &scale);
+        }
+}
+
+void script_axis(GString *script, char letter, const struct axis *axis)
+{
+    struct extent extent = axis_extent(axis);
+    struct ticks ticks = {.text = script, .letter = letter, .axis = axis};
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
+    g_string_append_printf(script, "'to_%c(v) = ", letter);
+    if (extent.scale == LINEAR_AROUND_ZERO)
+        g_string_append_printf(script, "asinh(1.0 * v / %s)", number_text(extent.linear, digits));
+    else
+        g_string_append(script, extent.scale == LINEAR ? "v" : "v > 0 ? log10(v) : NaN");
+    g_string_append_printf(script, "; low_%c = 1.0 * %s", letter, number_text(extent.low, digits));
+    g_string_append_printf(script, "; high_%c = 1.0 * %s", letter, number_text(extent.high, digits));
+    g_string_append_printf(script, "; set %crange [low_%c:high_%c]; taken_low = 1e9; taken_high = -1e9", letter, letter,
+                           letter);
+    g_string_append_printf(script, "; set %ctics (\"\" -1e99", letter);
+    if (extent.scale == LINEAR) {
+        ticks_linear(&ticks, extent.low, extent.high);
+    } else if (extent.scale == LOGARITHMIC) {
+        ticks_powers(&ticks, pow(10, extent.low), pow(10, extent.high), 1);
+    } else {
+        tick_append(&ticks, 0, true, &(struct unit_scale){1, ""});
+        ticks_powers(&ticks, extent.linear, extent.linear * sinh(extent.high), 1);
+        ticks_powers(&ticks, extent.linear, -extent.linear * sinh(extent.low), -1);
+    }
+    g_string_append(script, ")'\n");
+    if (letter == 'y')
+        g_string_append_printf(script, "y_ticks = larger(y_ticks, %s * em)\n", number_text(ticks.widest, digits));
+}

@@ -1,0 +1,95 @@
+/* The figure of `crashq tune`: the measure of each candidate, in the order of their rank. */
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+
+enum { CANDIDATES_MAX = 20 };
+
+struct ranking {
+    struct drawing *drawing;
+    GPtrArray *rows, *remarks, *outcomes;
+    struct axis axis;
+};
+
+static void rank_add(struct ranking *ranking, const char *name, const char *outcome, struct interval interval)
+{
+    struct drawing *drawing = ranking->drawing;
+    bool measured = !isnan(interval.centre);
+    interval = interval_possible(ranking->axis.unit, interval);
+    g_ptr_array_add(ranking->rows, g_strdup(name));
+    g_ptr_array_add(ranking->remarks, measured ? g_strdup("") : g_strconcat(outcome, ", no value", NULL));
+    table_text(drawing, name);
+    table_text(drawing, outcome);
+    table_position(drawing, ranking->rows->len);
+    table_position(drawing, measured ? text_index(ranking->outcomes, outcome) + 1 : 0);
+    table_interval(drawing, &interval);
+    table_row_end(drawing);
+    axis_interval(&ranking->axis, &interval);
+}
+
+static char *candidate_name(struct json_object *candidate, const GPtrArray *keys)
+{
+    GString *name = g_string_new(NULL);
+    for (guint i = 0; i < keys->len; i++)
+        g_string_append_printf(name, "%s%s", i > 0 ? ", " : "", field_text(field(candidate, "values"), keys->pdata[i]));
+    return g_string_free(name, FALSE);
+}
+
+static void heading_write(struct drawing *drawing, const GPtrArray *keys)
+{
+    g_autofree const char **paths = g_new0(const char *, keys->len + 1);
+    g_autoptr(GString) heading = g_string_new(NULL);
+    for (guint i = 0; i < keys->len; i++)
+        paths[i] = keys->pdata[i];
+    for (guint i = 0; i < keys->len; i++) {
+        g_autofree char *words = setting_words(drawing, paths, i);
+        g_string_append_printf(heading, "%s%s", i > 0 ? ", " : "", words);
+    }
+    script_take(drawing->script, "heading", axis_label(drawing, 'y', heading->str, ""));
+}
+
+int figure_tune(struct drawing *drawing, const struct results *results)
+{
+    struct json_object *result = results->trees->pdata[0], *winner = field(result, "winner");
+    const char *path = field_text_or_null(result, "tune.measure");
+    if (path == NULL || results->trees->len > 1 || drawing->measures != NULL) {
+        figure_refuse(drawing, "a figure of the kind tune shows one result of 'crashq tune', and only its measure");
+        return EXIT_USAGE;
+    }
+    g_autoptr(GPtrArray) keys = field_keys(field_item(result, "candidates", 0), "values");
+    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free),
+                         remarks = g_ptr_array_new_with_free_func(g_free),
+                         outcomes = g_ptr_array_new_with_free_func(g_free);
+    struct ranking ranking = {drawing, rows, remarks, outcomes, {.unit = measure_unit_at(path), .ticks = 5}};
+    guint count = field_count(result, "candidates");
+    table_begin(drawing, "candidates", "candidate,outcome,value,low,high");
+    if (winner != NULL) {
+        rank_add(&ranking, "winner", "on fresh seeds", field_interval(winner, "confirmed"));
+        rank_add(&ranking, "present settings", "on fresh seeds", field_interval(winner, "before"));
+    }
+    guint tested = rows->len;
+    for (guint i = 0; i < MIN(count, CANDIDATES_MAX); i++) {
+        struct json_object *candidate = field_item(result, "candidates", i);
+        g_autofree char *name = candidate_name(candidate, keys);
+        rank_add(&ranking, name, field_text(candidate, "outcome"), field_interval(candidate, "interval"));
+    }
+    table_end(drawing);
+    if (!ranking.axis.values) {
+        figure_refuse(drawing, "no candidate has a value of %s", path);
+        return EXIT_USAGE;
+    }
+    script_names(drawing, "row", rows);
+    script_names(drawing, "remark", remarks);
+    script_names(drawing, "entry", outcomes);
+    heading_write(drawing, keys);
+    script_take(drawing->script, "x_text", measure_title(drawing, 'x', path, &ranking.axis));
+    g_string_append_printf(drawing->script, "tested = %u\naxis = ", tested);
+    script_axis(drawing->script, 'x', &ranking.axis);
+    if (count > CANDIDATES_MAX)
+        figure_note(drawing, "The figure shows the first %d of %u candidates.", CANDIDATES_MAX, count);
+    g_string_append_printf(drawing->caption,
+                           "The candidates on the seeds of the search, the best first; %s is better. Means (medians "
+                           "for percentiles) with 95 %% intervals. Dropped candidates had fewer runs.",
+                           field_is(result, "tune.goal", "maximize") ? "more" : "less");
+    return EXIT_HELD;
+}

@@ -1,0 +1,157 @@
+/* The tables of a report as LaTeX. The file needs no package, so a paper can \input it or copy a table from it. It uses
+ * the rules of booktabs if the paper has loaded them. Outside a document, it is a document itself. */
+#include <string.h>
+
+#include "analysis/report/page.h"
+#include "sim/scenario/text_file.h"
+
+/* In characters: a column of a paper, the gap between two cells, and the text from which a cell wraps. */
+enum { COLUMN_WIDTH = 56, CELL_GAP = 3, CELL_WIDTH_MAX = 45, ROWS_OF_A_FLOAT = 20 };
+
+/* pdfLaTeX stops at a character that it has no glyph for. \crashqchar shows its number instead. */
+static const char preamble[] =
+    "% Tables of crashq. \\input this file in a paper, copy a table from it, or compile it alone.\n"
+    "\\ifx\\section\\undefined\n"
+    "  \\documentclass{article}\\textwidth=170mm\\textheight=230mm\\oddsidemargin=-4mm\\topmargin=-15mm\n"
+    "  \\IfFileExists{booktabs.sty}{\\usepackage{booktabs}}{}\\extrafloats{500}\n"
+    "  \\begin{document}\\def\\crashqend{\\end{document}}\n"
+    "\\else\\def\\crashqend{}\\fi\n"
+    "\\providecommand\\toprule{\\hline}\\providecommand\\midrule{\\hline}\\providecommand\\bottomrule{\\hline}\n"
+    "\\protected\\def\\crashqchar#1#2{\\ifdefined\\Umathchar#2\\else\n"
+    "  \\ifcsname u8:\\detokenize{#2}\\endcsname{\\fontencoding{T1}\\selectfont#2}\\else[U+#1]\\fi\\fi}\n";
+
+static const struct {
+    gunichar letter;
+    const char *command;
+} commands[] = {{'\\', "\\textbackslash{}"},
+                {'~', "\\textasciitilde{}"},
+                {'^', "\\textasciicircum{}"},
+                {'<', "\\textless{}"},
+                {'>', "\\textgreater{}"},
+                {'|', "\\textbar{}"},
+                {'"', "\\texttt{\\char34}"},
+                {'`', "\\textasciigrave{}"},
+                {'\'', "\\textquotesingle{}"},
+                {'[', "{[}"},
+                {']', "{]}"},
+                {'*', "{*}"},
+                {0xa0, "~"},
+                {0xb5, "\\ensuremath{\\mu}"},
+                {0xb1, "\\ensuremath{\\pm}"},
+                {0xb7, "\\ensuremath{\\cdot}"},
+                {0xd7, "\\ensuremath{\\times}"},
+                {0x2026, "\\dots{}"},
+                {0x2192, "\\ensuremath{\\rightarrow}"},
+                {0x2264, "\\ensuremath{\\leq}"},
+                {0x2265, "\\ensuremath{\\geq}"}};
+
+static const char *command_for(gunichar letter)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(commands); i++)
+        if (commands[i].letter == letter)
+            return commands[i].command;
+    return NULL;
+}
+
+/* Each encoding has the accented letters of Latin-1. */
+static bool is_common_letter(gunichar letter)
+{
+    return letter >= 0xc0 && letter <= 0xff && g_utf8_strchr("ÐÞðþ", -1, letter) == NULL;
+}
+
+static void text_write(GString *out, const char *before, const char *text, const char *after)
+{
+    g_autofree char *line = g_strdelimit(text_escaped(text, "\n\t"), "\n\t", ' ');
+    g_string_append(out, before);
+    for (const char *at = line; *at != '\0'; at = g_utf8_next_char(at)) {
+        gunichar letter = g_utf8_get_char(at);
+        int bytes = (int)(g_utf8_next_char(at) - at);
+        if (command_for(letter) != NULL)
+            g_string_append(out, command_for(letter));
+        else if (bytes > 1 && !is_common_letter(letter))
+            g_string_append_printf(out, "\\crashqchar{%04X}{%.*s}", letter, bytes, at);
+        else
+            g_string_append_printf(out, "%s%.*s", strchr("#$%&_{}", *at) != NULL ? "\\" : "", bytes, at);
+        if (strchr("-,", *at) != NULL && at[1] == *at) /* no ligature */
+            g_string_append(out, "{}");
+        else if (strchr("./_", *at) != NULL && g_ascii_isalpha(at[1]))
+            g_string_append(out, "\\allowbreak{}");
+    }
+    g_string_append(out, after);
+}
+
+/* The longest line in each column, with its gap. Returns their sum. */
+static guint widths_measure(const struct page_table *table, guint *ret_widths)
+{
+    guint columns = (guint)table->aligns->len, sum = 0;
+    for (guint i = 0; i < page_table_rows(table) * columns; i++) {
+        g_auto(GStrv) lines = g_strsplit(table->cells->pdata[i], "\n", 2);
+        for (guint line = 0; lines[line] != NULL; line++)
+            ret_widths[i % columns] = MAX(ret_widths[i % columns], (guint)MIN(strlen(lines[line]), CELL_WIDTH_MAX));
+    }
+    for (guint column = 0; column < columns; column++) {
+        ret_widths[column] += CELL_GAP;
+        sum += ret_widths[column];
+    }
+    return sum;
+}
+
+static void row_write(GString *out, const struct page_table *table, guint row)
+{
+    for (gsize column = 0; column < table->aligns->len; column++) {
+        g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
+        g_string_append(out, column > 0 ? " & " : "  ");
+        g_string_append(out, table->aligns->str[column] == 'n' ? "\\raggedleft " : "\\raggedright ");
+        for (guint i = 0; lines[i] != NULL; i++)
+            text_write(out, i > 0 ? "\\par{\\scriptsize(" : "", lines[i], i > 0 ? ")}" : "");
+    }
+    g_string_append(out, " \\tabularnewline\n");
+}
+
+/* The columns share the width of the line, so a table fits each layout. `note` can be NULL. */
+static void float_write(GString *out, const struct page_block *block, guint first, const char *note)
+{
+    const struct page_table *table = &block->table;
+    g_autofree guint *widths = g_new0(guint, table->aligns->len);
+    guint sum = widths_measure(table, widths), end = MIN(page_table_rows(table), first + ROWS_OF_A_FLOAT);
+    const char *environment = sum > COLUMN_WIDTH ? "table*" : "table";
+    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\footnotesize\n", environment);
+    text_write(out, "\\caption{", block->text, first > 1 ? " (Continued.)}\n" : "}\n");
+    g_string_append(out, "\\smallskip\\begin{tabular}{");
+    for (gsize column = 0; column < table->aligns->len; column++)
+        g_string_append_printf(out, "p{\\dimexpr\\linewidth*%u/%u-2\\tabcolsep}", widths[column], sum + 1);
+    g_string_append(out, "}\n\\toprule\n");
+    row_write(out, table, 0);
+    g_string_append(out, "\\midrule\n");
+    for (guint row = first; row < end; row++)
+        row_write(out, table, row);
+    g_string_append(out, "\\bottomrule\n\\end{tabular}\n");
+    if (end == page_table_rows(table) && table->omitted > 0)
+        g_string_append_printf(out, "\\par\\smallskip %" G_GUINT64_FORMAT " more rows are left out.\n",
+                               table->omitted / table->aligns->len);
+    if (end == page_table_rows(table) && note != NULL)
+        text_write(out, "\\par\\smallskip\\raggedright ", note, "\n");
+    g_string_append_printf(out, "\\end{%s}\n", environment);
+}
+
+static void chapter_write(GString *out, const struct chapter *chapter)
+{
+    text_write(out, "\n% ", chapter->title, "\n");
+    text_write(out, "% ", chapter->origin, "\n");
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        const struct page_block *block = chapter->blocks->pdata[i];
+        const struct page_block *next = i + 1 < chapter->blocks->len ? chapter->blocks->pdata[i + 1] : NULL;
+        guint rows = block->kind == BLOCK_TABLE ? page_table_rows(&block->table) : 0;
+        for (guint first = 1; first < rows; first += ROWS_OF_A_FLOAT)
+            float_write(out, block, first, next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
+    }
+}
+
+bool page_latex(GString *out, const GPtrArray *chapters)
+{
+    g_string_append(out, preamble);
+    for (guint i = 0; i < chapters->len; i++)
+        chapter_write(out, chapters->pdata[i]);
+    g_string_append(out, "\n\\crashqend\n");
+    return true;
+}
