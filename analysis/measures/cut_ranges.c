@@ -17,6 +17,11 @@ static struct value_range outage_range(const struct measured_run *run, double va
     return at_least(run->traffic->cuts->outage[run->subject], value);
 }
 
+static struct value_range halt_range(const struct measured_run *run, double value)
+{
+    return at_least(run->traffic->cuts->halt[run->subject], value);
+}
+
 static struct value_range delay_range(const struct measured_run *run, double value)
 {
     return at_least(run->traffic->cuts->delay[run->subject], value);
@@ -63,7 +68,7 @@ static struct value_range downtime_range(const struct measured_run *run, double 
 static struct value_range share_range(const struct measured_run *run, double value, double low)
 {
     const struct cuts *cuts = run->traffic->cuts;
-    unsigned cut = (cuts->outage[run->subject] | cuts->delay[run->subject]) & CUT_BY_REPAIR;
+    unsigned cut = (cuts->halt[run->subject] | cuts->delay[run->subject]) & CUT_BY_REPAIR;
     return between(cut, value, fmin(fmax(low, 0), value), value);
 }
 
@@ -126,9 +131,9 @@ range_getter *cuts_range_getter(const char *pattern)
                 {"outage.*.delayed", delay_range},
                 {"outage.*.longest_delay", delay_range},
                 {"outage.*.waiting", waiting_range},
-                {"availability.*.max_outage", outage_range},
-                {"availability.*.mttr", outage_range},
-                {"availability.*.max_gap", outage_range},
+                {"availability.*.max_outage", halt_range},
+                {"availability.*.mttr", halt_range},
+                {"availability.*.max_gap", halt_range},
                 {"availability.*.requests", requests_range},
                 {"availability.*.nines", nines_range},
                 {"availability.*.time", time_range},

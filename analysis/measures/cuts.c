@@ -9,7 +9,7 @@
  * counts each open wait as it stands, and its upper end counts each message that was cut short as infinitely slow.
  *
  * A fault that repeats is active at the end of some runs, however long they are. Its last occurrence cuts nothing short
- * if an earlier one did more harm, and the same goes for rejections that come and go. */
+ * if an earlier one did more harm. The same goes for rejections that come and go, and for a fault that only slows. */
 #include "analysis/measures/cuts.h"
 
 #include "analysis/measures/measures_parts.h"
@@ -102,7 +102,9 @@ void cuts_repair(struct recorder *recorder, int64_t now_ns)
         most = MAX(most, repair);
         cuts->repair[SIDE_DELIVERY] = repair;
         cuts->repair[SIDE_PUBLISH] = faults_repair(recorder, traffic, SIDE_PUBLISH, now_ns);
-        cuts->was_down = queue_is_down(recorder, queue);
+        bool down = cuts->was_down[SIDE_DELIVERY] = queue_is_down(recorder, queue);
+        cuts->was_down[SIDE_PUBLISH] =
+            down && (recorder->scenario->queues[queue].is_log || !service_confirms_anyway(recorder, queue));
         availability_keep(cuts, traffic, 1);
         for (int kind = 0; kind < LATENCY_KINDS; kind++)
             histogram_join(&cuts->latency[kind].exact, traffic->latency[kind]);
@@ -185,6 +187,17 @@ static bool delay_goes_on(const struct queue_traffic *traffic, enum side side, i
     return false;
 }
 
+/* Whether the drain found only as many messages on their way, and as slow ones, as there are at any time. */
+static bool flow_was_steady(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side)
+{
+    enum latency_kind kind = side == SIDE_PUBLISH ? LATENCY_CONFIRM : LATENCY_DELIVERY;
+    const struct histogram *before = traffic->cuts->latency[kind].exact;
+    if (traffic->cuts->repair[side] != REPAIR_OF_SLOWNESS || before == NULL)
+        return false;
+    return traffic->slowest_ns[kind] <= MIN(2 * histogram_max_ns(before), recorder->scenario->deadline_ns) &&
+           20 * (histogram_count(traffic->latency[kind]) - histogram_count(before)) <= histogram_count(before);
+}
+
 /* `failed_ns`: a moment at which messages failed, and after which none succeeded; 0: there is none. */
 static void side_close(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                        int64_t failed_ns)
@@ -193,7 +206,7 @@ static void side_close(const struct recorder *recorder, struct queue_traffic *tr
     GArray *outages = traffic->serving.outages[side];
     bool repaired = cuts->repair[side] != REPAIR_NONE, repeats = cuts->repair[side] != REPAIR_OF_ONE;
     if (repaired)
-        cuts->outage[side] |= outage_cut(outages, recorder->repair_ns, cuts->was_down, repeats, CUT_BY_REPAIR);
+        cuts->outage[side] |= outage_cut(outages, recorder->repair_ns, cuts->was_down[side], repeats, CUT_BY_REPAIR);
     if (failed_ns > 0)
         cuts->outage[side] |=
             outage_cut(outages, failed_ns, false, repeats, repaired ? CUT_BY_REPAIR : CUT_BY_LOAD_END);
@@ -222,7 +235,7 @@ static void latency_close(const struct recorder *recorder, struct queue_traffic 
     struct latency_cut *latency = &cuts->latency[kind];
     enum side side = kind == LATENCY_DELIVERY || kind == LATENCY_COMPLETION ? SIDE_DELIVERY : SIDE_PUBLISH;
     unsigned held_up =
-        cuts->outage[side] | cuts->delay[side] | (kind == LATENCY_COMPLETION ? cuts->lasting[LASTING_STUCK] : 0);
+        cuts->halt[side] | cuts->delay[side] | (kind == LATENCY_COMPLETION ? cuts->lasting[LASTING_STUCK] : 0);
     if (waits_are_ordinary(recorder, traffic, kind))
         g_clear_pointer(&latency->least, histogram_free);
     latency->cut = (held_up & CUT_BY_REPAIR) | (latency->gone > 0 ? CUT_BY_LOSS : 0) |
@@ -251,7 +264,9 @@ static void queue_close(struct recorder *recorder, uint32_t queue, int64_t faili
         cuts->outage[SIDE_DELIVERY] |= CUT_BY_LOOP; /* its messages were delivered, but the group gets nowhere */
         cuts->lasting[LASTING_STUCK] |= CUT_BY_LOOP;
     }
-    cuts->lasting[LASTING_DOWNTIME] = cuts->outage[SIDE_PUBLISH] & (cuts->was_down ? CUT_BY_REPAIR : CUT_BY_DOWNTIME);
+    for (enum side side = SIDE_PUBLISH; side <= SIDE_DELIVERY; side++)
+        cuts->halt[side] = cuts->outage[side] & (flow_was_steady(recorder, traffic, side) ? ~(unsigned)CUT_BY_REPAIR : ~0U);
+    cuts->lasting[LASTING_DOWNTIME] = cuts->outage[SIDE_PUBLISH] & (cuts->was_down[SIDE_PUBLISH] ? CUT_BY_REPAIR : CUT_BY_DOWNTIME);
     for (enum latency_kind kind = 0; kind < LATENCY_KINDS; kind++)
         latency_close(recorder, traffic, kind);
 }
@@ -260,6 +275,7 @@ static void cuts_merge(struct cuts *all, const struct cuts *own)
 {
     for (int side = 0; side < 2; side++) {
         all->outage[side] |= own->outage[side];
+        all->halt[side] |= own->halt[side];
         all->delay[side] |= own->delay[side];
     }
     for (int state = 0; state < LASTINGS; state++)

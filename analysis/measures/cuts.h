@@ -23,10 +23,11 @@ struct latency_cut {
 
 struct cuts { /* of a queue, or of all of them. Each `unsigned` has the bits of enum cut */
     unsigned outage[2], delay[2], lasting[LASTINGS];
+    unsigned halt[2]; /* as `outage`, unless the service was only slow */
     struct latency_cut latency[LATENCY_KINDS];
     struct availability_report before[2]; /* at the repair, with all open requests as failures */
     enum repair repair[2];
-    bool was_down;
+    bool was_down[2];
     int64_t vanished_ns; /* the last time at which a message came due that is gone, and that none has overtaken */
 };
 

@@ -53,8 +53,11 @@ enum repair faults_repair(const struct recorder *recorder, const struct queue_tr
         const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
         const struct scenario_fault *fault = &recorder->scenario->faults[active->fault];
         bool over = fault->ends && variate_at(&fault->length, UINT64_MAX) <= now_ns - active->since_ns;
+        enum repair own = fault_effects(fault) == FAULT_DELAYS ? REPAIR_OF_SLOWNESS
+                          : fault->recurring && fault->ends    ? REPAIR_OF_REPEATING
+                                                               : REPAIR_OF_ONE;
         if (!over && active_fault_concerns(recorder, active, traffic, side == SIDE_PUBLISH))
-            repair = MAX(repair, fault->recurring && fault->ends ? REPAIR_OF_REPEATING : REPAIR_OF_ONE);
+            repair = MAX(repair, own);
     }
     return repair;
 }

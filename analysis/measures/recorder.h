@@ -347,8 +347,8 @@ void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, str
 
 /* faults.c */
 void faults_change(struct recorder *recorder, const struct history_event *event); /* begins or ends */
-enum repair { REPAIR_NONE, REPAIR_OF_REPEATING, REPAIR_OF_ONE };
-/* The faults that are active now, would go on, and can disturb one side of a queue: whether all of them repeat. */
+enum repair { REPAIR_NONE, REPAIR_OF_SLOWNESS, REPAIR_OF_REPEATING, REPAIR_OF_ONE };
+/* The gravest of the faults that are active now, would go on, and can disturb one side of a queue. */
 enum repair faults_repair(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side,
                           int64_t now_ns);
 
@@ -370,6 +370,7 @@ void cluster_trusted(struct recorder *recorder, const struct history_event *even
 void cluster_watched(struct recorder *recorder, int64_t now_ns); /* counts the time of detectors until now */
 
 /* service.c */
+bool service_confirms_anyway(const struct recorder *recorder, uint32_t queue); /* since it went down */
 void service_changed(struct recorder *recorder, int64_t now_ns); /* a node; also at the end */
 void service_fault(struct recorder *recorder, const struct history_event *event);
 void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue); /* a role in the queue */

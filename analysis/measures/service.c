@@ -89,6 +89,11 @@ bool service_is_down(const struct recorder *recorder, uint32_t index)
     return true;
 }
 
+bool service_confirms_anyway(const struct recorder *recorder, uint32_t queue)
+{
+    return recorder->traffic[queue].counts.acknowledged - recorder->watches[queue].down_confirms >= CONFIRMS_OF_SERVICE;
+}
+
 static void down_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, bool down)
 {
     struct queue_watch *watch = &recorder->watches[queue];
@@ -96,10 +101,9 @@ static void down_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, 
         return;
     struct down_period period = {queue, MAX(watch->down_since_ns, recorder->scenario->warm_up_ns),
                                  MIN(now_ns, recorder->scenario->duration_ns)};
-    uint64_t confirms = recorder->traffic[queue].counts.acknowledged;
-    bool served = confirms - watch->down_confirms >= CONFIRMS_OF_SERVICE;
+    bool served = service_confirms_anyway(recorder, queue);
     watch->down = down;
-    watch->down_confirms = confirms;
+    watch->down_confirms = recorder->traffic[queue].counts.acknowledged;
     watch->down_since_ns = now_ns;
     if (down || served || period.end_ns - period.start_ns < recorder->traffic[queue].serving.min_length_ns)
         return;

@@ -64,11 +64,12 @@ static void harms_add(const struct subject *subject)
     if (field(subject->result, "harm") == NULL && broken.severity != SEVERITY_NONE)
         chapter_harm(subject->chapter, broken.severity, "%s.", broken.sentence);
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        double amount = entry_harm(subject->result, kind).centre;
-        g_autofree char *words = harm_amount_words(kind, amount);
-        if (amount > 0)
+        struct interval amount = entry_harm(subject->result, kind);
+        g_autofree char *words =
+            range_words(harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT, amount.centre, amount.range);
+        if (amount.centre > 0)
             chapter_harm(subject->chapter, kind->severity, "%s: %s%s.", kind->sentence,
-                         harm_is_time(kind) ? "up to " : "", words);
+                         harm_is_time(kind) && amount.range.cut == 0 ? "up to " : "", words);
     }
 }
 

@@ -92,9 +92,11 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     if (over.runs > 1 && !of_queues)
         over_runs_append(g_string_append(text, ": "), &over, MEASURE_COUNT);
     if (effect->time != NULL) {
-        g_autofree char *time = value_words(MEASURE_SECONDS, summary_over(result, effect->time).most);
-        bool of_several = over.runs > 1 && !g_str_has_suffix(effect->lead, "up to");
-        g_string_append_printf(text, "%s%s %s", effect->lead, of_several ? " up to" : "", time);
+        struct over_runs length = summary_over(result, effect->time);
+        g_autofree char *time = range_words(MEASURE_SECONDS, length.most, length.range);
+        bool up_to = g_str_has_suffix(effect->lead, " up to");
+        g_string_append_len(text, effect->lead, (gssize)(strlen(effect->lead) - (up_to ? strlen(" up to") : 0)));
+        g_string_append_printf(text, "%s %s", (up_to || over.runs > 1) && length.range.cut == 0 ? " up to" : "", time);
     }
     /* A publish, or a connection of its producer, counts for each queue that it feeds. */
     bool of_producers = g_str_equal(effect->count, "messages.rejected") || strstr(effect->count, ".publish.") != NULL;

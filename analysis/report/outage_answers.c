@@ -134,7 +134,8 @@ static void delay_answer_add(const struct subject *subject, bool delivery)
 /* The `length` of an entry of the summary, such as "12 s" or "12 s (seed 3)". */
 static char *length_words(struct json_object *result, struct json_object *entry)
 {
-    g_autofree char *length = value_words(MEASURE_SECONDS, field_number(entry, "length"));
+    g_autofree char *length =
+        range_words(MEASURE_SECONDS, field_number(entry, "length"), field_range(field(entry, "bounds")));
     return summary_runs(result) > 1 ? g_strdup_printf("%s (seed %s)", length, field_text(entry, "seed"))
                                     : g_steal_pointer(&length);
 }

@@ -12,7 +12,7 @@ producers:
 consumers:
   worker: {queue: calls, prefetch: 1, service: 1ms}
 faults:
-  - {name: freeze, at: 100s, pause: n1}
+  - {name: freeze, at: 100s, pause: n1, for: 100s}
 expect:
   latency.completion.mean: 26.95s..28.05s
   latency.completion.p75: 53.9s..56.1s

@@ -14,7 +14,7 @@ producers:
 consumers:
   worker: {queue: calls, count: 1000, prefetch: 1, service: 1ms}
 faults:
-  - {name: freeze, at: 100s, pause: n1}
+  - {name: freeze, at: 100s, pause: n1, for: 100s}
 expect:
   latency.completion.mean: 24.5s..25.5s
   latency.completion.p75: 49s..51s

@@ -147,6 +147,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
 {
     struct downtime worst = {0};
     guint64 seed = 0;
+    unsigned cut = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = experiment->results->pdata[i];
         const GArray *downtimes = run->measures->downtimes;
@@ -154,6 +155,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
             if (g_array_index(downtimes, struct downtime, at).total_ns > worst.total_ns) {
                 worst = g_array_index(downtimes, struct downtime, at);
                 seed = run->seed;
+                cut = measures_get(run->measures, "system.downtime").range.cut;
             }
     }
     if (worst.total_ns == 0)
@@ -162,6 +164,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
     json_string(json, "queue", experiment->scenario->queues[worst.queue].name);
     json_unsigned(json, "seed", seed);
     json_number(json, "length", in_seconds(worst.total_ns));
+    json_range(json, "bounds", (struct value_range){cut, in_seconds(worst.total_ns), INFINITY});
     json_close(json, '}');
 }
 
