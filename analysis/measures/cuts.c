@@ -229,6 +229,18 @@ static bool waits_are_ordinary(const struct recorder *recorder, const struct que
            100 * histogram_count(open) <= histogram_count(traffic->latency[kind]);
 }
 
+/* Whether messages had piled up behind a fault, if only for too short a time to be an outage. */
+static bool repair_relieved(const struct queue_traffic *traffic, enum side side, enum latency_kind kind)
+{
+    const struct histogram *before = traffic->cuts->latency[kind].exact, *all = traffic->latency[kind];
+    enum repair repair = traffic->cuts->repair[side];
+    if (repair == REPAIR_NONE || repair == REPAIR_OF_REPEATING || before == NULL)
+        return false;
+    return traffic->slowest_ns[kind] >= MAX(2 * histogram_max_ns(before), traffic->serving.min_length_ns) ||
+           (histogram_max_ns(all) > MAX(histogram_max_ns(before), traffic->serving.min_length_ns) &&
+            20 * (histogram_count(all) - histogram_count(before)) > histogram_count(before));
+}
+
 static void latency_close(const struct recorder *recorder, struct queue_traffic *traffic, enum latency_kind kind)
 {
     struct cuts *cuts = traffic->cuts;
@@ -236,6 +248,7 @@ static void latency_close(const struct recorder *recorder, struct queue_traffic 
     enum side side = kind == LATENCY_DELIVERY || kind == LATENCY_COMPLETION ? SIDE_DELIVERY : SIDE_PUBLISH;
     unsigned held_up =
         cuts->halt[side] | cuts->delay[side] | (kind == LATENCY_COMPLETION ? cuts->lasting[LASTING_STUCK] : 0);
+    held_up |= repair_relieved(traffic, side, kind) ? CUT_BY_REPAIR : 0;
     if (waits_are_ordinary(recorder, traffic, kind))
         g_clear_pointer(&latency->least, histogram_free);
     latency->cut = (held_up & CUT_BY_REPAIR) | (latency->gone > 0 ? CUT_BY_LOSS : 0) |

@@ -93,7 +93,7 @@ static void the_time_after_the_end_of_the_program_is_no_outage(void **state G_GN
         bool lasts = false;
         for (guint i = 0; i < chapter->blocks->len; i++) {
             const struct page_block *block = chapter->blocks->pdata[i];
-            lasts |= block->text != NULL && strstr(block->text, "had not ended when the run did") != NULL;
+            lasts |= block->text != NULL && strstr(block->text, "had an outage of at least") != NULL;
         }
         assert_int_equal(lasts, waits_s > 0);
         chapter_free(chapter);
