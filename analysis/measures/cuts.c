@@ -278,8 +278,10 @@ static void queue_close(struct recorder *recorder, uint32_t queue, int64_t faili
         cuts->lasting[LASTING_STUCK] |= CUT_BY_LOOP;
     }
     for (enum side side = SIDE_PUBLISH; side <= SIDE_DELIVERY; side++)
-        cuts->halt[side] = cuts->outage[side] & (flow_was_steady(recorder, traffic, side) ? ~(unsigned)CUT_BY_REPAIR : ~0U);
-    cuts->lasting[LASTING_DOWNTIME] = cuts->outage[SIDE_PUBLISH] & (cuts->was_down[SIDE_PUBLISH] ? CUT_BY_REPAIR : CUT_BY_DOWNTIME);
+        cuts->halt[side] =
+            cuts->outage[side] & (flow_was_steady(recorder, traffic, side) ? ~(unsigned)CUT_BY_REPAIR : ~0U);
+    cuts->lasting[LASTING_DOWNTIME] =
+        cuts->outage[SIDE_PUBLISH] & (cuts->was_down[SIDE_PUBLISH] ? CUT_BY_REPAIR : CUT_BY_DOWNTIME);
     for (enum latency_kind kind = 0; kind < LATENCY_KINDS; kind++)
         latency_close(recorder, traffic, kind);
 }

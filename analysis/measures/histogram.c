@@ -141,11 +141,6 @@ int64_t histogram_max_ns(const struct histogram *histogram)
     return histogram->max_ns;
 }
 
-int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
-{
-    return histogram_percentile_among_ns(histogram, per_100k, histogram->count);
-}
-
 int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_100k, uint64_t count)
 {
     int128 wanted = MAX(((int128)count * per_100k + 99999) / 100000, 1);

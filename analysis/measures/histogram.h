@@ -19,9 +19,8 @@ uint64_t histogram_count(const struct histogram *histogram);
 double histogram_mean_ns(const struct histogram *histogram);
 int64_t histogram_max_ns(const struct histogram *histogram);
 /* The lowest recorded value that at least `per_100k` of 100,000 values do not exceed. The result is the upper end of
- * its slot, but not more than the maximum. */
-int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k);
-/* The same among `count` values, of which those that it lacks are the highest. INT64_MAX: it is one of those. */
+ * its slot, but not more than the maximum. There are `count` values, and those that the histogram lacks are the
+ * highest. INT64_MAX: it is one of those. */
 int64_t histogram_percentile_among_ns(struct histogram *histogram, uint32_t per_100k, uint64_t count);
 
 /* For figures, 32 slots form a bin, which is up to 3 % wide. */

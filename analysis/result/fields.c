@@ -86,7 +86,8 @@ struct interval field_interval(struct json_object *object, const char *path)
     if (bounds == NULL)
         return interval;
     struct value_range range = interval.range = field_range(bounds);
-    interval.centre = isfinite(range.at_least) ? range.at_least : isfinite(range.at_most) ? range.at_most : interval.centre;
+    if (isfinite(range.at_least) || isfinite(range.at_most))
+        interval.centre = isfinite(range.at_least) ? range.at_least : range.at_most;
     interval.low = isfinite(range.at_least) ? field_number(bounds, "low") : -INFINITY;
     interval.high = isfinite(range.at_most) ? field_number(bounds, "high") : INFINITY;
     return interval;

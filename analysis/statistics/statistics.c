@@ -133,7 +133,8 @@ struct interval statistics_within(estimator *estimate, const double *values, con
         cut |= ranges[i].cut;
     if (cut == 0)
         return interval;
-    g_autofree double *lows = range_ends(values, ranges, count, false), *highs = range_ends(values, ranges, count, true);
+    g_autofree double *lows = range_ends(values, ranges, count, false);
+    g_autofree double *highs = range_ends(values, ranges, count, true);
     struct interval lower = estimate(lows, count, confidence), upper = estimate(highs, count, confidence);
     interval.range = (struct value_range){cut, fmax(lower.centre, -INFINITY), fmin(upper.centre, INFINITY)};
     interval.measured.centre = interval.centre;

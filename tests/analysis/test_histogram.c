@@ -7,6 +7,11 @@
 #include "analysis/measures/histogram.h"
 #include "models/base/draw.h"
 
+static int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)
+{
+    return histogram_percentile_among_ns(histogram, per_100k, histogram_count(histogram));
+}
+
 static void small_values_are_exact(void **state)
 {
     (void)state;
@@ -17,6 +22,8 @@ static void small_values_are_exact(void **state)
     assert_int_equal(histogram_percentile_ns(histogram, 50000), 500);
     assert_int_equal(histogram_percentile_ns(histogram, 99900), 999);
     assert_int_equal(histogram_percentile_ns(histogram, 100000), 1000);
+    assert_int_equal(histogram_percentile_among_ns(histogram, 50000, 2000), 1000);
+    assert_int_equal(histogram_percentile_among_ns(histogram, 50000, 2001), INT64_MAX);
     assert_true(histogram_mean_ns(histogram) == 500.5);
     histogram_free(histogram);
 }

@@ -1,0 +1,132 @@
+/* Makes a recorder for the clients and queues of a scenario, and frees it. */
+#include "analysis/measures/cuts.h"
+#include "analysis/measures/outages.h"
+#include "analysis/measures/topics.h"
+
+/* `position`: of the queue among those that the messages of the producer enter. */
+static void producer_begin(const struct recorder *recorder, uint32_t record, uint32_t client,
+                           const struct scenario_producer *scenario, uint32_t position)
+{
+    struct producer_record *producer = &recorder->producers[record];
+    producer->scenario = scenario;
+    producer->client = client;
+    producer->without_confirms = !scenario->confirms;
+    producer->queue = position == 0 ? scenario->queue : scenario->further[position - 1];
+    producer->partition = producer->queue;
+    if (producer->queue >= recorder->scenario->queue_count)
+        return;
+    producer->traffic = &recorder->traffic[producer->queue];
+    recorder->watches[producer->queue].has_producers = true;
+    if (recorder->scenario->queues[producer->queue].replication == REPLICATION_ACTIVE)
+        producer->appended = g_new0(struct intervals, recorder->nodes);
+}
+
+static void producer_end(const struct recorder *recorder, struct producer_record *producer)
+{
+    ledger_free(producer->ledger);
+    g_clear_pointer(&producer->journeys, g_hash_table_unref);
+    g_clear_pointer(&producer->passings[SIDE_PUBLISH], g_array_unref);
+    g_clear_pointer(&producer->passings[SIDE_DELIVERY], g_array_unref);
+    g_clear_pointer(&producer->drops, g_array_unref);
+    for (uint32_t node = 0; producer->appended != NULL && node < recorder->nodes; node++)
+        intervals_clear(&producer->appended[node]);
+    g_free(producer->appended);
+}
+
+/* Clients are numbered in the order producers, consumers. */
+static void clients_begin(struct recorder *recorder)
+{
+    const struct scenario *scenario = recorder->scenario;
+    uint32_t client = 0, further = recorder->clients;
+    for (uint32_t i = 0; i <= recorder->records; i++)
+        recorder->producers[i].traffic = &recorder->traffic[scenario->queue_count];
+    for (uint32_t group = 0; group < scenario->producer_count; group++)
+        for (uint32_t member = 0; member < producer_clients(&scenario->producers[group]); member++, client++) {
+            producer_begin(recorder, client, client, &scenario->producers[group], 0);
+            recorder->producers[client].partition = scenario_partition(
+                scenario, scenario->producers[group].queue, member % producer_lanes(&scenario->producers[group]));
+            recorder->producers[client].further = scenario->producers[group].further_count > 0 ? further : 0;
+            for (uint32_t i = 0; i < scenario->producers[group].further_count; i++)
+                producer_begin(recorder, further++, client, &scenario->producers[group], 1 + i);
+        }
+    recorder->producing = client;
+    recorder->guest = scenario->guest != NULL ? client - 1 : UINT32_MAX;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        recorder->traffic[scenario->consumers[group].queue].consumed = true;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        for (uint32_t member = 0; member < scenario->consumers[group].count && client < recorder->clients; member++) {
+            recorder->producers[client].consumes = &scenario->consumers[group];
+            recorder->producers[client++].traffic = &recorder->traffic[scenario->consumers[group].queue];
+        }
+}
+
+struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, uint32_t clients)
+{
+    struct recorder *recorder = g_new0(struct recorder, 1);
+    recorder->scenario = scenario;
+    recorder->nodes = nodes;
+    recorder->clients = clients;
+    recorder->records = clients;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        recorder->records += scenario->producers[i].count * scenario->producers[i].further_count;
+    recorder->producers = g_new0(struct producer_record, recorder->records + 1);
+    recorder->queues = g_new0(struct queue_length, scenario->queue_count + 1);
+    recorder->completed_by = g_new0(uint64_t, clients + 1);
+    recorder->traffic = g_new0(struct queue_traffic, scenario->queue_count + 1);
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++) {
+        traffic_init(&recorder->traffic[queue], scenario);
+        recorder->traffic[queue].serving.min_length_ns = outage_min_length_ns(scenario, queue);
+    }
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        const struct queue_rules *rules = &scenario->queues[queue].rules;
+        recorder->traffic[queue].ranked = rules->max_priority > 0 || rules->fair_priorities;
+        recorder->traffic[queue].counts.can_fall_back = scenario->queues[queue].fall_back_ns > 0;
+    }
+    recorder->watches = g_new0(struct queue_watch, scenario_queue_total(scenario) + 1);
+    topics_begin(recorder);
+    clients_begin(recorder);
+    recorder->active_faults = g_array_new(FALSE, FALSE, sizeof(struct active_fault));
+    recorder->fault_targets = g_new0(uint32_t, scenario->fault_count + 1);
+    recorder->down = g_new0(bool, nodes + clients);
+    recorder->silences = g_new0(struct silence, 2 * nodes * nodes);
+    recorder->lost = g_array_new(FALSE, FALSE, sizeof(struct lost_message));
+    recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
+    recorder->timeline = timeline_new(scenario);
+    return recorder;
+}
+
+void recorder_restrict(struct recorder *recorder, enum recorder_view view)
+{
+    recorder->view = view;
+}
+
+void recorder_hide_connections(struct recorder *recorder)
+{
+    recorder->hides_connections = true;
+}
+
+void recorder_free(struct recorder *recorder)
+{
+    if (recorder == NULL)
+        return;
+    for (uint32_t record = 0; record < recorder->records; record++)
+        producer_end(recorder, &recorder->producers[record]);
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
+        traffic_clear(&recorder->traffic[queue]);
+    cuts_free(recorder->cuts);
+    g_free(recorder->traffic);
+    timeline_free(recorder->timeline);
+    g_free(recorder->producers);
+    g_free(recorder->queues);
+    g_free(recorder->completed_by);
+    g_array_unref(recorder->active_faults);
+    g_free(recorder->fault_targets);
+    g_free(recorder->down);
+    g_free(recorder->watches);
+    topics_end(recorder);
+    g_free(recorder->silences);
+    g_array_unref(recorder->lost);
+    g_array_unref(recorder->failovers);
+    g_clear_pointer(&recorder->down_periods, g_array_unref);
+    g_free(recorder);
+}
