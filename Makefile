@@ -144,6 +144,13 @@ $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
 	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c $< -o $@
 
+# The functions of a plan's script are part of the program, each file as a string.
+$(call LIB,commands/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard commands/brokers/audit/steps/*.bash))
+$(BUILD)/%.o: %.bash
+	@mkdir -p $(@D)
+	@{ echo 'const char steps_$(*F)[] = {'; sed 1d $< | od -An -v -tu1 | sed 's/[0-9]\+/&,/g'; echo '0};'; } >$(@:.o=.c)
+	@$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -c $(@:.o=.c) -o $@
+
 LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
 MAIN_OBJ := $(patsubst %.c,$(BUILD)/%.o,commands/cli/main.c $(HOST) $(OUTER_ROWS) $(OUTER_COMMANDS))

@@ -206,7 +206,7 @@ static void files_tell(const struct subject *subject, struct json_object *plan)
     for (guint i = 0; i < field_count(plan, "files"); i++) {
         const char *name = field_text(field_item(plan, "files", i), "name");
         definitions |= g_str_equal(name, "definitions.json");
-        if (!g_str_equal(name, "definitions.before.json"))
+        if (!g_str_equal(name, "definitions.before.json") && !g_str_equal(name, "steps.bash"))
             g_ptr_array_add(names, (char *)name);
     }
     for (guint i = 0; definitions && i < field_count(plan, "corrections"); i++)

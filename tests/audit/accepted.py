@@ -1,6 +1,6 @@
 """Compares the queues of a running RabbitMQ with those that an audit has simulated for its plan.
 
-Usage: accepted.py load FILE | compare RESULT_DIR | clear
+Usage: accepted.py load FILE | compare RESULT_DIR HOST
 The broker has its management API on the loopback port 15672.
 """
 import base64
@@ -68,17 +68,20 @@ def simulated(queue, plain, is_stream):
                 deliveries=None if is_stream or not quorum else int(deliveries) if deliveries.isdigit() else deliveries)
 
 
-def differences(result):
+def differences(result, host):
     with open(result + "/scenario+plan.yaml", encoding="utf-8") as file:
         assumed = yaml.load(file, yaml.BaseLoader)["queues"]
     with open(result + "/result.json", encoding="utf-8") as file:
         dead_ends = [mistake["identity"].split("\n")[1:3] for mistake in json.load(file)["mistakes"] if mistake["kind"] == "dead_end"]
-    real = call("GET", "queues")
-    if len(real) != len(assumed):
-        yield f"the broker has {len(real)} queues, and the scenario {len(assumed)}"
-    for queue in real:
-        prefix = queue["vhost"] + ":"
-        name = queue["name"] if queue["name"] in assumed else prefix + queue["name"]
+    real = {queue["name"]: queue for queue in call("GET", "queues/" + urllib.parse.quote(host, safe=""))}
+    prefix = host + ":"
+    for name in assumed:
+        queue = real.get(name.removeprefix(prefix))
+        if queue is None:
+            yield f"the broker has no queue {name}"
+            continue
+        if queue["type"] == "quorum" and len(queue["members"]) != int(assumed[name].get("replicas", 3)):
+            yield f"{name} has the replicas {queue['members']}"
         if "effective_policy_definition" not in queue or (queue["type"] == "quorum" and "delivery_limit" not in queue):
             yield f"{name}: the broker reports no policy"
             continue
@@ -90,17 +93,13 @@ def differences(result):
                 yield f"{name}: {key} is {value} in the broker, and {ours[key]} in the scenario"
 
 
-def main(command, argument=None):
+def main(command, argument, host=None):
     if command == "load":
         with open(argument, "rb") as file:
             call("POST", "definitions", file.read())
-    elif command == "clear":
-        for host in call("GET", "vhosts"):
-            call("DELETE", "vhosts/" + urllib.parse.quote(host["name"], safe=""))
-        call("PUT", "vhosts/%2F", b"{}")
     else:
-        deadline = time.monotonic() + 20  # the statistics of the broker lag behind
-        while (found := list(differences(argument))) and time.monotonic() < deadline:
+        deadline = time.monotonic() + 120  # the statistics of the broker lag behind
+        while (found := list(differences(argument, host))) and time.monotonic() < deadline:
             time.sleep(0.5)
         sys.exit("\n".join(found) or None)
 

@@ -48,11 +48,12 @@ static plan_t *plan_of(const planned_t *planned, remedy_set wanted, GString *fil
     if (plan != NULL)
         plan_files_add(plan, planned->audit);
     for (guint i = 0; plan != NULL && i < plan->files->len; i++)
-        g_string_append(files, g_array_index(plan->files, struct plan_file, i).text);
+        if (!g_str_equal(g_array_index(plan->files, struct plan_file, i).name, "steps.bash"))
+            g_string_append(files, g_array_index(plan->files, struct plan_file, i).text);
     return plan;
 }
 
-/* Commands spell the names of their settings in their own way. */
+/* Some steps do not name their setting. */
 static bool is_written(const struct scenario *scenario, const struct setup_change *change, const char *files)
 {
     struct real_setting real = {0};
@@ -62,8 +63,19 @@ static bool is_written(const struct scenario *scenario, const struct setup_chang
         return true;
     if (!found)
         return remedies[change->remedy].in_code && strstr(files, remedies[change->remedy].advice) != NULL;
-    return strstr(files, "nats stream edit 'q' --") != NULL || strstr(files, "kafka-reassign") != NULL ||
-           (strstr(files, real.name) != NULL && strstr(files, value) != NULL);
+    if (g_str_equal(real.name, "storage"))
+        return strstr(files, "step storage 'q'\n") != NULL;
+    if (g_str_equal(real.name, "num_replicas") || g_str_equal(real.name, "replication.factor"))
+        return strstr(files, "step replicas 'q' 3\n") != NULL;
+    return strstr(files, real.name) != NULL && strstr(files, value) != NULL;
+}
+
+static void assert_real_case(const char *broker, unsigned remedy)
+{
+    g_autofree char *cases = NULL, *pattern = g_strdup_printf("^%s .*(?<= )%s( |$)", broker, remedies[remedy].name);
+    assert_true(g_file_get_contents("tests/audit/real_remedies.txt", &cases, NULL, NULL));
+    if (!g_regex_match_simple(pattern, cases, G_REGEX_MULTILINE, 0))
+        fail_msg("'%s' gives %s a command that no real server has run", remedies[remedy].name, broker);
 }
 
 /* Returns whether the queue can have the remedy. */
@@ -79,9 +91,11 @@ static bool remedy_check(const planned_t *planned, unsigned remedy)
         if (!is_written(plan->intended->scenario, change, files->str) || strstr(files->str, "no value") != NULL)
             fail_msg("%s: %s is not in '%s'", planned->scenario->profile->name, change->set, files->str);
     }
+    if (strstr(files->str, "\nstep ") != NULL)
+        assert_real_case(planned->scenario->profile->title, remedy);
     const struct scenario_queue *before = planned->scenario->queues, *after = plan->intended->scenario->queues;
     bool stores = (before->durable && !before->in_memory) != (after->durable && !after->in_memory);
-    if (stores && !g_regex_match_simple("durable = true|storage 'q' file", files->str, 0, 0))
+    if (stores && !g_regex_match_simple("durable = true|step storage 'q'", files->str, 0, 0))
         fail_msg("%s: '%s' hides a durable queue", planned->scenario->profile->name, remedies[remedy].name);
     if (remedy == remedy_named("followers") && before->replication == REPLICATION_PASSIVE)
         assert_true(before->unclean == after->unclean && before->min_in_sync == after->min_in_sync);
@@ -102,6 +116,7 @@ static void each_remedy_of_each_broker_stands_in_the_files(G_GNUC_UNUSED void **
         {"3", "replication: passive, min-in-sync: 3", "", ""},
         {"3", "replication: passive, confirm-after: primary, catch-up: false, election: {kind: unclean}", "", ""},
         {"3", "replication: passive, fall-back-after: 1s", "", ""},
+        {"3, offset-replicas: 1", "kind: log, replication: passive", "", ""},
     };
     remedy_set applied = 0;
     for (const struct profile *const *profile = broker_profiles; *profile != NULL; profile++)
@@ -132,17 +147,42 @@ static void a_stream_in_memory_is_created_anew_in_files(G_GNUC_UNUSED void **sta
 {
     struct weakness memory = {"1", "durable: false", "", ""};
     assert_files("nats-jetstream", memory, "quorum", "");
-    assert_files("nats-jetstream", memory, "followers", "*set -e\nnats stream edit 'q' --replicas=3\n");
-    assert_files("nats-jetstream", memory, "followers durable",
-                 "*nats stream rm*\nrenew_with_storage 'q' file\n*--replicas=3\n");
+    assert_files("nats-jetstream", memory, "followers", "*\n\nstep cluster 3\nstep replicas 'q' 3\n*");
+    assert_files("nats-jetstream", memory, "followers durable", "*\nstep storage 'q'\nstep cluster 3\n*");
     memory = (struct weakness){"3", "replication: quorum, durable: false", "", ""};
-    assert_files("nats-jetstream", memory, "durable", "*\nrenew_with_storage 'q' file\n");
+    assert_files("nats-jetstream", memory, "durable", "*\n\nstep storage 'q'\n\n*");
+}
+
+static void a_topic_gets_its_replicas_before_it_demands_them(G_GNUC_UNUSED void **state)
+{
+    assert_files("kafka-4", (struct weakness){"1", "", "", ""}, "fsync followers",
+                 "*step brokers 3\n*step replicas 'q' 3\n*min.insync.replicas 2\n*step controllers 3\n*");
+}
+
+static void a_change_without_a_step_comes_with_its_dangers(G_GNUC_UNUSED void **state)
+{
+    struct weakness transient = {"1", "durable: false", "", ""};
+    assert_files("rabbitmq-4.2", transient, "durable", "Deleting a queue deletes its messages*durable = true*");
+    assert_files("lavinmq", transient, "durable", "Deleting a queue deletes its messages*durable = true*");
+    assert_files("nats-jetstream", (struct weakness){"1", "", "", ""}, "fsync", "#*INSIDE*\nsync_interval: always\n*");
+}
+
+static void each_remedy_of_the_definitions_has_a_real_case(G_GNUC_UNUSED void **state)
+{
+    g_auto(audited_t) audited = audited_new(V4 "'queues': [" QUEUE("q", "") "]");
+    struct rewrite *rewrite = rewrite_new(audited.scenario, audited.imported, &(remedy_set){0});
+    remedy_set written = rewrite->remedies;
+    rewrite_free(rewrite);
+    assert_int_not_equal(written, 0);
+    for (unsigned remedy = 0; remedies[remedy].name != NULL; remedy++)
+        if (remedy_is_in(written, remedy))
+            assert_real_case("RabbitMQ", remedy);
 }
 
 static void a_topic_that_needs_all_replicas_gets_a_spare_one(G_GNUC_UNUSED void **state)
 {
     struct weakness strict = {"3", "replication: passive, min-in-sync: 3", "", ""};
-    assert_files("kafka-4", strict, "spare min-in-sync", "*--add-config min.insync.replicas=2\n");
+    assert_files("kafka-4", strict, "spare min-in-sync", "*\nstep topic 'q' min.insync.replicas 2\n\n*");
     assert_files("kafka-4", strict, "deadline", "*delivery.timeout.ms = 86400000*");
     assert_files("kafka-4", strict, "pause-minority", "");
 }
@@ -162,6 +202,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_remedy_of_each_broker_stands_in_the_files),
         cmocka_unit_test(a_stream_in_memory_is_created_anew_in_files),
+        cmocka_unit_test(a_topic_gets_its_replicas_before_it_demands_them),
+        cmocka_unit_test(a_change_without_a_step_comes_with_its_dangers),
+        cmocka_unit_test(each_remedy_of_the_definitions_has_a_real_case),
         cmocka_unit_test(a_topic_that_needs_all_replicas_gets_a_spare_one),
         cmocka_unit_test(a_known_risk_is_new_only_if_it_grows_clearly),
     };

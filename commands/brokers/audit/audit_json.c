@@ -301,7 +301,8 @@ static void json_plan(struct json *json, const struct audit *audit)
         const struct plan_file *file = &g_array_index(plan->files, struct plan_file, i);
         json_open(json, NULL, '{');
         json_string(json, "name", file->name);
-        json_string(json, "text", g_str_has_suffix(file->name, ".json") ? NULL : file->text);
+        bool is_long = g_str_has_suffix(file->name, ".json") || g_str_has_suffix(file->name, ".bash");
+        json_string(json, "text", is_long ? NULL : file->text);
         json_close(json, '}');
     }
     json_close(json, ']');

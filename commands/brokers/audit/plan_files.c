@@ -1,19 +1,44 @@
 /* The files of a plan, in the terms of its broker: definitions and their diff, lines for the broker's configuration,
- * commands, and settings of clients. */
+ * the steps of its script, and settings of clients. A change without a tested step is written in words. */
 #include <string.h>
 
 #include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
+#include "commands/brokers/audit/script.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml_tree.h"
 
 #define DEFINITIONS "definitions.json"
 #define EARLIER "definitions.before.json"
 
+#define RENEWAL_ADVICE                                                                                                 \
+    "Deleting a queue deletes its messages and bindings, and the broker confirms and drops messages for a missing\n"   \
+    "queue. To declare one anew, stop all clients of its virtual host, see that it has no ready and no\n"              \
+    "unacknowledged message, and restore its bindings before a client returns."
+
+struct configuration {
+    const char *name, *preface;
+};
+
+static const struct configuration
+    rabbitmq_file = {"rabbitmq.conf",
+                     "# Add these lines to rabbitmq.conf of each node. If the file has one of the keys,\n"
+                     "# change that line instead. Keep all other lines.\n"},
+    operator_file = {"rabbitmq.conf", "# Add these lines to spec.rabbitmq.additionalConfig of the RabbitmqCluster.\n"},
+    lavinmq_file = {"lavinmq.ini",
+                    "# Add each key to its section in lavinmq.ini of each node, and keep all other lines.\n"
+                    "# Stop the node and copy its data directory before you enable clustering.\n"},
+    nats_file = {"nats-server.conf",
+                 "# Put this line INSIDE the block jetstream { ... } of each server. It needs NATS 2.10 or later.\n"
+                 "# Do not add a second block: it would replace the first with its store_dir, and hide all streams.\n"};
+
 struct sheets {
     const struct audit *audit;
-    const char *configuration; /* the name of the broker's file */
-    GString *lines, *commands, *clients, *queues;
-    GHashTable *known; /* the lines of all four */
+    struct script *script;
+    const struct configuration *configuration; /* the file for `lines` */
+    GString *lines, *clients, *queues;
+    GHashTable *known; /* the lines of all three */
 };
 
 /* Takes ownership of `text`. An empty one gives no file. */
@@ -44,64 +69,95 @@ static bool comes_from(const struct imported_queue *origin, const char *format)
     return origin != NULL && g_str_equal(origin->format->name, format);
 }
 
-/* NATS cannot change the storage of a stream (stream.go, configUpdateCheck), and deletes its consumers with it. */
-static const char stream_renewal[] =
-    "# Deletes an empty stream, and creates it and its consumers anew. Their old settings stay in a folder.\n"
-    "renew_with_storage() {\n"
-    "  saved=$(mktemp -d -p .)\n"
-    "  nats stream info \"$1\" --json >\"$saved/info\"\n"
-    "  jq -e '.state.messages == 0' \"$saved/info\" >/dev/null || { echo \"$1 is not empty\" >&2; exit 1; }\n"
-    "  jq --arg storage \"$2\" '.config | .storage = $storage' \"$saved/info\" >\"$saved/stream.json\"\n"
-    "  consumers=$(nats consumer ls \"$1\" --names)\n"
-    "  for name in $consumers; do\n"
-    "    nats consumer info \"$1\" \"$name\" --json >\"$saved/$name.info\"\n"
-    "    jq .config \"$saved/$name.info\" >\"$saved/$name.consumer.json\"\n"
-    "  done\n"
-    "  nats stream rm \"$1\" --force\n"
-    "  nats stream add \"$1\" --config \"$saved/stream.json\"\n"
-    "  for name in $consumers; do nats consumer add \"$1\" \"$name\" --config \"$saved/$name.consumer.json\"; done\n"
-    "}";
+static bool is_of(const struct audit *audit, const char *broker)
+{
+    return audit->input.scenario->profile != NULL && g_str_equal(audit->input.scenario->profile->title, broker);
+}
 
-/* The options are those of natscli's stream_command.go, and of Kafka's kafka-configs.sh. False: the setting belongs to
- * no file and no command of the broker. */
-static bool setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+/* An operator of Kubernetes adds the nodes and writes their files, and would undo a change by a command. */
+static bool is_operated(const struct audit *audit)
+{
+    return comes_from(origin_of(audit, 0), "operator") || comes_from(origin_of(audit, 0), "strimzi");
+}
+
+/* Adds "step KIND NAME REST". If the files have no queue, the audit has run an example, so the user names them. */
+static void queue_step_add(struct sheets *sheets, enum stage stage, const char *kind, uint32_t queue, const char *rest)
 {
     const struct imported_queue *origin = origin_of(sheets->audit, queue);
     g_autofree char *name = text_shell_quoted(origin != NULL ? origin->name : audit_queue_name(sheets->audit, queue));
-    if (comes_from(origin, "strimzi") &&
-        g_str_equal(real->place, "the topic")) { /* the operator would undo a command */
-        bool replicas = g_str_equal(real->name, "replication.factor");
+    const char *space = *rest != '\0' ? " " : "";
+    if (origin != NULL || sheets->audit->input.imported == NULL)
+        script_add(sheets->script, stage, "step %s %s%s%s", kind, name, space, rest);
+    else
+        script_add(sheets->script, stage,
+                   "for name in ${%s:?set it to their names, with spaces between them}; do step %s \"$name\"%s%s; done",
+                   is_of(sheets->audit, "NATS") ? "STREAMS" : "TOPICS", kind, space, rest);
+}
+
+static bool kafka_setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+{
+    const struct imported_queue *origin = origin_of(sheets->audit, queue);
+    bool replicas = g_str_equal(real->name, "replication.factor");
+    if (g_str_equal(real->name, "offsets.topic.replication.factor")) {
+        script_add(sheets->script, STAGE_REPLICAS, "step replicas __consumer_offsets %s", real->value);
         line_add(sheets, sheets->queues,
-                 g_strdup_printf("KafkaTopic %s: spec.%s%s = %s", origin->name, replicas ? "replicas" : "config.",
-                                 replicas ? "" : real->name, real->value));
-    } else if (g_str_has_prefix(real->place, "rabbitmq.conf")) {
-        sheets->configuration = "rabbitmq.conf";
+                 g_strdup_printf("each broker: %s = %s, in case __consumer_offsets is created anew", real->name,
+                                 real->value));
+        return true;
+    }
+    if (!g_str_equal(real->place, "the topic"))
+        return false;
+    g_autofree char *setting = g_strconcat(real->name, " ", real->value, NULL);
+    if (comes_from(origin, "strimzi"))
+        line_add(sheets, sheets->queues,
+                 g_strdup_printf("KafkaTopic %s: spec.%s%s = %s%s", origin->name, replicas ? "replicas" : "config.",
+                                 replicas ? "" : real->name, real->value,
+                                 g_str_equal(real->name, "min.insync.replicas")
+                                     ? ", only after each partition has so many replicas in sync"
+                                     : ""));
+    else if (replicas)
+        queue_step_add(sheets, STAGE_REPLICAS, "replicas", queue, real->value);
+    else
+        queue_step_add(sheets, STAGE_RULES, "topic", queue, setting);
+    return true;
+}
+
+static bool nats_setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+{
+    g_autofree char *setting = g_strconcat(real->name, " ", real->value, NULL);
+    if (g_str_equal(real->name, "storage")) {
+        queue_step_add(sheets, STAGE_STORAGE, "storage", queue, "");
+    } else if (g_str_equal(real->name, "sync_interval")) {
+        sheets->configuration = &nats_file;
+        line_add(sheets, sheets->lines, g_strdup_printf("%s: %s", real->name, real->value));
+        script_add(sheets->script, STAGE_RESTARTS, "step sync");
+    } else if (g_str_equal(real->name, "num_replicas")) {
+        queue_step_add(sheets, STAGE_REPLICAS, "replicas", queue, real->value);
+        queue_step_add(sheets, STAGE_REPLICAS, "consumers", queue, real->value);
+    } else if (g_str_equal(real->place, "the stream")) {
+        queue_step_add(sheets, STAGE_LIMITS, "stream", queue, setting);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/* False: the setting belongs to no file and no step. */
+static bool setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
+{
+    if (is_of(sheets->audit, "Kafka"))
+        return kafka_setting_write(sheets, real, queue);
+    if (is_of(sheets->audit, "NATS"))
+        return nats_setting_write(sheets, real, queue);
+    if (g_str_has_prefix(real->place, "rabbitmq.conf")) {
+        sheets->configuration = is_operated(sheets->audit) ? &operator_file : &rabbitmq_file;
         line_add(sheets, sheets->lines, g_strdup_printf("%s = %s", real->name, real->value));
+        if (!is_operated(sheets->audit))
+            script_add(sheets->script, STAGE_RESTARTS, "step setting %s %s", real->name, real->value);
     } else if (g_str_has_prefix(real->place, "lavinmq.ini")) {
         const char *section = strstr(real->place, "clustering") != NULL ? "clustering" : "amqp";
-        sheets->configuration = "lavinmq.ini";
+        sheets->configuration = &lavinmq_file;
         line_add(sheets, sheets->lines, g_strdup_printf("[%s]\n%s = %s", section, real->name, real->value));
-    } else if (g_str_equal(real->place, "a new stream")) {
-        line_add(sheets, sheets->commands, g_strdup(stream_renewal));
-        line_add(sheets, sheets->commands, g_strdup_printf("renew_with_storage %s %s", name, real->value));
-    } else if (g_str_has_prefix(real->place, "jetstream")) {
-        sheets->configuration = "nats-server.conf";
-        line_add(sheets, sheets->lines, g_strdup_printf("jetstream { %s: %s }", real->name, real->value));
-    } else if (g_str_equal(real->place, "the stream")) {
-        g_autofree char *option = g_strdelimit(g_strdup(real->name), "_", '-');
-        line_add(sheets, sheets->commands,
-                 g_strdup_printf("nats stream edit %s --%s=%s", name,
-                                 g_str_equal(option, "num-replicas") ? "replicas" : option,
-                                 g_str_equal(option, "max-age") ? "-1" : real->value));
-    } else if (g_str_equal(real->name, "replication.factor")) {
-        line_add(sheets, sheets->commands,
-                 g_strdup_printf("# Give each partition of %s %s replicas with kafka-reassign-partitions.sh.", name,
-                                 real->value));
-    } else if (g_str_equal(real->place, "the topic")) {
-        line_add(sheets, sheets->commands,
-                 g_strdup_printf("kafka-configs.sh --bootstrap-server \"${BROKER:?}\" --alter --entity-type topics "
-                                 "--entity-name %s --add-config %s=%s",
-                                 name, real->name, real->value));
     } else {
         return false;
     }
@@ -127,6 +183,8 @@ static void change_write(struct sheets *sheets, const struct plan *plan, const s
     bool written = found && setting_write(sheets, &real, queue);
     g_free(real.value);
     g_autofree char *setting = remedy_setting_text(plan->intended->scenario, change->set);
+    if (found && g_regex_match_simple("^(argument|declaration) of ", real.place, 0, 0))
+        line_add(sheets, sheets->queues, g_strdup(RENEWAL_ADVICE));
     if (clients == NULL && !written && setting != NULL)
         line_add(sheets, sheets->queues, g_strdup_printf("%s: %s", audit_queue_name(sheets->audit, queue), setting));
     if (clients == NULL)
@@ -165,38 +223,40 @@ static bool is_export(const struct rewrite *rewrite)
     return true;
 }
 
-/* The export of one virtual host does not name it. */
-static char *host_word(const struct tree_node *entry)
+/* The export of one virtual host does not name it. The caller frees the word. */
+static char *host_word(const struct imported_queue *origin)
 {
-    const char *host = text_of(entry, "vhost", NULL);
-    return host != NULL ? text_shell_quoted(host) : g_strdup("\"${VHOST:?}\"");
+    bool named = entry_member(origin->entry, "vhost") != NULL || !comes_from(origin, "definitions");
+    return named ? text_shell_quoted(origin->host) : g_strdup("\"$VHOST\"");
 }
 
-/* An import changes no queue that exists, and deletes no policy. */
-static void definitions_commands_write(GString *commands, const struct rewrite *rewrite, guint masked)
+/* One step for each virtual host, so that it closes only once. */
+static void renewals_add(struct script *script, const struct rewrite *rewrite)
 {
-    if (masked > 0)
-        g_string_append(commands, "if grep -qF '" EXPORT_MASK "' " DEFINITIONS
-                                  "; then echo 'Put your secrets back into " DEFINITIONS "' >&2; exit 1; fi\n");
-    for (uint32_t queue = 0; queue < rewrite->queue_count; queue++) {
-        const struct imported_queue *origin = rewrite->queues[queue].origin;
-        if (!rewrite->queues[queue].anew)
+    g_autoptr(GHashTable) hosts = g_hash_table_new(g_str_hash, g_str_equal);
+    for (uint32_t first = 0; first < rewrite->queue_count; first++) {
+        const struct imported_queue *origin = rewrite->queues[first].origin;
+        if (!rewrite->queues[first].anew || !g_hash_table_add(hosts, (char *)origin->host))
             continue;
-        g_autofree char *host = host_word(origin->entry), *name = text_shell_quoted(origin->name);
-        if (g_str_equal(origin->type, "quorum"))
-            g_string_append(commands,
-                            "# A quorum queue refuses --if-empty. See that it is empty, then remove the option.\n");
-        g_string_append_printf(commands, "rabbitmqctl delete_queue --vhost=%s --if-empty -- %s\n", host, name);
+        g_autofree char *host = host_word(origin);
+        g_autoptr(GString) names = g_string_new(NULL);
+        for (const struct rewritten_queue *queue = rewrite->queues + first;
+             queue < rewrite->queues + rewrite->queue_count; queue++) {
+            if (!queue->anew || !g_str_equal(queue->origin->host, origin->host))
+                continue;
+            g_autofree char *name = text_shell_quoted(queue->origin->name);
+            g_string_append_printf(names, " %s", name);
+        }
+        script_add(script, STAGE_QUEUES, "step queues %s%s", host, names->str);
     }
-    if (entry_member(entry_at(rewrite->after, "queues", 0), "vhost") != NULL)
-        g_string_append(commands, "rabbitmqctl import_definitions \"$PWD/" DEFINITIONS "\"\n");
-    else
-        g_string_append(commands, "# Import " DEFINITIONS " into its virtual host in the management UI.\n");
-    for (guint i = 0; i < rewrite->cleared->len; i++) {
-        g_autofree char *host = host_word(rewrite->cleared->pdata[i]);
-        g_autofree char *name = text_shell_quoted(text_of(rewrite->cleared->pdata[i], "name", ""));
-        g_string_append_printf(commands, "rabbitmqctl clear_policy --vhost=%s -- %s\n", host, name);
-    }
+}
+
+static bool policies_differ(const struct rewrite *rewrite)
+{
+    const struct tree_node *old = entry_member(rewrite->before, "policies");
+    const struct tree_node *new = entry_member(rewrite->after, "policies");
+    g_autofree char *before = old != NULL ? tree_inline(old) : NULL, *after = new != NULL ? tree_inline(new) : NULL;
+    return g_strcmp0(before, after) != 0;
 }
 
 /* The list of running queues adds policies that only stand for their effect. */
@@ -222,8 +282,9 @@ static void definitions_add(struct plan *plan, struct sheets *sheets)
     file_add(plan, "definitions.diff", export_diff(before, EARLIER, after, DEFINITIONS));
     file_add(plan, DEFINITIONS, g_steal_pointer(&after));
     file_add(plan, EARLIER, g_steal_pointer(&before));
-    if (sheets->audit->input.imported->broker == BROKER_RABBITMQ)
-        definitions_commands_write(sheets->commands, plan->rewrite, plan->masked);
+    renewals_add(sheets->script, plan->rewrite);
+    if (policies_differ(plan->rewrite))
+        script_add(sheets->script, STAGE_QUEUES, "step policies");
 }
 
 /* A change in the fields of the resource Queue of RabbitMQ's topology operator. */
@@ -246,6 +307,8 @@ static void declarations_write(const struct plan *plan, struct sheets *sheets, b
         const char *name = audit_queue_name(sheets->audit, queue);
         for (guint i = 0; i < rewritten->lines->len; i++) {
             const struct rewrite_line *line = &g_array_index(rewritten->lines, struct rewrite_line, i);
+            if (line->declares && !(exported && is_of(sheets->audit, "RabbitMQ")))
+                line_add(sheets, sheets->queues, g_strdup(RENEWAL_ADVICE));
             if (line->declares)
                 line_add(sheets, sheets->clients, g_strdup_printf("clients that declare %s: %s", name, line->text));
             if (!exported)
@@ -256,61 +319,78 @@ static void declarations_write(const struct plan *plan, struct sheets *sheets, b
     }
 }
 
-/* The cluster operator writes rabbitmq.conf itself. */
-static void cluster_resource_write(const struct plan *plan, struct sheets *sheets)
-{
-    uint32_t nodes = plan_setup(plan)->scenario->node_count;
-    if (nodes > sheets->audit->input.scenario->node_count)
-        line_add(sheets, sheets->queues, g_strdup_printf("RabbitmqCluster: spec.replicas = %u", nodes));
-    if (sheets->lines->len > 0)
-        g_string_prepend(sheets->lines, "# For spec.rabbitmq.additionalConfig of the RabbitmqCluster\n");
-}
-
 /* A quorum queue that exists gets no replicas on new nodes by itself. */
-static void growth_write(GString *commands, const struct plan *plan, const struct audit *audit)
+static void growth_add(struct script *script, const struct plan *plan, const struct audit *audit)
 {
     for (uint32_t queue = 0; queue < plan->rewrite->queue_count; queue++) {
-        const struct rewritten_queue *rewritten = &plan->rewrite->queues[queue];
-        if (rewritten->anew || !g_str_equal(rewritten->origin->type, "quorum") ||
-            audit->input.scenario->queues[queue].replicas == plan_setup(plan)->scenario->queues[queue].replicas)
+        const struct imported_queue *origin = plan->rewrite->queues[queue].origin;
+        int replicas = __builtin_popcount(plan_setup(plan)->scenario->queues[queue].replicas);
+        if (plan->rewrite->queues[queue].anew || !g_str_equal(origin->type, "quorum") ||
+            __builtin_popcount(audit->input.scenario->queues[queue].replicas) >= replicas)
             continue;
-        g_string_append(commands, "for node in ${NEW_NODES:?}; do rabbitmq-queues grow \"$node\" all; done\n");
-        return;
+        g_autofree char *host = host_word(origin), *name = text_shell_quoted(origin->name);
+        script_add(script, STAGE_REPLICAS, "step members %s %s %d", host, name, replicas);
     }
 }
 
-static char *script_text(const struct plan *plan, const struct audit *audit, const GString *commands)
+static void definitions_write(struct plan *plan, struct sheets *sheets)
 {
-    uint32_t nodes = plan_setup(plan)->scenario->node_count;
-    g_autofree char *first = nodes > audit->input.scenario->node_count
-                                 ? g_strdup_printf("# First extend the cluster to %u nodes.\n", nodes)
-                                 : g_strdup("");
-    if (commands->len == 0)
-        return g_strdup("");
-    return g_strconcat(
-        "#!/bin/bash\n# Review these commands, and run them in this directory. crashq has not run them.\n"
-        "# Stop the producers of each queue that they delete, and let its consumers empty it.\n",
-        first, "set -e\n", commands->str, NULL);
+    bool exported = is_export(plan->rewrite);
+    if (exported && entry_member(plan->rewrite->queues[0].origin->entry, "vhost") == NULL)
+        script_add(sheets->script, STAGE_LIMITS,
+                   "export VHOST=${VHOST:?set it to the virtual host of the definitions}");
+    if (exported)
+        definitions_add(plan, sheets);
+    declarations_write(plan, sheets, exported);
+    growth_add(sheets->script, plan, sheets->audit);
+}
+
+/* ---- nodes ---- */
+
+static bool adds_replicas(const struct plan *plan)
+{
+    for (guint i = 0; i < plan->steps->len; i++)
+        if (remedy_is_in(remedies_named("quorum followers"), g_array_index(plan->steps, struct plan_step, i).remedy))
+            return true;
+    return false;
+}
+
+/* The number of nodes in the files can be a guess, so the script verifies it whenever the plan adds replicas. */
+static void nodes_write(struct sheets *sheets, const struct plan *plan)
+{
+    const struct audit *audit = sheets->audit;
+    const struct scenario *after = plan_setup(plan)->scenario;
+    bool grows = after->node_count > audit->input.scenario->node_count, kafka = is_of(audit, "Kafka");
+    uint32_t count = MIN(scenario_brokers(after), 3);
+    if (is_operated(audit) && grows)
+        line_add(sheets, sheets->queues,
+                 g_strdup_printf(kafka ? "Kafka or KafkaNodePool: replicas = %u, before the other changes"
+                                       : "RabbitmqCluster: spec.replicas = %u",
+                                 count));
+    if (is_operated(audit) || !adds_replicas(plan))
+        return;
+    const char *kind = is_of(audit, "NATS") ? "cluster" : "nodes";
+    script_add(sheets->script, STAGE_NODES, "step %s %u", kafka ? "brokers" : kind, count);
+    if (kafka && grows && after->controllers == 0)
+        script_add(sheets->script, STAGE_RESTARTS, "step controllers %u", count);
 }
 
 void plan_files_add(struct plan *plan, const struct audit *audit)
 {
-    g_autoptr(GString) lines = g_string_new(NULL), commands = g_string_new(NULL), clients = g_string_new(NULL);
+    const struct profile *profile = audit->input.scenario->profile;
+    g_autoptr(GString) lines = g_string_new(NULL), clients = g_string_new(NULL), queues = g_string_new(NULL);
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GString) queues = g_string_new(NULL);
-    struct sheets sheets = {audit, "", lines, commands, clients, queues, known};
-    if (plan->rewrite != NULL) {
-        bool exported = is_export(plan->rewrite);
-        if (exported)
-            definitions_add(plan, &sheets);
-        declarations_write(plan, &sheets, exported);
-        growth_write(commands, plan, audit);
-    }
+    struct sheets sheets = {audit, script_new(profile != NULL ? profile->title : ""), NULL, lines, clients, queues,
+                            known};
+    nodes_write(&sheets, plan);
+    if (plan->rewrite != NULL)
+        definitions_write(plan, &sheets);
     changes_write(&sheets, plan);
-    if (comes_from(origin_of(audit, 0), "operator"))
-        cluster_resource_write(plan, &sheets);
     file_add(plan, "queues.txt", text_escaped(queues->str, "\n"));
-    file_add(plan, sheets.configuration, g_strdup(lines->str));
-    file_add(plan, "commands.sh", script_text(plan, audit, commands));
+    if (sheets.configuration != NULL)
+        file_add(plan, sheets.configuration->name, g_strconcat(sheets.configuration->preface, lines->str, NULL));
+    file_add(plan, SCRIPT_NAME, script_commands(sheets.script));
+    file_add(plan, SCRIPT_FUNCTIONS_NAME, script_functions(sheets.script));
     file_add(plan, "clients.txt", text_escaped(clients->str, "\n"));
+    script_free(sheets.script);
 }

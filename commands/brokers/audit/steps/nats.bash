@@ -1,0 +1,265 @@
+# shellcheck shell=bash disable=SC2016,SC2154 # variables of jq, and of common.bash
+
+# ---- NATS ----
+# A stream cannot change its storage, and a server that joins a cluster deletes its streams. Both steps therefore close the stream,
+# make a backup, restore it, and open the stream again. A closed stream has only a subject that no client uses, so it confirms nothing.
+# Meanwhile saved/storage/STREAM or saved/cluster/STREAM has its subjects and its backup.
+
+closed=_crashq.closed
+declare -A api_files=()
+
+broker_prepare() { needs nats; }
+
+unfinished_tell() {
+  local folders=("$saved"/{storage,cluster}/*)
+  [ "${#folders[@]}" -gt 0 ] || return 0
+  printf '\nThese streams stay closed until this script has finished: %s. Keep %s.\n' "${folders[*]##*/}" "$saved"
+  echo "To give up instead, open each with 'nats stream edit STREAM --subjects=SUBJECT,...'. Its file 'subjects' there lists them."
+}
+
+# api_query SUBJECT BODY FILTER [JQ_ARGUMENT...]: false if the stream is missing
+api_query() {
+  local file=${api_files["$1 $2"]:=api-${#api_files[@]}}
+  ask "$file" nats request --raw -- "\$JS.API.$1" "$2"
+  case $(head -c 200 "$answers/$file") in
+  *'"err_code":10059'*) return 1 ;;
+  *'"error":{'* | '') stop "JetStream cannot answer $1." "$(cat "$answers/$file")" ;;
+  esac
+  query "${@:4}" --arg closed "$closed" "$3" "$answers/$file"
+}
+stream_query() { api_query "STREAM.INFO.$1" '{}' "${@:2}"; }
+stream_is_closed() { stream_query "$1" '.config.subjects == [$closed + "." + .config.name]'; }
+stream_can_close() { stream_query "$1" '.config | (.subjects | length) > 0 and (.sealed | not)'; }
+
+# The same for a stream that may exist only as a backup.
+known_query() {
+  local file
+  if stream_query "$@"; then return; elif stream_query "$1" true; then return 1; fi
+  for file in "$saved"/{storage,cluster}/"$1"/backup/backup.json; do
+    if [ -e "$file" ]; then query "${@:3}" "$2" "$file"; return; fi
+  done
+  stop "this account has no stream $1."
+}
+
+# Sets $streams to all streams of the account.
+streams_find() {
+  streams=()
+  while api_query STREAM.NAMES "{\"offset\": ${#streams[@]}}" '.streams[]?'; do mapfile -t -O "${#streams[@]}" streams <<<"$found"; done
+}
+
+# ---- backup and restore. Each function takes the folder of a stream ----
+
+closing_check() {
+  local name=${1##*/}
+  [ -n "$downtime" ] || stop "the stream $name must refuse publishes from its backup until its restore." \
+    'Stop the publishers that do not wait for an acknowledgement, and the clients that create or update streams.' \
+    'Then run this script with --downtime.'
+  ! stream_is_closed "$name" || [ -e "$saved/storage/$name/subjects" ] || [ -e "$saved/cluster/$name/subjects" ] ||
+    stop "a script in another folder has closed the stream $name. Finish that one first."
+}
+
+stream_close() {
+  local name=${1##*/}
+  if stream_is_closed "$name"; then return; fi
+  rm -rf "$1/backup" "$1/opening"
+  mkdir -p "$1"
+  stream_can_close "$name" || return 0
+  stream_query "$name" '.config.subjects[]'
+  keep "$1/subjects" printf '%s\n' "$found"
+  change nats stream edit --force --subjects="$closed.$name" -- "$name"
+  await stream_is_closed "$name"
+}
+
+stream_open() {
+  local name=${1##*/} subjects
+  touch "$1/opening"
+  if stream_is_closed "$name"; then
+    mapfile -t subjects <"$1/subjects"
+    change nats stream edit --force "${subjects[@]/#/--subjects=}" -- "$name"
+    await stream_query "$name" '(.config.subjects | join("\n")) + "\n" == $subjects' --rawfile subjects "$1/subjects"
+  fi
+  retire "$1"
+}
+
+# Compares the last sequence number of the stream with that of its backup, by an operator of jq.
+stream_compare() {
+  [ -e "$1/backup" ] && stream_query "${1##*/}" ".state.last_seq $2 \$backup[0].state.last_seq" --slurpfile backup "$1/backup/backup.json"
+}
+
+# The tool refuses to back up a stream in memory, but the server sends one. `nats reply` acknowledges its parts.
+memory_backup() {
+  local name=$1 folder=$2 inbox=_INBOX.crashq.$$.$RANDOM listeners=()
+  mkdir -p "$folder/parts"
+  nats subscribe "$inbox" --dump "$folder/parts" >/dev/null 2>&1 9<&- &
+  listeners+=($!)
+  await parts_arrive "$inbox" "$folder"
+  nats reply "$inbox" '' >/dev/null 2>&1 9<&- &
+  listeners+=($!)
+  await inbox_answers "$inbox"
+  api_query "STREAM.SNAPSHOT.$name" "{\"deliver_subject\": \"$inbox\"}" '{config: (.config | .storage = "file"), state}'
+  keep "$folder/backup.json" printf '%s\n' "$found"
+  await parts_join "$folder"
+  kill "${listeners[@]}"
+  rm -r "$folder/parts"
+}
+parts_arrive() { nats publish "$1" '' >/dev/null 2>&1; [ -e "$2/parts/1.json" ]; }
+inbox_answers() { nats request "$1" '' 2>&1 | grep 'Received' >/dev/null; }
+parts_join() {
+  local part=0
+  while [ -e "$1/parts/$((++part)).json" ]; do jq -r '.Data // ""' "$1/parts/$part.json" | base64 -d; done >"$1/stream.arc.s2"
+  nats backup validate "$1" >/dev/null 2>&1
+}
+
+# A backup with all messages stays, because the stream may be the result of an interrupted restore.
+stream_backup() {
+  local name=${1##*/}
+  stream_close "$1"
+  if stream_compare "$1" '<='; then return; fi
+  rm -rf "$1/next"
+  if stream_query "$name" '.config.storage == "memory"'; then
+    memory_backup "$name" "$1/next"
+  else
+    change nats backup stream --no-progress --consumers -- "$name" "$1/next"
+  fi
+  sync "$1"/next/*
+  rm -rf "$1/backup"
+  mv "$1/next" "$1/backup"
+  forget
+  [ ! -e "$1/subjects" ] || { stream_is_closed "$name" && stream_compare "$1" ==; } ||
+    stop "a client has changed the stream $name during its backup. Stop that client, and run this script again."
+}
+
+stream_restore() {
+  local name=${1##*/}
+  if [ -e "$1/opening" ]; then return; fi
+  if stream_is_closed "$name" && stream_compare "$1" '<'; then change nats stream rm --force -- "$name"; fi
+  stream_query "$name" true || change nats backup restore stream --no-progress "$1/backup"
+  [ ! -e "$1/subjects" ] || stream_is_closed "$name" ||
+    stop "a client has created a new stream $name, so the old messages cannot return from $1/backup." \
+      'Stop that client, let the consumers process the new stream, delete it, and run this script again.'
+  await stream_compare "$1" '>='
+}
+
+# ---- steps ----
+
+stream_say() { echo "set $2 = $3 for the stream $1"; }
+stream_done() { known_query "$1" '.config[$key] == $value' --arg key "$2" --argjson value "$3"; }
+stream_check() { stream_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed or missing."; planned["$2 $1"]=$3; }
+stream_apply() { change nats stream edit --force "--${2//_/-}=$3" -- "$1"; }
+
+storage_say() { echo "move the stream $1 from memory to files, with its messages and consumers"; }
+storage_done() { [ ! -e "$saved/storage/$1" ] && known_query "$1" '.config.storage == "file"'; }
+storage_check() {
+  closing_check "$saved/storage/$1"
+  planned["storage $1"]=yes
+  stream_query "$1" '.config.storage == "memory"' || return 0
+  local instead='Instead, create a stream in files under another name, and move your clients to it.'
+  { api_query INFO '' '.api.level >= 5' && nats backup validate --help >/dev/null 2>&1; } ||
+    stop 'a backup of a stream in memory needs NATS 2.15, and version 0.5 of the tool nats.' "$instead"
+  { stream_can_close "$1" && stream_query "$1" '.config.sources == null'; } ||
+    stop "the stream $1 is sealed or copies other streams, so it cannot be closed." "$instead"
+  [ -n "${planned["max_bytes $1"]:-}" ] ||
+    stream_query "$1" '.config.max_bytes <= 0 or .state.bytes + 18 * .state.messages <= .config.max_bytes' ||
+    stop "a message takes up to 18 bytes more in a file, so the stream $1 would exceed its max_bytes. Raise that limit."
+}
+storage_apply() {
+  local folder=$saved/storage/$1
+  if stream_query "$1" '.config.storage == "memory"' && { [ ! -e "$folder/deleting" ] || stream_is_closed "$1"; }; then
+    stream_backup "$folder"
+    touch "$folder/deleting"
+    change nats stream rm --force -- "$1"
+  fi
+  stream_restore "$folder"
+  stream_open "$folder"
+}
+
+cluster_say() { echo "back up all streams, start a cluster of $1 servers (your step), and restore the streams"; }
+is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && stream_query "${streams[0]}" '.cluster.name // "" | length > 0'; }
+cluster_done() { local moving=("$saved"/cluster/*/); [ "${#moving[@]}" -eq 0 ] && is_cluster; }
+cluster_check() {
+  local name
+  planned[cluster]=yes
+  if is_cluster; then return; fi
+  nats backup stream --help >/dev/null 2>&1 || stop 'the backup needs version 0.5 of the tool nats.'
+  for name in "${streams[@]}"; do
+    closing_check "$saved/cluster/$name"
+    [ -n "${planned["storage $name"]:-}" ] || stream_query "$name" '.config.storage == "file"' ||
+      stop "the stream $name is in memory, and would end with its server." \
+        "To move it to files, put the line 'step storage $name' before 'step cluster' in commands.sh."
+  done
+}
+cluster_apply() {
+  local name folder
+  for folder in "$saved"/cluster/*; do
+    if [ -e "$folder/backup" ] && ! stream_query "${folder##*/}" true; then stream_restore "$folder"; fi
+  done
+  if is_cluster; then
+    for folder in "$saved"/cluster/*; do stream_restore "$folder"; done
+    for folder in "$saved"/cluster/*; do stream_open "$folder"; done
+    return
+  fi
+  for name in "${streams[@]}"; do stream_close "$saved/cluster/$name"; done
+  for name in "${streams[@]}"; do stream_backup "$saved/cluster/$name"; done
+  hand_over <<END
+All streams of this account are closed, and have a backup in $saved/cluster.
+  1. If other accounts have streams, back them up with 'nats backup account', after you have stopped their publishers.
+  2. Stop the server. Keep its store_dir as it is, and never start it with a block cluster: the server would delete its streams.
+  3. Start $1 servers. Each needs its own server_name, a NEW AND EMPTY store_dir, the accounts of the old server, and a block
+       cluster { name: NAME, listen: HOST:6222, routes: [nats://HOST1:6222, nats://HOST2:6222, nats://HOST3:6222] }
+     If the plan has a file nats-server.conf, add its line now.
+  4. Keep clients that create streams away until this script has restored the streams.
+Restore: start the old server with its old configuration and store_dir.
+END
+}
+
+replicas_say() { echo "give the stream $1 $2 replicas, and wait until they are current"; }
+is_replicated='def replicated: (.cluster.leader // "") != "" and .cluster.desired == null and
+  ([.cluster.replicas[]? | select(.current)] | length) + 1 >= $count;'
+replicas_done() { stream_query "$1" "$is_replicated .config.num_replicas >= \$count and replicated" --argjson count "$2"; }
+replicas_check() {
+  known_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed."
+  [ -n "${planned[cluster]:-}" ] || is_cluster || stop 'the server is in no cluster. Audit its present configuration.'
+  planned["replicas $1"]=$2
+}
+replicas_apply() {
+  stream_query "$1" '.config.num_replicas >= $count' --argjson count "$2" || change nats stream edit --force --replicas="$2" -- "$1"
+}
+
+consumers_say() { echo "give each durable consumer of $1 $2 replicas"; }
+# Sets $lacking to the consumers for which the filter is true.
+consumers_find() {
+  local offset=0
+  lacking=()
+  while api_query "CONSUMER.LIST.$1" "{\"offset\": $offset}" '.consumers | length | select(. > 0)'; do
+    local next=$((offset + found))
+    if api_query "CONSUMER.LIST.$1" "{\"offset\": $offset}" "$is_replicated .consumers[] | select(.config.durable_name and ($3)).name" \
+      --argjson count "$2"; then mapfile -t -O "${#lacking[@]}" lacking <<<"$found"; fi
+    offset=$next
+  done
+}
+consumers_done() { replicas_done "$@" && consumers_find "$@" 'replicated | not' && [ "${#lacking[@]}" -eq 0 ]; }
+consumers_check() { [ -n "${planned["replicas $1"]:-}" ] || replicas_done "$@" || stop "the stream $1 lacks $2 current replicas."; }
+consumers_apply() {
+  local name
+  consumers_find "$@" '.config.num_replicas | . > 0 and . < $count'
+  for name in "${lacking[@]}"; do change nats consumer edit --force --replicas="$2" -- "$1" "$name"; done
+}
+
+sync_say() { echo 'let each server sync its disk before it acknowledges (your step)'; }
+sync_done() {
+  [ -n "${NATS_MONITORS:-}" ] || return 1
+  ask servers servers_list
+  query -s 'all(.jetstream.config.sync_always) and (unique_by(.server_id) | length) >= (map(.jetstream.meta.cluster_size // 1) | max)' \
+    "$answers/servers"
+}
+servers_list() { for address in $NATS_MONITORS; do curl -fsS --max-time 30 "$address/varz" || return; done; }
+sync_check() { needs curl; }
+sync_apply() {
+  hand_over <<END
+  1. Backup: copy the configuration file of each server. Restore: put the copy back.
+  2. Add the line of nats-server.conf as that file says. 'nats-server -t -c FILE' must accept the result.
+  3. Restart one server at a time, and wait until 'nats stream report' shows all replicas as current.
+     A restart empties each stream in memory that has only one replica.
+  4. Set NATS_MONITORS to the monitoring addresses (http_port) of all servers, such as 'http://a:8222 http://b:8222 http://c:8222'.
+END
+}

@@ -1,0 +1,252 @@
+# shellcheck shell=bash disable=SC2016,SC2154 # variables of jq, and of common.bash
+
+# ---- RabbitMQ ----
+# RabbitMQ confirms and drops a message for a queue that is missing, and the default exchange cannot be redirected. So a queue is
+# declared anew only while it is empty and its virtual host accepts no connection. Meanwhile saved/hosts has the host's old limits,
+# exchanges and bindings.
+
+broker_prepare() { needs rabbitmqctl rabbitmq-queues; }
+
+unfinished_tell() {
+  local file
+  for file in "$saved"/hosts/*/before.json; do
+    printf '\nThe virtual host %s refuses all clients until this script has finished. Keep %q.\n' "$(jq .host "$file")" "$file"
+    echo "To go back instead, import that file with 'rabbitmqctl import_definitions', and then give the host its old limits."
+  done
+}
+
+# One question, because list_queues reports the length of a quorum queue seconds late. The connections are counted before the messages.
+state='
+  Hosts = maps:from_list([{Host, #{connections => length(rabbit_connection_tracking:list(Host)),
+    unacknowledging => lists:usort([element(4, proplists:get_value(queue_name, C))
+      || C <- rabbit_amqqueue:consumers_all(Host), not proplists:get_value(ack_required, C)]),
+    limits => maps:from_list(case rabbit_runtime_parameters:value(Host, <<"vhost-limits">>, <<"limits">>) of
+      not_found -> []; Limits -> rabbit_data_coercion:to_proplist(Limits) end)}} || Host <- rabbit_vhost:list_names()]),
+  Length = fun(Q, rabbit_quorum_queue) ->
+      {ok, N, _} = ra:consistent_query(amqqueue:get_pid(Q), {rabbit_fifo, query_messages_total, []}, 30000), N;
+    (Q, _) -> [{messages, N}] = rabbit_amqqueue:info(Q, [messages]), N end,
+  Queues = [#{vhost => amqqueue:get_vhost(Q), name => element(4, amqqueue:get_name(Q)), durable => amqqueue:is_durable(Q),
+    auto_delete => amqqueue:is_auto_delete(Q), exclusive => is_pid(amqqueue:get_exclusive_owner(Q)), type => amqqueue:get_type(Q),
+    arguments => rabbit_misc:amqp_table(amqqueue:get_arguments(Q)), policy => rabbit_policy:name(Q),
+    letters => [rabbit_policy:get(Key, Q) || Key <- [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]],
+    members => try {ok, Members, _} = ra:members({_, _} = amqqueue:get_pid(Q)), [Node || {_, Node} <- Members] catch _:_ -> [] end,
+    messages => try Length(Q, amqqueue:get_type(Q)) catch _:_ -> unknown end} || Q <- rabbit_amqqueue:list()],
+  Nodes = [#{name => Node, running => rabbit:is_running(Node), net_ticktime => rpc:call(Node, net_kernel, get_net_ticktime, []),
+    heartbeat => rpc:call(Node, application, get_env, [rabbit, heartbeat, none]),
+    consumer_timeout => rpc:call(Node, application, get_env, [rabbit, consumer_timeout, none]),
+    cluster_partition_handling => rpc:call(Node, application, get_env, [rabbit, cluster_partition_handling, none])}
+    || Node <- rabbit_nodes:all()],
+  Plain = fun(_, Value) when is_tuple(Value) -> unknown; (_, Value) -> Value end,
+  Definitions = maps:with([exchanges, bindings, policies], rabbit_definitions:all_definitions()),
+  io:format("~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(
+    Definitions#{hosts => Hosts, queues => Queues, nodes => [maps:map(Plain, Node) || Node <- Nodes]})))]).'
+state_print() { rabbitmqctl eval "$state" >"$answers/encoded" && head -n 1 "$answers/encoded" | base64 -d; }
+
+# state_query FILTER [JQ_ARGUMENT...]: the filter gets the state of the broker
+state_query() { ask state state_print; query "${@:2}" "$1" "$answers/state"; }
+
+# The same with the definitions of the audit and of the plan. The export of one virtual host does not name it.
+plan_query() {
+  state_query '
+    def entries($section): .[0][$section] // [] | map(.vhost //= $ENV.VHOST);
+    def policy: {vhost, name, pattern, "apply-to": (.["apply-to"] // "all"), priority: (.priority // 0 | tonumber), definition};
+    def policies: map(policy) | INDEX([.vhost, .name] | tojson);
+    def kind: .arguments["x-queue-type"] // .type // "classic" | ltrimstr("rabbit_") | rtrimstr("_queue");
+    def declaration: [kind, (.durable | tostring) != "false", (.arguments // {} | if . == [] then {} else del(.["x-queue-type"]) end)];
+    def named($host; $name): map(select(.vhost == $host and .name == $name)) | last;
+    ($before | entries("policies") | policies) as $old | ($after | entries("policies") | policies) as $new |
+    (.policies | policies) as $live | [$old + $new | keys[] | select($old[.] != $new[.] and $live[.] != $new[.])] as $open |
+    '"$1" --slurpfile before definitions.before.json --slurpfile after definitions.json "${@:2}"
+}
+
+running_check() { ! state_query '.nodes[] | select(.running != true).name' || stop 'these nodes do not run:' "$found"; }
+audit_again='Export the definitions, and audit them again.'
+
+nodes_say() { echo "run $1 nodes (your step)"; }
+nodes_done() { state_query '[.nodes[] | select(.running == true)] | length >= $count' --argjson count "$1"; }
+nodes_check() { running_check; planned[nodes]=$1; }
+nodes_apply() {
+  state_query '.nodes[0].name'
+  hand_over <<END
+Add nodes until there are $1. Never run join_cluster or reset on a present node: both delete its messages.
+  1. Backup: rabbitmqctl export_definitions FILE. For the messages, stop a present node and copy its data directory.
+     A stop loses transient messages, and queues that are not durable.
+  2. Start each NEW node with an empty data directory, and with the version, plugins and Erlang cookie of the present ones.
+  3. On each NEW node: rabbitmqctl stop_app; rabbitmqctl join_cluster $found; rabbitmqctl start_app
+Restore: stop the new nodes, and remove each with 'rabbitmqctl forget_cluster_node NODE'. They hold no messages before the next step.
+END
+}
+
+policies_say() { echo 'change the policies as definitions.diff shows'; }
+policies_done() { plan_query '$open == []'; }
+policies_check() {
+  ! plan_query '$old + $new | .[] | select(tojson | contains("***")).name' ||
+    stop 'put your secrets back into definitions.json and definitions.before.json. These policies have ***:' "$found"
+  ! plan_query '($before | entries("queues") | map(.vhost)) as $hosts | $old + $new + $live | to_entries[] |
+    select((.value.vhost | IN($hosts[])) and $live[.key] != $old[.key] and $live[.key] != $new[.key]).key' ||
+    stop 'these policies have changed since the audit:' "$found" "$audit_again"
+  ! plan_query '($before | entries("queues")) as $known | .queues[] | . as $queue |
+    select(([.vhost, .policy] | tojson | IN($open[]) and $new[.] == null) and ($known | named($queue.vhost; $queue.name) | not)).name' ||
+    stop 'these queues would lose their policy, and the audit did not know them:' "$found" "$audit_again"
+}
+# The new policies come first, so that no queue falls to another one in between.
+policies_apply() {
+  if plan_query '[$new[$open[]] // empty] | select(length > 0) | {policies: .}'; then
+    keep "$saved/policies.json" printf '%s\n' "$found"
+    change rabbitmqctl import_definitions "$saved/policies.json"
+    await plan_query 'all($new[$open[]]; . == null)'
+  fi
+  while plan_query '$old[$open[0] // empty] | ["--vhost=" + .vhost, "--", .name] | @sh'; do
+    eval "change rabbitmqctl clear_policy $found"
+  done
+}
+
+# queues_query FILTER HOST QUEUE...: the filter also has $host, $names, the saved state as $kept, and as $stale the
+# queues that the broker does not have as planned
+queues_query() {
+  local kept=/dev/null
+  host_folder "$2"
+  [ ! -e "$folder/before.json" ] || kept=$folder/before.json
+  plan_query '.queues as $queues | [$names[] | . as $name |
+    select(($queues | named($host; $name) | . and declaration == ($after | entries("queues") | named($host; $name) | declaration)) |
+    not)] as $stale | '"$1" --arg host "$2" --slurpfile kept "$kept" \
+    --argjson names "$(printf '%s\0' "${@:3}" | jq -Rs 'split("\u0000") | map(select(. != ""))')"
+}
+host_folder() { folder=$saved/hosts/$(printf '%s' "$1" | cksum | tr ' ' -); }
+
+# Finds the queues with messages among the stale ones, and among those whose dead letters could reach these.
+filled_find() {
+  queues_query '
+    [.bindings[] | select(.vhost == $host)] as $bindings |
+    def feeders: . as $known | . + [$bindings[] | select(.destination_type == "exchange" and (.destination | IN($known[]))).source] |
+      unique | if . == $known then . else feeders end;
+    ([$bindings[] | select(.destination_type == "queue" and (.destination | IN($stale[]))).source] | feeders) as $bound |
+    (any(.policies[].definition, .exchanges[].arguments; .["alternate-exchange"]? | IN($bound[]))) as $alternate |
+    (.exchanges[] | select(.vhost == $host and .type == "x-delayed-message" and (.name | IN($bound[]))) |
+      "  the exchange \(.name | tojson) delays messages: wait for them, and unbind it until the end"),
+    (.queues[] | select(.vhost == $host and .messages != 0) |
+      [.arguments["x-dead-letter-exchange", "x-dead-letter-routing-key"]?] as $own |
+      (.letters | map(select(. != "undefined") // null)) as $policy | [$own[0] // $policy[0], $own[1] // $policy[1]] as [$exchange, $key] |
+      if .name | IN($stale[]) then "  \(.name | tojson) has \(.messages) messages"
+      elif $stale != [] and $exchange != null and
+        (if $exchange == "" then $key == null or ($key | IN($stale[])) else $alternate or ($exchange | IN($bound[])) end)
+      then "  \(.name | tojson) has \(.messages) messages, which can become dead letters for such a queue" else empty end)' "$@"
+}
+filled_stop() {
+  stop 'a queue can be declared anew only while it is empty, also of unacknowledged messages.' "$1" \
+    'Stop the publishers of these queues, and let their consumers finish, or move the messages to another queue with a shovel.'
+}
+
+queues_say() { echo "close the virtual host$(shown "$1"), and declare anew, with their bindings:$(shown "${@:2}")"; }
+queues_done() { host_folder "$1"; [ ! -e "$folder" ] && queues_query '$stale == []' "$@"; }
+queues_check() {
+  host_folder "$1"
+  if [ -e "$folder/opening" ]; then return; fi
+  running_check
+  policies_check
+  ! queues_query '$stale[] | . as $name | select($after | entries("queues") | named($host; $name) | tojson | contains("***"))' "$@" ||
+    stop 'put your secrets back into definitions.json and definitions.before.json. These queues have ***:' "$found"
+  [ -e "$folder/before.json" ] || ! queues_query '$stale[] | . as $name | select($queues | named($host; $name) |
+    . and declaration == ($before | entries("queues") | named($host; $name) | declaration) | not)' "$@" ||
+    stop 'these queues are missing, or have changed since the audit:' "$found" "$audit_again"
+  [ -e "$folder/before.json" ] || ! filled_find "$@" || filled_stop "$found" # a closed host must open first
+  state_query '.hosts[$host].connections | select(. > 0)' --arg host "$1" || return 0
+  [ -n "$downtime" ] || stop "the virtual host $1 has $found connections, which could publish while a queue is missing." \
+    'Stop its clients. Or stop those that publish without confirms, and run this script with --downtime, which closes the others.' \
+    'Clients that declare these queues need the arguments in clients.txt when they return.'
+  ! state_query '.hosts[$host].unacknowledging[], (.queues[] | select(.vhost == $host and (.exclusive or .auto_delete) and
+    .messages != 0).name)' --arg host "$1" ||
+    stop 'closing the connections would lose messages of these queues, which are temporary or need no acknowledgements:' "$found" \
+      'Stop their clients yourself.'
+}
+
+host_open() {
+  touch "$folder/opening"
+  if query -c '.limits | select(length > 0)' "$folder/before.json"; then
+    change rabbitmqctl set_vhost_limits --vhost="$1" "$found"
+  elif state_query '.hosts[$host].limits != {}' --arg host "$1"; then
+    change rabbitmqctl clear_vhost_limits --vhost="$1"
+  fi
+  retire "$folder"
+}
+
+# A run that finds the host closed keeps the saved state, which has the bindings of queues that are missing now.
+host_close() {
+  if [ ! -e "$folder/before.json" ]; then
+    queues_query '{host: $host, limits: .hosts[$host].limits, exchanges: [.exchanges[] | select(.vhost == $host)],
+      queues: [$stale[] as $name | $before | entries("queues") | named($host; $name)],
+      bindings: [.bindings[] | select(.vhost == $host and (.destination_type == "exchange" or (.destination | IN($stale[]))))]}' "$@"
+    keep "$folder/before.json" printf '%s\n' "$found"
+  fi
+  if state_query '.hosts[$host].limits | select(.["max-connections"] != 0) | .["max-connections"] = 0' -c --arg host "$1"; then
+    change rabbitmqctl set_vhost_limits --vhost="$1" "$found"
+  fi
+  if state_query '.hosts[$host].connections > 0' --arg host "$1"; then
+    [ -n "$downtime" ] || stop "a client has just connected to $1. Stop it, or run this script with --downtime."
+    change rabbitmqctl close_all_connections --vhost="$1" 'queues are declared anew'
+    await state_query '.hosts[$host].connections == 0' --arg host "$1"
+  fi
+}
+
+queues_are_back() { queues_query '$stale == [] and $kept[0].bindings - .bindings == []' "$@"; }
+
+queues_apply() {
+  local name filled names=()
+  host_folder "$1"
+  if [ -e "$folder/opening" ]; then
+    host_open "$1"
+    if queues_done "$@"; then return; fi
+    queues_check "$@"
+  fi
+  host_close "$@"
+  if filled_find "$@"; then
+    filled=$found
+    if queues_query '$kept[0].bindings - .bindings == [] and all($names[]; . as $name | $queues | named($host; $name))' "$@"; then
+      host_open "$1"
+    fi
+    filled_stop "$filled"
+  fi
+  # Bindings can have changed until the host was closed.
+  queues_query '. as $state | $kept[0] | .exchanges = (.exchanges + [$state.exchanges[] | select(.vhost == $host)] | unique) |
+    .bindings = (.bindings + [$state.bindings[] | select(.vhost == $host and (.destination | IN($stale[])))] | unique)' "$@"
+  keep "$folder/before.json" printf '%s\n' "$found"
+  if queues_query '$stale[] | . as $name | select($queues | named($host; $name)) | @sh' "$@"; then eval "names=($found)"; fi
+  for name in "${names[@]}"; do change rabbitmqctl delete_queue --vhost="$1" -- "$name"; done
+  if ! queues_are_back "$@"; then
+    queues_query '$kept[0] | {exchanges, bindings, queues: [$names[] as $name | $after | entries("queues") | named($host; $name)]}' "$@"
+    keep "$folder/after.json" printf '%s\n' "$found"
+    change rabbitmqctl import_definitions "$folder/after.json"
+    await queues_are_back "$@"
+  fi
+  policies_apply
+  host_open "$1"
+}
+
+members_say() { echo "give the quorum queue$(shown "$2") in$(shown "$1") $3 replicas"; }
+members_query() {
+  state_query '.nodes as $nodes | .queues[] | select(.vhost == $host and .name == $name) | '"$4" \
+    --arg host "$1" --arg name "$2" --argjson count "$3"
+}
+members_done() { members_query "$@" '.members | length >= $count'; }
+members_check() {
+  running_check
+  members_query "$@" '.members != []' || stop "$2 is no quorum queue with a leader." "$audit_again"
+  [ -n "${planned[nodes]:-}" ] || nodes_done "$3" || stop "$2 needs $3 nodes for its replicas."
+}
+members_apply() {
+  local node
+  members_query "$@" '(($nodes | map(.name)) - .members)[:$count - (.members | length)][]'
+  for node in $found; do change rabbitmq-queues add_member --vhost="$1" -- "$2" "$node"; done
+}
+
+setting_say() { echo "set $1 = $2 on each node (your step)"; }
+setting_done() { state_query 'all(.nodes[][$key]; tostring == $value)' --arg key "$1" --arg value "$2"; }
+setting_check() { :; }
+setting_apply() {
+  hand_over <<END
+  1. Backup: copy rabbitmq.conf of each node. Restore: put the copy back.
+  2. Add the lines of the plan's rabbitmq.conf as that file says.
+  3. Restart one node at a time, each after 'rabbitmq-queues check_if_node_is_quorum_critical' has passed on it.
+     A restart loses the transient messages of its classic queues, and the queues that are not durable: let consumers empty them first.
+END
+}
