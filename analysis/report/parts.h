@@ -27,7 +27,7 @@ void intervals_note_add(const struct subject *subject);
 
 /* States whether --precision was reached, if it was given. */
 void precision_answer_add(const struct subject *subject);
-/* Says how to forbid losses after a delivery, if a run, a hunt, a variant or a point held in spite of them. */
+/* Continues the verdict if `lost` or the limit of an outage held beside a larger harm of its kind. */
 void later_losses_answer_add(const struct subject *subject);
 /* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
  * of its variants or points. */

@@ -1,5 +1,7 @@
 #include "commands/brokers/audit/findings.h"
 
+#include "analysis/measures/expect_harm.h"
+
 #define TOLERATED_S 20.0 /* three heartbeats of 5 s, and a reconnect */
 
 const char *finding_name(enum finding finding)
@@ -19,6 +21,10 @@ static double tolerated_s(const struct scenario *scenario)
                          g_str_equal(expectation->path, "availability.publish.max_outage");
         if (of_outage && (expectation->condition == CONDITION_AT_MOST || expectation->condition == CONDITION_LESS))
             return expectation->low;
+        double permitted =
+            expectation->list == EXPECT_HARM ? harm_permitted(expectation, harm_kind_named("publish_outage")) : 0;
+        if (permitted > 0)
+            return MIN(permitted, G_MAXINT32); /* `any` must be a number in result.json */
     }
     return TOLERATED_S;
 }

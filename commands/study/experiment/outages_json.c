@@ -206,20 +206,6 @@ static void span_json(struct json *json, const char *key, const struct experimen
     json_close(json, '}');
 }
 
-/* The first fault that struck only during the warm-up, when outages are not measured; NULL: there is none. */
-static const struct fault_span *span_in_warm_up(const struct scenario *scenario, const GArray *spans)
-{
-    for (guint i = 0; i < spans->len; i++) {
-        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
-        bool again = false;
-        for (guint next = i + 1; next < spans->len && span->begin_ns < scenario->warm_up_ns && !again; next++)
-            again = g_array_index(spans, struct fault_span, next).fault == span->fault;
-        if (span->begin_ns < scenario->warm_up_ns && !again)
-            return span;
-    }
-    return NULL;
-}
-
 /* With `endless`, only faults without `for` or `restart` count, and otherwise only the others. */
 static bool span_is_cut_short(const struct scenario *scenario, const struct fault_span *span, bool endless)
 {
@@ -267,7 +253,7 @@ void faults_json(struct json *json, const struct experiment *experiment)
 {
     enum { KEPT_MAX = 10 };
     const GArray *spans = ((const struct run_result *)experiment->results->pdata[0])->measures->fault_spans;
-    const struct fault_span *early = span_in_warm_up(experiment->scenario, spans);
+    const struct fault_span *early = fault_span_in_warm_up(experiment->scenario, spans);
     json_open(json, "first_run", '{');
     json_unsigned(json, "fault_count", spans->len);
     json_open(json, "faults", '[');
