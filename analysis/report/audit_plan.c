@@ -136,8 +136,8 @@ static const struct sheet_row *row_of(const struct sheet *sheet, const char *que
     return NULL;
 }
 
-/* "770 → 0 messages lost in metrics (power-loss)", with the figures of the table. Other steps can have a share in this
- * gain, or can cause the harm that this one prevents. */
+/* "770 → 0 messages lost in metrics (power-loss)", with the figures of the table. Other steps can have a share in
+ * this gain, or can cause the harm that this one prevents. */
 static void gain_append(GString *text, const struct sheet *sheet, struct json_object *gain)
 {
     const struct sheet_harm *harm = sheet_harm_named(field_text(gain, "harm"));
