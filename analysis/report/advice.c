@@ -1,13 +1,15 @@
 /* Which variant or point to choose, what the choice gains, and what it costs.
  *
- * The choice is among the entries that held. The aims rule entries out, the worst harm first: in a first round those
- * that are much worse, and in a second one those that are clearly worse at all. So a trifle in a worse harm does not
- * buy a long outage. The price is each trait in which a chosen entry is behind any other. */
+ * The choice is among the entries that held and met the same faults. The aims rule entries out, the worst harm first,
+ * in rounds that accept ever smaller differences. So a trifle in a worse harm does not buy a long outage.
+ * The price is each trait in which a chosen entry is behind any other. */
 #include <math.h>
 
 #include "analysis/report/private.h"
 
-static const double margins[] = {MUCH_MORE, 1};
+enum { RUNS_FOR_INTERVALS = 6 /* of a median */ };
+
+static const double margins[] = {2, MUCH_MORE, 1};
 
 static bool aim_is_grave(const struct aim *aim)
 {
@@ -19,6 +21,8 @@ static bool is_worse(const struct aim *aim, struct interval one, struct interval
 {
     if (aim_is_grave(aim) && one.centre > 0 && other.centre == 0 && !other.range.cut)
         return true;
+    if (aim->first->severity == SEVERITY_NONE && margin > MUCH_MORE)
+        return false; /* a latency waits for the harms that differ much */
     return is_clearly_above(one, other) && (aim_is_grave(aim) || one.centre > margin * other.centre);
 }
 
@@ -115,9 +119,9 @@ static struct json_object *rivals_beat(GPtrArray *rivals, const GPtrArray *chose
 }
 
 /* One gain for each aim that rules out a rival. "": there is none. */
-static char *gain_words(const GPtrArray *all, const GPtrArray *chosen, const GArray *aims)
+static char *gain_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray *peers, const GArray *aims)
 {
-    g_autoptr(GPtrArray) rivals = g_ptr_array_copy((GPtrArray *)all, NULL, NULL);
+    g_autoptr(GPtrArray) rivals = g_ptr_array_copy((GPtrArray *)peers, NULL, NULL);
     struct contrasts gains = contrasts_begin(all, chosen);
     g_autofree struct json_object **nearest = g_new0(struct json_object *, aims->len);
     for (size_t round = 0; round < G_N_ELEMENTS(margins); round++)
@@ -171,23 +175,71 @@ char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray
     return contrasts_end(&costs);
 }
 
-void advice_add(struct chapter *chapter, const GPtrArray *entries)
+static GPtrArray *entries_with_faults_of(const GPtrArray *entries, struct json_object *entry)
 {
-    g_autoptr(GArray) aims = aims_new();
-    g_autoptr(GPtrArray) chosen = choice_find(entries, aims), decided = entries_with_outcome(entries, OUTCOME_FAILED);
-    if (chosen->len == 0 || entries->len < 2)
+    GPtrArray *peers = g_ptr_array_new();
+    guint faults = field_count(entry, "struck.faults");
+    for (guint i = 0; i < entries->len; i++) {
+        bool same = field_count(entries->pdata[i], "struck.faults") == faults;
+        for (guint at = 0; same && at < faults; at++)
+            same = field_is(field_item(entries->pdata[i], "struck.faults", at), "action",
+                            field_text(field_item(entry, "struck.faults", at), "action"));
+        if (same)
+            g_ptr_array_add(peers, entries->pdata[i]);
+    }
+    return peers;
+}
+
+/* A milder fault would make unsafe settings look best. So the choice is among the entries with the faults that did the
+ * worst harm. NULL: no two entries have the same faults. */
+static GPtrArray *peers_find(const GPtrArray *entries, const GArray *aims)
+{
+    g_autoptr(GPtrArray) rest = g_ptr_array_copy((GPtrArray *)entries, NULL, NULL);
+    while (rest->len > 1) {
+        struct json_object *worst = NULL;
+        for (guint i = 0; i < aims->len && worst == NULL; i++) {
+            const struct aim *aim = &g_array_index(aims, struct aim, i);
+            worst = aim_value(aim, aim_worst(aim, rest)).centre > 0 ? aim_worst(aim, rest) : NULL;
+        }
+        g_autoptr(GPtrArray) peers = entries_with_faults_of(rest, worst != NULL ? worst : rest->pdata[0]);
+        if (peers->len > 1)
+            return g_steal_pointer(&peers);
+        g_ptr_array_remove(rest, peers->pdata[0]);
+    }
+    return NULL;
+}
+
+static void choice_add(struct chapter *chapter, const GPtrArray *entries, const GPtrArray *peers, const GArray *aims)
+{
+    g_autoptr(GPtrArray) chosen = choice_find(peers, aims), decided = entries_with_outcome(peers, OUTCOME_FAILED);
+    if (chosen->len == 0)
         return;
     if (!entries_form_grid(chosen)) /* such a set has no name */
         g_ptr_array_set_size(chosen, 1);
-    g_autofree char *names = entries_words(entries, chosen, "or"), *gains = gain_words(entries, chosen, aims);
+    g_autofree char *names = entries_words(entries, chosen, "or"), *gains = gain_words(entries, chosen, peers, aims);
+    g_autofree char *among = entries_words(entries, peers, "and");
+    bool of_all = peers->len == entries->len;
     if (*gains == '\0' && decided->len == 0) {
-        chapter_add(chapter, BLOCK_ANSWER, "These runs show no %s that is clearly better than another.",
-                    entries_noun(entries));
+        chapter_add(chapter, BLOCK_ANSWER, "These runs show no %s that is clearly better than another%s%s.",
+                    entries_noun(entries), of_all ? "" : " with the same faults",
+                    field_number(peers->pdata[0], "struck.of_runs") < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
         return;
     }
-    g_ptr_array_extend_and_steal(decided, entries_with_outcome(entries, OUTCOME_HELD));
+    g_ptr_array_extend_and_steal(decided, entries_with_outcome(peers, OUTCOME_HELD));
     g_autofree char *price = price_words(entries, chosen, decided);
-    chapter_add(chapter, BLOCK_ANSWER, "Choose %s, %s%s.", names, *gains != '\0' ? "for " : "which held", gains);
+    g_autofree char *verb = of_all ? g_strdup("Choose") : g_strdup_printf("With the faults of %s, choose", among);
+    chapter_add(chapter, BLOCK_ANSWER, "%s %s, %s%s.", verb, names, *gains != '\0' ? "for " : "which held", gains);
     chapter_add(chapter, BLOCK_ANSWER, "%s%s.", *price != '\0' ? "The price is " : "These runs show no price for it",
                 price);
+}
+
+void advice_add(struct chapter *chapter, const GPtrArray *entries)
+{
+    g_autoptr(GArray) aims = aims_new();
+    g_autoptr(GPtrArray) peers = peers_find(entries, aims);
+    if (peers != NULL)
+        choice_add(chapter, entries, peers, aims);
+    else if (entries->len > 1)
+        chapter_add(chapter, BLOCK_ANSWER, "Each %s meets other faults, so they offer no choice.",
+                    entries_noun(entries));
 }

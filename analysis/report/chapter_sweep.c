@@ -25,11 +25,6 @@ static char *point_cell(const struct swept_chapter *sweep, guint index, const ch
     return interval_words(path, field_interval(field(point_at(sweep, index), "measures"), path), false);
 }
 
-static bool measure_varies(const struct swept_chapter *sweep, const char *path)
-{
-    return trait_differs(&(struct harm_kind){.path = path}, sweep->points);
-}
-
 /* The number of values of the last parameter, if they become the columns of the tables; otherwise 1. */
 static guint across_count(const struct swept_chapter *sweep)
 {
@@ -104,22 +99,6 @@ static void measure_add(const struct swept_chapter *sweep, const char *path)
         figure_add(subject, (struct figure_wish){"compare", lead, path, wide});
 }
 
-/* The first measure of result.json is the first one in `expect`. */
-static GPtrArray *main_measures(const struct swept_chapter *sweep)
-{
-    char *usual[] = {sweep->paths->len > 0 ? sweep->paths->pdata[0] : "messages.lost",
-                     "messages.lost",
-                     (char *)outage_path(sweep->subject->result, false),
-                     "latency.confirm.p50",
-                     "latency.completion.p99",
-                     "messages.duplicated"};
-    GPtrArray *chosen = g_ptr_array_new();
-    for (size_t i = 0; i < G_N_ELEMENTS(usual) && chosen->len < MAIN_MAX; i++)
-        if (!g_ptr_array_find_with_equal_func(chosen, usual[i], g_str_equal, NULL) && measure_varies(sweep, usual[i]))
-            g_ptr_array_add(chosen, usual[i]);
-    return chosen;
-}
-
 static char *range_cell(const struct swept_chapter *sweep, guint variant, const struct harm_kind *trait)
 {
     g_autoptr(GPtrArray) own = g_ptr_array_new();
@@ -167,13 +146,22 @@ static void points_add(const struct swept_chapter *sweep, const GPtrArray *trait
     }
 }
 
-/* The measures in `expect`, the harms, and the median confirm latency. */
-static bool trait_is_main(const struct swept_chapter *sweep, const struct harm_kind *trait)
+/* 0: a measure in `expect`; 1: a harm; 2: a latency that can decide a choice; 3: any other. */
+static int trait_rank(const struct swept_chapter *sweep, const struct harm_kind *trait)
 {
     guint place = G_MAXUINT;
     g_ptr_array_find_with_equal_func(sweep->paths, trait->path, g_str_equal, &place);
-    return place < field_number(sweep->subject->result, "measures_expected") || trait->key != NULL ||
-           harm_kind_at(trait->path) != NULL || g_str_equal(trait->path, "latency.confirm.p50");
+    if (place < field_number(sweep->subject->result, "measures_expected"))
+        return 0;
+    if (trait->key != NULL || harm_kind_at(trait->path) != NULL)
+        return 1;
+    return g_str_equal(trait->path, "latency.confirm.p50") || g_str_equal(trait->path, "latency.completion.p99") ? 2
+                                                                                                                 : 3;
+}
+
+static gint main_first(gconstpointer a, gconstpointer b, gpointer sweep)
+{
+    return trait_rank(sweep, a) - trait_rank(sweep, b);
 }
 
 static bool points_fit(const struct swept_chapter *sweep)
@@ -188,13 +176,12 @@ static guint grid_lines(const struct swept_chapter *sweep)
 }
 
 /* The terminal shows each point if they fit, or else the grids that fit, or else the ranges. */
-static void overview_add(const struct swept_chapter *sweep)
+static void overview_add(const struct swept_chapter *sweep, GArray *traits)
 {
-    g_autoptr(GArray) traits = traits_of(sweep->points);
     g_autoptr(GPtrArray) mains = g_ptr_array_new(), others = g_ptr_array_new();
     for (guint i = 0; i < traits->len; i++) {
         struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
-        bool shown = mains->len < COLUMNS_MAX && trait_is_main(sweep, trait) && trait_differs(trait, sweep->points);
+        bool shown = mains->len < COLUMNS_MAX && trait_rank(sweep, trait) < 3 && trait_differs(trait, sweep->points);
         g_ptr_array_add(shown ? mains : others, trait);
     }
     chapter_add(sweep->subject->chapter, BLOCK_SECTION, "Overview");
@@ -260,24 +247,25 @@ static void verdicts_add(const struct swept_chapter *sweep)
     }
 }
 
-static void measures_add(const struct swept_chapter *sweep)
+/* A grid for each stored measure that the settings change, and figures for the first ones. */
+static void measures_add(const struct swept_chapter *sweep, const GArray *traits)
 {
     const struct subject *subject = sweep->subject;
-    g_autoptr(GPtrArray) chosen = main_measures(sweep);
-    guint mains = chosen->len, shown = points_fit(sweep) ? 0 : LINES_MAX / grid_lines(sweep);
+    guint shown = points_fit(sweep) ? 0 : LINES_MAX / grid_lines(sweep), grids = 0, figures = 0;
     g_autofree char *legend = intervals_caption("The tables of the measures", field(point_at(sweep, 0), "measures"));
     if (field_number(subject->result, "runs") > 1)
         chapter_add(subject->chapter, BLOCK_TEXT, "%s", legend)->detail = shown == 0;
-    for (guint i = 0; i < sweep->paths->len; i++)
-        if (!g_ptr_array_find_with_equal_func(chosen, sweep->paths->pdata[i], g_str_equal, NULL) &&
-            measure_varies(sweep, sweep->paths->pdata[i]))
-            g_ptr_array_add(chosen, sweep->paths->pdata[i]);
-    for (guint i = 0; i < chosen->len; i++) {
-        if (i < mains)
-            measure_add(sweep, chosen->pdata[i]);
-        else if (i == mains)
-            chapter_add(subject->chapter, BLOCK_SECTION, "Other measures")->detail = i >= shown;
-        grids_add(sweep, chosen->pdata[i], i >= shown);
+    for (guint i = 0; i < traits->len; i++) {
+        const struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
+        if (trait->key != NULL || !trait_differs(trait, sweep->points))
+            continue;
+        if (figures < MAIN_MAX && trait_rank(sweep, trait) < 3) {
+            measure_add(sweep, trait->path);
+            figures++;
+        } else if (grids == figures) {
+            chapter_add(subject->chapter, BLOCK_SECTION, "Other measures")->detail = grids >= shown;
+        }
+        grids_add(sweep, trait->path, grids++ >= shown);
     }
 }
 
@@ -302,8 +290,10 @@ void chapter_of_sweep(struct subject *subject)
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "points");
-    overview_add(&sweep);
-    measures_add(&sweep);
+    g_autoptr(GArray) traits = traits_of(points);
+    g_array_sort_with_data(traits, main_first, &sweep);
+    overview_add(&sweep, traits);
+    measures_add(&sweep, traits);
     verdicts_add(&sweep);
     chapter_add(subject->chapter, BLOCK_SECTION, "Definitions");
     definitions_add(subject, paths);

@@ -114,6 +114,17 @@ static void a_trifle_in_a_worse_harm_does_not_buy_a_long_outage(void **state)
         "against 95 with a).");
 }
 
+static void a_milder_fault_does_not_make_unsafe_settings_the_choice(void **state)
+{
+    (void)state;
+#define MET(name, action, harms)                                                                                       \
+    "{'name': '" name "', 'verdict': 'held', 'struck': {'faults': [{'action': '" action "'}]}, 'harm': {" harms "}},"
+#define UNSAFE MET("mild", "pause", "") MET("unsafe", "kill", HARM("lost", 5, 1))
+    assert_says(UNSAFE MET("safe", "kill", HARM("duplicated", 5, 1)),
+                "With the faults of unsafe and safe, choose safe,");
+    assert_says(UNSAFE, "Each variant meets other faults");
+}
+
 static void an_outage_decides_although_a_longer_one_is_alike(void **state)
 {
     (void)state;
@@ -225,6 +236,7 @@ int main(void)
         cmocka_unit_test(advice_against_losses_counts_those_without_a_confirm),
         cmocka_unit_test(speed_does_not_decide_between_losses_that_the_runs_cannot_tell_apart),
         cmocka_unit_test(a_trifle_in_a_worse_harm_does_not_buy_a_long_outage),
+        cmocka_unit_test(a_milder_fault_does_not_make_unsafe_settings_the_choice),
         cmocka_unit_test(an_outage_decides_although_a_longer_one_is_alike),
         cmocka_unit_test(the_price_names_each_harm_that_the_choice_adds),
         cmocka_unit_test(a_lower_bound_can_lose_but_not_win),

@@ -6,6 +6,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "sim/scenario/keys.h"
 
 static bool fault_is_further_part(const struct scenario *scenario, guint fault)
 {
@@ -99,6 +100,7 @@ void struck_json(struct json *json, const struct scenario *scenario, const struc
                 continue;
             json_open(json, NULL, '{');
             json_string(json, "fault", scenario->faults[fault].name);
+            json_string(json, "action", scenario->faults[fault].kind->keys[0].name);
             json_unsigned(json, "in_runs", struck_count(struck, listed++));
             json_close(json, '}');
         }
