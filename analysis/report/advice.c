@@ -26,16 +26,22 @@ static bool is_worse(const struct aim *aim, struct interval one, struct interval
     return is_clearly_above(one, other) && (aim_is_grave(aim) || one.centre > margin * other.centre);
 }
 
+static struct interval *aim_values(const struct aim *aim, const GPtrArray *entries)
+{
+    struct interval *values = g_new(struct interval, entries->len + 1);
+    for (guint i = 0; i < entries->len; i++)
+        values[i] = aim_value(aim, entries->pdata[i]);
+    return values;
+}
+
 /* Removes the entries that another one beats. False: lesser aims must not decide between the rest, because the runs
  * leave open whether one of them has much more of this harm. */
 static bool pool_narrow(GPtrArray *pool, const struct aim *aim, double margin)
 {
-    g_autofree struct interval *values = g_new(struct interval, pool->len + 1);
+    g_autofree struct interval *values = aim_values(aim, pool);
     guint count = pool->len;
     double least = INFINITY, most = 0;
     bool cut = false;
-    for (guint i = 0; i < count; i++)
-        values[i] = aim_value(aim, pool->pdata[i]);
     for (guint i = count; i-- > 0;) {
         guint better = 0;
         while (better < count && !is_worse(aim, values[i], values[better], margin))
@@ -103,11 +109,12 @@ static char *contrasts_end(struct contrasts *list)
 /* Removes the rivals that are worse than each chosen entry, and returns the best of them. NULL: there is none. */
 static struct json_object *rivals_beat(GPtrArray *rivals, const GPtrArray *chosen, const struct aim *aim, double margin)
 {
+    g_autofree struct interval *own = aim_values(aim, chosen);
     struct json_object *nearest = NULL;
     for (guint i = rivals->len; i-- > 0;) {
         struct interval value = aim_value(aim, rivals->pdata[i]);
         guint beaten = 0;
-        while (beaten < chosen->len && is_worse(aim, value, aim_value(aim, chosen->pdata[beaten]), margin))
+        while (beaten < chosen->len && is_worse(aim, value, own[beaten], margin))
             beaten++;
         if (beaten < chosen->len)
             continue;

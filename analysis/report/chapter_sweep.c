@@ -181,7 +181,7 @@ static void overview_add(const struct swept_chapter *sweep, GArray *traits)
     g_autoptr(GPtrArray) mains = g_ptr_array_new(), others = g_ptr_array_new();
     for (guint i = 0; i < traits->len; i++) {
         struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
-        bool shown = mains->len < COLUMNS_MAX && trait_rank(sweep, trait) < 3 && trait_differs(trait, sweep->points);
+        bool shown = mains->len < MAIN_MAX && trait_rank(sweep, trait) < 3 && trait_differs(trait, sweep->points);
         g_ptr_array_add(shown ? mains : others, trait);
     }
     chapter_add(sweep->subject->chapter, BLOCK_SECTION, "Overview");

@@ -1,4 +1,5 @@
 /* The chapter of `crashq tune`. */
+#include "analysis/report/cut_note.h"
 #include "analysis/report/door.h"
 #include "analysis/report/parts.h"
 #include "analysis/report/private.h"
@@ -101,7 +102,9 @@ static void excluded_say(const struct subject *subject)
 static void limits_say(const struct subject *subject, struct json_object *winner)
 {
     double measured = field_number(winner, "confirmed.count");
-    g_autofree char *bound = bound_sentence(subject->result, "a failure");
+    g_autofree char *bound = bound_sentence(subject->result, "a failure"), *cut = entry_cut_words(winner);
+    if (cut != NULL)
+        SAY(subject, "%s", cut);
     if (measured < field_number(subject->result, "runs"))
         SAY(subject, "Only %.0f of the fresh runs have this measure.", measured);
     if (field_number(winner, "expectations") > 0)
@@ -111,7 +114,7 @@ static void limits_say(const struct subject *subject, struct json_object *winner
 }
 
 /* The untested candidates whose value is not clearly worse than that of the winner. */
-static guint untested_rivals(const struct subject *subject, struct json_object *winner)
+static void untested_say(const struct subject *subject, struct json_object *winner)
 {
     struct interval best = field_interval(winner, "confirmed");
     bool maximize = field_is(subject->result, "tune.goal", "maximize");
@@ -122,7 +125,8 @@ static guint untested_rivals(const struct subject *subject, struct json_object *
         bool worse = maximize ? is_clearly_above(best, own) : is_clearly_above(own, best);
         count += field_is(candidate, "outcome", "untested") && !worse;
     }
-    return count;
+    if (count > 0)
+        SAY(subject, "%u candidate%s could not be tested, and may be better.", count, plural_ending(count));
 }
 
 static void delivery_say(const struct subject *subject, struct json_object *winner, const char *path)
@@ -135,7 +139,7 @@ static void delivery_say(const struct subject *subject, struct json_object *winn
             delivery->path);
 }
 
-static void rivals_say(const struct subject *subject, struct json_object *winner, guint untested)
+static void rivals_say(const struct subject *subject, struct json_object *winner)
 {
     double finalists = field_number(winner, "equal_finalists"), dropped = field_number(winner, "equal_dropped");
     if (finalists > 0)
@@ -145,8 +149,6 @@ static void rivals_say(const struct subject *subject, struct json_object *winner
         SAY(subject,
             "%.0f dropped candidate%s at least as good as the winner on the first seeds; a sweep would decide.",
             dropped, dropped > 1 ? "s were" : " was");
-    if (untested > 0)
-        SAY(subject, "%u candidate%s could not be tested, and may be better.", untested, plural_ending(untested));
 }
 
 static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
@@ -160,6 +162,7 @@ static void answers_add(const struct subject *subject, struct json_object *winne
         harms_say(subject, winner);
         before_say(subject, winner, path);
         price_say(subject, winner);
+        untested_say(subject, winner);
     } else if (untested > 0) {
         SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
             untested);
@@ -170,7 +173,7 @@ static void answers_add(const struct subject *subject, struct json_object *winne
     chapter_conclude(subject->chapter);
     if (winner != NULL) {
         limits_say(subject, winner);
-        rivals_say(subject, winner, untested_rivals(subject, winner));
+        rivals_say(subject, winner);
         delivery_say(subject, winner, path);
     }
 }

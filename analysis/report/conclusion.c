@@ -4,6 +4,7 @@
 
 #include <math.h>
 
+#include "analysis/report/cut_note.h"
 #include "analysis/report/parts.h"
 #include "analysis/report/private.h"
 
@@ -20,6 +21,15 @@ static GPtrArray *entries_harmed(const GPtrArray *entries, const struct harm_kin
     return harmed;
 }
 
+/* Then the highest value may not be the worst. */
+static bool some_is_open(const GPtrArray *entries, const struct harm_kind *kind)
+{
+    for (guint i = 0; i < entries->len; i++)
+        if (is_open(entry_harm(entries->pdata[i], kind)))
+            return true;
+    return false;
+}
+
 static char *clause_of(const struct harm_kind *kind, const char *whom)
 {
     return g_strdup_printf("%c%s with %s", g_ascii_tolower(kind->sentence[0]), kind->sentence + 1, whom);
@@ -32,9 +42,11 @@ static char *harm_told(const GPtrArray *entries, const GPtrArray *harmed, const 
     g_autofree char *most = entry_harm_words(worst, kind), *worst_name = entry_words(entries, worst);
     g_autofree char *least = entry_harm_words(trait_extreme(kind, harmed, -1), kind);
     g_autofree char *names = entries_words(entries, harmed, "and");
-    g_autofree char *whom = g_str_equal(most, least)
-                                ? g_strdup_printf("%s (%s)", names, most)
-                                : g_strdup_printf("%s, worst with %s (%s)", names, worst_name, most);
+    g_autofree char *whom =
+        g_str_equal(most, least)
+            ? g_strdup_printf("%s (%s)", names, most)
+            : g_strdup_printf("%s, %s with %s (%s)", names, some_is_open(harmed, kind) ? "for example" : "worst",
+                              worst_name, most);
     return clause_of(kind, whom);
 }
 
@@ -70,8 +82,8 @@ static char *lesser_harm_told(const GPtrArray *entries, const struct aim *aim)
     g_autofree char *names = entries_words(entries, harmed, "and");
     g_autofree char *most = trait_words(kind, trait_extreme(kind, harmed, +1));
     g_autofree char *least = trait_words(kind, trait_extreme(kind, harmed, -1));
-    g_autofree char *whom = g_strdup_printf("%s (%s%s%s)", names, g_str_equal(most, least) ? "" : "at worst ", most,
-                                            aim->of_time ? "" : " per run");
+    const char *before = g_str_equal(most, least) ? "" : some_is_open(harmed, kind) ? "for example " : "at worst ";
+    g_autofree char *whom = g_strdup_printf("%s (%s%s%s)", names, before, most, aim->of_time ? "" : " per run");
     return clause_of(kind, whom);
 }
 
@@ -160,11 +172,25 @@ static void verdicts_add(struct chapter *chapter, const GPtrArray *entries)
         if (!entry_is_decided(entries->pdata[i]))
             g_ptr_array_add(open, entries->pdata[i]);
     g_autofree char *of_failed = entries_words(entries, failed, "and"), *of_open = entries_words(entries, open, "and");
+    g_autoptr(GString) text = g_string_new(NULL);
     if (failed->len > 0)
-        chapter_add(chapter, BLOCK_ANSWER, "An expectation or a promised property failed with %s%s%s.", of_failed,
-                    open->len > 0 ? ", and was not fully tested with " : "", open->len > 0 ? of_open : "");
-    else if (open->len > 0)
-        chapter_add(chapter, BLOCK_ANSWER, "Not fully tested, and therefore not chosen: %s.", of_open);
+        g_string_printf(text, " failed with %s%s", of_failed, open->len > 0 ? ", and" : "");
+    if (open->len > 0)
+        g_string_append_printf(text, " was not fully tested with %s", of_open);
+    if (text->len > 0)
+        chapter_add(chapter, BLOCK_ANSWER, "An expectation or a promised property%s.", text->str);
+}
+
+/* One entry speaks for all, and a bound of a harm comes before that of a latency. */
+static void cut_add(struct chapter *chapter, const GPtrArray *entries)
+{
+    struct json_object *cut = NULL;
+    for (guint i = 0; i < entries->len && !entry_harm_is_cut(cut); i++)
+        if (field(entries->pdata[i], "cut") != NULL && (cut == NULL || entry_harm_is_cut(entries->pdata[i])))
+            cut = entries->pdata[i];
+    g_autofree char *words = entry_cut_words(cut), *name = cut != NULL ? entry_words(entries, cut) : NULL;
+    if (cut != NULL && !g_str_has_prefix(field_text(cut, "vacuous"), field_text(cut, "cut.why"))) /* told there */
+        chapter_add(chapter, BLOCK_ANSWER, "With %s, %c%s", name, g_ascii_tolower(*words), words + 1);
 }
 
 /* ---- the point where a sweep changes ---- */
@@ -227,7 +253,7 @@ static void step_say(struct chapter *chapter, const GArray *steps, const struct 
         bool same = step->parameter == first->parameter && g_str_equal(entry_value(step->from, step->parameter), from);
         if (same)
             g_ptr_array_add(lines, step->from);
-        if (same && step->size == first->size)
+        if (same && MUCH_MORE * step->size >= first->size)
             g_ptr_array_add(changing, step->from);
         others += !same && isinf(step->size);
     }
@@ -287,6 +313,7 @@ void entries_conclude(struct chapter *chapter, struct json_object *list)
     if (harmed)
         lossless_add(chapter, entries);
     chapter_conclude(chapter);
+    cut_add(chapter, entries);
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
         slow_service_add(chapter, entries, kind);
 }

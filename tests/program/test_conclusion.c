@@ -73,7 +73,7 @@ static void an_untested_variant_is_neither_safe_nor_chosen(void **state)
 {
     (void)state;
     const char *variants = VARIANT("a", "vacuous", 1, 0) VARIANT("b", "held", 2, 0) VARIANT("c", "held", 3, 0);
-    assert_says(variants, "not chosen: a.");
+    assert_says(variants, "not fully tested with a.");
     assert_says(variants, "No run lost a confirmed message with b and c;");
     assert_says(variants, "Choose b,");
 }

@@ -129,16 +129,16 @@ static char *candidate_refusal(const struct tune *tune, const struct scenario *p
     return refusal;
 }
 
-/* Why the value of a candidate cannot be ranked; NULL: it can. The race sees the lower end of a value that was cut
- * short, which flatters only where less is better. */
+/* Why the value of a candidate cannot be ranked; NULL: it can. The race sees a value as far as it was measured, so a
+ * candidate cannot win if its bounds permit a worse one. */
 static char *value_doubt(const struct tune *tune, const struct experiment *experiment)
 {
     struct interval value = estimate_interval(experiment, tune->path);
     if (value.count == 0)
         return g_strdup_printf("no run measured %s", tune->path);
-    g_autofree char *range = range_words(tune->unit, value.centre, value.range);
-    bool open = value.range.cut && value.range.at_most > 1.02 * value.range.at_least;
-    return open && !tune->maximize ? g_strdup_printf("the runs show only that the value is %s", range) : NULL;
+    bool open = tune->maximize ? value.range.at_least < value.measured.centre
+                               : value.range.at_most > 1.02 * value.measured.centre;
+    return value.range.cut && open ? experiment_cut_words(experiment, tune->path) : NULL;
 }
 
 /* More seeds can cure a vacuous result, except a run that stopped early, whose measures also prove no failure. */
