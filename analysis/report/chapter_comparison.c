@@ -59,7 +59,7 @@ static void measures_add(const struct subject *subject)
             g_ptr_array_add(stored, trait);
     }
     g_autofree char *values = intervals_caption("The measures in which the variants differ", measures);
-    g_autofree char *alike = intervals_caption("The measures in which the variants agree", measures);
+    g_autofree char *alike = intervals_caption("The measures in which the runs show no difference", measures);
     g_autofree char *differences =
         g_strdup_printf("Differences to %s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
                         name_at(subject, 0), field_text(result, "differences_tested"));

@@ -46,16 +46,17 @@ static bool values_differ(struct interval low, struct interval high, bool share)
 {
     double smaller = share ? fmin(low.centre, 1 - high.centre) : low.centre, gap = high.centre - low.centre;
     bool overlap = high.low <= low.high && smaller > 0;
-    return is_open(low) || is_open(high) || gap > (overlap ? MUCH_MORE - 1 : 0.02) * smaller;
+    return gap > (overlap ? MUCH_MORE - 1 : 0.02) * smaller;
 }
 
 bool trait_differs(const struct harm_kind *trait, const GPtrArray *entries)
 {
     struct interval least = trait_value(trait, trait_extreme(trait, entries, -1));
     bool share = measure_unit_at(trait->path) == MEASURE_SHARE;
+    bool harm = trait->key != NULL || harm_kind_at(trait->path) != NULL;
     for (guint i = 0; i < entries->len && !isnan(least.centre); i++) {
         struct interval value = trait_value(trait, entries->pdata[i]);
-        if (isnan(value.centre) || values_differ(least, value, share))
+        if (isnan(value.centre) || (harm && is_open(value)) || values_differ(least, value, share))
             return true;
     }
     return false;
