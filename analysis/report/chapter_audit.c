@@ -51,7 +51,8 @@ static void version_answer_add(const struct subject *subject, const struct sheet
         guint then = sheet_tally(sheet, SIDE_OTHER, &sheet_harms[i]).queues;
         if (!versions_differ(sheet, i))
             continue;
-        g_string_append_printf(text, "%s%s (", text->len > 0 ? ", " : "", harm_kind_named(sheet_harms[i].key)->noun);
+        const char *noun = i == 0 ? "lost messages" : harm_kind_named(sheet_harms[i].key)->noun; /* of all kinds */
+        g_string_append_printf(text, "%s%s (", text->len > 0 ? ", " : "", noun);
         if (now != then)
             g_string_append_printf(text, "in %u queue%s, but in %u with %s)", now, plural_ending(now), then, other);
         else
