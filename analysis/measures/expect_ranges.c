@@ -197,6 +197,17 @@ static double with_downtime(const struct question *question, GString *why)
     return most;
 }
 
+/* As long as the fault would have lasted without the drain. */
+static double span_length(const struct scenario *scenario, const struct fault_span *span)
+{
+    const struct scenario_fault *fault = &scenario->faults[span->fault];
+    int64_t begin_ns = MAX(span->begin_ns, scenario->warm_up_ns);
+    if (!scenario->heal || span->end_ns != scenario->duration_ns || fault->kind->ends_with == NULL)
+        return seconds(span->end_ns - begin_ns);
+    return fault->ends ? seconds(span->begin_ns - begin_ns) + seconds(variate_at(&fault->length, UINT64_MAX))
+                       : INFINITY;
+}
+
 /* This also covers the faults that stop only some clients. */
 static double with_unmet_fault(const struct question *question, GString *why)
 {
@@ -205,10 +216,8 @@ static double with_unmet_fault(const struct question *question, GString *why)
     if (scope_value(question, "latency.confirm_during_faults.count") != 0 ||
         scope_value(question, "messages.acknowledged") != scope_value(question, "messages.attempted"))
         return NAN;
-    for (guint i = 0; spans != NULL && i < spans->len; i++) {
-        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
-        longest_s = fmax(longest_s, seconds(span->end_ns - MAX(span->begin_ns, question->scenario->warm_up_ns)));
-    }
+    for (guint i = 0; spans != NULL && i < spans->len; i++)
+        longest_s = fmax(longest_s, span_length(question->scenario, &g_array_index(spans, struct fault_span, i)));
     g_string_assign(why, "no message was due during a fault");
     return longest_s < scope_value(question, "outage.min_length") ? 0
                                                                   : outage_if_waited(question, longest_s, longest_s);

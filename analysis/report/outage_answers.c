@@ -170,7 +170,8 @@ static void repair_note_add(const struct subject *subject)
     struct json_object *early = field(summary, "fault_cut_short"), *endless = field(summary, "fault_without_end");
     g_autofree char *cut = entry_harm_is_cut(summary) ? entry_cut_words(summary) : NULL;
     g_autofree char *length = length_words(subject->result, early != NULL ? early : endless);
-    if (cut != NULL && !g_str_has_prefix(field_text(subject->result, "vacuous"), field_text(summary, "cut.why")))
+    const char *told = field_text(summary, field(summary, "cut.remedy") != NULL ? "cut.remedy" : "cut.why");
+    if (cut != NULL && strstr(field_text(subject->result, "vacuous"), told) == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", cut);
     else if (cut == NULL && early != NULL)
         chapter_add(
