@@ -25,7 +25,7 @@ head = (columns > 1 ? 1.6 * em + name_extra : 0) + 1.9 * em
 above = lanes_high > 0 ? lanes_high + between : 0
 height = head + above + 3 * high + 2 * between + x_title_height(x_text)
 half_tick = 0.5 * wide(sprintf("%g", floor(time_max / time_step) * time_step + (time_step < 1) * time_step))
-while (time_step / time_max * span < 2 * half_tick + 0.6 * em) { time_step = 2 * time_step }
+while (span * time_step / time_max < 2 * half_tick + 0.6 * em) { time_step = 2 * time_step }
 last_tick = time_max * (1 - larger(0, half_tick - 0.6 * gap) / span)
 array decades[10] = ["1 µs", "10 µs", "100 µs", "1 ms", "10 ms", "100 ms", "1 s", "10 s", "100 s", "1000 s"]
 eval terminal

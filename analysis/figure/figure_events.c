@@ -92,7 +92,6 @@ int figure_failover(struct drawing *drawing, const struct results *results)
         return EXIT_USAGE;
     }
     axis_value(&failovers.axis, 0);
-    failovers.axis.smallest = 0; /* always linear, because the lengths of the lines are compared */
     for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++)
         g_ptr_array_add(entries, (char *)(guintptr)phases[phase].words);
     script_names(drawing, "entry", entries);

@@ -114,7 +114,7 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
         script_string(g_string_append(script, "title = "), drawing->texts->title);
     if (drawing->bounded)
         figure_note(&(struct drawing){.script = script},
-                    "An arrow marks a bound: a run ended before the value was known.");
+                    "An arrow marks a bound: the end of a run cut the value short.");
     g_string_append_printf(script, "\n%s", template);
     return g_string_free(script, FALSE);
 }
@@ -122,9 +122,9 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
 bool figure_file_is_of_result(const char *path)
 {
     g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
-    static const char *const files[] = {"timeline.csv",  "faults.csv", "runs.csv",      "result.json",
-                                        "scenario.yaml", "repro.yaml", "measured.json", HISTOGRAMS_FILE,
-                                        NULL};
+    static const char *const files[] = {"timeline.csv",  "faults.csv",    "runs.csv",
+                                        "result.json",   "scenario.yaml", "repro.yaml",
+                                        "measured.json", HISTOGRAMS_FILE, NULL};
     return g_strv_contains(files, name) && directory_has(directory, "result.json");
 }
 

@@ -21,7 +21,7 @@ struct swept {
     enum swept_role *roles; /* by parameter */
     guint along, against;   /* parameters */
     const char *against_value;
-    bool numeric;      /* all values along the axis are numbers; otherwise they have equal distances */
+    bool numeric; /* all values along the axis are numbers; otherwise they have equal distances */
     bool logarithmic;
     GPtrArray *values; /* char*: these values as written */
     GArray *places;    /* double: their positions */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/severity.h"
 #include "sim/scenario/stored_tree.h"
 
 /* ---- the texts of the user ---- */
@@ -176,9 +177,14 @@ char *measure_words(const struct drawing *drawing, const char *path)
     g_auto(GStrv) subject = subject_split(path);
     if (g_strcmp0(figure_label(drawing, name), name) != 0)
         return g_strdup(figure_label(drawing, name));
-    g_autofree char *own = subject != NULL                                        ? measure_words(drawing, subject[2])
-                           : g_str_equal(name, path) && strchr(path, ' ') == NULL ? path_words(path, measure_wordings)
-                                                                                  : g_strdup(name);
+    const struct harm_kind *harm = harm_kind_at(path);
+    g_autofree char *own = NULL;
+    if (subject != NULL)
+        own = measure_words(drawing, subject[2]);
+    else if (g_str_equal(name, path) && strchr(path, ' ') == NULL)
+        own = path_words(path, measure_wordings);
+    else /* an axis needs the word "messages", which a row of a table leaves out */
+        own = g_strdup(harm != NULL && g_str_has_suffix(harm->noun, name) ? harm->noun : name);
     g_autoptr(GString) words = g_string_new(own);
     g_string_replace(words, "p999", "p99.9", 0);
     if (subject != NULL)

@@ -5,7 +5,7 @@ const struct page_format page_formats[] = {
     {"html", ".html", page_html, .stories = true, .pictures = true},
     {"markdown", ".md", page_markdown, .stories = true},
     {"junit", ".xml", page_junit, .stories = false},
-    {"latex", ".tex", page_latex, .labels = true},
+    {"latex", ".tex", page_latex, .stories = true, .labels = true},
     {"text", ".txt", page_text, .stories = true},
     {.name = NULL},
 };

@@ -5,8 +5,8 @@
 #include "analysis/report/page.h"
 #include "sim/scenario/text_file.h"
 
-/* In characters: a column of a paper, the gap between two cells, and the text from which a cell wraps. */
-enum { COLUMN_WIDTH = 56, CELL_GAP = 3, CELL_WIDTH_MAX = 45, ROWS_OF_A_FLOAT = 20 };
+/* In characters: a column of a paper, its page, and the gap between two cells. */
+enum { COLUMN_WIDTH = 56, PAGE_WIDTH = 100, CELL_GAP = 3, ROWS_OF_A_FLOAT = 20 };
 
 /* pdfLaTeX stops at a character that it has no glyph for. \crashqchar shows its number instead. */
 static const char preamble[] =
@@ -31,7 +31,6 @@ static const struct {
                 {'|', "\\textbar{}"},
                 {'"', "\\texttt{\\char34}"},
                 {'`', "\\textasciigrave{}"},
-                {'\'', "\\textquotesingle{}"},
                 {'[', "{[}"},
                 {']', "{]}"},
                 {'*', "{*}"},
@@ -72,7 +71,7 @@ static void text_write(GString *out, const char *before, const char *text, const
             g_string_append_printf(out, "\\crashqchar{%04X}{%.*s}", letter, bytes, at);
         else
             g_string_append_printf(out, "%s%.*s", strchr("#$%&_{}", *at) != NULL ? "\\" : "", bytes, at);
-        if (strchr("-,", *at) != NULL && at[1] == *at) /* no ligature */
+        if (strchr("-,'", *at) != NULL && at[1] == *at) /* no ligature */
             g_string_append(out, "{}");
         else if (strchr("./_", *at) != NULL && g_ascii_isalpha(at[1]))
             g_string_append(out, "\\allowbreak{}");
@@ -80,19 +79,25 @@ static void text_write(GString *out, const char *before, const char *text, const
     g_string_append(out, after);
 }
 
-/* The longest line in each column, with its gap. Returns their sum. */
+/* The longest line in each column, with its gap. The widest columns wrap if the page is too narrow. Returns the sum. */
 static guint widths_measure(const struct page_table *table, guint *ret_widths)
 {
     guint columns = (guint)table->aligns->len, sum = 0;
     for (guint i = 0; i < page_table_rows(table) * columns; i++) {
         g_auto(GStrv) lines = g_strsplit(table->cells->pdata[i], "\n", 2);
         for (guint line = 0; lines[line] != NULL; line++)
-            ret_widths[i % columns] = MAX(ret_widths[i % columns], (guint)MIN(strlen(lines[line]), CELL_WIDTH_MAX));
+            ret_widths[i % columns] = MAX(ret_widths[i % columns], (guint)MIN(strlen(lines[line]), PAGE_WIDTH));
     }
     for (guint column = 0; column < columns; column++) {
         ret_widths[column] += CELL_GAP;
         sum += ret_widths[column];
     }
+    for (guint most = PAGE_WIDTH + CELL_GAP; sum > PAGE_WIDTH && most > 4 * CELL_GAP; most--)
+        for (guint column = 0; column < columns; column++)
+            if (ret_widths[column] == most) {
+                ret_widths[column]--;
+                sum--;
+            }
     return sum;
 }
 
@@ -115,7 +120,7 @@ static void float_write(GString *out, const struct page_block *block, guint firs
     g_autofree guint *widths = g_new0(guint, table->aligns->len);
     guint sum = widths_measure(table, widths), end = MIN(page_table_rows(table), first + ROWS_OF_A_FLOAT);
     const char *environment = sum > COLUMN_WIDTH ? "table*" : "table";
-    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\footnotesize\n", environment);
+    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\footnotesize\\def\\arraystretch{1.2}\n", environment);
     text_write(out, "\\caption{", block->text, first > 1 ? " (Continued.)}\n" : "}\n");
     g_string_append(out, "\\smallskip\\begin{tabular}{");
     for (gsize column = 0; column < table->aligns->len; column++)

@@ -62,6 +62,7 @@ static void report_try(const char *directory)
     CHECK(has_templates);
     page_junit(text, chapters);
     CHECK(strstr(text->str, "<x") == NULL);
+    page_latex(text, chapters);
     page_markdown(text, chapters);
     page_text(text, chapters);
     CHECK(strchr(text->str, '\033') == NULL && g_utf8_validate(text->str, -1, NULL));
