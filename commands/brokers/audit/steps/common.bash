@@ -80,7 +80,7 @@ steps_leave() {
 }
 
 steps_run() {
-  local option index open=()
+  local option index file open=()
   for option; do
     case $option in
     --dry-run) dry_run=yes ;;
@@ -112,4 +112,5 @@ steps_run() {
     await step_call 'done' "$index"
   done
   printf '\nThe broker reports all steps as done.\n'
+  for file in queues.txt clients.txt; do [ ! -e $file ] || echo "The changes in $file are left to you."; done
 }

@@ -106,8 +106,8 @@ parts_arrive() { nats publish "$1" '' >/dev/null 2>&1; [ -e "$2/parts/1.json" ];
 inbox_answers() { nats request "$1" '' 2>&1 | grep 'Received' >/dev/null; }
 parts_join() {
   local part=0
-  while [ -e "$1/parts/$((++part)).json" ]; do jq -r '.Data // ""' "$1/parts/$part.json" | base64 -d; done >"$1/stream.arc.s2"
-  nats backup validate "$1" >/dev/null 2>&1
+  while [ -e "$1/parts/$((++part)).json" ]; do cat "$1/parts/$part.json"; done | jq -r '.Data // empty' | base64 -d >"$1/stream.arc.s2" &&
+    nats backup validate "$1" >/dev/null 2>&1
 }
 
 # A backup with all messages stays, because the stream may be the result of an interrupted restore.
@@ -174,7 +174,8 @@ storage_apply() {
 }
 
 cluster_say() { echo "back up all streams, start a cluster of $1 servers (your step), and restore the streams"; }
-is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && stream_query "${streams[0]}" '.cluster.name // "" | length > 0'; }
+# A single leaf node calls itself a cluster, under its own name.
+is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && stream_query "${streams[0]}" '.cluster | (.name // .leader) != .leader'; }
 cluster_done() { local moving=("$saved"/cluster/*/); [ "${#moving[@]}" -eq 0 ] && is_cluster; }
 cluster_check() {
   local name

@@ -9,6 +9,7 @@ broker_prepare() { needs rabbitmqctl rabbitmq-queues; }
 
 unfinished_tell() {
   local file
+  [ -z "${planned[nodes]:-}" ] || { printf '\nYou can do the first step now, while all clients go on.\n'; nodes_tell "${planned[nodes]}"; }
   for file in "$saved"/hosts/*/before.json; do
     printf '\nThe virtual host %s refuses all clients until this script has finished. Keep %q.\n' "$(jq .host "$file")" "$file"
     echo "To go back instead, import that file with 'rabbitmqctl import_definitions', and then give the host its old limits."
@@ -64,15 +65,15 @@ audit_again='Export the definitions, and audit them again.'
 
 nodes_say() { echo "run $1 nodes (your step)"; }
 nodes_done() { state_query '[.nodes[] | select(.running == true)] | length >= $count' --argjson count "$1"; }
-nodes_check() { running_check; planned[nodes]=$1; }
-nodes_apply() {
-  state_query '.nodes[0].name'
-  hand_over <<END
+nodes_check() { running_check; state_query '.nodes[0].name'; first_node=$found; planned[nodes]=$1; }
+nodes_apply() { planned=(); hand_over < <(nodes_tell "$1"); }
+nodes_tell() {
+  cat <<END
 Add nodes until there are $1. Never run join_cluster or reset on a present node: both delete its messages.
   1. Backup: rabbitmqctl export_definitions FILE. For the messages, stop a present node and copy its data directory.
      A stop loses transient messages, and queues that are not durable.
   2. Start each NEW node with an empty data directory, and with the version, plugins and Erlang cookie of the present ones.
-  3. On each NEW node: rabbitmqctl stop_app; rabbitmqctl join_cluster $found; rabbitmqctl start_app
+  3. On each NEW node: rabbitmqctl stop_app; rabbitmqctl join_cluster $first_node; rabbitmqctl start_app
 Restore: stop the new nodes, and remove each with 'rabbitmqctl forget_cluster_node NODE'. They hold no messages before the next step.
 END
 }
