@@ -10,7 +10,7 @@ shares = wide("in time"); do for [i = 1:share_count] { shares = larger(shares, w
 left = names + 1.0 * em; right = shares + 1.0 * em
 row_extra = 0.0; do for [i = 1:row_count] { row_extra = larger(row_extra, extra(row[i], page - left)) }
 line = 1.25 * em; do for [i = 1:3] { line = larger(line, 1.25 * em + extra(lane[i], names)) }
-group = 4.4 * line + row_extra
+group = 4.6 * line + row_extra
 ceiling = legend_height + 0.2 * em; panel = group * row_count
 height = ceiling + panel + x_title_height(x_text)
 eval terminal
@@ -22,7 +22,7 @@ set yrange [panel:0]
 unset ytics
 eval x_title
 eval legend
-at(n) = row_extra + group * (int(n) / 3) + line * (1.5 + int(n) % 3)
+at(n) = row_extra + group * (int(n) / 3) + line * (1.75 + int(n) % 3)
 do for [i = 1:row_count] {
     set label 10 + i wrapped(row[i], page - left) at graph 0, first group * (i - 1) + 0.55 * line left front
     do for [k = 0:2] {

@@ -1,7 +1,7 @@
 # Detection time against mistakes. Points of one line differ in the varied parameter, whose value is printed next to them.
 #   entry[], lines, value[]
 #   axis_x, axis_y, x_text, caption[1]
-#   $points    index of the text to print (0: none), line, place, and the value with its interval of: mistakes, detection time
+#   $points    index of the text to print (0: none), line, place, and the value with its interval of: mistakes, detection time; size of the mark
 
 eval measure_legend
 eval measure_captions
@@ -17,9 +17,9 @@ eval place_panel
 eval x_title
 p = 1; eval caption_label
 eval legend
-plot for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)) with lines lw 1.4 lc rgb colour(i), \
+plot for [i = 1:lines] $points using ($2 == i && exact(4) && exact(7) ? to_x($4) : NaN):(to_y($7)) with lines lw 1.4 dt dashes(i) lc rgb colour(i), \
      for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):(to_x(low(4))):(to_x(high(4))):(to_y(low(7))):(to_y(high(7))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
      for [i = 1:lines] $points using ($2 == i && opens(4, 1) ? to_x($4) : NaN):(to_y($7)):(reach_x(1)):(0) with @bound lc rgb colour(i), \
      for [i = 1:lines] $points using ($2 == i && opens(7, 1) ? to_x($4) : NaN):(to_y($7)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
-     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
-     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):($1 > 0 ? literal(wrapped(value[int($1)], right - 0.6 * em)) : "") with labels left offset screen 0.5 * em / width, screen 0.6 * em / canvas
+     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):(0.8 * size * $10) with points pt mark(i) ps variable lc rgb colour(i), \
+     for [i = 1:lines] $points using ($2 == i ? to_x($4) : NaN):(to_y($7)):($1 > 0 ? literal(wrapped(value[int($1)], right - 0.6 * em)) : "") with labels left offset screen 0.6 * em / width, screen 0.6 * em / canvas

@@ -1,6 +1,6 @@
 # Latencies by percentile, on the axis of HdrHistogram: 90, 99 and 99.9 % have equal distances.
 #   entry[], axis, x_text, caption[1], share_max
-#   $percentiles, $curves   as for cdf.gp
+#   $percentiles, $marks, $curves   as for cdf.gp
 
 eval measure_legend
 eval measure_captions
@@ -22,4 +22,4 @@ plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == s
          with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
      for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)):(to_y(low(3))):(to_y(high(3))) with yerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
      for [i = 1:entry_count] $percentiles using ($1 == i && opens(3, 1) ? nines($2) : NaN):(to_y($3)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)) with points pt mark(i) ps 0.7 * size lc rgb colour(i)
+     for [i = 1:entry_count] $marks using ($1 == i ? nines($2) : NaN):(to_y($3)):(0.65 * size * $4) with points pt mark(i) ps variable lc rgb colour(i)

@@ -24,8 +24,8 @@ do for [p = 1:panels] {
     eval axis[p]
     eval caption_label
     do for [i = 1:row_count] { eval row_label }
-    plot $runs using ($1 == p ? to_x($4) : NaN):($2 + spread($3)) with points pt 7 ps dot * size lc rgb colours[5], \
-         $runs using ($1 == p && $5 > 0 ? to_x($4) : NaN):($2 + spread($3)):(0.6 * reach_x(1)):(0) with @bound lc rgb colours[5], \
+    plot $runs using ($1 == p ? to_x($4) : NaN):($2 + spread($3)) with points pt 7 ps dot * size lc rgb "#56B4E9", \
+         $runs using ($1 == p && $5 > 0 ? to_x($4) : NaN):($2 + spread($3)):(0.6 * reach_x(1)):(0) with @bound lc rgb "#56B4E9", \
          $centres using ($1 == p && opens(3, 1) ? to_x($3) : NaN):2:(reach_x(1)):(0) with @bound lc rgb "black", \
          $centres using ($1 == p ? to_x($3) : NaN):2:(to_x(low(3))):(to_x(high(3))) with xerrorbars pt 7 ps no_mark lw 1.5 lc rgb "black", \
          $centres using ($1 == p ? to_x($3) : NaN):2 with points pt 13 ps size lc rgb "black"

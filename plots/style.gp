@@ -1,8 +1,8 @@
 # The style that all figures share. crashq puts it before the data and the file of the kind. Lengths are in pixels; 96 are an inch.
 #   figure, kind (svg, png or pdf), width, em (size of the text)    from the command line; 0: not given
 #   title, note          stand above and below the layout of each kind
-#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. In grey, the marks
-#                        distinguish them.
+#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. The green is darker
+#                        and the sky blue lighter, so that the first five also differ in grey.
 #   wide(text)           the room for a text. It suffices in DejaVu Sans, the widest font that stands in for Helvetica
 #   wrapped(text, room)  the text in lines of this width; extra(text, room) is the height of all lines but the first
 #   eval terminal        begins a figure with the variables width and height
@@ -18,10 +18,11 @@ set encoding utf8
 mm = 96 / 25.4; point = 96 / 72.0
 width = width > 0 ? width : 88 * mm
 em = em > 0 ? em : 8 * point
-array colours[8] = ["#0072B2", "#D55E00", "#009E73", "#E69F00", "#56B4E9", "#CC79A7", "#000000", "#7F7F7F"]
+array colours[8] = ["#0072B2", "#D55E00", "#004D38", "#E69F00", "#8CCDF2", "#CC79A7", "#000000", "#7F7F7F"]
 array marks[8] = [7, 5, 9, 13, 11, 15, 6, 4]
 colour(i) = colours[(i - 1) % 8 + 1]
 mark(i) = marks[(i - 1) % 8 + 1]
+dashes(i) = (i - 1) % 5 + 1 # a line shows through a later one
 pale = "#B8B8B8"; frame = "#444444"; grid = "#E4E4E4"
 size = em / (kind eq "svg" ? 16.0 : 13.0) # of marks
 no_mark = 0.02 # size of an invisible mark; some readers of SVG do not accept 0
@@ -104,4 +105,5 @@ high(c) = valid(c + 2) && !endless(c + 2) ? column(c + 2) : column(c)
 opens(c, side) = endless(side < 0 ? c + 1 : c + 2)
 reach_x(side) = side * smaller(0.17, 1.6 * em / (width - left - right)) * (high_x - low_x)
 reach_y(side) = side * smaller(0.17, 1.6 * em / panel) * (high_y - low_y)
-bound = 'vectors head filled size screen 0.45 * em / width, 25 fixed lw 1.1'
+bound = 'vectors head nofilled size screen 0.5 * em / width, 32 fixed lw 1.1' # open, unlike the triangle of a variant
+exact(c) = !opens(c, -1) && !opens(c, 1) # only such values are joined by lines

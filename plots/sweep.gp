@@ -35,7 +35,7 @@ block = above + down * storey + (facets > 1 ? values : 0)
 top = legend_height + 0.3 * em
 height = top + panels * block + (facets > 1 ? 0 : values) + 1.3 * em + extra(x_text, page)
 eval terminal
-beside(i) = (numeric ? smaller(0.25 * em / span, 0.12 / lines) : smaller(0.8 * em / span, 0.7 / lines / value_count)) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
+beside(i) = (numeric ? smaller(0.5 * em / span, 0.1 / lines) : smaller(0.8 * em / span, 0.7 / lines / value_count)) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
 own(i) = column(1) == (p - 1) * facets + f + 1 && column(2) == i ? column(3) + beside(i) : NaN
 set grid lc rgb grid lw 0.6 lt 1
 set multiplot
@@ -61,7 +61,7 @@ do for [p = 1:panels] {
                 set label wrapped(value[i], slot) center at screen (west + centre(i)) / width, screen from_top(north + panel + em)
             }
         }
-        plot for [i = 1:lines] $points using (numeric ? own(i) : NaN):(to_y($4)) with lines lw 1.4 lc rgb colour(i), \
+        plot for [i = 1:lines] $points using (numeric && exact(4) ? own(i) : NaN):(to_y($4)) with lines lw 1.4 dt dashes(i) lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
              for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \

@@ -90,13 +90,16 @@ do for [c = 1:columns] {
             low = 0.0; most = rate_max / (1 - 1.3 * em / high) # a line for the height of a burst
             set yrange [low:most]; set ytics 0, rate_step * (rate_step / most * high < 1.1 * em ? 2 : 1), rate_max
             peak_y = rate_max + 0.65 * em / high * most
+            peak_half(rate) = wide(sprintf("%.0f", rate)) / 2 * time_max / span
+            peak_x(time, rate) = time + window / 2.0 + (time > time_max / 2 ? -1 : 1) * (0.6 * em * time_max / span + peak_half(rate))
             plot @shading, \
+                 $peaks index c - 1 using ($2 > 0 ? peak_x($1, $2) : NaN):(peak_y):(peak_half($2)):(0.55 * em / high * most) with boxxyerror fc rgb "white", \
                  $deliveries index c - 1 using 1:2 with filledcurves closed fc rgb delivered, \
                  $deliveries index c - 1 using 1:2 with lines lc rgb colours[5] lw 0.7, \
                  $rows index c - 1 using 1:2 with steps lc rgb offered lw 4, \
                  $rows index c - 1 using 1:(smaller(rate_max, $3)) with steps lc rgb confirmed lw 1.6, \
                  $peaks index c - 1 using ($1 + window / 2.0):(peak_y) with points pt 9 ps 0.8 * size lc rgb frame, \
-                 $peaks index c - 1 using ($1 + window / 2.0 + ($1 > time_max / 2 ? -1 : 1) * (0.6 * em + wide(sprintf("%.0f", $2)) / 2) * time_max / span):(peak_y):(sprintf("%.0f", $2)) with labels center
+                 $peaks index c - 1 using (peak_x($1, $2)):(peak_y):(sprintf("%.0f", $2)) with labels center
         }
         if (r == 2) {
             set logscale y

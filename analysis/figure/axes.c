@@ -115,6 +115,8 @@ static void ticks_linear(struct ticks *ticks, double low, double high)
     struct unit_scale scale = unit_scale_of(axis->unit, axis_reach(axis));
     double length = (high - low) / (axis->ticks > 0 ? axis->ticks : 4), power = pow(10, floor(log10(length)));
     double rest = length / power, step = power * (rest <= 1.25 ? 1 : rest <= 2.5 ? 2 : rest <= 6 ? 5 : 10);
+    if (floor(high / step) - ceil(low / step) < 1) /* a single tick gives no scale */
+        step = step > 4 * power && step < 6 * power ? 2 * power : step / 2;
     if (axis->unit == MEASURE_COUNT && high >= 2) /* below, there are only means */
         step = fmax(step, 1);
     scale.name = "";
@@ -133,15 +135,15 @@ static void ticks_powers(struct ticks *ticks, double from, double to, double sig
         return;
     int first = (int)ceil(log10(from) - 1e-9), last = (int)floor(log10(to) + 1e-9);
     int most = axis->ticks > 0 ? (int)axis->ticks : 4, step = 1 + (last - first) / most;
-    bool crowded = axis->least < 0 && axis->most > 0; /* the ticks next to 0 */
+    bool crowded = axis->least < 0 && axis->most > 0; /* the ticks next to 0, unless a side has no other */
     for (int power = first - 1; power <= last; power++)
         for (int digit = 1; digit <= 9; digit++) {
             double value = digit * pow(10, power);
             struct unit_scale scale = unit_scale_of(axis->unit, value);
             bool between = !crowded && last - first < 1 && (digit == 2 || digit == 5);
+            bool skipped = crowded && power == first && first < last;
             if (value >= from * 0.999 && value <= to * 1.001)
-                tick_append(ticks, sign * value,
-                            between || (digit == 1 && (last - power) % step == 0 && !(crowded && power == first)),
+                tick_append(ticks, sign * value, between || (digit == 1 && (last - power) % step == 0 && !skipped),
                             &scale);
         }
 }

@@ -29,6 +29,8 @@ struct drawing {
     const char *layout;                   /* set by a kind that uses the file of another one in plots/ */
     bool coarse;                          /* a timeline keeps only the windows that a screen can tell apart */
     bool bounded;                         /* set when an arrow marks a bound */
+    bool bare;                            /* set when a value has too few runs for an interval */
+    bool nested;                          /* set when a mark is larger because others lie on it */
     GString *refusal;                     /* receives the text of figure_refuse(); NULL: it is printed */
 };
 /* Tells why this kind of figure cannot show the results. */
@@ -152,9 +154,34 @@ void figure_note(struct drawing *drawing, const char *format, ...) G_GNUC_PRINTF
 char *figure_list(const struct drawing *drawing, const GPtrArray *names);
 /* Names the variants that have no value of a measure that others have. */
 void missing_note(struct drawing *drawing, const struct results *results, const char *path);
-/* Says which seeds a figure of the stored runs shows. */
-void seeds_caption_append(GString *caption, const struct results *results);
-/* Whether a measure is only a lower bound in the run with the seed of this result.json. */
-bool run_is_cut(const struct result_variant *variant, const char *path, struct json_object *run);
+/* Names the variants that lack any of these measures, as "a or with b". The list ends with NULL. The caller
+ * frees the text. NULL: none or all of them do. */
+char *missing_words(const struct drawing *drawing, const struct results *results, const char *const *paths);
+
+/* The place of a mark in its panel, from 0 to 1, and the variant or line that it belongs to. */
+struct spot {
+    double x, y;
+    guint series;
+};
+/* The size of a mark, from 1 on. It grows for each later series that has a mark there, so all of them can be seen. */
+double spot_size(struct drawing *drawing, const GArray *spots, guint index);
+
+/* ---- shown_run.c ---- */
+
+/* The run of a variant that a figure of events shows. In a comparison, it has the first seed. The folder of the variant
+ * keeps the first run with a finding instead, which cannot be compared with those of the other variants. */
+struct shown_run {
+    guint64 seed;
+    struct json_object *entry; /* of the variant in the comparison; NULL: the folder of the variant has this run */
+    const char *directory;     /* has its timeline.csv and faults.csv */
+    guint64 format;
+};
+struct shown_run shown_run_of(const struct results *results, const struct result_variant *variant);
+/* The run in the folder of the variant, for results of earlier releases that lack the details of the first seed. */
+struct shown_run shown_run_stored(const struct result_variant *variant);
+/* Names the seed in the figure and in its caption. `runs` has one for each variant. */
+void shown_runs_tell(struct drawing *drawing, const struct results *results, const struct shown_run *runs);
+/* Whether a measure is only a lower bound in this run. */
+bool run_is_cut(const struct result_variant *variant, const char *path, guint64 seed);
 
 #endif

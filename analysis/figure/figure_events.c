@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/figure/door.h"
 #include "analysis/result/door.h"
 #include "analysis/text/numbers.h"
 
@@ -33,22 +33,32 @@ struct failovers {
     struct axis axis;
 };
 
-static bool faults_differ(const struct results *results)
+/* The object with the list `failover`. Comparisons of earlier releases lack that list. */
+static struct json_object *run_object(const struct result_variant *variant, const struct shown_run *run)
+{
+    return run->entry != NULL ? run->entry : variant->result;
+}
+
+/* Fills a run for each variant, and returns the number of different faults with a failover in them. */
+static guint failover_runs(const struct results *results, bool stored, struct shown_run *ret_runs)
 {
     g_autoptr(GPtrArray) faults = g_ptr_array_new_with_free_func(g_free);
     struct json_object *failover;
-    for (guint variant = 0; variant < results->variants->len; variant++)
-        for (guint i = 0; (failover = field_item(variant_at(results, variant)->result, "failover", i)) != NULL; i++)
+    for (guint at = 0; at < results->variants->len; at++) {
+        const struct result_variant *variant = variant_at(results, at);
+        ret_runs[at] = stored ? shown_run_stored(variant) : shown_run_of(results, variant);
+        for (guint i = 0; (failover = field_item(run_object(variant, &ret_runs[at]), "failover", i)) != NULL; i++)
             text_index(faults, field_text(failover, "fault"));
-    return faults->len > 1;
+    }
+    return faults->len;
 }
 
 /* All failovers after one fault of one variant share a row. A variant without any has a row that says so. */
-static void failovers_write(struct failovers *failovers, const struct result_variant *variant)
+static void failovers_write(struct failovers *failovers, const struct result_variant *variant, struct json_object *run)
 {
     struct drawing *drawing = failovers->drawing;
     struct json_object *failover;
-    for (guint i = 0; (failover = field_item(variant->result, "failover", i)) != NULL; i++) {
+    for (guint i = 0; (failover = field_item(run, "failover", i)) != NULL; i++) {
         const char *fault = field_text(failover, "fault");
         g_autofree char *row = !failovers->several_variants ? g_strdup(fault)
                                : failovers->several_faults  ? g_strdup_printf("%s: %s", variant->label, fault)
@@ -68,11 +78,12 @@ static void failovers_write(struct failovers *failovers, const struct result_var
         }
         table_row_end(drawing);
     }
-    bool none = field_count(variant->result, "failover") == 0;
+    bool none = field_count(run, "failover") == 0;
+    const char *remark = field(run, "failover") == NULL ? "not stored for this seed" : none ? "no failover" : "";
     if (none)
         g_ptr_array_add(failovers->rows, g_strdup(variant->label));
     while (failovers->remarks->len < failovers->rows->len)
-        g_ptr_array_add(failovers->remarks, g_strdup(none ? "no failover" : ""));
+        g_ptr_array_add(failovers->remarks, g_strdup(remark));
 }
 
 int figure_failover(struct drawing *drawing, const struct results *results)
@@ -80,11 +91,15 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free),
                          remarks = g_ptr_array_new_with_free_func(g_free),
                          unreached = g_ptr_array_new_with_free_func(g_free), entries = g_ptr_array_new();
-    struct failovers failovers = {drawing, rows, remarks, unreached, results->variants->len > 1, faults_differ(results),
+    g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
+    guint faults = failover_runs(results, false, runs);
+    if (faults == 0) /* a rare failover is still worth a figure, whose note then names the seeds */
+        faults = failover_runs(results, true, runs);
+    struct failovers failovers = {drawing, rows, remarks, unreached, results->variants->len > 1, faults > 1,
                                   {.unit = MEASURE_SECONDS, .ticks = 6}};
     table_begin(drawing, "failovers", "variant,fault,at,detected,elected,first_confirm,recovery");
     for (guint i = 0; i < results->variants->len; i++)
-        failovers_write(&failovers, variant_at(results, i));
+        failovers_write(&failovers, variant_at(results, i), run_object(variant_at(results, i), &runs[i]));
     table_end(drawing);
     if (!failovers.axis.values) {
         figure_refuse(drawing, "the results have no failover: no fault stopped the leader of a queue with "
@@ -104,7 +119,7 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     if (unreached->len > 0)
         figure_note(drawing, "Not reached before the run ended: %s.", list);
     g_string_append(drawing->caption, "Time from the fault that stopped the leader until the end of each phase.");
-    seeds_caption_append(drawing->caption, results);
+    shown_runs_tell(drawing, results, runs);
     return rows_check(drawing, rows, FAILOVERS_MAX);
 }
 
@@ -118,6 +133,7 @@ enum { LANES = 3 };
 struct lanes {
     struct drawing *drawing;
     const char *variant;
+    struct shown_run run;
     guint first; /* lane of the faults, from 0 */
     GPtrArray *causes;
     struct axis axis;
@@ -174,7 +190,7 @@ static void outages_write(struct lanes *lanes, const struct result_variant *vari
         for (guint i = 0; (outage = field_item(of_side, exact ? "periods" : "outages", i)) != NULL; i++) {
             g_autofree char *cause = outage_cause(result, sides[side], outage);
             lanes->proved = lanes->proved || !g_str_equal(cause, UNPROVED);
-            lanes->cut = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, result);
+            lanes->cut = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, lanes->run.seed);
             lane_bar(lanes, side + 1, sides[side], cause, field_number(outage, "start"), field_number(outage, "end"));
         }
     }
@@ -182,18 +198,69 @@ static void outages_write(struct lanes *lanes, const struct result_variant *vari
 
 static const char *fault_row(void *context, const struct csv_row *row)
 {
-    lane_bar(context, 0, "fault", row->texts[FAULTS_FAULT], row->numbers[FAULTS_BEGIN], row->numbers[FAULTS_END]);
+    struct lanes *lanes = context;
+    if (lanes->run.entry == NULL || g_str_equal(row->texts[FAULTS_VARIANT], lanes->variant))
+        lane_bar(lanes, 0, "fault", row->texts[FAULTS_FAULT], row->numbers[FAULTS_BEGIN], row->numbers[FAULTS_END]);
     return NULL;
 }
 
-/* The share of requests that succeeded, as text next to each lane. */
-static void shares_write(GPtrArray *shares, struct json_object *result)
+static const char *window_row(void *context, const struct csv_row *row)
 {
-    g_ptr_array_add(shares, g_strdup(""));
+    struct timeline_column *column = context;
+    return g_str_equal(row->texts[TIMELINE_VARIANT], column->variant) ? marks_read(column, row) : NULL;
+}
+
+/* The outages in the timeline of a comparison. */
+static void marks_write(struct lanes *lanes, const struct result_variant *variant, const GArray *marks)
+{
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
-        struct json_object *of_side = field(field(result, "availability"), sides[side]);
-        g_ptr_array_add(shares, value_words(MEASURE_SHARE, field_number(of_side, "requests")));
+        g_autofree char *longest = g_strdup_printf("outage.%s.longest", sides[side]);
+        const struct lane_mark *last = NULL;
+        for (guint i = 0; i <= marks->len; i++) {
+            const struct lane_mark *mark = i < marks->len ? &g_array_index(marks, struct lane_mark, i) : NULL;
+            if (mark != NULL && mark->lane != LANE_PUBLISH + side)
+                continue;
+            lanes->cut = last != NULL && mark == NULL && run_is_cut(variant, longest, lanes->run.seed);
+            if (last != NULL)
+                lane_bar(lanes, side + 1, sides[side], UNPROVED, last->begin, last->end);
+            last = mark;
+        }
     }
+}
+
+/* Returns the exit status. */
+static int lanes_write(struct lanes *lanes, const struct result_variant *variant)
+{
+    g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
+    struct timeline_column column = {.variant = variant->name, .marks = marks};
+    struct shown_run *run = &lanes->run;
+    int status = EXIT_HELD;
+    if (run->entry != NULL)
+        status = stored_csv_read(run->directory, run->format, &timeline_layout, window_row, &column);
+    if (column.recorded == 0)
+        *run = shown_run_stored(variant);
+    if (status == EXIT_HELD)
+        status = stored_csv_read(run->directory, run->format, &faults_layout, fault_row, lanes);
+    if (run->entry != NULL)
+        marks_write(lanes, variant, marks);
+    else
+        outages_write(lanes, variant);
+    return status;
+}
+
+/* The share of the requests of a run that succeeded. A range is rounded outwards to fit beside its lane. */
+static char *share_words(const struct result_variant *variant, const char *side, guint64 seed)
+{
+    g_autofree char *path = g_strdup_printf("availability.%s.requests", side);
+    struct value_range range = result_range(variant, path, seed);
+    const GArray *values = g_hash_table_lookup(variant->measures, path);
+    double share = NAN;
+    for (guint i = 0; values != NULL && i < values->len; i++)
+        if (g_array_index(values, struct run_value, i).seed == seed)
+            share = g_array_index(values, struct run_value, i).value;
+    if (range.cut == 0 || range.at_least == range.at_most)
+        return value_words(MEASURE_SHARE, share);
+    return g_strdup_printf("%.0f–%.0f %%", floor(100 * range.at_least), ceil(100 * fmin(range.at_most, 1)));
 }
 
 /* A comparison seeks no causes. Its legend then just says "outage". */
@@ -218,6 +285,7 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     g_autoptr(GPtrArray) names = g_ptr_array_new(), causes = g_ptr_array_new_with_free_func(g_free),
                          shares = g_ptr_array_new_with_free_func(g_free);
     struct lanes lanes = {.drawing = drawing, .causes = causes, .axis = {.unit = MEASURE_SECONDS, .ticks = 6}};
+    g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     int status = EXIT_HELD;
     table_begin(drawing, "bars", "variant,kind,begin,end,cause");
     for (guint i = 0; i < results->variants->len && status == EXIT_HELD; i++) {
@@ -225,10 +293,12 @@ int figure_availability(struct drawing *drawing, const struct results *results)
         lanes.variant = variant->name;
         lanes.first = i * LANES;
         g_ptr_array_add(names, variant->label);
-        shares_write(shares, variant->result);
-        status =
-            stored_csv_read(variant->directory, stored_json_format(variant->result), &faults_layout, fault_row, &lanes);
-        outages_write(&lanes, variant);
+        lanes.run = shown_run_of(results, variant);
+        status = lanes_write(&lanes, variant);
+        runs[i] = lanes.run;
+        g_ptr_array_add(shares, g_strdup(""));
+        for (guint side = 0; side < G_N_ELEMENTS(sides); side++)
+            g_ptr_array_add(shares, share_words(variant, sides[side], lanes.run.seed));
         axis_value(&lanes.axis, field_number(variant->result, "time.load"));
     }
     table_end(drawing);
@@ -246,6 +316,7 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     g_string_append_printf(drawing->caption,
                            "Faults and outages.%s Right: requests that succeeded within the deadline.",
                            lanes.proved ? " An outage has the mark of the fault that is proved to cause it." : "");
-    seeds_caption_append(drawing->caption, results);
+    figure_note(drawing, "In time: share of requests served within the deadline.");
+    shown_runs_tell(drawing, results, runs);
     return status == EXIT_HELD ? rows_check(drawing, names, LANES_MAX) : status;
 }

@@ -112,9 +112,13 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
     g_string_append(script, drawing->script->str);
     if (drawing->texts != NULL && drawing->texts->title != NULL)
         script_string(g_string_append(script, "title = "), drawing->texts->title);
+    struct drawing notes = {.script = script};
+    if (drawing->nested)
+        figure_note(&notes, "Nested marks coincide.");
     if (drawing->bounded)
-        figure_note(&(struct drawing){.script = script},
-                    "An arrow marks a bound: the end of a run cut the value short.");
+        figure_note(&notes, "An arrow marks a bound: the end of a run cut the value short.");
+    if (drawing->bare)
+        figure_note(&notes, "Some values have too few runs for an interval.");
     g_string_append_printf(script, "\n%s", template);
     return g_string_free(script, FALSE);
 }

@@ -41,6 +41,7 @@ struct latencies {
     double share_max, runs;
     GArray *bins;          /* of the present variant */
     double total, endless; /* its requests; those without an end */
+    GArray *spots;         /* struct spot: the latency and the share of each mark */
 };
 
 static void percentiles_write(struct latencies *latencies, const struct result_variant *variant, guint row)
@@ -58,6 +59,7 @@ static void percentiles_write(struct latencies *latencies, const struct result_v
         table_interval(latencies->drawing, &interval);
         table_row_end(latencies->drawing);
         axis_interval(&latencies->axis, &interval);
+        g_array_append_vals(latencies->spots, &(struct spot){interval.centre, percentiles[i].share, row}, 1);
         latencies->share_max = fmax(latencies->share_max, percentiles[i].share);
     }
 }
@@ -150,6 +152,30 @@ static int curves_write(struct latencies *latencies, const struct results *resul
     return EXIT_HELD;
 }
 
+/* The marks of the percentiles with their sizes, which need the finished axis. */
+static void marks_write(const struct latencies *latencies)
+{
+    struct drawing *drawing = latencies->drawing;
+    g_autoptr(GArray) placed = g_array_copy(latencies->spots);
+    for (guint i = 0; i < placed->len; i++) {
+        struct spot *spot = &g_array_index(placed, struct spot, i);
+        *spot = (struct spot){axis_place(&latencies->axis, spot->x), log10(1 - spot->y), spot->series};
+    }
+    g_string_append(drawing->script, "$marks << END_OF_DATA\n");
+    for (guint i = 0; i < placed->len; i++) {
+        const struct spot *spot = &g_array_index(latencies->spots, struct spot, i);
+        table_position(drawing, spot->series);
+        script_number(drawing->script, spot->y);
+        script_number(drawing->script, spot->x);
+        script_number(drawing->script, spot_size(drawing, placed, i));
+        g_string_append_c(drawing->script, '\n');
+    }
+    table_end(drawing);
+    if (drawing->nested && latencies->curves->len > 0)
+        figure_note(drawing, "Curves hide each other where their marks are nested.");
+    drawing->nested = drawing->nested && latencies->curves->len == 0;
+}
+
 /* `letter` is the axis of the latencies. */
 static void axes_write(const struct latencies *latencies, char letter)
 {
@@ -174,7 +200,9 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     g_autoptr(GString) curves = g_string_new(NULL);
     g_autoptr(GArray) bins = g_array_new(FALSE, FALSE, sizeof(struct bin));
-    struct latencies latencies = {drawing, kind, {.unit = MEASURE_SECONDS, .ticks = 5}, curves, 0.9, .bins = bins};
+    g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
+    struct latencies latencies = {drawing, kind, {.unit = MEASURE_SECONDS, .ticks = 7}, curves, 0.9, .bins = bins,
+                                  .spots = spots};
     if (results->variants->len > VARIANTS_MAX) {
         figure_refuse(drawing,
                       "the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
@@ -195,6 +223,7 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     }
     missing_note(drawing, results, median);
     int status = curves_write(&latencies, results);
+    marks_write(&latencies);
     script_names(drawing, "entry", names);
     axes_write(&latencies, letter);
     return status;

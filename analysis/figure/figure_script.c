@@ -103,6 +103,7 @@ void table_interval(struct drawing *drawing, const struct interval *interval)
     table_number(drawing, interval->low);
     table_number(drawing, interval->high);
     drawing->bounded = drawing->bounded || isinf(interval->low) || isinf(interval->high);
+    drawing->bare = drawing->bare || (!isnan(interval->centre) && isnan(interval->low));
 }
 
 void table_row_end(struct drawing *drawing)

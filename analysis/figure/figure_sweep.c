@@ -54,7 +54,8 @@ static void caption_write(struct drawing *drawing, const struct swept *swept)
         g_string_append_printf(drawing->caption, "Lines: %s. ", lines);
     if (*facets != '\0')
         g_string_append_printf(drawing->caption, "Panels: %s. ", facets);
-    g_string_append(drawing->caption, "Means over the seeds (medians for percentiles), with 95 % intervals.");
+    g_string_append(drawing->caption, "Means over the seeds (medians for percentiles), with 95 % intervals");
+    g_string_append(drawing->caption, drawing->bare ? " where the runs suffice." : ".");
     if (base != NULL)
         g_string_append(drawing->caption, " Filled marks are significant after Holm's correction for this figure.");
 }
@@ -263,28 +264,36 @@ static void detector_points(struct drawing *drawing, const struct swept *swept, 
                             const struct axis axes[2])
 {
     g_autoptr(GArray) taken = g_array_new(FALSE, FALSE, sizeof(struct point_place));
+    g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
     for (guint i = 0; i < swept->points->len; i++) {
         const struct swept_point *point = point_at(swept, i);
+        struct spot spot = {axis_place(&axes[0], result_interval(point->variant, paths[0]).centre),
+                            axis_place(&axes[1], result_interval(point->variant, paths[1]).centre), point->line};
+        g_array_append_val(spots, spot);
+    }
+    for (guint i = 0; i < swept->points->len; i++) {
+        const struct swept_point *point = point_at(swept, i);
+        const struct spot *spot = &g_array_index(spots, struct spot, i);
         struct interval mistakes = result_interval(point->variant, paths[0]);
         struct interval detection = result_interval(point->variant, paths[1]);
-        struct point_place place = {axis_place(&axes[0], mistakes.centre), axis_place(&axes[1], detection.centre),
-                                    (text_ems(swept->values->pdata[point->value]) + 1) / 20};
+        struct point_place place = {spot->x, spot->y, (text_ems(swept->values->pdata[point->value]) + 1) / 20};
         bool named = !isnan(place.x) && !isnan(place.y) && place_take(taken, place);
         table_position(drawing, named ? point->value + 1 : 0);
         point_write(drawing, swept, point);
         table_interval(drawing, &mistakes);
         table_interval(drawing, &detection);
+        script_number(drawing->script, spot_size(drawing, spots, i));
         table_row_end(drawing);
     }
 }
 
 static int detector_write(struct drawing *drawing, const struct swept *swept)
 {
-    static const char *const paths[] = {"detector.mistakes", "detector.detection_time.mean"};
-    struct axis axes[G_N_ELEMENTS(paths)];
+    static const char *const paths[] = {"detector.mistakes", "detector.detection_time.mean", NULL};
+    struct axis axes[2];
     g_string_append(drawing->script, "array caption[1]\n");
     lines_write(drawing, swept);
-    for (guint i = 0; i < G_N_ELEMENTS(paths); i++) {
+    for (guint i = 0; i < G_N_ELEMENTS(axes); i++) {
         axes[i] = sweep_axis(swept->results, paths[i]);
         if (!axes[i].values) {
             figure_refuse(drawing, "the results have no values of %s", paths[i]);
@@ -292,7 +301,6 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
         }
         script_take(drawing->script, i == 0 ? "x_text" : "caption[1]",
                     measure_title(drawing, "xy"[i], paths[i], &axes[i]));
-        missing_note(drawing, swept->results, paths[i]);
         g_string_append_printf(drawing->script, "axis_%c = ", "xy"[i]);
         script_axis(drawing->script, "xy"[i], &axes[i]);
     }
@@ -304,6 +312,9 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
     table_end(drawing);
     g_autofree char *along = swept_words(swept, swept->along);
     figure_note(drawing, "Beside the marks: %s.", along);
+    g_autofree char *missing = missing_words(drawing, swept->results, paths);
+    if (missing != NULL)
+        figure_note(drawing, "No detection was measured with %s.", missing);
     caption_write(drawing, swept);
     return EXIT_HELD;
 }

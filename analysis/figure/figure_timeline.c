@@ -178,6 +178,10 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
         marks_complete(columns->pdata[i], results);
     g_autofree char *title = timeline_title(results);
     timeline_script(drawing, columns, title);
+    g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
+    for (guint i = 0; i < results->variants->len; i++)
+        runs[i] = shown_run_of(results, variant_at(results, i));
+    shown_runs_tell(drawing, results, runs);
     return EXIT_HELD;
 }
 

@@ -191,17 +191,17 @@ static void trades_legend(struct drawing *drawing, const struct results *results
     g_string_append_printf(drawing->script, "styles = %u\n", styles);
 }
 
-/* A mark is larger for each later one that lies on it, so that all of them can be seen. */
-static double mark_size(const struct trade *trade, const struct trade *end, const struct axis *axes, guint panel)
+/* Panels are low, so marks cover each other at twice the usual distance. */
+static double mark_size(struct drawing *drawing, const struct trade *trades, guint count, const struct axis *axes,
+                        guint panel, guint index)
 {
-    double size = 1;
-    for (const struct trade *later = trade + 1; later < end && axes[0].values; later++) {
-        double across = axis_place(&axes[0], later->values[0].centre) - axis_place(&axes[0], trade->values[0].centre);
-        double up = axis_place(&axes[panel], later->values[panel].centre) -
-                    axis_place(&axes[panel], trade->values[panel].centre);
-        size += later->style > 0 && fabs(across) < 0.012 && fabs(up) < 0.04 ? 0.7 : 0;
+    g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
+    for (guint i = 0; i < count; i++) {
+        struct spot spot = {axes[0].values && trades[i].style > 0 ? axis_place(axes, trades[i].values[0].centre) : NAN,
+                            0.5 * axis_place(&axes[panel], trades[i].values[panel].centre), trades[i].style};
+        g_array_append_val(spots, spot);
     }
-    return fmin(size, 3.1);
+    return spot_size(drawing, spots, index);
 }
 
 /* Programs read this column by the noun that its harm had in release 0.4.0. */
@@ -230,7 +230,7 @@ static void trades_table(struct drawing *drawing, const struct results *results,
         for (guint i = first; i <= choice->panels; i++)
             table_interval(drawing, &trades[variant].values[i]);
         for (guint i = 1; i <= choice->panels; i++)
-            script_number(drawing->script, mark_size(&trades[variant], trades + results->variants->len, axes, i));
+            script_number(drawing->script, mark_size(drawing, trades, results->variants->len, axes, i, variant));
         table_row_end(drawing);
     }
     table_end(drawing);

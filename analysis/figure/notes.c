@@ -20,33 +20,76 @@ char *figure_list(const struct drawing *drawing, const GPtrArray *names)
     return names_words(shown, 4);
 }
 
+static bool variant_lacks(const struct result_variant *variant, const char *const *paths)
+{
+    while (*paths != NULL && g_hash_table_contains(variant->measures, *paths))
+        paths++;
+    return *paths != NULL;
+}
+
+/* In a sweep: the first parameter whose value in this point has the measures in no combination. -1: there is none. */
+static int parameter_lacking(const struct results *results, const struct result_variant *point,
+                             const char *const *paths)
+{
+    for (int parameter = 0; point->texts != NULL && point->texts[parameter] != NULL; parameter++) {
+        bool all = true;
+        for (guint i = 0; all && i < results->variants->len; i++) {
+            const struct result_variant *other = variant_at(results, i);
+            all = other->texts == NULL || !g_str_equal(other->texts[parameter], point->texts[parameter]) ||
+                  variant_lacks(other, paths);
+        }
+        if (all)
+            return parameter;
+    }
+    return -1;
+}
+
+char *missing_words(const struct drawing *drawing, const struct results *results, const char *const *paths)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    guint lacking = 0;
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        if (!variant_lacks(variant, paths))
+            continue;
+        int parameter = parameter_lacking(results, variant, paths);
+        g_autofree char *setting =
+            parameter > 0 ? setting_words(drawing, (const char *const *)results->varied, (guint)parameter) : NULL;
+        g_autofree char *name = parameter > 0    ? g_strdup_printf("%s = %s", setting, variant->texts[parameter])
+                                : parameter == 0 ? g_strdup(variant->texts[0])
+                                                 : g_strdup(variant->label);
+        text_index(names, name);
+        lacking++;
+    }
+    if (lacking == 0 || lacking == results->variants->len)
+        return NULL;
+    if (names->len > 3)
+        return figure_list(drawing, names);
+    GString *text = g_string_new(NULL);
+    for (guint i = 0; i < names->len; i++) { /* "and" would read as one combination */
+        g_autofree char *name = figure_phrase(drawing, names->pdata[i]);
+        g_string_append_printf(text, "%s%s", i > 0 ? " or with " : "", name);
+    }
+    return g_string_free(text, FALSE);
+}
+
 void missing_note(struct drawing *drawing, const struct results *results, const char *path)
 {
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    for (guint i = 0; i < results->variants->len; i++)
-        if (!g_hash_table_contains(variant_at(results, i)->measures, path))
-            g_ptr_array_add(names, variant_at(results, i)->label);
-    g_autofree char *words = measure_words(drawing, path), *list = figure_list(drawing, names);
-    if (names->len > 0 && names->len < results->variants->len)
+    g_autofree char *words = measure_words(drawing, path);
+    g_autofree char *list = missing_words(drawing, results, (const char *[]){path, NULL});
+    if (list != NULL)
         figure_note(drawing, "Not measured with %s: %s.", list, words);
 }
 
-void seeds_caption_append(GString *caption, const struct results *results)
+double spot_size(struct drawing *drawing, const GArray *spots, guint index)
 {
-    g_autoptr(GPtrArray) seeds = g_ptr_array_new_with_free_func(g_free), each = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < results->variants->len; i++) {
-        const char *seed = field_text(variant_at(results, i)->result, "seed");
-        text_index(seeds, seed);
-        g_ptr_array_add(each, g_strdup_printf("%s for %s", seed, variant_at(results, i)->label));
+    const struct spot *spot = &g_array_index(spots, struct spot, index);
+    guint32 covering = 0; /* bit per series */
+    for (guint i = 0; i < spots->len; i++) {
+        const struct spot *other = &g_array_index(spots, struct spot, i);
+        if (other->series > spot->series && fabs(other->x - spot->x) < 0.012 && fabs(other->y - spot->y) < 0.025)
+            covering |= 1U << other->series % 32;
     }
-    g_autofree char *list = list_words(seeds->len > 1 ? each : seeds);
-    g_string_append_printf(caption, " One run%s, with seed %s.", each->len > 1 ? " of each variant" : "", list);
-}
-
-bool run_is_cut(const struct result_variant *variant, const char *path, struct json_object *run)
-{
-    guint64 seed = 0;
-    field_whole(run, "seed", 0, G_MAXUINT64, &seed);
-    struct value_range range = result_range(variant, path, seed);
-    return range.cut != 0 && isinf(range.at_most);
+    drawing->nested = drawing->nested || covering != 0;
+    return fmin(1 + 0.7 * __builtin_popcount(covering), 3.1);
 }

@@ -137,7 +137,7 @@ void marks_complete(struct timeline_column *column, const struct results *result
     const struct result_variant *variant = column_variant(column, results, &same_seed);
     struct json_object *result = variant != NULL ? variant->result : NULL;
     if (variant != NULL) {
-        struct json_object *shown = same_seed ? result : results->comparisons->pdata[0];
+        guint64 shown = shown_run_of(results, variant).seed;
         column->cut = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
                       (guint)run_is_cut(variant, "outage.delivery.longest", shown) << LANE_DELIVERY;
     }
@@ -272,6 +272,9 @@ static void caption_write(GString *caption, const GPtrArray *columns, guint show
     if (shown != 0)
         g_string_append(caption, " A mark shows the first event of a window. A label counts the events beside it, or "
                                  "gives the length of an outage.");
+    if ((shown & 1u << LANE_DELIVERY) != 0)
+        g_string_append(caption, " An outage of delivery lasts while any message waits too long, so it can include "
+                                 "deliveries of other messages.");
     if (older > 0)
         g_string_append_printf(
             caption,

@@ -61,8 +61,8 @@ static void measures_add(const struct subject *subject)
     g_autofree char *values = intervals_caption("The measures in which the variants differ", measures);
     g_autofree char *alike = intervals_caption("The measures in which the runs show no difference", measures);
     g_autofree char *differences =
-        g_strdup_printf("Differences to %s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
-                        name_at(subject, 0), field_text(result, "differences_tested"));
+        g_strdup_printf("%s%s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
+                        DIFFERENCES_TO, name_at(subject, 0), field_text(result, "differences_tested"));
     chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
     tables_add(subject, differing, 0, values, value_cell);
     intervals_note_add(subject);

@@ -46,6 +46,14 @@ static const char *value_at(const struct swept_chapter *sweep, guint point, guin
     return entry_value(point_at(sweep, point), sweep->parameters->pdata[parameter]);
 }
 
+static char *measure_heading(const char *path)
+{
+    char *name = measure_name(path);
+    if (!g_str_equal(name, path))
+        name[0] = g_ascii_toupper(name[0]);
+    return name;
+}
+
 /* The columns are the variants, or else the values of the last parameter. */
 static void grids_add(const struct swept_chapter *sweep, const char *path, bool detail)
 {
@@ -53,9 +61,10 @@ static void grids_add(const struct swept_chapter *sweep, const char *path, bool 
     guint columns = MAX(across, sweep->variants->len), step = across > 1 ? 1 : sweep->settings;
     guint most = columns > COLUMNS_MAX ? COLUMNS_MAX - 1 : COLUMNS_MAX;
     g_autofree char *name = measure_name(path);
-    g_autofree char *caption = across > 1 ? g_strdup_printf("%s, with a column for each value of %s.", path,
+    g_autofree char *title = measure_heading(path);
+    g_autofree char *caption = across > 1 ? g_strdup_printf("%s, with a column for each value of %s.", title,
                                                             (const char *)sweep->parameters->pdata[keys])
-                                          : g_strconcat(path, ".", NULL);
+                                          : g_strconcat(title, ".", NULL);
     for (guint first = 0; first < columns; first += most) {
         struct page_table *table = chapter_table(sweep->subject->chapter, caption, "");
         guint end = MIN(first + most, columns);
@@ -73,6 +82,8 @@ static void grids_add(const struct swept_chapter *sweep, const char *path, bool 
             for (guint column = first; column < end; column++)
                 cell_take(table, point_cell(sweep, setting + column * step, path));
         }
+        if (!sweep->subject->wishes.figures && field_number(sweep->subject->result, "runs") > 1)
+            chapter_add(sweep->subject->chapter, BLOCK_NOTE, "Means (medians for percentiles) with 95 %% intervals.");
     }
 }
 
@@ -89,9 +100,7 @@ static void measure_add(const struct swept_chapter *sweep, const char *path)
 {
     const struct subject *subject = sweep->subject;
     bool wide = sweep->parameters->len + (sweep->variants->len > 1) > 2;
-    g_autofree char *name = measure_name(path);
-    if (!g_str_equal(name, path))
-        name[0] = g_ascii_toupper(name[0]);
+    g_autofree char *name = measure_heading(path);
     g_autofree char *lead = g_strconcat(name, ".", NULL);
     chapter_add(subject->chapter, BLOCK_SECTION, "%s", name);
     figure_add(subject, (struct figure_wish){"sweep", lead, path, wide});
@@ -99,14 +108,23 @@ static void measure_add(const struct swept_chapter *sweep, const char *path)
         figure_add(subject, (struct figure_wish){"compare", lead, path, wide});
 }
 
+/* One range, even if some of the values are ranges themselves. */
 static char *range_cell(const struct swept_chapter *sweep, guint variant, const struct harm_kind *trait)
 {
-    g_autoptr(GPtrArray) own = g_ptr_array_new();
-    for (guint i = 0; i < sweep->settings; i++)
-        g_ptr_array_add(own, point_at(sweep, variant * sweep->settings + i));
-    g_autofree char *low = trait_words(trait, trait_extreme(trait, own, -1));
-    g_autofree char *high = trait_words(trait, trait_extreme(trait, own, +1));
-    return g_str_equal(low, high) ? g_strdup(low) : g_strdup_printf("%s to %s", low, high);
+    double least = NAN, most = NAN;
+    bool endless = false;
+    for (guint i = 0; i < sweep->settings; i++) {
+        struct interval value = trait_value(trait, point_at(sweep, variant * sweep->settings + i));
+        struct value_range range = value.range.cut ? value.range : (struct value_range){0, value.centre, value.centre};
+        least = fmin(least, range.at_least);
+        most = fmax(most, isinf(range.at_most) ? range.at_least : range.at_most);
+        endless = endless || isinf(range.at_most);
+    }
+    enum measure_unit unit = measure_unit_at(trait->path);
+    g_autofree char *low = value_words(unit, least), *high = value_words(unit, most);
+    if (g_str_equal(low, high))
+        return range_words(unit, least, (struct value_range){endless, least, INFINITY});
+    return g_strdup_printf("%s to %s%s", low, endless ? "at least " : "", high);
 }
 
 static void ranges_add(const struct swept_chapter *sweep, const GPtrArray *traits, const char *caption, bool detail)

@@ -126,4 +126,7 @@ void expectations_add(const struct subject *subject);
 void property_results_add(const struct subject *subject);
 const char *property_meaning(const char *name);
 
+/* The begin of the caption of a table of differences. The name of a variant and a comma follow. */
+#define DIFFERENCES_TO "Differences to "
+
 #endif

@@ -6,7 +6,7 @@
 #include "sim/scenario/text_file.h"
 
 /* In characters: a column of a paper, its page, and the gap between two cells. */
-enum { COLUMN_WIDTH = 56, PAGE_WIDTH = 100, CELL_GAP = 3, ROWS_OF_A_FLOAT = 20 };
+enum { COLUMN_WIDTH = 56, PAGE_WIDTH = 110, CELL_GAP = 3, NUMBERS_WIDTH = 24, ROWS_OF_A_FLOAT = 20 };
 
 /* pdfLaTeX stops at a character that it has no glyph for. \crashqchar shows its number instead. */
 static const char preamble[] =
@@ -58,6 +58,15 @@ static bool is_common_letter(gunichar letter)
     return letter >= 0xc0 && letter <= 0xff && g_utf8_strchr("ÐÞðþ", -1, letter) == NULL;
 }
 
+/* Whether the space at this place is between a number and its unit. */
+static bool precedes_unit(const char *line, const char *at)
+{
+    if (*at != ' ' || at == line || !g_ascii_isdigit(at[-1]))
+        return false;
+    g_autofree char *word = g_strndup(at + 1, strcspn(at + 1, " ,.;:)"));
+    return g_strv_contains((const char *[]){"ns", "µs", "ms", "s", "min", "h", "%", NULL}, word);
+}
+
 static void text_write(GString *out, const char *before, const char *text, const char *after)
 {
     g_autofree char *line = g_strdelimit(text_escaped(text, "\n\t"), "\n\t", ' ');
@@ -65,7 +74,9 @@ static void text_write(GString *out, const char *before, const char *text, const
     for (const char *at = line; *at != '\0'; at = g_utf8_next_char(at)) {
         gunichar letter = g_utf8_get_char(at);
         int bytes = (int)(g_utf8_next_char(at) - at);
-        if (command_for(letter) != NULL)
+        if (precedes_unit(line, at))
+            g_string_append_c(out, '~');
+        else if (command_for(letter) != NULL)
             g_string_append(out, command_for(letter));
         else if (bytes > 1 && !is_common_letter(letter))
             g_string_append_printf(out, "\\crashqchar{%04X}{%.*s}", letter, bytes, at);
@@ -79,22 +90,54 @@ static void text_write(GString *out, const char *before, const char *text, const
     g_string_append(out, after);
 }
 
-/* The longest line in each column, with its gap. The widest columns wrap if the page is too narrow. Returns the sum. */
+/* The lines of a cell. A value or an interval has spaces at which no line breaks. The caller frees them. */
+static GStrv cell_lines(const struct page_table *table, guint index)
+{
+    GStrv lines = g_strsplit(table->cells->pdata[index], "\n", 2);
+    bool numbers = index >= table->aligns->len && table->aligns->str[index % table->aligns->len] == 'n';
+    for (guint i = 0; numbers && lines[i] != NULL; i++) {
+        GString *line = g_string_new(lines[i]);
+        if (line->len <= NUMBERS_WIDTH)
+            g_string_replace(line, " ", "\u00a0", 0);
+        g_free(lines[i]);
+        lines[i] = g_string_free(line, FALSE);
+    }
+    return lines;
+}
+
+/* The length of a line, and of its longest part without a break. Capitals and % are wider than digits. */
+static void line_measure(const char *text, guint *length, guint *unbroken)
+{
+    g_autofree char *line = g_utf8_make_valid(text, -1);
+    double all = 0, part = 0;
+    for (const char *at = line; *at != '\0'; at = g_utf8_next_char(at)) {
+        double width = g_ascii_isupper(*at) || strchr("%+&#mw", *at) != NULL ? 1.6 : 1;
+        bool breaks = (*at == ' ' && !precedes_unit(line, at)) || (strchr("./_", *at) && g_ascii_isalpha(at[1]));
+        all += width;
+        part = breaks ? 0 : part + width;
+        *unbroken = MAX(*unbroken, (guint)MIN(part, PAGE_WIDTH));
+    }
+    *length = MAX(*length, (guint)MIN(all, PAGE_WIDTH));
+}
+
+/* The longest line in each column, with its gap. If the page is too narrow, the columns with the most room to spare
+ * wrap. Returns the sum. */
 static guint widths_measure(const struct page_table *table, guint *ret_widths)
 {
     guint columns = (guint)table->aligns->len, sum = 0;
+    g_autofree guint *least = g_new0(guint, columns);
     for (guint i = 0; i < page_table_rows(table) * columns; i++) {
-        g_auto(GStrv) lines = g_strsplit(table->cells->pdata[i], "\n", 2);
+        g_auto(GStrv) lines = cell_lines(table, i);
         for (guint line = 0; lines[line] != NULL; line++)
-            ret_widths[i % columns] = MAX(ret_widths[i % columns], (guint)MIN(strlen(lines[line]), PAGE_WIDTH));
+            line_measure(lines[line], &ret_widths[i % columns], &least[i % columns]);
     }
     for (guint column = 0; column < columns; column++) {
         ret_widths[column] += CELL_GAP;
         sum += ret_widths[column];
     }
-    for (guint most = PAGE_WIDTH + CELL_GAP; sum > PAGE_WIDTH && most > 4 * CELL_GAP; most--)
-        for (guint column = 0; column < columns; column++)
-            if (ret_widths[column] == most) {
+    for (guint spare = PAGE_WIDTH; spare > 0; spare--)
+        for (guint column = 0; column < columns && sum > PAGE_WIDTH; column++)
+            if (ret_widths[column] == least[column] + CELL_GAP + spare) {
                 ret_widths[column]--;
                 sum--;
             }
@@ -103,8 +146,8 @@ static guint widths_measure(const struct page_table *table, guint *ret_widths)
 
 static void row_write(GString *out, const struct page_table *table, guint row)
 {
-    for (gsize column = 0; column < table->aligns->len; column++) {
-        g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
+    for (guint column = 0; column < table->aligns->len; column++) {
+        g_auto(GStrv) lines = cell_lines(table, row * (guint)table->aligns->len + column);
         g_string_append(out, column > 0 ? " & " : "  ");
         g_string_append(out, table->aligns->str[column] == 'n' ? "\\raggedleft " : "\\raggedright ");
         for (guint i = 0; lines[i] != NULL; i++)
@@ -120,7 +163,8 @@ static void float_write(GString *out, const struct page_block *block, guint firs
     g_autofree guint *widths = g_new0(guint, table->aligns->len);
     guint sum = widths_measure(table, widths), end = MIN(page_table_rows(table), first + ROWS_OF_A_FLOAT);
     const char *environment = sum > COLUMN_WIDTH ? "table*" : "table";
-    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\footnotesize\\def\\arraystretch{1.2}\n", environment);
+    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\%s\\tabcolsep=4pt\\def\\arraystretch{1.2}\n", environment,
+                           sum > PAGE_WIDTH ? "scriptsize" : "footnotesize");
     text_write(out, "\\caption{", block->text, first > 1 ? " (Continued.)}\n" : "}\n");
     g_string_append(out, "\\smallskip\\begin{tabular}{");
     for (gsize column = 0; column < table->aligns->len; column++)

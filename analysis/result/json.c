@@ -231,7 +231,7 @@ static GPtrArray *failover_lists(const struct measures *measures)
     return lists;
 }
 
-static void json_failovers(struct json *json, const struct measures *measures)
+void json_failovers(struct json *json, const struct measures *measures)
 {
     g_autoptr(GPtrArray) lists = failover_lists(measures);
     json_open(json, "failover", '[');

@@ -36,5 +36,7 @@ void json_copy(struct json *json, const char *key, struct json_object *value);
  * outages. Unless wall_s is NAN, the object `time` also contains `wall` and `events_per_second`. The object `bounded`
  * has the range of each measure that was cut short. */
 void json_measures(struct json *json, const struct measures *measures, double wall_s);
+/* Only their list `failover`. */
+void json_failovers(struct json *json, const struct measures *measures);
 
 #endif

@@ -21,6 +21,7 @@ static const struct {
     {"messages.erased", "erased messages", "confirmed and processed, and then lost by their log"},
     {"messages.stuck", "stuck messages", NULL},
     {"messages.unprocessed", "unprocessed messages", "delivered, not processed, and no longer in a queue"},
+    {"messages.overflowed", "refused by a full queue", NULL},
     {"messages.timed_out", "consumer timeouts", NULL},
     {"alarms.blocked", "time of alarms", NULL},
     {"availability.fall_back.count", "fall-backs", NULL},

@@ -57,22 +57,38 @@ static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *direc
     }
 }
 
-/* Cells that name a variant or a measure get the label that the scenario has for it. */
+/* The head of a column of settings gets words, as an axis does. */
+static char *cell_labelled(const struct drawing *drawing, const struct page_table *table, guint index)
+{
+    const char *cell = table->cells->pdata[index];
+    bool setting = index < table->aligns->len && table->aligns->str[index] == 'k' && strchr(cell, '.') != NULL;
+    g_autoptr(GPtrArray) head = g_ptr_array_new();
+    for (guint i = 0; setting && i < table->aligns->len; i++)
+        g_ptr_array_add(head, table->cells->pdata[i]);
+    g_ptr_array_add(head, NULL);
+    return setting ? setting_words(drawing, (const char *const *)head->pdata, index) : figure_phrase(drawing, cell);
+}
+
+/* Cells and captions that name a variant or a measure get the label that the scenario has for it. */
 static void tables_label(const struct chapter *chapter, const char *directory)
 {
-    struct figure_texts *texts = figure_texts_new();
-    figure_texts_read(texts, directory);
+    struct drawing drawing = {.texts = figure_texts_new()};
+    figure_texts_read(drawing.texts, directory);
     for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        for (guint cell = 0; block->kind == BLOCK_TABLE && cell < block->table.cells->len; cell++) {
-            const char *label = g_hash_table_lookup(texts->labels, block->table.cells->pdata[cell]);
-            if (label == NULL)
-                continue;
-            g_free(block->table.cells->pdata[cell]);
-            block->table.cells->pdata[cell] = g_strdup(label);
+        struct page_block *block = chapter->blocks->pdata[i];
+        if (block->kind != BLOCK_TABLE)
+            continue;
+        GPtrArray *cells = g_ptr_array_new_with_free_func(g_free);
+        for (guint cell = 0; cell < block->table.cells->len; cell++)
+            g_ptr_array_add(cells, cell_labelled(&drawing, &block->table, cell));
+        g_ptr_array_unref(block->table.cells);
+        block->table.cells = cells;
+        if (g_str_has_prefix(block->text, DIFFERENCES_TO)) {
+            g_autofree char *caption = block->text, *rest = figure_phrase(&drawing, caption + strlen(DIFFERENCES_TO));
+            block->text = g_strconcat(DIFFERENCES_TO, rest, NULL);
         }
     }
-    figure_texts_free(texts);
+    figure_texts_free(drawing.texts);
 }
 
 static int chapters_read(GPtrArray *chapters, const GPtrArray *directories, const struct page_format *format,

@@ -1,0 +1,68 @@
+/* Which run of each variant a figure of events shows. */
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+
+struct shown_run shown_run_stored(const struct result_variant *variant)
+{
+    struct shown_run run = {.directory = variant->directory, .format = stored_json_format(variant->result)};
+    field_whole(variant->result, "seed", 0, G_MAXUINT64, &run.seed);
+    return run;
+}
+
+/* The trees of the variants follow that of their comparison. NULL: the variant is not part of one. */
+static struct json_object *comparison_of(const struct results *results, const struct result_variant *variant)
+{
+    struct json_object *comparison = NULL;
+    for (guint i = 0; i < results->trees->len && results->trees->pdata[i] != variant->result; i++)
+        if (g_ptr_array_find(results->comparisons, results->trees->pdata[i], NULL))
+            comparison = results->trees->pdata[i];
+    bool given = g_ptr_array_find_with_equal_func(results->directories, variant->directory, g_str_equal, NULL);
+    return given ? NULL : comparison;
+}
+
+struct shown_run shown_run_of(const struct results *results, const struct result_variant *variant)
+{
+    struct shown_run run = shown_run_stored(variant);
+    struct json_object *comparison = comparison_of(results, variant), *entry;
+    guint64 first = run.seed;
+    if (!field_whole(comparison, "seed", 0, G_MAXUINT64, &first) || first == run.seed)
+        return run;
+    for (guint i = 0; (entry = field_item(comparison, "variants", i)) != NULL; i++)
+        if (field_is(entry, "name", variant->name))
+            break;
+    for (guint i = 0; i < results->directories->len; i++) {
+        g_autofree char *own = g_build_filename(results->directories->pdata[i], variant->name, NULL);
+        if (g_str_equal(own, variant->directory))
+            return (struct shown_run){first, entry, results->directories->pdata[i], stored_json_format(comparison)};
+    }
+    return run;
+}
+
+void shown_runs_tell(struct drawing *drawing, const struct results *results, const struct shown_run *runs)
+{
+    g_autoptr(GPtrArray) each = g_ptr_array_new_with_free_func(g_free);
+    bool differ = false;
+    if (results->variants->len == 0)
+        return;
+    for (guint i = 0; i < results->variants->len; i++) {
+        const char *name = figure_label(drawing, variant_at(results, i)->label);
+        g_ptr_array_add(each, g_strdup_printf("%" G_GUINT64_FORMAT " for %s", runs[i].seed, name));
+        differ = differ || runs[i].seed != runs[0].seed;
+    }
+    g_autofree char *list = list_words(each);
+    const char *whose = each->len > 1                    ? "each variant"
+                        : results->comparisons->len == 0 ? NULL
+                                                         : figure_label(drawing, variant_at(results, 0)->label);
+    g_autofree char *of = g_strconcat(whose != NULL ? " of " : "", whose, NULL);
+    g_autofree char *text = differ ? g_strdup_printf("Not comparable, because the seeds differ: %s.", list)
+                                   : g_strdup_printf("One run%s, with seed %" G_GUINT64_FORMAT ".", of, runs->seed);
+    figure_note(drawing, "%s", text);
+    g_string_append_printf(drawing->caption, " %s", text);
+}
+
+bool run_is_cut(const struct result_variant *variant, const char *path, guint64 seed)
+{
+    struct value_range range = result_range(variant, path, seed);
+    return range.cut != 0 && isinf(range.at_most);
+}
