@@ -201,8 +201,8 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     g_autoptr(GString) curves = g_string_new(NULL);
     g_autoptr(GArray) bins = g_array_new(FALSE, FALSE, sizeof(struct bin));
     g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
-    struct latencies latencies = {drawing, kind, {.unit = MEASURE_SECONDS, .ticks = 7}, curves, 0.9, .bins = bins,
-                                  .spots = spots};
+    struct latencies latencies = {drawing,      kind,          {.unit = MEASURE_SECONDS, .ticks = 7}, curves, 0.9,
+                                  .bins = bins, .spots = spots};
     if (results->variants->len > VARIANTS_MAX) {
         figure_refuse(drawing,
                       "the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
@@ -217,8 +217,8 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     }
     table_end(drawing);
     if (!latencies.axis.values) {
-        figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s",
-                      kind, "confirm.p99 or --measure delivery.p99");
+        figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s", kind,
+                      "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;
     }
     missing_note(drawing, results, median);

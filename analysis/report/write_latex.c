@@ -163,8 +163,8 @@ static void float_write(GString *out, const struct page_block *block, guint firs
     g_autofree guint *widths = g_new0(guint, table->aligns->len);
     guint sum = widths_measure(table, widths), end = MIN(page_table_rows(table), first + ROWS_OF_A_FLOAT);
     const char *environment = sum > COLUMN_WIDTH ? "table*" : "table";
-    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\%s\\tabcolsep=4pt\\def\\arraystretch{1.2}\n", environment,
-                           sum > PAGE_WIDTH ? "scriptsize" : "footnotesize");
+    g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\%s\\tabcolsep=4pt\\def\\arraystretch{1.2}\n",
+                           environment, sum > PAGE_WIDTH ? "scriptsize" : "footnotesize");
     text_write(out, "\\caption{", block->text, first > 1 ? " (Continued.)}\n" : "}\n");
     g_string_append(out, "\\smallskip\\begin{tabular}{");
     for (gsize column = 0; column < table->aligns->len; column++)
