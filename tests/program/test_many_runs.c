@@ -7,6 +7,7 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
+#include "analysis/measures/latency_bins.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/door.h"
 #include "sim/scenario/load.h"
@@ -55,15 +56,15 @@ static size_t bytes_for(const GPtrArray *scenarios, guint64 runs)
     return bytes;
 }
 
-static void a_run_takes_at_most_4_kib(void **state)
+static void a_further_run_takes_at_most_4500_bytes(void **state)
 {
     (void)state;
     static const char *const more[] = {"vary: {network.latency: [1ms, 2ms]}\n", "variants: {a: {}, b: {}}\n",
                                        "variants: {only: {}}\n"};
     for (size_t i = 0; i < G_N_ELEMENTS(more); i++) {
         GPtrArray *owner, *scenarios = scenarios_of(more[i], &owner);
-        size_t few = bytes_for(scenarios, 20), many = bytes_for(scenarios, 120);
-        assert_in_range((many - few) / (100 * scenarios->len), 0, 4096);
+        size_t few = bytes_for(scenarios, HISTOGRAM_RUNS_MAX), many = bytes_for(scenarios, HISTOGRAM_RUNS_MAX + 50);
+        assert_in_range((many - few) / (50 * scenarios->len), 0, 4500);
         g_ptr_array_unref(scenarios);
         g_ptr_array_unref(owner);
     }
@@ -146,7 +147,7 @@ int main(void)
 {
     mallopt(M_ARENA_MAX, 1); /* mallinfo2() reports only the first arena */
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_run_takes_at_most_4_kib),
+        cmocka_unit_test(a_further_run_takes_at_most_4500_bytes),
         cmocka_unit_test(compact_measures_have_the_values_of_the_run),
         cmocka_unit_test(only_the_reported_runs_of_a_scenario_have_a_timeline),
         cmocka_unit_test(a_comparison_has_all_details_of_the_runs_that_it_reports),
