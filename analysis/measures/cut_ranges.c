@@ -116,6 +116,14 @@ static struct value_range latency_range(const struct measured_run *run, double v
     return statistic_range(&run->traffic->cuts->latency[run->subject], run->name, value);
 }
 
+/* The other statistics are about the messages of this load, but later messages could only raise a maximum. */
+static struct value_range slowest_range(const struct measured_run *run, double value)
+{
+    struct value_range range = latency_range(run, value);
+    unsigned growth = run->traffic->cuts->growth[run->subject == LATENCY_CONFIRM ? SIDE_PUBLISH : SIDE_DELIVERY];
+    return growth != 0 && !isnan(value) ? at_least(range.cut | growth, range_low(value, range)) : range;
+}
+
 static struct value_range latency_by_fault_range(const struct measured_run *run, double value)
 {
     return statistic_range(&run->traffic->cuts->latency[LATENCY_FAULTS + run->subject], run->name, value);
@@ -141,6 +149,7 @@ range_getter *cuts_range_getter(const char *pattern)
                 {"availability.fall_back.at_risk", risk_range},
                 {"latency.*.count", NULL},
                 {"latency.confirm_*", latency_by_fault_range},
+                {"latency.*.max", slowest_range},
                 {"latency.*", latency_range},
                 {"messages.stuck", hang_range},
                 {"system.stuck_max", stuck_range},

@@ -1,13 +1,44 @@
-/* Says why a measure was cut short, and how to measure it whole. */
-#include <string.h>
+#include "analysis/measures/cut_words.h"
 
-#include "analysis/measures/expect.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/text/words.h"
 
 enum {
     LONGER = 10,
-    LONGER_LEAST_S = 300
-}; /* no default timeout of a broker or client delays its recovery for longer */
+    LONGER_LEAST_S = 300,
+    RECOVERY_S = 60, /* after a timeout: until its next check, an election and a new connection */
+    PATIENCE_S = 200 /* no wait of a broker or client that a scenario does not name is longer */
+};
+
+struct faults_left faults_left(const struct scenario *scenario, const struct measures *run)
+{
+    struct faults_left left = {.end_s = seconds(scenario->duration_ns)};
+    for (guint i = 0; run->fault_spans != NULL && i < run->fault_spans->len; i++) {
+        const struct fault_span *span = &g_array_index(run->fault_spans, struct fault_span, i);
+        const struct scenario_fault *fault = &scenario->faults[span->fault];
+        if (span->end_ns < scenario->duration_ns || fault->recurring || fault->kind->ends_with == NULL)
+            continue;
+        double end_s = fault->ends ? seconds(span->begin_ns) + seconds(variate_at(&fault->length, UINT64_MAX)) : 0;
+        if (!fault->ends)
+            left = (struct faults_left){left.ending, fault, left.end_s, seconds(span->begin_ns)};
+        else if (end_s > left.end_s)
+            left = (struct faults_left){fault, left.endless, end_s, left.begin_s};
+    }
+    return left;
+}
+
+bool measure_is_diluted(const char *path)
+{
+    static const char *const patterns[] = {"*latency.*.p*",        "*latency.*.mean",       "*availability.*.requests",
+                                           "*availability.*.time", "*availability.*.nines", NULL};
+    const char *name = path + (measures_path_is_of_a_queue(path) ? measures_queue_length(path) : 0);
+    for (const char *const *pattern = patterns; *pattern != NULL; pattern++)
+        if (g_pattern_match_simple(*pattern, name))
+            return true;
+    return false;
+}
+
+/* ---- reasons ---- */
 
 /* "the queue orders" for the first queue in which this cut the measure short. The caller frees it. */
 static char *queue_words(const struct scenario *scenario, const struct measures *run, const char *path, unsigned cut)
@@ -38,10 +69,14 @@ static char *repair_words(const struct scenario *scenario, const GArray *spans)
 char *cut_reason(const struct scenario *scenario, const struct measures *run, const char *path)
 {
     g_autofree char *repair = repair_words(scenario, run->fault_spans);
+    bool grows =
+        ((measures_get(run, "latency.confirm.max").range.cut | measures_get(run, "latency.completion.max").range.cut) &
+         CUT_BY_LOAD_END) != 0;
     const struct {
-        enum cut cut;
+        unsigned cut;
         const char *before, *after;
-    } rows[] = {{CUT_BY_REPAIR, repair, " had recovered"},
+    } rows[] = {{grows ? CUT_BY_LOAD_END : 0, "the load ended while a fault still slowed ", ""},
+                {CUT_BY_REPAIR, repair, " had recovered"},
                 {CUT_BY_DOWNTIME, "", " was still down when the run ended"},
                 {CUT_BY_LOOP, "a group was still repeating the same messages of ", " when the run ended"},
                 {CUT_BY_RUN_END, "the run ended while ", " still kept clients waiting"},
@@ -56,6 +91,13 @@ char *cut_reason(const struct scenario *scenario, const struct measures *run, co
     }
     return NULL;
 }
+
+char *reason_of_run(const char *reason, uint64_t seed, size_t runs)
+{
+    return runs > 1 ? g_strdup_printf("%s in seed %" G_GUINT64_FORMAT, reason, seed) : g_strdup(reason);
+}
+
+/* ---- remedies ---- */
 
 static bool all_faults_repeat(const struct scenario *scenario)
 {
@@ -73,25 +115,71 @@ static bool load_follows_duration(const struct scenario *scenario)
     return false;
 }
 
-static char *longer_words(const char *key, int64_t length_ns)
+struct remedy {
+    const char *key;                      /* to raise; NULL: none */
+    double length_s;                      /* its new value */
+    bool keeps_faults;                    /* the drain must repair nothing */
+    const struct scenario_fault *endless; /* it lasted until the cut, and has no end; NULL: none */
+};
+
+/* The key is raised beyond the end of each fault. After a fault without one, it is raised until all timeouts have run
+ * out, and no further. */
+static struct remedy remedy_raising(const struct scenario *scenario, const struct measures *run, unsigned cut,
+                                    bool load)
 {
-    return g_strdup_printf("--set %s=%.0fs", key, ceil(fmax(LONGER * seconds(length_ns), LONGER_LEAST_S)));
+    struct faults_left left = faults_left(scenario, run);
+    double present_s = seconds(load ? scenario->duration_ns : scenario->drain_ns);
+    struct remedy remedy = {load ? "duration" : "drain.for", .length_s = fmax(LONGER * present_s, LONGER_LEAST_S)};
+    bool repaired = (cut & CUT_BY_REPAIR) != 0;
+    double watched_s = seconds(scenario->duration_ns) + (load || scenario->heal ? 0 : present_s);
+    remedy.keeps_faults = repaired && !load;
+    if (left.ending != NULL)
+        remedy.length_s = fmax(remedy.length_s, left.end_s + RECOVERY_S);
+    if (left.endless == NULL || left.end_s > watched_s ||
+        (!repaired && (scenario->heal || fault_effects(left.endless) == FAULT_DELAYS)))
+        return remedy;
+    bool hangs = measures_get(run, "system.stuck_max").range.cut != 0;
+    double wait_s = scenario_timeout_longest_s(scenario, hangs) + RECOVERY_S;
+    remedy.endless = left.endless;
+    remedy.length_s = fmax(remedy.length_s, 100 * floor(((load ? left.begin_s : 0) + wait_s) / 100 + 1));
+    remedy.key = watched_s - left.begin_s > fmax(wait_s, PATIENCE_S) ? NULL : remedy.key;
+    return remedy;
 }
 
-char *reason_of_run(const char *reason, uint64_t seed, size_t runs)
+/* A measure that more load would dilute keeps its messages, so that the exact value lies in its range. */
+static struct remedy remedy_find(const struct scenario *scenario, const struct measures *run, const char *path)
 {
-    return runs > 1 ? g_strdup_printf("%s in seed %" G_GUINT64_FORMAT, reason, seed) : g_strdup(reason);
+    unsigned cut = measures_get(run, path).range.cut;
+    bool repaired = (cut & CUT_BY_REPAIR) != 0;
+    if (scenario->guest != NULL || (cut & CUT_BY_LOOP) != 0)
+        return (struct remedy){0};
+    if (repaired && all_faults_repeat(scenario))
+        return (struct remedy){.keeps_faults = true};
+    if (repaired || ((cut & CUT_BY_LOAD_END) != 0 && load_follows_duration(scenario)) || cut == CUT_BY_DOWNTIME)
+        return remedy_raising(scenario, run, cut, !measure_is_diluted(path));
+    return (cut & CUT_BY_RUN_END) != 0 ? remedy_raising(scenario, run, cut, false) : (struct remedy){0};
 }
 
 char *cut_remedy(const struct scenario *scenario, const struct measures *run, const char *path)
 {
-    unsigned cut = measures_get(run, path).range.cut;
-    if (scenario->guest != NULL || (cut & CUT_BY_LOOP) != 0)
-        return NULL;
-    if ((cut & CUT_BY_REPAIR) != 0 && all_faults_repeat(scenario))
-        return g_strdup("--set drain.heal=none");
-    if ((cut & CUT_BY_REPAIR) != 0 || ((cut & CUT_BY_LOAD_END) != 0 && load_follows_duration(scenario)) ||
-        cut == CUT_BY_DOWNTIME)
-        return longer_words("duration", scenario->duration_ns);
-    return (cut & CUT_BY_RUN_END) != 0 ? longer_words("drain.for", scenario->drain_ns) : NULL;
+    struct remedy remedy = remedy_find(scenario, run, path);
+    if (remedy.key == NULL)
+        return remedy.keeps_faults && remedy.endless == NULL ? g_strdup("--set drain.heal=none") : NULL;
+    return g_strdup_printf("%s--set %s=%.0fs", remedy.keeps_faults ? "--set drain.heal=none " : "", remedy.key,
+                           ceil(remedy.length_s));
+}
+
+char *cut_advice(const struct scenario *scenario, const struct measures *run, const char *path)
+{
+    const struct scenario_fault *endless = remedy_find(scenario, run, path).endless;
+    g_autofree char *options = cut_remedy(scenario, run, path);
+    if (endless == NULL)
+        return longer_run_words(options);
+    if (options != NULL)
+        return g_strdup_printf(
+            ". The fault '%s' has no end. To see whether the service returns without a repair, add %s", endless->name,
+            options);
+    return g_strdup_printf(". The fault '%s' has no end and all timeouts have run out, so the wait may have no end "
+                           "either. To end the fault, give it a length, such as '%s: 30s'",
+                           endless->name, endless->kind->ends_with);
 }

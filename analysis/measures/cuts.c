@@ -9,7 +9,8 @@
  * counts each open wait as it stands, and its upper end counts each message that was cut short as infinitely slow.
  *
  * A fault that repeats is active at the end of some runs, however long they are. Its last occurrence cuts nothing short
- * if an earlier one did more harm. The same goes for rejections that come and go, and for a fault that only slows. */
+ * if an earlier one did more harm. The same goes for rejections that come and go, and for a fault that only slows.
+ * But a backlog behind such a fault grows for as long as the load lasts, so the fault must not outlast the load. */
 #include "analysis/measures/cuts.h"
 
 #include "analysis/measures/measures_parts.h"
@@ -89,7 +90,7 @@ static void availability_keep(struct cuts *cuts, const struct queue_traffic *fir
 }
 
 /* Only the end of the run shows whether the repair has ended an outage, so this keeps what was measured until now. */
-void cuts_repair(struct recorder *recorder, int64_t now_ns)
+static void cuts_repair(struct recorder *recorder, int64_t now_ns)
 {
     enum repair most = REPAIR_NONE;
     recorder->repair_ns = now_ns;
@@ -113,6 +114,17 @@ void cuts_repair(struct recorder *recorder, int64_t now_ns)
         availability_keep(cuts_of(&recorder->cuts), recorder->traffic, recorder->scenario->queue_count + 1);
     if (most == REPAIR_OF_ONE)
         lasting_note(recorder, now_ns, CUT_BY_REPAIR);
+}
+
+void cuts_load_ends(struct recorder *recorder, int64_t now_ns)
+{
+    for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
+        struct queue_traffic *traffic = &recorder->traffic[queue];
+        for (enum side side = SIDE_PUBLISH; side <= SIDE_DELIVERY; side++)
+            cuts_of(&traffic->cuts)->stretch[side] = faults_stretch(recorder, traffic, side, now_ns);
+    }
+    if (recorder->scenario->heal)
+        cuts_repair(recorder, now_ns);
 }
 
 /* ---- the end of the run ---- */
@@ -198,6 +210,13 @@ static bool flow_was_steady(const struct recorder *recorder, const struct queue_
            20 * (histogram_count(traffic->latency[kind]) - histogram_count(before)) <= histogram_count(before);
 }
 
+/* Whether the slowest wait would be an outage if it grew in proportion until the end of a slowdown. */
+static bool waits_could_grow(const struct queue_traffic *traffic, enum side side)
+{
+    int64_t slowest_ns = traffic->slowest_ns[side == SIDE_PUBLISH ? LATENCY_CONFIRM : LATENCY_COMPLETION];
+    return traffic->cuts->stretch[side] * (double)slowest_ns > (double)traffic->serving.min_length_ns;
+}
+
 /* `failed_ns`: a moment at which messages failed, and after which none succeeded; 0: there is none. */
 static void side_close(const struct recorder *recorder, struct queue_traffic *traffic, enum side side,
                        int64_t failed_ns)
@@ -210,6 +229,8 @@ static void side_close(const struct recorder *recorder, struct queue_traffic *tr
     if (failed_ns > 0)
         cuts->outage[side] |=
             outage_cut(outages, failed_ns, false, repeats, repaired ? CUT_BY_REPAIR : CUT_BY_LOAD_END);
+    cuts->growth[side] = waits_could_grow(traffic, side) ? CUT_BY_LOAD_END : 0;
+    cuts->outage[side] |= cuts->growth[side];
     cuts->outage[side] |= outage_cut(outages, waits_end_ns(recorder), false, false, CUT_BY_RUN_END);
     if (repaired && delay_goes_on(traffic, side, recorder->repair_ns, repeats))
         cuts->delay[side] |= CUT_BY_REPAIR;
@@ -236,7 +257,8 @@ static bool repair_relieved(const struct queue_traffic *traffic, enum side side,
     enum repair repair = traffic->cuts->repair[side];
     if (repair == REPAIR_NONE || repair == REPAIR_OF_REPEATING || before == NULL)
         return false;
-    return traffic->slowest_ns[kind] >= MAX(2 * histogram_max_ns(before), traffic->serving.min_length_ns) ||
+    return traffic->cuts->growth[side] != 0 ||
+           traffic->slowest_ns[kind] >= MAX(2 * histogram_max_ns(before), traffic->serving.min_length_ns) ||
            (histogram_max_ns(all) > MAX(histogram_max_ns(before), traffic->serving.min_length_ns) &&
             20 * (histogram_count(all) - histogram_count(before)) > histogram_count(before));
 }
@@ -292,6 +314,7 @@ static void cuts_merge(struct cuts *all, const struct cuts *own)
         all->outage[side] |= own->outage[side];
         all->halt[side] |= own->halt[side];
         all->delay[side] |= own->delay[side];
+        all->growth[side] |= own->growth[side];
     }
     for (int state = 0; state < LASTINGS; state++)
         all->lasting[state] |= own->lasting[state];

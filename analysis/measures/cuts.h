@@ -28,11 +28,17 @@ struct cuts { /* of a queue, or of all of them. Each `unsigned` has the bits of 
     struct availability_report before[2]; /* at the repair, with all open requests as failures */
     enum repair repair[2];
     bool was_down[2];
+    double stretch[2];   /* from faults_stretch() at the end of the load */
+    unsigned growth[2];  /* the waits might have grown under more load */
     int64_t vanished_ns; /* the last time at which a message came due that is gone, and that none has overtaken */
 };
 
-/* The load has ended, and the drain is about to end the active faults. */
-void cuts_repair(struct recorder *recorder, int64_t now_ns);
+/* The load has ended, and the drain may be about to end the active faults. */
+void cuts_load_ends(struct recorder *recorder, int64_t now_ns);
+/* faults.c: how many times as long as until now a fault that slows one side of a queue is meant to last; 0: there is
+ * none, or it repeats. */
+double faults_stretch(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side,
+                      int64_t now_ns);
 
 enum open_fate { OPEN_GOES_ON, OPEN_REMOVED, OPEN_GONE }; /* a queue or a consumer has it; by a rule; neither */
 /* At the end of the run: for each open message before its waits are ended, and once before outages_judge(). */

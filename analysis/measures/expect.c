@@ -7,6 +7,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/cut_words.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/statistics/statistics.h"
@@ -188,7 +189,7 @@ static char *harm_blind_spot(const struct scenario *scenario, const struct scena
         g_autofree char *path = g_strdup(kind->path);
         struct scenario_expectation limit = {
             .path = path, .text = path, .condition = CONDITION_AT_MOST, .low = harm_permitted(expectation, kind)};
-        reason = expectation_blind_spot(scenario, &limit, runs, seeds, count);
+        reason = expectation_blind_spot(scenario, &limit, runs, seeds, count, NULL);
         for (size_t run = 0; run < count && reason == NULL && isfinite(limit.low); run++) {
             const struct fault_span *early = fault_span_in_warm_up(scenario, runs[run]->fault_spans);
             if (early != NULL)
@@ -208,15 +209,24 @@ static void gap_explain(const struct scenario *scenario, struct expectation_resu
             continue;
         g_autofree char *why = cut_reason(scenario, runs[run], path);
         result->gap = reason_of_run(why, seeds[run], count);
-        result->remedy = cut_remedy(scenario, runs[run], path);
+        result->advice = cut_advice(scenario, runs[run], path);
     }
+}
+
+/* The same messages would make such a measure exact, and still not test its expectation. */
+static bool is_behind_slowdown(const struct scenario *scenario, const struct expectation_result *result,
+                               const struct measures *run)
+{
+    const struct scenario_fault *fault = faults_left(scenario, run).ending;
+    return result->verdict == OUTCOME_UNTESTED && measure_is_diluted(result->expectation->path) && fault != NULL &&
+           fault_effects(fault) == FAULT_DELAYS;
 }
 
 static void result_clear(void *result)
 {
     g_free(((struct expectation_result *)result)->actual);
     g_free(((struct expectation_result *)result)->gap);
-    g_free(((struct expectation_result *)result)->remedy);
+    g_free(((struct expectation_result *)result)->advice);
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
@@ -235,10 +245,11 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             judge_mean(scenario, &result, runs, seeds, count);
         else
             judge_every_run(scenario, &result, runs, seeds, count);
-        if (result.verdict == OUTCOME_HELD)
-            result.gap = (result.expectation->list == EXPECT_HARM ? harm_blind_spot : expectation_blind_spot)(
-                scenario, result.expectation, runs, seeds, count);
-        else if (result.verdict == OUTCOME_UNTESTED)
+        if (result.verdict == OUTCOME_HELD && result.expectation->list == EXPECT_HARM)
+            result.gap = harm_blind_spot(scenario, result.expectation, runs, seeds, count);
+        else if (result.verdict == OUTCOME_HELD || is_behind_slowdown(scenario, &result, runs[0]))
+            result.gap = expectation_blind_spot(scenario, result.expectation, runs, seeds, count, &result.advice);
+        if (result.verdict == OUTCOME_UNTESTED && result.gap == NULL)
             gap_explain(scenario, &result, runs, seeds, count);
         if (result.gap != NULL)
             result.verdict = OUTCOME_UNTESTED;

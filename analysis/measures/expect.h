@@ -13,7 +13,7 @@ struct expectation_result {
     struct value_range range; /* of `value` */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
     char *gap;                /* why its value does not decide it; NULL: no such reason */
-    char *remedy;             /* for the gap, as from cut_remedy() */
+    char *advice;             /* for the gap, as from cut_advice(); NULL: none */
 };
 
 /* `runs` and `seeds` have the same order. Each path must be one that recorder_measures() produces. Returns a GArray of
@@ -25,22 +25,16 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
 enum outcome_kind expectation_verdict(const struct scenario_expectation *expectation, double value,
                                       struct value_range range);
 
-/* cut_words.c: why a measure of this run was cut short, such as "the queue q was still down when the run ended", and
- * the options with which it is measured for longer. NULL: there is none. The caller frees each text. */
-char *cut_reason(const struct scenario *scenario, const struct measures *run, const char *path);
-char *cut_remedy(const struct scenario *scenario, const struct measures *run, const char *path);
-/* The reason, with the seed if there are several runs. */
-char *reason_of_run(const char *reason, uint64_t seed, size_t runs);
-
 /* expect_ranges.c: the range of the measure, unless other expectations cover all that it lacks. */
 struct value_range expectation_range(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                      const struct measures *run);
 /* Why a harm that the measure cannot see could break an expectation that it meets, such as "nothing was acknowledged".
- * NULL: none could. The caller frees the text. */
+ * NULL: none could. `ret_advice`, which can be NULL, gets what tests the expectation. The caller frees the texts. */
 char *expectation_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
-                             const struct measures *const *runs, const uint64_t *seeds, size_t count);
+                             const struct measures *const *runs, const uint64_t *seeds, size_t count,
+                             char **ret_advice);
 /* The confirmed messages that logs have lost in ways that `lost` does not measure. An upper limit of `lost` counts
- * them, too, unless another expectation names them. Appends their kinds to `words`, which can be NULL. */
+ * them, too, unless another expectation names them. Appends the terms of the sum to `words`, or NULL. */
 double expectation_log_losses(const struct scenario *scenario, const struct scenario_expectation *expectation,
                               const struct measures *run, GString *words);
 

@@ -157,6 +157,36 @@ void harm_judge(const struct scenario *scenario, struct expectation_result *resu
 
 /* ---- narrower expectations ---- */
 
+char *removers_words(measure_reader *value, const void *source, bool logs)
+{
+    const char *const rules[][2] = {
+        {"messages.removed.ttl", logs ? "'retention.time' or a TTL" : "a TTL"},
+        {"messages.removed.max_length", logs ? "'retention.size' or a length limit" : "a length limit"},
+        {"messages.exhausted", "the delivery limit"},
+        {"messages.removed.rejected", "a consumer's rejection"},
+        {"messages.removed.purged", "a purge"},
+        {"messages.removed.cycle", "a cycle of dead letters"}};
+    GString *text = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(rules); i++)
+        if (value(source, rules[i][0]) > 0)
+            g_string_append_printf(text, "%s%s", text->len > 0 ? " or " : "", rules[i][1]);
+    return g_string_free(text->len > 0 ? text : g_string_assign(text, "a rule"), FALSE);
+}
+
+static bool is_removal(const struct harm_kind *kind)
+{
+    return g_str_equal(kind->key, "expired") || g_str_equal(kind->key, "discarded");
+}
+
+/* "the 8 messages removed by the delivery limit after a delivery". The caller frees it. */
+static char *removed_words(const struct scenario *scenario, const struct scope *scope, const struct harm_kind *kind,
+                           double count)
+{
+    g_autofree char *rules = removers_words(scope_value, scope, scenario->has_logs);
+    return g_strdup_printf("the %.0f message%s removed by %s %s", count, plural_ending(count), rules,
+                           g_str_equal(kind->key, "expired") ? "without a delivery" : "after a delivery");
+}
+
 /* Of the measure at the end of the path; NULL: no harm is of its kind. */
 static const char *narrow_name(const char *path)
 {
@@ -171,13 +201,12 @@ static const char *narrow_name(const char *path)
 }
 
 /* Whether a reader of the expectation would take it to cover this kind. The word max-outage names no side. */
-static bool is_of_its_kind(const struct scenario *scenario, const struct scenario_expectation *expectation,
-                           const char *name, const struct harm_kind *kind)
+static bool is_of_its_kind(const struct scenario_expectation *expectation, const char *name,
+                           const struct harm_kind *kind)
 {
     bool delivery = strstr(name, ".delivery.") != NULL;
-    if (g_str_equal(name, "messages.lost")) /* what retention removes is gone for a group that has not read it */
-        return (kind->severity == SEVERITY_LOST && !kind->repeats) ||
-               (scenario->has_logs && g_str_equal(kind->key, "expired"));
+    if (g_str_equal(name, "messages.lost")) /* what a rule removes is gone, too */
+        return (kind->severity == SEVERITY_LOST && !kind->repeats) || is_removal(kind);
     if (strstr(expectation->text, "availability.") != NULL)
         return false;
     if (g_str_equal(kind->key, "unanswered"))
@@ -214,14 +243,15 @@ static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
     bool adds = !g_str_has_suffix(name, ".longest") && !g_str_has_suffix(name, ".max_outage");
     double measured = scope_value(scope, name), sum = measured;
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        if (!is_of_its_kind(scenario, expectation, name, kind) || is_expected(scenario, scope->beginning, kind))
+        if (!is_of_its_kind(expectation, name, kind) || is_expected(scenario, scope->beginning, kind))
             continue;
         double amount = scope_harm(scenario, scope, kind);
         double more = kind->severity == SEVERITY_REJECTED ? INFINITY : g_str_has_suffix(name, ".count") ? 1 : amount;
         if (!(amount > 0) || (!adds && (more <= measured || expectation_accepts(expectation, more))))
             continue;
         g_autofree char *words = harm_amount_words(kind, amount);
-        g_ptr_array_add(phrases, g_strdup_printf("the %s (%s)", kind->noun, words));
+        g_ptr_array_add(phrases, is_removal(kind) ? removed_words(scenario, scope, kind, amount)
+                                                  : g_strdup_printf("the %s (%s)", kind->noun, words));
         sum = adds ? sum + more : more;
     }
     if (!expectation_accepts(expectation, measured) || expectation_accepts(expectation, sum))
@@ -245,15 +275,58 @@ static char *waiting_uncovered(const struct scenario *scenario, const struct sce
     return g_strdup_printf("the waits of single messages beyond the outages (%s in all)", time);
 }
 
+/* The word availability names no side. */
+static char *deliveries_uncovered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                  const struct measures *run)
+{
+    const struct harm_kind deliveries = {.path = "availability.delivery.requests"};
+    struct measure share = measures_get(run, deliveries.path);
+    if (isnan(share.value) || !expectation_accepts(expectation, 1) || is_expected(scenario, "", &deliveries) ||
+        expectation_accepts(expectation, range_low(share.value, share.range)))
+        return NULL;
+    g_autofree char *words = range_words(MEASURE_SHARE, share.value, share.range);
+    return g_strdup_printf("the availability of delivery (%s)", words);
+}
+
+/* A message has no latency if its way ends early. One that is lost or still waits makes the latency a range. */
+static char *latency_uncovered(const struct scenario *scenario, const struct scope *scope, const char *name)
+{
+    static const char *const harms[] = {"rejected", "expired", "discarded"}; /* in the order of that way */
+    size_t count = g_str_has_prefix(name, "latency.confirm") ? 1 : g_str_has_prefix(name, "latency.delivery.") ? 2 : 3;
+    g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
+    for (size_t i = 0; i < count; i++) {
+        const struct harm_kind *kind = harm_kind_named(harms[i]);
+        double amount = scope_harm(scenario, scope, kind);
+        if (amount > 0 && !is_expected(scenario, scope->beginning, kind))
+            g_ptr_array_add(phrases, is_removal(kind) ? removed_words(scenario, scope, kind, amount)
+                                                      : g_strdup_printf("the %.0f rejected publish%s", amount,
+                                                                        amount == 1 ? "" : "es"));
+    }
+    const struct harm_kind letters = {.path = "messages.dead_letters_kept"};
+    double kept = count == G_N_ELEMENTS(harms) ? scope_value(scope, letters.path) : 0;
+    if (kept > 0 && !is_expected(scenario, scope->beginning, &letters))
+        g_ptr_array_add(phrases, g_strdup_printf("the %.0f waiting dead letter%s", kept, plural_ending(kept)));
+    return phrases->len > 0 ? list_words(phrases) : NULL;
+}
+
 char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
                        const struct measures *run)
 {
-    const char *name = expectation->list == EXPECT_VALUE ? narrow_name(expectation->path) : NULL;
-    if (name == NULL || expectation->over == EXPECT_MEAN || !expectation_accepts(expectation, 0))
+    const char *path = expectation->path;
+    if (expectation->list != EXPECT_VALUE)
         return NULL;
-    g_autofree char *beginning = g_strndup(expectation->path, (size_t)(name - expectation->path));
-    g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
+    size_t length = measures_path_is_of_a_queue(path) ? measures_queue_length(path) + 1 : 0;
+    g_autofree char *beginning = g_strndup(path, length);
     const struct scope scope = {beginning, run};
+    bool meets = expectation->over == EXPECT_MEAN || expectation_accepts(expectation, measures_get(run, path).value);
+    if (meets && g_str_has_prefix(path + length, "latency.") && !g_str_has_suffix(path, ".count"))
+        return expectation_accepts(expectation, INFINITY) ? NULL : latency_uncovered(scenario, &scope, path + length);
+    if (meets && g_str_equal(path, "availability.publish.requests") && strstr(expectation->text, "publish") == NULL)
+        return deliveries_uncovered(scenario, expectation, run);
+    const char *name = narrow_name(path + length);
+    if (name != path + length || expectation->over == EXPECT_MEAN || !expectation_accepts(expectation, 0))
+        return NULL;
+    g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
     uncovered_add(phrases, scenario, expectation, &scope);
     return phrases->len > 0 ? list_words(phrases) : waiting_uncovered(scenario, expectation, &scope, name);
 }

@@ -16,8 +16,10 @@ const struct harm_kind *harm_forbidden(const struct scenario *scenario, const st
 void harm_judge(const struct scenario *scenario, struct expectation_result *result, const struct measures *const *runs,
                 const uint64_t *seeds, size_t count);
 
-/* The harm that would fail a limit of `lost` or of an outage if its measure counted it, such as "the outage of delivery
- * (41 s)". NULL: there is none. The caller frees the text. */
+/* The rules that removed messages, such as "a TTL or the delivery limit". The caller frees the text. */
+char *removers_words(measure_reader *value, const void *source, bool logs);
+/* The harm that could fail a limit of `lost`, an outage, `availability` or a latency if its measure counted it, such as
+ * "the outage of delivery (41 s)". NULL: there is none. The caller frees the text. */
 char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
                        const struct measures *run);
 

@@ -7,6 +7,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/measures/cut_words.h"
 #include "analysis/measures/expect.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/text/numbers.h"
@@ -18,6 +19,7 @@ struct question {
     const struct measures *run;
     const char *scope; /* the beginning of its path: "queues.orders.", or "" for the whole run */
     const char *name;  /* the rest of the path */
+    GString *advice;   /* a blind spot can say here how to test the expectation */
 };
 
 static double scope_value(const void *source, const char *name)
@@ -89,8 +91,10 @@ double expectation_log_losses(const struct scenario *scenario, const struct scen
     for (size_t i = 0; i < count; i++) {
         const struct harm_kind *kind = harm_kind_named(harms[i]);
         double amount = logs_harm(&question, kind);
+        if (amount > 0 && words != NULL && sum == 0)
+            g_string_append_printf(words, " = %.0f of 'messages.lost'", scope_value(&question, "messages.lost"));
         if (amount > 0 && words != NULL)
-            g_string_append_printf(words, "%s %.0f of '%s'", sum > 0 ? " and" : ", with", amount, kind->path);
+            g_string_append_printf(words, " + %.0f of '%s'", amount, kind->path);
         sum += amount;
     }
     return sum;
@@ -116,10 +120,10 @@ struct value_range expectation_range(const struct scenario *scenario, const stru
 {
     struct value_range exact = {0};
     struct value_range range = expectation->list == EXPECT_VALUE ? measures_get(run, expectation->path).range : exact;
-    if (range.cut == 0 || (range.cut & CUT_BY_REPAIR) != 0)
+    if (range.cut == 0 || (range.cut & (CUT_BY_REPAIR | CUT_BY_LOAD_END)) != 0)
         return range;
     g_autofree char *scope = path_scope(expectation->path);
-    const struct question question = {scenario, expectation, run, scope, expectation->path + strlen(scope)};
+    const struct question question = {scenario, expectation, run, scope, .name = expectation->path + strlen(scope)};
     if (range.cut == CUT_BY_LOOP)
         return logs_harm(&question, &(struct harm_kind){.path = "looping"}) == 0 ? exact : range;
     return g_str_has_prefix(question.name, "latency.") && latency_is_covered(&question) ? exact : range;
@@ -128,13 +132,6 @@ struct value_range expectation_range(const struct scenario *scenario, const stru
 /* ---- blind spots ----
  *
  * Each function returns the value that the measure could have had in a run, and sets the reason; NAN: it saw all. */
-
-static double without_any_confirm(const struct question *question, GString *why)
-{
-    g_string_assign(why,
-                    *question->scope != '\0' ? "nothing was acknowledged in its queue" : "nothing was acknowledged");
-    return scope_value(question, "messages.acknowledged") == 0 ? INFINITY : NAN;
-}
 
 static bool scope_has_producer_without_confirms(const struct question *question)
 {
@@ -146,6 +143,16 @@ static bool scope_has_producer_without_confirms(const struct question *question)
                 return true;
     }
     return scenario->guest != NULL; /* it chooses for each message */
+}
+
+static double without_any_confirm(const struct question *question, GString *why)
+{
+    g_string_assign(why,
+                    *question->scope != '\0' ? "nothing was acknowledged in its queue" : "nothing was acknowledged");
+    if (scope_has_producer_without_confirms(question))
+        g_string_assign(question->advice,
+                        ". For messages without confirms, expect 'missing: 0' or 'harm: none' instead");
+    return scope_value(question, "messages.acknowledged") == 0 ? INFINITY : NAN;
 }
 
 /* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds the count. */
@@ -243,10 +250,34 @@ static double with_dead_partition(const struct question *question, GString *why)
     return outage_if_waited(question, longest_s, longest_s);
 }
 
+/* The messages that would have been due in the rest of a fault, if that still did harm when the load ended. A fault
+ * without an end leaves a percentile to its range. */
+static double with_rest_of_fault(const struct question *question, GString *why)
+{
+    const struct scenario *scenario = question->scenario;
+    struct faults_left left = faults_left(scenario, question->run);
+    bool share = g_str_has_prefix(question->name, "availability.");
+    bool publishing = strstr(question->name, ".publish.") != NULL || strstr(question->name, ".confirm") != NULL;
+    g_autofree char *halt =
+        g_strconcat(question->scope, "availability.", publishing ? "publish" : "delivery", ".max_outage", NULL);
+    const struct scenario_fault *fault = left.ending != NULL || !share ? left.ending : left.endless;
+    if (fault == NULL || (measures_get(question->run, halt).range.cut & (CUT_BY_REPAIR | CUT_BY_LOAD_END)) == 0)
+        return NAN;
+    g_autofree char *advice =
+        fault->ends ? g_strdup_printf(". To cover the whole fault, add --set duration=%.0fs", ceil(left.end_s))
+                    : cut_advice(scenario, question->run, halt);
+    g_string_assign(question->advice, advice);
+    g_string_printf(why, "the load ended while the fault '%s' still did harm", fault->name);
+    if (!share || !fault->ends || g_str_has_suffix(question->name, ".nines"))
+        return share ? 0 : INFINITY;
+    double load_s = seconds(scenario->duration_ns - scenario->warm_up_ns);
+    return scope_value(question, question->name) * load_s / (left.end_s - seconds(scenario->warm_up_ns));
+}
+
 #define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count max-outage "
 
 static const struct blind_spot {
-    const char *names; /* between spaces */
+    const char *names; /* between spaces; "diluted": see measure_is_diluted() */
     double (*most)(const struct question *question, GString *why);
     bool of_all_runs; /* one run without it tests the expectation */
 } blind_spots[] = {
@@ -254,6 +285,7 @@ static const struct blind_spot {
     {" messages.lost ", with_unconfirmed, false},
     {" messages.rejected ", with_given_up, false},
     {" max-outage ", with_dead_partition, false},
+    {" diluted ", with_rest_of_fault, false},
     {OF_PUBLISHING, with_downtime, false},
     {OF_PUBLISHING "outage.delivery.longest outage.delivery.total outage.delivery.count ", with_unmet_fault, true},
 };
@@ -266,29 +298,40 @@ static char *spot_reason(const struct blind_spot *spot, struct question question
     g_autofree char *reason = NULL;
     for (size_t run = 0; run < count; run++) {
         question.run = runs[run];
+        g_string_truncate(question.advice, 0);
         double value = scope_value(&question, question.name), most = spot->most(&question, why);
         if (isnan(most) && spot->of_all_runs)
             return NULL;
-        if (reason != NULL || !(most > value) || (question.expectation->over == EXPECT_MEAN && isfinite(most)) ||
-            expectation_verdict(question.expectation, value, (struct value_range){true, value, most}) == OUTCOME_HELD)
+        bool worse = g_str_has_prefix(question.name, "availability.") && measure_is_diluted(question.name)
+                         ? most < value
+                         : most > value;
+        struct value_range range = {true, fmin(value, most), fmax(value, most)};
+        if (reason != NULL || !worse || (question.expectation->over == EXPECT_MEAN && isfinite(most)) ||
+            expectation_verdict(question.expectation, value, range) == OUTCOME_HELD)
             continue;
         reason = reason_of_run(why->str, seeds[run], spot->of_all_runs ? 1 : count);
+        if (!spot->of_all_runs)
+            break;
     }
     return g_steal_pointer(&reason);
 }
 
 /* The failed windows stand for the time without service only under the name max-outage. */
 char *expectation_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
-                             const struct measures *const *runs, const uint64_t *seeds, size_t count)
+                             const struct measures *const *runs, const uint64_t *seeds, size_t count, char **ret_advice)
 {
     g_autofree char *scope = path_scope(expectation->path);
-    const struct question question = {scenario, expectation, NULL, scope, expectation->path + strlen(scope)};
+    g_autoptr(GString) advice = g_string_new(NULL);
+    const struct question question = {scenario, expectation, NULL, scope, expectation->path + strlen(scope), advice};
     bool windows = g_str_equal(question.name, "availability.publish.max_outage") &&
                    strstr(expectation->text, "availability.") == NULL;
-    g_autofree char *name = g_strconcat(" ", windows ? "max-outage" : question.name, " ", NULL);
+    const char *listed = windows ? "max-outage" : measure_is_diluted(question.name) ? "diluted" : question.name;
+    g_autofree char *name = g_strconcat(" ", listed, " ", NULL);
     char *reason = NULL;
     for (size_t i = 0; i < G_N_ELEMENTS(blind_spots) && reason == NULL; i++)
         if (strstr(blind_spots[i].names, name) != NULL)
             reason = spot_reason(&blind_spots[i], question, runs, seeds, count);
+    if (reason != NULL && ret_advice != NULL)
+        *ret_advice = g_strdup(advice->str);
     return reason;
 }

@@ -3,7 +3,7 @@
  * An outage is labelled with the active fault that began last, which need not be its cause.
  * Three kinds of faults are ignored: a cut link to a machine that is down anyway, a fault of a client that uses another
  * queue, and, for outages of publishing, a fault of a consumer. */
-#include "analysis/measures/recorder.h"
+#include "analysis/measures/cuts.h"
 #include "models/base/check.h"
 
 /* Whether a fault of an actor, or of the link between two actors, can disturb this queue: that of a client only the
@@ -60,6 +60,23 @@ enum repair faults_repair(const struct recorder *recorder, const struct queue_tr
             repair = MAX(repair, own);
     }
     return repair;
+}
+
+/* A slowdown without an end is a part of the setup if it has met most of the load. */
+double faults_stretch(const struct recorder *recorder, const struct queue_traffic *traffic, enum side side,
+                      int64_t now_ns)
+{
+    double most = 0;
+    for (guint i = 0; i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        const struct scenario_fault *fault = &recorder->scenario->faults[active->fault];
+        int64_t length_ns = fault->ends ? variate_at(&fault->length, UINT64_MAX) : now_ns;
+        double stretch = (double)length_ns / (double)MAX(now_ns - active->since_ns, 1);
+        if (fault_effects(fault) == FAULT_DELAYS && !fault->recurring && stretch > (fault->ends ? 1 : 2) &&
+            active_fault_concerns(recorder, active, traffic, side == SIDE_PUBLISH))
+            most = MAX(most, stretch);
+    }
+    return most;
 }
 
 static void active_fault_end(struct recorder *recorder, const struct history_event *event)

@@ -463,8 +463,8 @@ void recorder_sink(void *context, const struct history_event *event)
     case HISTORY_PHASE:
         if (event->value == PHASE_END)
             recorder->end_ns = event->time_ns;
-        else if (event->value == PHASE_DRAIN && recorder->scenario->heal && recorder->guest == UINT32_MAX)
-            cuts_repair(recorder, event->time_ns);
+        else if (event->value == PHASE_DRAIN && recorder->guest == UINT32_MAX)
+            cuts_load_ends(recorder, event->time_ns);
         break;
     case HISTORY_GUEST_WAITED:
         outages_guest_waited(recorder, event);

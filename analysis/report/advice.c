@@ -2,7 +2,7 @@
  *
  * The choice is among the entries that held and met the same faults. The aims rule entries out, the worst harm first,
  * in rounds that accept ever smaller differences. So a trifle in a worse harm does not buy a long outage.
- * The price is each trait in which a chosen entry is behind any other. */
+ * The price is each trait in which a chosen entry is behind one that was not chosen. */
 #include <math.h>
 
 #include "analysis/report/private.h"
@@ -160,7 +160,8 @@ static void cost_add(struct contrasts *costs, const GPtrArray *rivals, const str
 {
     g_autoptr(GPtrArray) others = g_ptr_array_copy((GPtrArray *)rivals, NULL, NULL);
     struct json_object *own = costliest(trait, costs->chosen);
-    g_ptr_array_remove(others, own);
+    for (guint i = 0; i < costs->chosen->len; i++)
+        g_ptr_array_remove(others, costs->chosen->pdata[i]);
     struct json_object *rival = trait_extreme(trait, others, -1);
     struct interval value = trait_value(trait, own), least = trait_value(trait, rival);
     bool higher = is_clearly_above(value, least) || value.centre > MUCH_MORE * least.centre;

@@ -138,11 +138,12 @@ static void lossless_add(struct chapter *chapter, const GPtrArray *entries)
     }
     if (safe->len == 0)
         return;
-    g_autoptr(GPtrArray) expired = entries_harmed(safe, harm_kind_named("expired"));
+    g_autoptr(GPtrArray) removed = entries_harmed(safe, harm_kind_named("expired"));
+    g_ptr_array_extend_and_steal(removed, entries_harmed(safe, harm_kind_named("discarded")));
     g_autofree char *names = entries_words(entries, safe, "and"), *bound = bound_sentence_of_all(safe, "a loss");
     chapter_add(chapter, BLOCK_ANSWER, "No run lost a confirmed message%s%s%s; %c%s",
                 safe->len < entries->len ? " with " : "", safe->len < entries->len ? names : "",
-                expired->len > 0 ? ", apart from those that expired" : "", g_ascii_tolower(*bound), bound + 1);
+                removed->len > 0 ? ", apart from those that a rule removed" : "", g_ascii_tolower(*bound), bound + 1);
 }
 
 /* Only if it is true of each entry with this outage. */

@@ -9,7 +9,8 @@ char *entry_cut_words(struct json_object *entry)
 {
     if (field(entry, "cut") == NULL)
         return NULL;
-    g_autofree char *remedy = longer_run_words(field_text_or_null(entry, "cut.remedy"));
-    return g_strdup_printf("Some %s are only bounds, because %s%s.", entry_harm_is_cut(entry) ? "values" : "latencies",
-                           field_text(entry, "cut.why"), remedy);
+    const char *advice = field_text(entry, "cut.advice");
+    return g_strdup_printf("Some %s are only bounds, because %s%s%s.",
+                           entry_harm_is_cut(entry) ? "values" : "latencies", field_text(entry, "cut.why"),
+                           *advice != '\0' ? ". " : "", advice);
 }

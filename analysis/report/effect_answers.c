@@ -72,6 +72,15 @@ static double queues_sum(struct json_object *result, const GPtrArray *queues, co
     return sum;
 }
 
+static bool all_were_processed(struct json_object *result)
+{
+    static const char *const others[] = {"messages.missing", "messages.unprocessed", "messages.dead_lettered"};
+    for (size_t i = 0; i < G_N_ELEMENTS(others); i++)
+        if (summary_over(result, others[i]).sum > 0)
+            return false;
+    return true;
+}
+
 static void effect_add(const struct subject *subject, const GPtrArray *queues, const struct effect *effect)
 {
     struct json_object *result = subject->result;
@@ -103,6 +112,8 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     bool repeats = of_producers && field_is(result, "summary.settings.fans_out", "true");
     const struct harm_kind *harm = harm_kind_at(effect->count);
     g_string_append(text, repeats ? ", counted once for each queue." : ".");
+    if (effect->of_logs != NULL && field(result, "summary.settings.logs") != NULL && all_were_processed(result))
+        g_string_append(text, " That is no harm, because each message was delivered.");
     if (harm != NULL)
         largest_cause_append(text, result, harm->key);
     if (harm == harm_kind_named("dead_letters_lost"))

@@ -174,10 +174,9 @@ static void repair_note_add(const struct subject *subject)
     if (cut != NULL && strstr(field_text(subject->result, "vacuous"), told) == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", cut);
     else if (cut == NULL && early != NULL)
-        chapter_add(
-            subject->chapter, BLOCK_ANSWER,
-            "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration', or set 'drain.heal: none'.",
-            field_text(early, "fault"), length);
+        chapter_add(subject->chapter, BLOCK_ANSWER,
+                    "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration'.",
+                    field_text(early, "fault"), length);
     else if (cut == NULL && endless != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
                     "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",

@@ -208,6 +208,7 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
     bool held = expectation_outcome(expectation) == OUTCOME_HELD;
     bool publishing =
         g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
+    publishing = publishing || g_str_equal(measure, "availability");
     bool partly =
         held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
     g_autofree char *limit = not_covered_words(result, expectation);

@@ -229,8 +229,7 @@ void later_losses_answer_add(const struct subject *subject)
         earlier = earlier || had_later_loss(entry);
     }
     if (field_number(result, "at_risk.runs_not_covered") > 0)
-        g_string_append_printf(text,
-                               "'lost' or the limit of an outage does not cover a larger harm in %s of %s seeds. ",
+        g_string_append_printf(text, "An expectation does not cover a larger harm in %s of %s seeds. ",
                                field_text(result, "at_risk.runs_not_covered"), field_text(result, "at_risk.runs"));
     if (earlier)
         g_string_append(text, "'lost' does not cover the messages lost after a delivery. ");

@@ -3,6 +3,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/expect_harm.h"
 #include "analysis/report/door.h"
 
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
@@ -120,21 +121,32 @@ static void lost_place_append(GString *text, struct json_object *result)
         queues_append(text, result, "messages.lost");
 }
 
+/* The beginning of a sentence that denies losses: "No", or "Apart from the losses after a delivery, no". */
+static void denial_append(GString *text, struct json_object *result)
+{
+    bool later = harm_total(result, "lost_after_delivery") > 0 || harm_total(result, "erased") > 0;
+    bool removed = total(result, "messages.expired") > 0 || total(result, "messages.discarded") > 0;
+    g_autofree char *rules = removers_words(total_of, result, setting_is_on(result, "logs"));
+    g_string_append(text, later || removed ? "Apart from " : "No");
+    if (later)
+        g_string_append(text, removed ? "the losses after a delivery and " : "the losses after a delivery");
+    if (removed)
+        g_string_append_printf(text, "the messages removed by %s", rules);
+    if (later || removed)
+        g_string_append(text, ", no");
+}
+
 static void lost_append(GString *text, struct json_object *result)
 {
     struct over_runs lost = summary_over(result, "messages.lost");
     double confirmed = total(result, "messages.acknowledged");
-    bool later = harm_total(result, "lost_after_delivery") > 0 || harm_total(result, "erased") > 0;
-    bool expired = total(result, "messages.expired") > 0;
-    g_autofree char *when = g_strconcat(later ? ", apart from the losses after a delivery" : "",
-                                        !expired ? ""
-                                        : later  ? " and those that expired"
-                                                 : ", apart from those that expired",
-                                        NULL);
+    double expired = total(result, "messages.expired");
     if (lost.hits > 0 && lost.runs == 1) {
         g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
                                lost.sum == 1 ? "was" : "were");
         lost_place_append(text, result);
+        if (expired > 0 && setting_is_on(result, "logs")) /* a limit of `lost` counts both */
+            g_string_append_printf(text, ", and %.0f more expired unread", expired);
     } else if (lost.hits > 0) {
         g_string_append_printf(text, "%.0f of %.0f runs lost confirmed messages", lost.hits, lost.runs);
         queues_append(text, result, "messages.lost");
@@ -142,11 +154,13 @@ static void lost_append(GString *text, struct json_object *result)
     } else if (!(confirmed > 0)) {
         g_string_append(text, "No message was confirmed");
     } else if (lost.runs == 1) {
-        g_string_append_printf(text, "No confirmed message was lost%s (%.0f confirmed)", when, confirmed);
+        denial_append(text, result);
+        g_string_append_printf(text, " confirmed message was lost (%.0f confirmed)", confirmed);
     } else {
         g_autofree char *bound =
             bound_sentence(result, loss_is_counted(result) ? "a loss between confirm and delivery" : "a loss");
-        g_string_append_printf(text, "No run of %.0f lost a confirmed message%s. %s", lost.measured, when, bound);
+        denial_append(text, result);
+        g_string_append_printf(text, " run of %.0f lost a confirmed message. %s", lost.measured, bound);
         return;
     }
     g_string_append_c(text, '.');

@@ -662,6 +662,9 @@ static inline bool scenario_uses_on_suspect(const struct scenario *scenario)
     return scenario_keeps_suspects(scenario);
 }
 
+/* The longest wait that a timeout of the scenario allows. Some timeouts run only while a consumer `hangs`. */
+double scenario_timeout_longest_s(const struct scenario *scenario, bool hangs);
+
 /* The silence after which nodes give up each other: the shortest `election.timeout`. 0: their detector decides. */
 static inline int64_t scenario_silence_ns(const struct scenario *scenario)
 {

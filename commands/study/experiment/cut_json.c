@@ -1,4 +1,7 @@
 /* The member `cut` of a summary, a variant, a point or a winner: why some of its values are only bounds. */
+#include <string.h>
+
+#include "analysis/measures/cut_words.h"
 #include "analysis/result/json.h"
 #include "commands/study/experiment/door.h"
 
@@ -25,8 +28,21 @@ char *experiment_cut_words(const struct experiment *experiment, const char *path
     if (run == NULL)
         return NULL;
     g_autofree char *why = run_cut_reason(experiment, run, path);
-    g_autofree char *remedy = cut_remedy(experiment->scenario, run->measures, path), *advice = longer_run_words(remedy);
+    g_autofree char *advice = cut_advice(experiment->scenario, run->measures, path);
     return g_strdup_printf("%s, so %s is only a bound%s", why, path, advice);
+}
+
+/* It covers all bounds of the run. More load, which shows the length of an outage, would dilute some others. */
+static char *run_advice(const struct scenario *scenario, const struct measures *run, const char *path)
+{
+    g_autofree char *remedy = cut_remedy(scenario, run, path), *advice = cut_advice(scenario, run, path);
+    g_autofree char *same_load = cut_remedy(scenario, run, "latency.completion.mean");
+    if (same_load == NULL)
+        same_load = cut_remedy(scenario, run, "latency.confirm.mean");
+    if (remedy == NULL || same_load == NULL || g_str_equal(remedy, same_load))
+        return g_steal_pointer(&advice);
+    return g_strconcat(advice, " for outages and maxima, or ", same_load,
+                       " for percentiles, means and shares, which more load would dilute", NULL);
 }
 
 void cut_json(struct json *json, const struct experiment *experiment)
@@ -39,10 +55,12 @@ void cut_json(struct json *json, const struct experiment *experiment)
             continue;
         g_autofree char *why = run_cut_reason(experiment, run, path);
         g_autofree char *remedy = cut_remedy(experiment->scenario, run->measures, path);
+        g_autofree char *advice = run_advice(experiment->scenario, run->measures, path);
         json_open(json, "cut", '{');
         json_string(json, "measure", path);
         json_string(json, "why", why);
         json_string(json, "remedy", remedy);
+        json_string(json, "advice", *advice != '\0' ? advice + strlen(". ") : NULL);
         json_close(json, '}');
         return;
     }

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "analysis/measures/cut_words.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
@@ -249,9 +250,9 @@ static char *vacuous_expectation(const struct experiment *experiment)
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
         const char *text = result->expectation->text;
-        g_autofree char *remedy = longer_run_words(result->remedy);
+        const char *advice = result->advice != NULL ? result->advice : "";
         if (result->gap != NULL)
-            return g_strdup_printf("%s, so '%s' was not tested%s", result->gap, text, remedy);
+            return g_strdup_printf("%s, so '%s' was not tested%s", result->gap, text, advice);
         if (result->verdict == OUTCOME_UNTESTED)
             return g_strdup_printf("'%s' was not tested", text);
     }

@@ -132,6 +132,19 @@ static void failure_story_add(const struct subject *subject, const struct scenar
     shape_free(source.shape);
 }
 
+/* Whether an earlier expectation has failed with the same message. */
+static bool story_is_told(struct json_object *result, guint index)
+{
+    struct json_object *own = field_item(result, "expectations", index);
+    for (guint i = 0; i < index; i++) {
+        struct json_object *other = field_item(result, "expectations", i);
+        if (field_is(other, "seed", field_text(own, "seed")) &&
+            field_is(field_item(other, "messages", 0), "", field_text(field_item(own, "messages", 0), "")))
+            return true;
+    }
+    return false;
+}
+
 bool failure_stories_add(const struct subject *subject, const struct scenario *scenario, const char *of)
 {
     struct json_object *failure;
@@ -149,12 +162,14 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
         bool of_loss = i < scenario->expectation_count && g_str_equal(scenario->expectations[i].path, "messages.lost");
         if (field_count(failure, "messages") == 0 || field(failure, "seed") == NULL)
             continue;
+        loss_told = loss_told || of_loss;
+        if (story_is_told(subject->result, i))
+            continue;
         if (of_loss)
             chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message%s", of);
         else
             chapter_add(subject->chapter, BLOCK_SECTION, "Why '%s' failed%s", field_text(failure, "text"), of);
         failure_story_add(subject, scenario, failure, field_text(field_item(failure, "messages", 0), ""));
-        loss_told = loss_told || of_loss;
     }
     if (field(subject->result, "program.first_lost") != NULL) {
         chapter_add(subject->chapter, BLOCK_SECTION, "The first message that the program lost");
