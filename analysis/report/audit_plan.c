@@ -154,10 +154,17 @@ static void gain_append(GString *text, const struct sheet *sheet, struct json_ob
     g_autofree char *from = figure_words(before, harm), *to = harm_words(after, harm, harm->words);
     g_autofree char *lacking = figure_words((struct sheet_figure){.value = without}, harm);
     g_autofree char *elsewhere = figure_words(worst, harm);
-    g_string_append_printf(text, "%s → %s in %s (%s)", from, to, field_text(gain, "queue"),
-                           field_text(gain, "failure"));
-    if (GROWTH_MIN * without < before.value || without > GROWTH_MIN * before.value)
-        g_string_append_printf(text, "; %s with only the other changes", lacking);
+    const char *queue = field_text(gain, "queue"), *name = field_text(gain, "failure");
+    if (before.value <= GROWTH_MIN * after.value && without > GROWTH_MIN * before.value) {
+        g_autofree char *caused = harm_words((struct sheet_figure){.value = without}, harm, harm->words);
+        g_autofree char *left = figure_words(after, harm);
+        g_string_append_printf(text, "the other changes need it: %s in %s (%s) without it, %s with it", caused, queue,
+                               name, left);
+    } else {
+        g_string_append_printf(text, "%s → %s in %s (%s)", from, to, queue, name);
+        if (GROWTH_MIN * without < before.value || without > GROWTH_MIN * before.value)
+            g_string_append_printf(text, "; %s if you leave out this step", lacking);
+    }
     if (worst.finding == SHEET_RISK && worst.value > after.value)
         g_string_append_printf(text, "; still %s in another failure", elsewhere);
 }

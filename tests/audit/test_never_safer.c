@@ -77,7 +77,7 @@ static void each_image_has_its_own_prefix(G_GNUC_UNUSED void **state)
         {{KAFKA("apache/kafka:4.0.0", "/tmp", "KAFKA_CFG_DEFAULT_REPLICATION_FACTOR: 3, KAFKA_CREATE_TOPICS: 'o:1:3'")},
          "queues: {example: {kind: log, retention",
          .doubt = "no topics"},
-        {{KAFKA("confluentinc/cp-kafka:7.8.0", "/var/lib/kafka", "KAFKA_CFG_MIN_INSYNC_REPLICAS: 2"), RESOURCE},
+        {{KAFKA("confluentinc/cp-kafka:7.8.0", "/var/lib/kafka/data", "KAFKA_CFG_MIN_INSYNC_REPLICAS: 2"), RESOURCE},
          .lacks = "min-in-sync"},
         {{KAFKA("bitnami/kafka:3.7", "/bitnami", "KAFKA_MIN_INSYNC_REPLICAS: 2"), RESOURCE}, .lacks = "min-in-sync"},
         {{KAFKA("bitnami/kafka:3.7", "/bitnami", "KAFKA_DEFAULT_REPLICATION_FACTOR: 3")}, "replicas: 3", .doubt = ""},
@@ -95,9 +95,98 @@ static void a_volume_must_hold_the_messages(G_GNUC_UNUSED void **state)
         {{KAFKA("apache/kafka:4.0.0", "/kafka/logs", "KAFKA_LOG_DIRS: /kafka/logs"), RESOURCE}, .has = "nodes: 3"},
         {{KAFKA("apache/kafka:4.0.0", "/kafka/log", "KAFKA_LOG_DIRS: /kafka/logs"), RESOURCE},
          .doubt = "no volume holds"},
-        {{KAFKA("apache/kafka:4.0.0", "/var/lib/kafka/data", ""), RESOURCE}, .doubt = "(/tmp/kafka-logs)"},
+        {{KAFKA("apache/kafka:4.0.0", "/var/lib/kafka/data", "KAFKA_NODE_ID: 1"), RESOURCE},
+         .doubt = "(/tmp/kafka-logs)"},
         {{KAFKA("apache/kafka:4.0.0", "/tmp:ro", ""), RESOURCE}, .doubt = "without a volume"},
         {{RABBIT("scale: 1")}, .doubt = "without 'hostname'"});
+}
+
+#define ONE(image, more) "compose\nservices: {mq: {image: '" image "', " more "}}"
+#define NAMED(volume, more) ONE("rabbitmq:4.2.5", "hostname: mq.shop, volumes: ['" volume "'], " more)
+#define CLASSIC_QUEUE "definitions\n{" V4 "'queues': [" QUEUE("q", "") "]}"
+#define NODES "/var/lib/rabbitmq/mnesia"
+
+static void a_node_of_rabbitmq_has_the_directory_of_its_name(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK(
+        {{NAMED("v:" NODES "/rabbit@other", ""), CLASSIC_QUEUE}, .doubt = "(" NODES "/rabbit@mq)"},
+        {{NAMED("v:" NODES "/rabbit@mq", ""), CLASSIC_QUEUE}, .has = "q:"},
+        {{NAMED("v:" NODES "/rabbit@mq/quorum", ""), CLASSIC_QUEUE}, .doubt = "no volume holds"},
+        {{NAMED("v:" NODES "/rabbit@mq", "environment: [RABBITMQ_USE_LONGNAME=true]"), CLASSIC_QUEUE},
+         .doubt = "no volume holds"},
+        {{NAMED("v:" NODES "/rabbit@mq", "environment: [RABBITMQ_NODENAME=hare]"), CLASSIC_QUEUE},
+         .doubt = "no volume holds"},
+        {{NAMED("v:" NODES, "environment: [RABBITMQ_MNESIA_BASE=/data]"), CLASSIC_QUEUE}, .doubt = "(/data/rabbit@mq)"},
+        {{NAMED("v:/data", "environment: [RABBITMQ_MNESIA_DIR=/data/one]"), CLASSIC_QUEUE}, .has = "q:"},
+        {{ONE("bitnami/rabbitmq:4.1", "volumes: ['v:/bitnami']"), CLASSIC_QUEUE}, .has = "q:"},
+        {{ONE("bitnami/rabbitmq:4.1", "volumes: ['v:/bitnami/rabbitmq/mnesia/x']"), CLASSIC_QUEUE},
+         .doubt = "no volume holds"},
+        {{ONE("shop/rabbitmq:4.1", "hostname: h, volumes: ['v:" NODES "']"), CLASSIC_QUEUE}, .doubt = "is unknown"});
+}
+
+static void the_deepest_mount_must_outlive_the_container(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK(
+        {{NAMED(NODES, ""), CLASSIC_QUEUE}, .doubt = "without a volume"},
+        {{NAMED("/tmp/mq:" NODES, ""), CLASSIC_QUEUE}, .doubt = "without a volume"},
+        {{NAMED("C:/mq:" NODES, ""), CLASSIC_QUEUE}, .has = "q:"},
+        {{NAMED("v:" NODES, "") "\nvolumes: {v: {driver_opts: {type: tmpfs}}}", CLASSIC_QUEUE},
+         .doubt = "without a volume"},
+        {{NAMED("v:/var/lib/rabbitmq", "tmpfs: ['" NODES ":size=1g']"), CLASSIC_QUEUE}, .doubt = "no volume holds"},
+        {{NAMED("v:/var/lib", ""), CLASSIC_QUEUE}, .doubt = "no volume holds"},
+        {{KAFKA("confluentinc/cp-kafka:7.8.0", "/var/lib/kafka", ""), RESOURCE}, .doubt = "no volume holds"},
+        {{KAFKA("confluentinc/cp-kafka:7.8.0", "/data", "KAFKA_LOG_DIR: /data"), RESOURCE}, .doubt = "no volume holds"},
+        {{KAFKA("apache/kafka:3.8.0", "/tmp/kafka-logs", ""), RESOURCE}, .doubt = "kraft-combined-logs"},
+        {{KAFKA("bitnami/kafka:3.7", "/bitnami/kafka/data/t-0", ""), RESOURCE}, .doubt = "no volume holds"},
+        {{KAFKA("bitnami/kafka:3.7", "/bitnami", "KAFKA_LOGS_DIRS: /logs"), RESOURCE}, .doubt = "(/logs)"},
+        {{KAFKA("bitnami/kafka:3.7", "/a", "KAFKA_LOG_DIRS: /b, KAFKA_CFG_LOG_DIRS: /a"), RESOURCE}, .doubt = "(/b)"},
+        {{ONE("apache/kafka:4.0.0", "volumes: ['v:/a', './k.properties:/mnt/shared/config/server.properties']"),
+          "k.properties\nnode.id=1\nlog.dirs=/b", RESOURCE},
+         .doubt = "its image decides"},
+        {{ONE("nats:2.11", "command: -js -sd /data, volumes: ['v:/data/streams']")}, .doubt = "(/data/jetstream)"},
+        {{ONE("cloudamqp/lavinmq:2.4.0", "volumes: ['v:/data']"), CLASSIC_QUEUE}, .doubt = "(/var/lib/lavinmq)"});
+}
+
+static void a_mounted_directory_is_given_with_its_settings(G_GNUC_UNUSED void **state)
+{
+#define MOUNTING NAMED("v:" NODES "', './mq/etc:/etc/rabbitmq", "")
+    READINGS_CHECK({{MOUNTING, "mq/etc/rabbitmq.conf\nheartbeat = 7", CLASSIC_QUEUE}, .has = "timeout: 7s"},
+                   {{MOUNTING, "mq/etc/conf.d/10.conf\nheartbeat = 7", CLASSIC_QUEUE}, .has = "timeout: 7s"},
+                   {{MOUNTING, "other/rabbitmq.conf\nheartbeat = 7", CLASSIC_QUEUE}, .doubt = "add the files in it"},
+                   {{MOUNTING, "mq/etc/" CLASSIC_QUEUE}, .doubt = "add the files in it"});
+}
+
+static void a_key_counts_only_for_the_chart_that_reads_it(G_GNUC_UNUSED void **state)
+{
+#define PODS(tag, more) "values\nimage: {repository: bitnami/kafka, tag: " tag "}\ncontroller: {replicaCount: 3}\n" more
+#define TWO "{min.insync.replicas: 2}"
+    READINGS_CHECK(
+        {{PODS("3.7.1", "configurationOverrides: " TWO), RESOURCE},
+         .lacks = "min-in",
+         .doubt = "'configurationOverrides'"},
+        {{PODS("3.7.1", "overrideConfiguration: " TWO), RESOURCE}, .lacks = "min-in", .doubt = "no such key"},
+        {{PODS("3.7.1", "extraConfigYaml: " TWO), RESOURCE}, .has = "min-in-sync: 2"},
+        {{PODS("4.0.0", "overrideConfiguration: " TWO), RESOURCE}, .has = "min-in-sync: 2"},
+        {{PODS("4.0.0", "extraConfigYaml: " TWO), RESOURCE}, .lacks = "min-in", .doubt = "no such key"},
+        {{PODS("latest", "extraConfigYaml: " TWO), RESOURCE}, .doubt = "only some versions"},
+        {{PODS("3.7.1", "defaultReplicationFactor: 3")}, .lacks = " replicas: 3", .doubt = "no such key"},
+        {{PODS("3.7.1", "settings: " TWO), RESOURCE}, .doubt = "'settings.min.insync.replicas'"},
+        {{PODS("3.7.1", "config: min.insync.replicas=2"), RESOURCE}, .doubt = "replaces the chart's settings"},
+        {{PODS("3.7.1", "extraConfig: log.dirs=/data"), RESOURCE}, .doubt = "outside the volume"},
+        {{"values\nimage: bitnami/kafka:3.4.0\nreplicaCount: 3", RESOURCE}, .doubt = "do not show their chart"},
+        {{"values\nauth: {erlangCookie: c}\nreplicas: 3", QUORUM_QUEUE}, .lacks = "nodes: 3", .doubt = "'replicas'"},
+        {{"values\nauth: {erlangCookie: c}\nextraConfig: heartbeat = 7", CLASSIC_QUEUE},
+         .lacks = "7s",
+         .doubt = "no such key"},
+        {{"values\nauth: {erlangCookie: c}\npersistence: {mountPath: /data}", CLASSIC_QUEUE},
+         .doubt = "outside the volume"},
+        {{"values\nrabbitmqErlangCookie: c\nreplicaCount: 3", QUORUM_QUEUE}, .doubt = "do not show their chart"},
+        {{"values\nconfig: {jetstream: {enabled: true}}\ncluster: {enabled: true}"},
+         .lacks = "nodes",
+         .doubt = "'cluster.enabled'"},
+        {{"values\nnats: {jetstream: {enabled: true}, cluster: {replicas: 3}}"},
+         .lacks = "nodes",
+         .doubt = "'nats.cluster.replicas'"});
 }
 
 static void containers_are_a_cluster_only_if_a_file_joins_them(G_GNUC_UNUSED void **state)
@@ -148,6 +237,10 @@ int main(void)
         cmocka_unit_test(groups_have_the_replicas_and_the_minimum_of_their_offsets),
         cmocka_unit_test(each_image_has_its_own_prefix),
         cmocka_unit_test(a_volume_must_hold_the_messages),
+        cmocka_unit_test(a_node_of_rabbitmq_has_the_directory_of_its_name),
+        cmocka_unit_test(the_deepest_mount_must_outlive_the_container),
+        cmocka_unit_test(a_mounted_directory_is_given_with_its_settings),
+        cmocka_unit_test(a_key_counts_only_for_the_chart_that_reads_it),
         cmocka_unit_test(containers_are_a_cluster_only_if_a_file_joins_them),
         cmocka_unit_test(a_chart_with_keys_of_its_own_is_refused),
         cmocka_unit_test(a_consumer_of_nats_has_replicas_and_times_of_its_own),

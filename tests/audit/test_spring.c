@@ -51,6 +51,7 @@ static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED v
         {{RABBIT("publisher-returns: true, template: {mandatory: false}"), MAILS}, .lacks = "mandatory"},
         {{RABBIT("publisher-confirms: true"), MAILS}, "confirms: false", .doubt = "no effect since"},
         {{RABBIT("listener: {simple: {acknowledge-mode: none}}"), MAILS}, .has = "ack: auto"},
+        {{RABBIT("listener: {simple: {acknowledge-mode: none, prefetch: 1}}"), MAILS}, .has = "ack: auto, prefetch: 1"},
         {{RABBIT("listener: {simple: {acknowledge-mode: auto, prefetch: 0}}"), MAILS},
          "prefetch: unlimited",
          .lacks = "ack:"},
@@ -87,6 +88,32 @@ static void a_placeholder_is_a_guess_unless_a_file_has_its_value(G_GNUC_UNUSED v
                    {{YAML("spring:\n  kafka:\n\tpassword: hunter2")}, .problem = "application.yml:3:"});
 }
 
+static void property_check(const char *application, const char *set, const char *usual, const char *expected)
+{
+    struct import_file file = {"application.properties", application, strlen(application)};
+    g_autoptr(GPtrArray) problems = NULL;
+    struct imported *imported = import_convert(&(struct import_request){.files = &file, .file_count = 1}, &problems);
+    assert_non_null(imported);
+    g_autofree char *text = imported_setting_text(imported, set, g_strdup(usual));
+    imported_free(imported);
+    if (!g_str_has_prefix(text, expected))
+        fail_msg("%s gives %s", set, text);
+}
+
+static void a_change_names_the_property_that_wins(G_GNUC_UNUSED void **state)
+{
+    const char *direct = "spring.rabbitmq.listener.type=direct", *all = "acks = all (the producer)";
+    property_check(direct, "consumers.c.ack=manual", "no_ack = false",
+                   "spring.rabbitmq.listener.direct.acknowledge-mode = auto");
+    property_check("spring.rabbitmq.host=mq", "consumers.c.prefetch=1", "",
+                   "spring.rabbitmq.listener.simple.prefetch = 1");
+    property_check(direct, "producers.p.confirms=true", NULL, "spring.rabbitmq.publisher-confirm-type = correlated");
+    property_check(direct, "cluster.client-detector.timeout=5s", "heartbeat = 5", "heartbeat = 5");
+    property_check(ACKS "=1", "producers.p.acks=all", all, ACKS " = all");
+    property_check("spring.kafka.producer.properties.acks=1", "producers.p.acks=all", all,
+                   "spring.kafka.producer.properties.acks = all");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -95,6 +122,7 @@ int main(void)
         cmocka_unit_test(clients_of_rabbitmq_have_no_confirms_unless_they_ask),
         cmocka_unit_test(only_active_profiles_count),
         cmocka_unit_test(a_placeholder_is_a_guess_unless_a_file_has_its_value),
+        cmocka_unit_test(a_change_names_the_property_that_wins),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

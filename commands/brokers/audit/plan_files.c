@@ -182,7 +182,8 @@ static void change_write(struct sheets *sheets, const struct plan *plan, const s
     const char *clients = clients_of(change->set, found ? &real : NULL);
     bool written = found && setting_write(sheets, &real, queue);
     g_free(real.value);
-    g_autofree char *setting = remedy_setting_text(plan->intended->scenario, change->set);
+    g_autofree char *setting = imported_setting_text(sheets->audit->input.imported, change->set,
+                                                     remedy_setting_text(plan->intended->scenario, change->set));
     if (found && g_regex_match_simple("^(argument|declaration) of ", real.place, 0, 0))
         line_add(sheets, sheets->queues, g_strdup(RENEWAL_ADVICE));
     if (clients == NULL && !written && setting != NULL)

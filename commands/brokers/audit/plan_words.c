@@ -103,7 +103,7 @@ static void change_add(GPtrArray *texts, const struct audit *audit, const struct
     const struct imported *imported = audit->input.imported;
     const struct imported_queue *origin =
         imported != NULL ? imported_queue(imported, audit_queue_name(audit, queue)) : NULL;
-    char *text = remedy_setting_text(scenario, change->set);
+    char *text = imported_setting_text(imported, change->set, remedy_setting_text(scenario, change->set));
     if (text == NULL && scenario->profile != NULL)
         text = g_strdup_printf("%s (the code of the %s)", remedies[change->remedy].advice,
                                g_str_has_prefix(change->set, "producers.") ? "producers" : "consumers");

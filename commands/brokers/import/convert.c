@@ -244,6 +244,8 @@ static void scenario_make(struct import *import, struct imported *imported)
     origins_complete(import, imported->parts);
     imported->profile = import->profile;
     imported->has_clients = has_any(import->deployment, "spring");
+    if (has_any(import->deployment, "spring-names"))
+        imported->spring_names = tree_copy(node_at(import->deployment, "spring-names"));
     imported->version_guessed = import->version_guessed;
     imported->nodes_guessed = !import->nodes_known;
     imported->notes = places_restore(imported, problems_notes(&import->problems));
@@ -329,6 +331,7 @@ void imported_free(struct imported *imported)
     g_ptr_array_unref(imported->unread);
     g_array_unref(imported->parts);
     tree_free(imported->tree);
+    tree_free(imported->spring_names);
     g_free(imported->text);
     g_clear_pointer(&imported->notes, g_ptr_array_unref);
     g_hash_table_unref(imported->queues);

@@ -114,6 +114,7 @@ struct imported {
     const char *profile;
     bool version_guessed, nodes_guessed; /* neither a file nor --set names it */
     bool has_clients;                    /* a file has the settings of an application */
+    struct tree_node *spring_names;      /* NULL, or the properties with which that application changes its clients */
     struct tree_node *tree;
     char *text;       /* `tree` as YAML, behind the notes as comments; NULL with `hosts` */
     GPtrArray *notes; /* struct scenario_problem */
@@ -129,6 +130,9 @@ void imported_free(struct imported *imported);
 
 /* By its name in the scenario. NULL: no file has this queue. */
 const struct imported_queue *imported_queue(const struct imported *imported, const char *name);
+/* Takes the words of the broker for an argument of --set, which can be NULL. Returns them with the property of the
+ * imported application, if it has one. `imported` can be NULL. The caller frees the result. */
+char *imported_setting_text(const struct imported *imported, const char *set, char *text);
 /* In the definitions, lines count on through all files. Returns the name of the file, and sets the line in it. */
 const char *imported_place(const struct imported *imported, struct place *at);
 

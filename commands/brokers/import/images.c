@@ -32,6 +32,19 @@ unsigned image_broker(const char *image)
     return 0;
 }
 
+/* From VOLUME in the Dockerfiles of Docker's RabbitMQ 4.1.6, Apache's Kafka (120d52df), Confluent (0047f83a),
+ * wurstmeister 2.4.0 and LavinMQ. */
+const char *image_volume(const char *image)
+{
+    if (text_matches(image, DOCKER_RABBITMQ))
+        return "/var/lib/rabbitmq";
+    if (text_matches(image, "(^|/)(apache/kafka|cp-|confluent-local)"))
+        return "/var/lib/kafka/data";
+    if (image_broker(image) == BROKER_LAVINMQ)
+        return "/var/lib/lavinmq";
+    return strstr(image, "wurstmeister/") != NULL ? "/kafka" : "";
+}
+
 /* Confluent Platform 7.0 has Kafka 3.0, and 8.0 has 4.0. Its minor versions follow those of Kafka. */
 static char *confluent_version(const char *tag)
 {

@@ -14,6 +14,11 @@ static bool file_read(const char *path, struct import_file *ret_file, char **ret
     if (bytes == NULL && ret_refusal != NULL && error->code == TEXT_FILE_REFUSED) {
         *ret_refusal = g_strdup(error->message);
         bytes = g_strdup("");
+    } else if (bytes == NULL && g_file_test(path, G_FILE_TEST_IS_DIR)) {
+        cli_say(stderr, "crashq: %s: is a directory: name the files in it, as in %s%s*\n", path, path,
+                g_str_has_suffix(path, "/") ? "" : "/");
+        *ret_status = EXIT_IO;
+        return false;
     } else if (bytes == NULL) {
         cli_say(stderr, "crashq: %s: %s\n", path, error->message);
         *ret_status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;

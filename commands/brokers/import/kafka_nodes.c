@@ -110,20 +110,22 @@ void kafka_settings_join(struct import *import)
 struct image {
     const char *names;
     const char *reads;     /* the variables that become settings, with the setting in the first group */
-    const char *directory; /* without log.dirs; see volumes_note() in read_compose.c */
+    const char *directory; /* without log.dirs; see struct container */
     bool creates_topics;
-    bool has_sample; /* it changes Kafka's sample of server.properties, which has one replica of the offsets */
+    bool has_bare_defaults; /* it sets no log.dirs, so log.dir counts; without any variable it has Kafka's sample */
+    bool has_sample;        /* it changes Kafka's sample of server.properties, which has one replica of the offsets */
 };
 
-/* Apache: KafkaDockerWrapper.scala in 3.8.0. Confluent: kafka.properties.template. Bitnami: libkafka.sh, which also has
- * some older names. wurstmeister: start-kafka.sh. Images that users build often leave out the prefix. */
+/* Apache: KafkaDockerWrapper.scala in 3.8.0. Confluent: `configure` in kafka-images 04b9b1b7. Bitnami: libkafka.sh in
+ * 3.7, which copies the sample and also has some older names. wurstmeister: start-kafka.sh. Images that users build
+ * often leave out the prefix. */
 static const struct image images[] = {
-    {"(^|/)apache/kafka", "^KAFKA_(?!CFG_|CREATE_TOPICS)(.*)", .directory = "/tmp/kafka-logs"},
+    {"(^|/)apache/kafka", "^KAFKA_(?!CFG_|CREATE_TOPICS)(.*)", "/tmp/kafka-logs", .has_bare_defaults = true},
     {"(^|/)cp-[\\w-]+(:|@|$)", "^KAFKA_(?!CFG_|CREATE_TOPICS)(.*)", .directory = "/var/lib/kafka/data"},
     {"(^|/)bitnami\\w*/",
      "^KAFKA_(?:CFG_|(?=(?:(?:BROKER|NODE)_ID|CONTROLLER_QUORUM_VOTERS|PROCESS_ROLES|NUM_PARTITIONS|ZOOKEEPER_CONNECT|"
-     "(?:DEFAULT|OFFSETS_TOPIC)_REPLICATION_FACTOR|LOG_(?:DIRS|FLUSH_INTERVAL_\\w+|RETENTION_(?:BYTES|HOURS)|"
-     "SEGMENT_BYTES))$))(.*)",
+     "(?:DEFAULT|OFFSETS_TOPIC)_REPLICATION_FACTOR|LOG_(?:FLUSH_INTERVAL_\\w+|RETENTION_(?:BYTES|HOURS))|LOGS?_DIRS|"
+     "(?:LOG_)?SEGMENT_BYTES)$))(.*)",
      "/bitnami/kafka/data", .has_sample = true},
     {"(^|/)wurstmeister/", "^KAFKA_(?!CFG_)(.*)", "/kafka/kafka-logs-", .creates_topics = true, .has_sample = true},
     {"", "^(?:KAFKA_(?:CFG_)?|(?=.*(?:REPLICA|QUORUM|ROLES|PARTITIONS|RETENTION)))(.*)", .creates_topics = true},
@@ -142,6 +144,22 @@ static void topics_create(struct import *import, const struct tree_node *value)
         for (guint i = 1; i <= G_N_ELEMENTS(fields) && parts[i] != NULL; i++)
             put_text_at(i < 3 ? topic : tree_get(topic, "config"), fields[i - 1], parts[i], value->at);
     }
+}
+
+/* Bitnami's image lets an older name win over that with KAFKA_CFG_, and two of them are not those of the setting. */
+static void variable_put(struct tree_node *settings, const struct image *image, const struct tree_node *variables,
+                         const char *name, const struct tree_node *value)
+{
+    g_autofree char *older = g_strconcat("KAFKA_", name, NULL);
+    g_autofree char *key = g_strdelimit(g_ascii_strdown(name, -1), "_", '.');
+    bool is_bitnami = strstr(image->names, "bitnami") != NULL;
+    if (is_bitnami && has_any(variables, older) && text_matches(older, image->reads))
+        value = node_at(variables, older);
+    tree_put(settings,
+             is_bitnami && g_str_equal(key, "logs.dirs")       ? "log.dirs"
+             : is_bitnami && g_str_equal(key, "segment.bytes") ? "log.segment.bytes"
+                                                               : key,
+             tree_copy(value));
 }
 
 struct tree_node *kafka_variables_read(struct import *import, const char *name, const struct tree_node *variables,
@@ -163,12 +181,14 @@ struct tree_node *kafka_variables_read(struct import *import, const char *name, 
         if (image->creates_topics && g_str_equal(variable, "KAFKA_CREATE_TOPICS")) {
             topics_create(import, value);
         } else if (parts[0] != NULL && parts[1] != NULL) {
-            g_autofree char *key = g_strdelimit(g_ascii_strdown(parts[1], -1), "_", '.');
-            tree_put(settings, key, tree_copy(value));
+            variable_put(settings, image, variables, parts[1], value);
         } else if (text_matches(variable, DECIDING_VARIABLES)) {
             notes_add(import->notes, value->at, "warning: this image ignores it", "variable", variable, NULL);
         }
     }
-    *ret_directories = text_of(settings, "log.dirs", text_of(settings, "log.dir", image->directory));
+    const char *usual = image->directory;
+    if (image->has_bare_defaults)
+        usual = settings->items->len == 0 ? "/tmp/kraft-combined-logs" : text_of(settings, "log.dir", usual);
+    *ret_directories = text_of(settings, "log.dirs", usual);
     return settings;
 }

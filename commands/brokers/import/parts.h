@@ -127,7 +127,7 @@ void kafka_convert(struct import *import);
 /* ---- kafka_nodes.c ---- */
 
 /* The variables of a container that can decide about its messages. */
-#define DECIDING_VARIABLES "REPLICA|INSYNC|UNCLEAN|FLUSH|RETENTION|SEGMENT|LOG_DIR|ROLES|VOTERS|CREATE_TOPICS"
+#define DECIDING_VARIABLES "REPLICA|INSYNC|UNCLEAN|FLUSH|RETENTION|SEGMENT|LOGS?_DIR|MNESIA|ROLES|VOTERS|CREATE_TOPICS"
 
 /* Adds a copy of the settings of one node. With a name for its `peers`, they are all that this node has, and must be
  * those of the others. With NULL, they complete the settings of other files. */
@@ -201,8 +201,36 @@ bool resources_any(const struct document *document, const struct resource_table 
 /* Reads the resources of the first cluster that the files name, and notes all others. */
 void resources_read(struct import *import, const struct document *document, const struct resource_table *table);
 
+/* ---- read_compose.c ---- */
+
+/* A text with the defaults of its variables. The caller frees it. */
+char *compose_interpolated(const char *text);
+
+/* ---- mounts.c ---- */
+
+struct container {
+    const char *name, *image;
+    /* Of the messages, with commas between them; NULL: unknown. One that ends with '@' or '-' goes on with the name of
+     * the host, which a new container has only if the service names it. */
+    const char *directories;
+    const struct tree_node *service, *declared; /* the volumes of its file, or NULL */
+};
+
+/* Notes the mounted settings that the import lacks, and messages that a new container would not have. */
+void mounts_note(struct import *import, const struct container *container);
+
+/* ---- charts.c ---- */
+
+/* A copy of the values without the deciding keys that their chart ignores. Each of those is unread, and so is an
+ * unknown chart. The caller frees it. */
+struct tree_node *chart_values_new(struct import *import, const struct tree_node *values);
+
 /* ---- images.c ---- */
 
+#define DOCKER_RABBITMQ "^([^/]*[.:][^/]*/|(.*/)?(library|amd64|arm\\w+)/)?rabbitmq(:|@|$)"
+
+/* The directory on which the image has a volume without a name, which hides a mount further up; or "". */
+const char *image_volume(const char *image);
 /* 0: it is none of the brokers. */
 unsigned image_broker(const char *image);
 /* Sets the version of the import from an image of its broker, or notes that the tag has none. */

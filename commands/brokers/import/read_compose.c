@@ -15,7 +15,7 @@ static const struct tree_node *services_of(const struct document *document)
     return text_at(first, "image", NULL) != NULL && list_at(first, "ports") != NULL ? root : NULL; /* version 1 */
 }
 
-static char *interpolated(const char *text)
+char *compose_interpolated(const char *text)
 {
     g_autoptr(GRegex) variable = g_regex_new("\\$\\{\\w+:?-([^{}]*)\\}", G_REGEX_RAW, 0, NULL);
     char *result = g_regex_replace(variable, text, -1, 0, "\\1", 0, NULL);
@@ -35,7 +35,7 @@ static struct tree_node *environment_new(struct import *import, const struct tre
         g_autofree char *name = g_strndup(text, length);
         const char *written =
             given->kind == TREE_MAP ? text_at(item_at(given, i + 1), "", "") : text + length + (text[length] == '=');
-        g_autofree char *value = interpolated(written);
+        g_autofree char *value = compose_interpolated(written);
         if (!text_matches(name, "\\A[A-Z][A-Z0-9_]*\\z"))
             continue;
         if (*value != '\0')
@@ -76,7 +76,7 @@ static bool is_tool(const struct tree_node *service)
 /* An image that the user builds has no known name, so the name of its service counts. */
 static unsigned service_broker(const struct tree_node *name, const struct tree_node *service)
 {
-    g_autofree char *image = interpolated(text_at(service, "image", ""));
+    g_autofree char *image = compose_interpolated(text_at(service, "image", ""));
     g_autofree char *plain = g_strndup(name->text, strcspn(name->text, "-_" G_CSET_DIGITS));
     if (image_broker(image) != 0)
         return image_broker(image);
@@ -97,92 +97,15 @@ static unsigned compose_recognize(const struct document *document)
     return brokers;
 }
 
-/* ---- its files ---- */
-
-static bool is_given(const struct import *import, const char *name)
-{
-    for (guint i = 0; i < import->documents->len; i++) {
-        g_autofree char *base = g_path_get_basename(((const struct document *)import->documents->pdata[i])->name);
-        if (g_str_equal(base, name))
-            return true;
-    }
-    return false;
-}
-
-/* Adds its path in the container to `volumes`, if it can keep data. Returns whether it has settings instead. */
-static bool mount_read(struct import *import, const struct tree_node *mount, GPtrArray *volumes)
-{
-    g_autofree char *line = interpolated(text_at(mount, "", ""));
-    g_auto(GStrv) parts = g_strsplit(line, ":", -1);
-    const char *source = text_at(mount, "source", parts[0] != NULL ? parts[0] : "");
-    const char *target = text_at(mount, "target", parts[0] != NULL && parts[1] != NULL ? parts[1] : source);
-    g_autofree char *name = g_path_get_basename(source);
-    bool configures =
-        text_matches(target,
-                     "\\.(conf|config|json|ini|properties)$|/(conf\\.d|config|etc/(rabbitmq|lavinmq|nats|kafka))/?$") &&
-        !text_matches(target, "jaas|log4j|jmx|client|ssl|cert");
-    if (configures && !is_given(import, name))
-        notes_add(import->gaps, mount->at, "a node mounts settings or definitions, so add them to the command", "file",
-                  name, NULL);
-    if (!configures && volumes != NULL && !text_matches(line, ":ro\\b") &&
-        !g_str_equal(text_at(mount, "type", ""), "tmpfs") && !g_str_equal(text_at(mount, "read_only", ""), "true") &&
-        !text_matches(target, "/etc/|plugins|/var/log\\b|cert|ssl|tls|secret|cookie|\\.(sh|sock|jar|ez)$"))
-        g_ptr_array_add(volumes, g_strconcat(target, g_str_has_suffix(target, "/") ? "" : "/", NULL));
-    return configures;
-}
-
-/* A directory that ends with '@' or '-' goes on with the name of the host, which a new container has only if the
- * service names it. */
-static bool volumes_hold(const GPtrArray *volumes, const char *directory, const struct tree_node *service)
-{
-    bool by_host = text_matches(directory, "[@-]\\z");
-    g_autofree char *path = g_strconcat(*directory == '/' ? "" : "/", directory, by_host ? "" : "/", NULL);
-    for (guint i = 0; i < volumes->len && (!by_host || has_any(service, "hostname")); i++)
-        if (g_str_has_prefix(path, volumes->pdata[i]) || g_str_has_prefix(volumes->pdata[i], path))
-            return true;
-    return false;
-}
-
-/* `directories` have the messages, with commas between them. NULL: they are unknown, and any volume counts. */
-static void volumes_note(struct import *import, const char *name, const struct tree_node *service,
-                         const char *directories)
-{
-    static const char *const others[] = {"env_file", "extends", "build", "profiles"};
-    g_autoptr(GPtrArray) volumes = g_ptr_array_new_with_free_func(g_free);
-    bool configures = false;
-    for (guint i = 0; item_at(list_at(service, "volumes"), i) != NULL; i++)
-        configures |= mount_read(import, item_at(list_at(service, "volumes"), i), volumes);
-    for (guint i = 0; item_at(list_at(service, "configs"), i) != NULL; i++)
-        configures |= mount_read(import, item_at(list_at(service, "configs"), i), NULL);
-    for (size_t i = 0; i < G_N_ELEMENTS(others); i++)
-        if (has_any(service, others[i]))
-            notes_add(import->gaps, service->at, "a node depends on files or options that are not read", "field",
-                      others[i], NULL);
-    if (volumes->len == 0)
-        notes_add(import->gaps, service->at,
-                  "without a volume, a new container begins without messages; the scenario keeps the disk", "service",
-                  name, NULL);
-    bool is_known = directories != NULL && strchr(directories, '$') == NULL && volumes->len > 0 &&
-                    !(configures && import->broker == BROKER_KAFKA);
-    g_auto(GStrv) each = g_strsplit(is_known ? directories : "", ",", -1);
-    for (char **directory = each; *directory != NULL; directory++)
-        if (!volumes_hold(volumes, g_strstrip(*directory), service))
-            notes_add(
-                import->gaps, service->at,
-                !text_matches(*directory, "[@-]\\z") || has_any(service, "hostname")
-                    ? "no volume holds the directory of its messages; the scenario keeps the disk"
-                    : "without 'hostname', a new container begins in a new directory; the scenario keeps the disk",
-                "service", name, *directory);
-}
-
 /* ---- the nodes of each broker ---- */
 
 static void variables_note(struct import *import, const struct tree_node *variables)
 {
     for (guint i = 0; i < variables->items->len; i += 2) {
         const char *name = item_at(variables, i)->text;
-        if (text_matches(name, "^RABBITMQ_.*(ERL_ARGS|WATERMARK|DISK_FREE|PARTITION|HEARTBEAT|TICKTIME|QUEUE|TIMEOUT|"
-                               "DEFINITIONS)|^LAVINMQ_.*(SYNC|TIMEOUT|HEARTBEAT)|^NATS_.*(ARGS|JETSTREAM)"))
+        if (text_matches(
+                name, "^RABBITMQ_.*(ERL_ARGS|WATERMARK|DISK_FREE|PARTITION|HEARTBEAT|TICKTIME|QUEUE|TIMEOUT|"
+                      "DEFINITIONS|(QUORUM|STREAM)_DIR)|^LAVINMQ_.*(SYNC|TIMEOUT|HEARTBEAT)|^NATS_.*(ARGS|JETSTREAM)"))
             notes_add(import->gaps, item_at(variables, i)->at, "not read", "variable", name, NULL);
     }
 }
@@ -205,27 +128,49 @@ static char *nats_command_read(struct import *import, const char *name, const st
         notes_add(import->gaps, service->at, WITHOUT_JETSTREAM, "service", name, NULL);
     if (store[0] != NULL && store[1] != NULL)
         return g_strdup(store[1]);
-    return g_strdup(reads_file ? text_of(import->settings, "store_dir", NULL) : "/tmp/nats");
+    return g_strdup(reads_file ? text_of(import->deployment, "stores", NULL) : "/tmp/nats");
 }
 
-/* The directories of Docker's and Bitnami's images. The name of the node is a part of it. */
-static const char *rabbitmq_directory(const char *image, const struct tree_node *variables)
+/* The name of the node is the last part of its directory (rabbit_env.erl at 019cc01e), so another name begins without
+ * messages. Docker's image 4.1.6 has RabbitMQ's defaults. Bitnami's has its own (rabbitmq-env.sh in 4.1). NULL:
+ * another image. */
+static char *rabbitmq_directory(const char *image, const struct tree_node *service, const struct tree_node *variables)
 {
-    if (has_any(variables, "RABBITMQ_MNESIA_BASE|RABBITMQ_MNESIA_DIR") || image_broker(image) == 0)
+    bool is_bitnami = text_matches(image, "(^|/)bitnami\\w*/");
+    if (!is_bitnami && !text_matches(image, DOCKER_RABBITMQ))
         return NULL;
-    if (strstr(image, "bitnami") != NULL)
-        return "/bitnami/rabbitmq/mnesia";
-    return strchr(text_at(variables, "RABBITMQ_NODENAME", ""), '@') != NULL ? "/var/lib/rabbitmq/mnesia"
-                                                                            : "/var/lib/rabbitmq/mnesia/rabbit@";
+    if (has_any(variables, "RABBITMQ_MNESIA_DIR"))
+        return g_strdup(text_at(variables, "RABBITMQ_MNESIA_DIR", ""));
+    const char *base = text_at(variables, "RABBITMQ_MNESIA_BASE", "/var/lib/rabbitmq/mnesia");
+    const char *usual = is_bitnami ? text_at(variables, "RABBITMQ_NODE_NAME", "rabbit@localhost") : "rabbit";
+    const char *node = text_at(variables, "RABBITMQ_NODENAME", usual);
+    g_autofree char *host = compose_interpolated(text_at(service, "hostname", ""));
+    if (!text_matches(text_at(variables, "RABBITMQ_USE_LONGNAME", ""), "(?i)\\A(true|yes|1)\\z"))
+        host[strcspn(host, ".")] = '\0';
+    return g_strconcat(is_bitnami ? "/bitnami/rabbitmq/mnesia" : base, "/", node,
+                       strchr(node, '@') == NULL ? "@" : NULL, host, NULL);
+}
+
+/* An option, a variable or a file can name another directory than that of the image. */
+static const char *lavinmq_directory(const struct import *import, const char *command,
+                                     const struct tree_node *variables)
+{
+    bool is_named = text_matches(command, " (-D|--data-dir)") || has_any(variables, "LAVINMQ_DATADIR");
+    for (guint i = 0; i < import->documents->len; i++)
+        is_named |= document_matches(import->documents->pdata[i], "^\\s*data_dir\\s*=(?!\\s*/var/lib/lavinmq\\s*$)");
+    return is_named ? NULL : "/var/lib/lavinmq";
 }
 
 /* ---- the file ---- */
 
 /* Returns whether the service is only a controller. */
-static bool node_read(struct import *import, const char *name, const struct tree_node *service)
+static bool node_read(struct import *import, const char *name, const struct tree_node *service,
+                      const struct tree_node *declared)
 {
+    static const char *const others[] = {"env_file", "extends", "build", "profiles", "volumes_from"};
     struct tree_node *variables = environment_new(import, service), *settings = NULL;
-    g_autofree char *image = interpolated(text_at(service, "image", "")), *command = command_new(service), *own = NULL;
+    g_autofree char *image = compose_interpolated(text_at(service, "image", "")), *command = command_new(service),
+                    *own = NULL;
     const char *directories = NULL;
     if (image_broker(image) != 0)
         image_version_put(import, image, node_at(service, "image")->at);
@@ -238,7 +183,9 @@ static bool node_read(struct import *import, const char *name, const struct tree
     } else if (import->broker == BROKER_NATS) {
         directories = own = nats_command_read(import, name, service, command);
     } else if (import->broker == BROKER_RABBITMQ) {
-        directories = rabbitmq_directory(image, variables);
+        directories = own = rabbitmq_directory(image, service, variables);
+    } else {
+        directories = lavinmq_directory(import, command, variables);
     }
     if (text_matches(command, JOINS "| --?routes[ =]") ||
         has_any(variables, "RABBITMQ_CLUSTER_NODE_NAME|NATS_CLUSTER_ROUTES|NATS_CLUSTER_SEEDS"))
@@ -246,7 +193,11 @@ static bool node_read(struct import *import, const char *name, const struct tree
     if (text_matches(command, "--override|--ram\\b|\\.properties|kafka-(topics|configs)|rabbitmqadmin|set_\\w*policy|"
                               "import_definitions"))
         notes_add(import->gaps, service->at, UNREAD_COMMAND, "service", name, NULL);
-    volumes_note(import, name, service, directories);
+    for (size_t i = 0; i < G_N_ELEMENTS(others); i++)
+        if (has_any(service, others[i]))
+            notes_add(import->gaps, service->at, "a node depends on files or options that are not read", "field",
+                      others[i], NULL);
+    mounts_note(import, &(struct container){name, image, directories, service, declared});
     variables_note(import, variables);
     bool only_controls = kafka_only_controls(settings);
     tree_free(settings);
@@ -257,6 +208,7 @@ static bool node_read(struct import *import, const char *name, const struct tree
 static void compose_read(struct import *import, const struct document *document)
 {
     const struct tree_node *services = services_of(document), *name;
+    const struct tree_node *declared = map_at(document_root(document), "volumes");
     gint64 nodes = 0, controllers = 0;
     for (guint i = 0; (name = item_at(services, i)) != NULL; i += 2) {
         const struct tree_node *service = item_at(services, i + 1);
@@ -269,7 +221,7 @@ static void compose_read(struct import *import, const struct document *document)
         } else if (broker != 0) {
             gint64 count =
                 import_number(import, service, "deploy.replicas", import_number(import, service, "scale", 1));
-            *(node_read(import, name->text, service) ? &controllers : &nodes) += CLAMP(count, 0, G_MAXINT32);
+            *(node_read(import, name->text, service, declared) ? &controllers : &nodes) += CLAMP(count, 0, G_MAXINT32);
         }
     }
     if (has_any(document_root(document), "include"))

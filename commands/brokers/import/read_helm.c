@@ -9,6 +9,8 @@
 #include "commands/brokers/import/parts.h"
 
 #define REPLICAS "replicaCount|replicas"
+#define OFF_VOLUME "with it, the messages may lie outside the volume; the scenario keeps the disks"
+#define ON_KAFKA_VOLUME "\\A(/bitnami/kafka(/[^,.]*)?(,|\\z))+\\z"
 
 struct chart {
     unsigned broker;
@@ -51,9 +53,10 @@ static void nodes_read(struct import *import, const struct tree_node *values, co
         import_nodes_put(import, import_number(import, values, path, usual), count->at);
     } else if (import->nodes_named == 0 && import->nodes_seen == 0) {
         import_nodes_put(import, usual, values->at);
-        g_autofree char *note = g_strdup_printf("the values name no number of nodes, so the import takes the chart's "
-                                                "usual %" G_GINT64_FORMAT ": change it with --set cluster.nodes=N",
-                                                usual);
+        g_autofree char *note =
+            g_strdup_printf("the chart reads no number of nodes in the values, so the import takes "
+                            "the chart's usual %" G_GINT64_FORMAT ": change it with --set cluster.nodes=N",
+                            usual);
         if (usual > 1 && import_set_value(import, "cluster.nodes=") == NULL)
             import_unread(import, values->at, "%s", note);
         else
@@ -78,6 +81,15 @@ static void volumes_note(struct import *import, const struct tree_node *values, 
     for (char **path = each; *path != NULL; path++)
         if (!import_flag(import, values, *path, true))
             import_unread(import, node_at(values, *path)->at, WITHOUT_VOLUME);
+}
+
+/* The messages lie on the volume only if both have their usual place. */
+static void places_note(struct import *import, const struct tree_node *values, const char *paths, const char *usual)
+{
+    g_auto(GStrv) each = g_strsplit(paths, "|", -1);
+    for (char **path = each; *path != NULL; path++)
+        if (*text_at(values, *path, "") != '\0' && !text_matches(text_at(values, *path, ""), usual))
+            notes_add(import->gaps, node_at(values, *path)->at, OFF_VOLUME, "value", *path, NULL);
 }
 
 /* A copy of a text without its templates, and without the lines that they control. Each line keeps its number. */
@@ -153,6 +165,8 @@ static void rabbitmq_read(struct import *import, const struct tree_node *values)
                 "advancedConfiguration|advancedConfig|configurationExistingSecret|extraConfigurationExistingSecret|"
                 "advancedConfigurationExistingSecret|definitions.queues|definitions.policies|customConfig|initScripts");
     volumes_note(import, values, "persistence.enabled|persistentVolume.enabled");
+    places_note(import, values, "persistence.mountPath",
+                "\\A(/bitnami/rabbitmq|/opt/bitnami/rabbitmq/.rabbitmq)/mnesia/?\\z");
 }
 
 static void lavinmq_read(struct import *import, const struct tree_node *values)
@@ -175,6 +189,11 @@ static void nats_read(struct import *import, const struct tree_node *values)
         import_nodes_put(import, 1, node_at(values, clustered)->at);
     else
         nodes_read(import, values, REPLICAS, 1);
+    g_autofree char *replicas = NULL;
+    const struct tree_node *count = first_of(values, "config.cluster.replicas|cluster.replicas", &replicas);
+    if (count != NULL && clustered == NULL && import->nodes_named == 1)
+        notes_add(import->notes, count->at, "it has no effect without 'enabled: true' beside it", "value", replicas,
+                  NULL);
     if (jetstream == NULL || !import_flag(import, values, jetstream, false))
         notes_add(import->gaps, values->at, WITHOUT_JETSTREAM, "value", jetstream != NULL ? jetstream : "jetstream",
                   NULL);
@@ -196,6 +215,10 @@ static void kafka_texts_read(struct import *import, struct tree_node *settings, 
         g_autofree char *path = g_strconcat(prefix, names[i], NULL);
         const struct tree_node *map = map_at(values, path);
         struct tree_node *plain = plain_new(import, node_at(values, path), path);
+        if (i == 0 && (*plain->text != '\0' || item_at(map, 0) != NULL))
+            notes_add(import->gaps, node_at(values, path)->at,
+                      "it replaces the chart's settings, so the roles, the directory and other values are a guess",
+                      "value", path, NULL);
         properties_read(settings, plain->text, plain->at, false);
         tree_free(plain);
         for (guint key = 0; item_at(map, key) != NULL; key += 2)
@@ -226,6 +249,9 @@ static void kafka_pods_read(struct import *import, const struct tree_node *value
     }
     kafka_texts_read(import, settings, values, "");
     kafka_texts_read(import, settings, values, prefix);
+    const char *directories = text_of(settings, "log.dirs", text_of(settings, "log.dir", NULL));
+    if (directories != NULL && !text_matches(directories, ON_KAFKA_VOLUME))
+        notes_add(import->gaps, values->at, OFF_VOLUME, "setting", "log.dirs", NULL);
     if (roles != NULL)
         put_text(settings, "process.roles", roles);
     kafka_settings_add(import, settings, roles != NULL ? "pods" : NULL);
@@ -270,9 +296,12 @@ static void kafka_read(struct import *import, const struct tree_node *values)
         provisioning_read(import, map_at(values, "provisioning"));
     else
         fields_note(import, values, "provisioning.topics");
-    fields_note(import, values,
-                "existingConfigmap|secretConfig|existingSecretConfig|topics|envOverrides|controller.existingConfigmap|"
-                "broker.existingConfigmap|controller.extraEnvVars|broker.extraEnvVars");
+    fields_note(
+        import, values,
+        "existingConfigmap|secretConfig|existingSecretConfig|topics|envOverrides|controller.existingConfigmap|"
+        "broker.existingConfigmap|controller.extraEnvVars|broker.extraEnvVars|provisioning.extraProvisioningCommands");
+    places_note(import, values, "logsDirs", ON_KAFKA_VOLUME);
+    places_note(import, values, "persistence.mountPath", "\\A/bitnami/kafka/?\\z");
     volumes_note(import, values, "persistence.enabled|controller.persistence.enabled|broker.persistence.enabled");
 }
 
@@ -372,13 +401,11 @@ static void helm_read(struct import *import, const struct document *document)
     if (has_any(values, chart->signs) || has_any(values, "auth.username|controller.replicaCount|config.cluster") ||
         strstr(image, "bitnami") != NULL)
         put_text(import->deployment, "chart", chart->name);
-    if (!has_any(import->deployment, "chart"))
-        import_unread(import, values->at,
-                      "the values do not show their chart, so its cluster and its volumes are a guess: save all values "
-                      "with 'helm get values RELEASE --all'");
     own_keys_refuse(import, values, "", has_any(import->deployment, "chart"));
-    chart->read(import, values);
-    fields_note(import, values, "extraEnvVars|extraEnvVarsCM|extraEnvVarsSecret");
+    struct tree_node *own = chart_values_new(import, values);
+    chart->read(import, own);
+    fields_note(import, own, "extraEnvVars|extraEnvVarsCM|extraEnvVarsSecret|command|args");
+    tree_free(own);
 }
 
 const struct import_format format_helm = {

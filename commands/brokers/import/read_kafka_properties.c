@@ -60,6 +60,7 @@ static void properties_file_read(struct import *import, const struct document *d
     properties_read(settings, document->text, document_place(document, 1), true);
     const char *id = text_of(settings, "node.id", text_of(settings, "broker.id", ""));
     const struct tree_node *directories = entry_member(settings, "log.dirs");
+    directories = directories != NULL ? directories : entry_member(settings, "log.dir");
     kafka_settings_add(import, settings, *id != '\0' ? "properties" : NULL);
     if (directories != NULL && is_temporary(directories->text) && !has_any(import->deployment, "contained"))
         import_unread(import, directories->at, IN_TEMPORARY);

@@ -109,6 +109,9 @@ static void jetstream_read(struct import *import, const struct tree_node *root, 
         put_text_at(import->settings, "jetstream", "false", root->at);
     if (is_first || !is_temporary(text_of(import->settings, "store_dir", "")))
         put_text_at(import->settings, "store_dir", text_at(store, "", "/tmp/nats"), (store != NULL ? store : root)->at);
+    const char *others = text_of(import->deployment, "stores", NULL);
+    g_autofree char *stores = g_strconcat(text_at(store, "", "/tmp/nats"), others != NULL ? "," : NULL, others, NULL);
+    put_text(import->deployment, "stores", stores);
     sync_put(import, known_of(import, jetstream, "sync_interval|sync"), is_first);
     for (size_t i = 0; i < G_N_ELEMENTS(limits); i++) {
         const struct tree_node *limit = member_of(jetstream, limits[i][1]);

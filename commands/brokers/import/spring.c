@@ -21,6 +21,7 @@ struct spring {
     struct tree_node *rest;
     struct tree_node *producer, *consumer; /* the keys for each group of the scenario */
     GPtrArray *texts;                      /* owns the texts of values */
+    struct tree_node *names;               /* see struct imported */
 };
 
 struct value {
@@ -130,6 +131,10 @@ static struct value kafka_value(struct spring *spring, const char *side, const c
     g_autofree char *inner = g_strconcat(prefix, "properties.", NULL);
     struct value common = value_take(spring, "spring.kafka.properties.", key);
     struct value typed = own != NULL ? value_take(spring, prefix, own) : common, first = value_take(spring, inner, key);
+    g_autofree char *dashed = g_strdelimit(g_strdup(key), ".", '-');
+    bool is_typed = first.text == NULL && own != NULL && !g_str_has_suffix(key, ".ms");
+    g_autofree char *winner = g_strconcat(is_typed ? prefix : inner, is_typed ? dashed : key, NULL);
+    put_text(collection_in(spring->names, side, TREE_MAP), key, winner);
     return first.text != NULL ? first : typed.text != NULL ? typed : common;
 }
 
@@ -268,11 +273,12 @@ static void rabbit_consumer_read(struct spring *spring)
     const char *prefix = container == 1 ? "spring.rabbitmq.listener.direct." : "spring.rabbitmq.listener.simple.";
     struct value prefetch = value_take(spring, prefix, "prefetch");
     rabbit_connection_read(spring, spring->consumer, IN_CONSUMER);
+    put_text(spring->names, "listener", prefix);
     if (container == 2)
         notes_add(spring->import->gaps, type.at, "not simulated", "setting", type.name, "stream");
     if (word_of(spring, value_take(spring, prefix, "acknowledgemode"), "none|auto|manual", 1) == 0)
         put_text(spring->consumer, "ack", "auto");
-    else if (count_of(spring, prefetch, 1) == 0)
+    if (count_of(spring, prefetch, 1) == 0) /* also with NONE, because it counts as soon as the mode changes */
         put_text(spring->consumer, "prefetch", "unlimited");
     else if (prefetch.text != NULL)
         amount_put(spring, spring->consumer, IN_CONSUMER, "prefetch", prefetch, count_of(spring, prefetch, 1));
@@ -331,7 +337,8 @@ void spring_apply(struct import *import)
                             tree_copy(properties),
                             tree_collection(TREE_MAP, NOWHERE),
                             tree_collection(TREE_MAP, NOWHERE),
-                            texts};
+                            texts,
+                            collection_in(import->deployment, "spring-names", TREE_MAP)};
     if (import->broker == BROKER_KAFKA) {
         kafka_producer_read(&spring);
         kafka_consumer_read(&spring);
