@@ -1,5 +1,6 @@
 #include "analysis/measures/cut_words.h"
 
+#include "analysis/measures/expect_harm.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/text/words.h"
 
@@ -38,7 +39,31 @@ bool measure_is_diluted(const char *path)
     return false;
 }
 
+/* Whether the run ended with unfinished messages that consumers reject each time, and that no rule removes. */
+static bool poison_loops(const struct scenario *scenario, const struct measures *run, const char *path)
+{
+    if (strstr(path, "latency.completion") == NULL || (measures_get(run, path).range.cut & CUT_BY_RUN_END) == 0)
+        return false;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        const struct scenario_queue *queue = &scenario->queues[consumer->queue];
+        if (consumer->poison_every > 0 && consumer->requeue && queue->delivery_limit == 0 && !queue->rules.has_ttl &&
+            !queue->rules.message_ttls)
+            return measures_harm(scenario, run, harm_kind_named("unfinished")) > 0;
+    }
+    return false;
+}
+
 /* ---- reasons ---- */
+
+static const char *loss_words(const struct measures *run, const char *path)
+{
+    if (strstr(path, "latency.confirm") != NULL)
+        return " were never confirmed";
+    bool arrived = (measures_get(run, "latency.delivery.max").range.cut & CUT_BY_LOSS) == 0;
+    return arrived && strstr(path, "latency.completion") != NULL ? " were delivered, but never finished"
+                                                                 : " never arrived";
+}
 
 /* "the queue orders" for the first queue in which this cut the measure short. The caller frees it. */
 static char *queue_words(const struct scenario *scenario, const struct measures *run, const char *path, unsigned cut)
@@ -76,12 +101,15 @@ char *cut_reason(const struct scenario *scenario, const struct measures *run, co
         unsigned cut;
         const char *before, *after;
     } rows[] = {{grows ? CUT_BY_LOAD_END : 0, "the load ended while a fault still slowed ", ""},
-                {CUT_BY_REPAIR, repair, " had recovered"},
+                {poison_loops(scenario, run, path) ? CUT_BY_RUN_END : 0, "consumers reject the poison messages of ",
+                 " again and again, so no longer run would finish them"},
+                {CUT_BY_REPAIR, repair,
+                 strstr(path, "stuck") != NULL ? " was rid of the messages at a hanging consumer" : " had recovered"},
                 {CUT_BY_DOWNTIME, "", " was still down when the run ended"},
                 {CUT_BY_LOOP, "a group was still repeating the same messages of ", " when the run ended"},
                 {CUT_BY_RUN_END, "the run ended while ", " still kept clients waiting"},
                 {CUT_BY_LOAD_END, "no client saw that ", " works again"},
-                {CUT_BY_LOSS, "some messages of ", " never arrived"}};
+                {CUT_BY_LOSS, "some messages of ", loss_words(run, path)}};
     unsigned cut = measures_get(run, path).range.cut;
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
         if ((cut & rows[i].cut) == 0)
@@ -151,7 +179,7 @@ static struct remedy remedy_find(const struct scenario *scenario, const struct m
 {
     unsigned cut = measures_get(run, path).range.cut;
     bool repaired = (cut & CUT_BY_REPAIR) != 0;
-    if (scenario->guest != NULL || (cut & CUT_BY_LOOP) != 0)
+    if (scenario->guest != NULL || (cut & CUT_BY_LOOP) != 0 || poison_loops(scenario, run, path))
         return (struct remedy){0};
     if (repaired && all_faults_repeat(scenario))
         return (struct remedy){.keeps_faults = true};

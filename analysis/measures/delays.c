@@ -9,7 +9,7 @@
  *
  * An outage is known only when its waits have ended, and messages overtake each other within one. So the waits of
  * overtaken messages are put aside, and the end of the run decides which of them outlasted the outages. The same goes
- * for a message whose consumer has lost it, and that waits for its redelivery. */
+ * for a message whose consumer has lost it, and that waits for its redelivery, and for one whose producer is paused. */
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
@@ -59,6 +59,18 @@ void delays_overtaken(const struct wait *wait)
     if (passings != NULL && g_array_binary_search(passings, &wait->sequence, passing_compare, &at))
         aside.served_ns = CLAMP(g_array_index(passings, struct passing, at).at_ns, aside.since_ns, aside.until_ns);
     delays_put_aside(&wait->producer->traffic->serving, wait->side, aside);
+}
+
+/* The timers of a real producer are late without any fault. */
+void delays_sent_late(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                      int64_t due_ns, int64_t now_ns)
+{
+    struct serving *serving = &producer->traffic->serving;
+    int64_t since_ns = MAX(due_ns, recorder->scenario->warm_up_ns);
+    if (recorder->view == VIEW_ALL && producer->client != recorder->guest &&
+        now_ns - since_ns >= serving->min_length_ns)
+        delays_put_aside(serving, SIDE_PUBLISH,
+                         (struct aside_wait){ASIDE_UNSENT, wait_key(producer, sequence), since_ns, since_ns, now_ns});
 }
 
 /* ---- redeliveries ---- */
@@ -137,7 +149,7 @@ static void side_settle(const struct recorder *recorder, struct queue_traffic *t
     periods_unite(outages);
     for (struct aside_wait *wait = waits; wait < waits + serving->aside[side]->len; wait++) {
         if (!outlasts_outages(recorder, serving, outages, wait)) {
-            if (wait->kind != ASIDE_REDELIVERY)
+            if (wait->kind == ASIDE_LATE || wait->kind == ASIDE_IN_VAIN)
                 periods_append(whole, wait->since_ns, wait->until_ns);
         } else if (wait->kind != ASIDE_IN_VAIN) {
             g_hash_table_add(delayed, &wait->message);

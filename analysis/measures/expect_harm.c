@@ -103,7 +103,11 @@ static void review_add(struct review *review, const struct scenario_expectation 
         *review = (struct review){verdict, kind, .words = g_string_truncate(review->words, 0)};
     struct value_range range = {tally->most[1] > tally->most[0] ? tally->cut : 0, tally->most[0], tally->most[1]};
     g_autofree char *amount = range_words(name->unit, tally->most[0], range);
-    g_string_append_printf(review->words, "%s%s: %s", review->words->len > 0 ? ", " : "", name->name, amount);
+    g_string_append(review->words, review->words->len > 0 ? ", " : "");
+    if (tally->most[0] == 0)
+        g_string_append_printf(review->words, "no %s as far as measured", kind->noun);
+    else
+        g_string_append_printf(review->words, "%s: %s", name->name, amount);
     review->exceeded += verdict == OUTCOME_FAILED;
     review->cut |= range.cut;
 }
@@ -136,6 +140,18 @@ const struct harm_kind *harm_forbidden(const struct scenario *scenario, const st
     return review.verdict == OUTCOME_FAILED ? review.worst : NULL;
 }
 
+/* The time that a message spends at a working consumer is no harm, however long it is. The caller frees the text. */
+static char *harmless_words(const struct scenario *scenario, const struct measures *const *runs, size_t count)
+{
+    double slowest = 0;
+    for (size_t run = 0; run < count; run++)
+        slowest = fmax(slowest, measures_get(runs[run], "latency.completion.max").value);
+    g_autofree char *time = value_words(MEASURE_SECONDS, slowest);
+    return slowest * NS_PER_S > (double)scenario->deadline_ns
+               ? g_strdup_printf("no harm, but a completion took %s, which only 'completion.max' limits", time)
+               : g_strdup("no harm");
+}
+
 void harm_judge(const struct scenario *scenario, struct expectation_result *result, const struct measures *const *runs,
                 const uint64_t *seeds, size_t count)
 {
@@ -146,9 +162,9 @@ void harm_judge(const struct scenario *scenario, struct expectation_result *resu
         if (review.verdict <= result->verdict && !first_harm)
             continue;
         g_free(result->actual);
-        result->actual = g_strdup(words->len == 0                               ? "no harm"
-                                  : review.verdict == OUTCOME_HELD && count > 1 ? "only permitted harm"
-                                                                                : words->str);
+        result->actual = words->len == 0                               ? harmless_words(scenario, runs, count)
+                         : review.verdict == OUTCOME_HELD && count > 1 ? g_strdup("only permitted harm")
+                                                                       : g_strdup(words->str);
         result->verdict = review.verdict;
         result->value = review.exceeded;
         result->seed = review.verdict == OUTCOME_HELD ? seeds[0] : seeds[run];
@@ -190,9 +206,9 @@ static char *removed_words(const struct scenario *scenario, const struct scope *
 /* Of the measure at the end of the path; NULL: no harm is of its kind. */
 static const char *narrow_name(const char *path)
 {
-    static const char *const names[] = {"messages.lost", "outage.publish.", "outage.delivery.",
+    static const char *const names[] = {"messages.lost", "messages.missing", "outage.publish.", "outage.delivery.",
                                         "availability.publish.max_outage"};
-    static const char *const ends[] = {".lost", ".longest", ".total", ".count", ".max_outage", NULL};
+    static const char *const ends[] = {".lost", ".missing", ".longest", ".total", ".count", ".max_outage", NULL};
     const char *last = strrchr(path, '.');
     for (size_t i = 0; last != NULL && g_strv_contains(ends, last) && i < G_N_ELEMENTS(names); i++)
         if (g_strrstr(path, names[i]) != NULL)
@@ -207,6 +223,9 @@ static bool is_of_its_kind(const struct scenario_expectation *expectation, const
     bool delivery = strstr(name, ".delivery.") != NULL;
     if (g_str_equal(name, "messages.lost")) /* what a rule removes is gone, too */
         return (kind->severity == SEVERITY_LOST && !kind->repeats) || is_removal(kind);
+    if (g_str_equal(name, "messages.missing")) /* it ends with the first delivery */
+        return kind == harm_kind_named("lost_after_delivery") || kind == harm_kind_named("discarded") ||
+               kind == harm_kind_named("unfinished");
     if (strstr(expectation->text, "availability.") != NULL)
         return false;
     if (g_str_equal(kind->key, "unanswered"))
@@ -250,8 +269,9 @@ static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
         if (!(amount > 0) || (!adds && (more <= measured || expectation_accepts(expectation, more))))
             continue;
         g_autofree char *words = harm_amount_words(kind, amount);
+        const char *why = kind == harm_kind_named("publish_outage") ? " that 'measures.deadline' hides" : "";
         g_ptr_array_add(phrases, is_removal(kind) ? removed_words(scenario, scope, kind, amount)
-                                                  : g_strdup_printf("the %s (%s)", kind->noun, words));
+                                                  : g_strdup_printf("the %s (%s)%s", kind->noun, words, why));
         sum = adds ? sum + more : more;
     }
     if (!expectation_accepts(expectation, measured) || expectation_accepts(expectation, sum))
@@ -273,6 +293,19 @@ static char *waiting_uncovered(const struct scenario *scenario, const struct sce
         return NULL;
     g_autofree char *time = value_words(MEASURE_SECONDS, beyond);
     return g_strdup_printf("the waits of single messages beyond the outages (%s in all)", time);
+}
+
+/* A message at a hanging consumer counts as delivered, so it makes no outage. */
+static void hang_uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
+                               const struct scenario_expectation *expectation, const struct scope *scope)
+{
+    const struct harm_kind *stuck = harm_kind_named("stuck");
+    g_autofree char *own = g_strconcat(scope->beginning, stuck->path, NULL);
+    struct measure count = measures_get(scope->run, own), wait = measures_get(scope->run, "system.stuck_max");
+    if (is_of_its_kind(expectation, expectation->path, harm_kind_named("delivery_delay")) &&
+        (count.value > 0 || count.range.cut != 0) && !is_expected(scenario, scope->beginning, stuck) &&
+        !expectation_accepts(expectation, range_high(wait.value, wait.range)))
+        g_ptr_array_add(phrases, g_strdup("the wait of stuck messages at their consumer"));
 }
 
 /* The word availability names no side. */
@@ -328,5 +361,7 @@ char *harm_not_covered(const struct scenario *scenario, const struct scenario_ex
         return NULL;
     g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
     uncovered_add(phrases, scenario, expectation, &scope);
+    if (meets)
+        hang_uncovered_add(phrases, scenario, expectation, &scope);
     return phrases->len > 0 ? list_words(phrases) : waiting_uncovered(scenario, expectation, &scope, name);
 }

@@ -356,6 +356,7 @@ static void witnesses_add(struct measures *measures, const char *beginning, cons
         [WITNESS_IN_PROGRESS] = "in_progress",
         [WITNESS_LOST_AFTER_DELIVERY] = "lost_after_delivery",
         [WITNESS_UNDELIVERED] = "undelivered",
+        [WITNESS_UNFINISHED] = "unfinished",
     };
     for (int kind = 0; kind < WITNESS_SLOWEST; kind++)
         witness_add(measures, beginning, "messages", names[kind], &traffic->witness[kind]);

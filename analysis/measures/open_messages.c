@@ -141,6 +141,7 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                 {WITNESS_IN_PROGRESS, in_progress},
                 {WITNESS_LOST_AFTER_DELIVERY, unprocessed && !removed && !in_progress},
                 {WITNESS_UNDELIVERED, !delivered && !held && (entry->flags & LEDGER_NO_CONFIRM) != 0},
+                {WITNESS_UNFINISHED, delivered && held && (entry->flags & LEDGER_COMPLETED) == 0},
                 {WITNESS_UNPROCESSED, unprocessed}};
     struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
     if (held || in_progress) {

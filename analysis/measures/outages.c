@@ -362,7 +362,7 @@ static int64_t waiting_ns(const GArray *outages, const GArray *aside, GArray *of
     g_autoptr(GArray) periods = g_array_copy((GArray *)(guintptr)outages);
     for (guint i = 0; aside != NULL && i < aside->len; i++) {
         const struct aside_wait *wait = &g_array_index(aside, struct aside_wait, i);
-        if (wait->kind != ASIDE_REDELIVERY)
+        if (wait->kind == ASIDE_LATE || wait->kind == ASIDE_IN_VAIN)
             periods_append(periods, wait->since_ns, wait->until_ns);
     }
     int64_t total_ns = periods_unite(periods);

@@ -116,7 +116,7 @@ int64_t periods_unite(GArray *periods);
 /* ---- delays.c ---- */
 
 struct aside_wait {
-    enum { ASIDE_LATE, ASIDE_IN_VAIN, ASIDE_REDELIVERY } kind;
+    enum { ASIDE_LATE, ASIDE_IN_VAIN, ASIDE_REDELIVERY, ASIDE_UNSENT } kind;
     gint64 message;                        /* tells it from the others of its queue */
     int64_t since_ns, served_ns, until_ns; /* it is an outage until served_ns */
 };
@@ -124,6 +124,9 @@ void delays_put_aside(struct serving *serving, enum side side, struct aside_wait
 /* The message `by` is served, and the wait of the earlier message `first` counts. */
 void delays_passed(struct producer_record *producer, enum side side, uint64_t first, uint64_t by, int64_t now_ns);
 void delays_overtaken(const struct wait *wait);
+/* The producer takes up a message only now, although it came due earlier. */
+void delays_sent_late(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
+                      int64_t due_ns, int64_t now_ns);
 /* The consumer has crashed, or has given up what it had received. */
 void delays_consumer_dropped(struct producer_record *consumer, int64_t now_ns);
 /* When the consumer of a delivered message lost it; NS_NEVER: it did not. */

@@ -77,6 +77,8 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
     if (recorder->active_faults->len > 0 || (late_ns > 0 && recorder->view == VIEW_ALL)) /* real timers are late */
         entry->flags |= LEDGER_IN_FAULT;
     outages_waits_begin(recorder, traffic, entry, now_ns);
+    if (late_ns > 0)
+        delays_sent_late(recorder, producer, sequence, entry->intended_ns, now_ns);
     traffic->counts.attempted++;
     traffic->counts.asked += !producer->without_confirms;
     timeline_offered(recorder->timeline, now_ns);

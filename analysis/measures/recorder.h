@@ -48,8 +48,9 @@ enum witness_kind {
     WITNESS_RECOVERED,
     WITNESS_UNPROCESSED,
     WITNESS_IN_PROGRESS,
-    WITNESS_LOST_AFTER_DELIVERY, /* this and the next one are harms (analysis/text/severity.h), and not measures */
+    WITNESS_LOST_AFTER_DELIVERY, /* this and the next two are harms (analysis/text/severity.h), and not measures */
     WITNESS_UNDELIVERED,
+    WITNESS_UNFINISHED,
     WITNESS_EXPIRED,
     WITNESS_DISCARDED,
     WITNESS_LETTER_KEPT,

@@ -155,6 +155,19 @@ static struct json_object *costliest(const struct harm_kind *trait, const GPtrAr
     return trait_extreme(trait, chosen, +1);
 }
 
+/* A lower bound below the value of a rival says nothing about which of them is better. */
+static void unknown_cost_add(struct contrasts *costs, const struct harm_kind *trait, struct json_object *own,
+                             bool of_time)
+{
+    if (g_ptr_array_find(costs->traits, trait, NULL))
+        return;
+    g_ptr_array_add(costs->traits, (gpointer)trait);
+    g_autofree char *amount = trait_words(trait, own);
+    const char *why = field(own, "cut.why") != NULL ? field_text(own, "cut.why") : "the run cut it short";
+    g_ptr_array_add(costs->words, g_strdup_printf("an unknown %s%s (%s, because %s)", of_time ? "" : "number of ",
+                                                  trait->noun, amount, why));
+}
+
 /* A cost is "perhaps" one if the intervals overlap, or if a bound leaves it open. */
 static void cost_add(struct contrasts *costs, const GPtrArray *rivals, const struct harm_kind *trait, bool of_time)
 {
@@ -167,8 +180,10 @@ static void cost_add(struct contrasts *costs, const GPtrArray *rivals, const str
     bool higher = is_clearly_above(value, least) || value.centre > MUCH_MORE * least.centre;
     bool doubtful = !higher || value.low <= least.high || is_open(least);
     g_autofree char *comparative = g_strconcat(doubtful ? "perhaps " : "", of_time ? "a longer" : "more", NULL);
-    if (higher || (is_open(value) && rival != NULL))
+    if (higher)
         contrast_add(costs, comparative, trait, own, rival);
+    else if (is_open(value) && rival != NULL)
+        unknown_cost_add(costs, trait, own, of_time);
 }
 
 char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray *rivals)
@@ -186,12 +201,18 @@ char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray
 static GPtrArray *entries_with_faults_of(const GPtrArray *entries, struct json_object *entry)
 {
     GPtrArray *peers = g_ptr_array_new();
+    g_autoptr(GPtrArray) parameters = entries_parameters(entries);
     guint faults = field_count(entry, "struck.faults");
     for (guint i = 0; i < entries->len; i++) {
         bool same = field_count(entries->pdata[i], "struck.faults") == faults;
         for (guint at = 0; same && at < faults; at++)
             same = field_is(field_item(entries->pdata[i], "struck.faults", at), "action",
                             field_text(field_item(entry, "struck.faults", at), "action"));
+        for (guint at = 0; same && at < parameters->len; at++) { /* a fault is no setting to choose */
+            const char *path = parameters->pdata[at];
+            same = !g_str_has_prefix(path, "faults") ||
+                   g_str_equal(entry_value(entries->pdata[i], path), entry_value(entry, path));
+        }
         if (same)
             g_ptr_array_add(peers, entries->pdata[i]);
     }

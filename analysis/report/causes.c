@@ -222,6 +222,8 @@ char *timeout_words(struct json_object *timeout)
         g_string_append_printf(text, "the outage of %s is %s.", side, remaining);
     else
         g_string_append_printf(text, "the outage of %s goes away.", side);
+    if (field(timeout, "adds") != NULL)
+        g_string_append_printf(text, " But that change adds harm: %s.", field_text(timeout, "adds"));
     if (field(timeout, "setting") != NULL)
         g_string_append_printf(text, " In %s, this is %s.", field_text(timeout, "software"),
                                field_text(timeout, "setting"));

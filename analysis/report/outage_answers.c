@@ -171,7 +171,11 @@ static void repair_note_add(const struct subject *subject)
     g_autofree char *cut = entry_harm_is_cut(summary) ? entry_cut_words(summary) : NULL;
     g_autofree char *length = length_words(subject->result, early != NULL ? early : endless);
     const char *told = field_text(summary, field(summary, "cut.remedy") != NULL ? "cut.remedy" : "cut.why");
-    if (cut != NULL && strstr(field_text(subject->result, "vacuous"), told) == NULL)
+    const char *vacuous = field_text(subject->result, "vacuous");
+    if (cut != NULL && strstr(vacuous, told) == NULL && strstr(vacuous, "add --set") != NULL) /* one remedy suffices */
+        chapter_add(subject->chapter, BLOCK_ANSWER, "Some values are only bounds, because %s.",
+                    field_text(summary, "cut.why"));
+    else if (cut != NULL && strstr(vacuous, told) == NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", cut);
     else if (cut == NULL && early != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,

@@ -199,6 +199,16 @@ static char *not_covered_words(struct json_object *result, struct json_object *e
     return g_strdup("");
 }
 
+/* Why an expectation is untested, and its remedy unless the first lines have that; or "". The caller frees it. */
+static char *untested_words(struct json_object *result, struct json_object *expectation)
+{
+    const char *advice = field_text(expectation, "advice");
+    bool told = strstr(field_text(result, "vacuous"), advice) != NULL;
+    return field(expectation, "why") == NULL
+               ? g_strdup("")
+               : g_strconcat(", but ", field_text(expectation, "why"), told ? "" : ". ", told ? "" : advice, NULL);
+}
+
 /* Adds the row of an expectation that did not fail, with the limits of its measure. */
 static void expectation_row_add(struct page_table *table, struct json_object *result, struct json_object *expectation,
                                 const char *outcome)
@@ -211,7 +221,8 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
     publishing = publishing || g_str_equal(measure, "availability");
     bool partly =
         held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
-    g_autofree char *limit = not_covered_words(result, expectation);
+    g_autofree char *limit = held ? not_covered_words(result, expectation) : untested_words(result, expectation);
+    publishing = publishing && strstr(limit, harm_kind_named("publish_outage")->noun) == NULL;
     cell_add(table, partly ? "partly tested" : outcome);
     cell_add(table, field_text(expectation, "text"));
     cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "", limit,

@@ -192,7 +192,7 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
 #define COVER_ALL "To limit all harm, expect 'harm: none' or, for example, 'harm: {duplicates: any, outage: 10s}'."
 
 /* Each expectation once, with the first entry in which it held beside a larger harm. */
-static void not_covered_append(GString *text, struct json_object *entry, bool named, GHashTable *told)
+static void not_covered_append(GString *text, struct json_object *entry, const char *name, GHashTable *told)
 {
     struct json_object *item;
     for (guint i = 0; (item = field_item(entry, "not_covered", i)) != NULL; i++) {
@@ -200,9 +200,9 @@ static void not_covered_append(GString *text, struct json_object *entry, bool na
             continue;
         g_string_append_printf(text, "'%s' does not cover %s", field_text(item, "expectation"),
                                field_text(item, "harm"));
-        if (named)
-            g_string_append_printf(text, " with %s", entry_name(entry));
-        if (named || field_number(entry, "runs") > 1)
+        if (name != NULL)
+            g_string_append_printf(text, " with %s", name);
+        if (name != NULL || field_number(entry, "runs") > 1)
             g_string_append_printf(text, " in seed %s", field_text(item, "seed"));
         g_string_append(text, ". ");
     }
@@ -219,13 +219,15 @@ void later_losses_answer_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *entry;
     const char *list = field(result, "points") != NULL ? "points" : "variants";
+    g_autoptr(GPtrArray) entries = entries_of(field(result, list));
     g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GString) text = g_string_new(NULL);
     bool earlier = had_later_loss(field(result, "summary"));
-    not_covered_append(text, field(result, "summary"), false, told);
-    not_covered_append(text, field(result, "winner"), false, told);
+    not_covered_append(text, field(result, "summary"), NULL, told);
+    not_covered_append(text, field(result, "winner"), NULL, told);
     for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++) {
-        not_covered_append(text, entry, true, told);
+        g_autofree char *name = entry_words(entries, entry);
+        not_covered_append(text, entry, name, told);
         earlier = earlier || had_later_loss(entry);
     }
     if (field_number(result, "at_risk.runs_not_covered") > 0)

@@ -203,7 +203,9 @@ static void fates_add(const struct subject *subject)
              "skipped by a group while still in a log, which counts as a loss");
     if (summary_over(result, "messages.skipped").measured > 0) /* only a log is chosen for its order */
         fate_add(subject, NULL, total(result, "messages.reordered"), "were was", "delivered out of order");
-    harm_fate_add(subject, "expired", "were was", "expired, dropped or purged");
+    g_autofree char *rules = removers_words(total_of, result, setting_is_on(result, "logs"));
+    g_autofree char *removed = g_strdup_printf("removed by %s without a delivery", rules);
+    harm_fate_add(subject, "expired", "were was", removed);
     harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
     harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that never returned");
     g_autoptr(GString) cause = g_string_new(NULL);

@@ -155,7 +155,7 @@ static void a_lower_bound_can_lose_but_not_win(void **state)
                 "no variant that is clearly better");
     assert_says(HARMED("cut", "held", CUT("publish_outage", 2), 1)
                     HARMED("b", "held", HARM("lost", 1, 0) HARM("publish_outage", 9, 1), 1),
-                "The price is perhaps a longer outage of publishing (at least 2 s, against 9 s with b).");
+                "The price is an unknown outage of publishing (at least 2 s, because the run cut it short).");
 }
 
 static void all_harms_and_verdicts_fit_into_five_sentences(void **state)

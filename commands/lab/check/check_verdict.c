@@ -215,7 +215,10 @@ static char *checked_untested(const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
-        return g_strdup_printf("no round was finished (reason: %s)", result->truncated_by);
+        return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by,
+                               g_str_equal(result->truncated_by, "states")   ? ". Raise --states"
+                               : g_str_equal(result->truncated_by, "memory") ? ". Raise --memory"
+                                                                             : "");
     char *reason = property_untested(checked);
     if (reason == NULL)
         reason = losses_undecided(checked);

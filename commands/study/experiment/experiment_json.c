@@ -37,6 +37,10 @@ static void json_expectations(struct json *json, const struct experiment *experi
         json_number(json, "actual", result->value);
         json_range(json, "bounds", result->range);
         json_string(json, "got", result->actual);
+        if (result->gap != NULL) {
+            json_string(json, "why", result->gap);
+            json_string(json, "advice", result->advice != NULL && *result->advice != '\0' ? result->advice + 2 : NULL);
+        }
         if (result->expectation->over == EXPECT_MEAN)
             json_number(json, "half_width", result->half_width);
         json_witness(json, experiment, result);

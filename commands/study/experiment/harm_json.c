@@ -10,10 +10,19 @@ double run_harm(const struct scenario *scenario, const struct run_result *run, s
     return measures_harm(scenario, run->measures, &harm_kinds[kind]);
 }
 
-/* The longest wait of a message, if the outage is a series of much shorter waits that all ended well. Otherwise NAN. */
+/* Whether deliveries went on all the time. In a log, one partition can stand still meanwhile. */
+static bool is_backlog(const struct scenario *scenario, const struct run_result *run, double outage)
+{
+    double gap = result_value(run, "availability.delivery.max_gap");
+    return !scenario->has_logs && result_value(run, "outage.publish.longest") == 0 && gap <= 1 && 10 * gap < outage;
+}
+
+/* The longest wait of a message, if all waits ended well, and the outage is a backlog or a series of much shorter
+ * waits. Otherwise NAN. */
 static double slow_service(const struct experiment *experiment, const struct harm_kind *kind, double outage)
 {
     bool delivery = kind == harm_kind_named("delivery_outage");
+    bool backlog = delivery;
     double slowest = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = experiment->results->pdata[i];
@@ -21,8 +30,10 @@ static double slow_service(const struct experiment *experiment, const struct har
         if (isnan(wait) || result_value(run, "messages.missing") > 0 || result_value(run, "error_rate.publish") > 0)
             return NAN;
         slowest = fmax(slowest, wait);
+        backlog = backlog && is_backlog(experiment->scenario, run, outage);
     }
-    return (delivery || kind == harm_kind_named("publish_outage")) && outage > 4 * slowest ? slowest : NAN;
+    bool series = (delivery || kind == harm_kind_named("publish_outage")) && outage > 4 * slowest;
+    return series || backlog ? slowest : NAN;
 }
 
 /* The expectations that held beside a larger harm of their kind. */

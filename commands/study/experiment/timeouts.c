@@ -8,6 +8,8 @@
 
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
+#include "analysis/text/severity.h"
+#include "analysis/text/words.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
@@ -52,7 +54,7 @@ struct timeout_proof {
     struct harm outage;
     int64_t remaining_ns;
     bool beats_faster;
-    char *path, *value, *shorter, *setting;
+    char *path, *value, *shorter, *setting, *adds;
     const char *software, *source;
 };
 
@@ -319,6 +321,27 @@ static struct harm longest_outage(const struct scenario *scenario, const struct 
     return longest;
 }
 
+/* The harms that are new or much larger with the changed scenario; NULL: none. The repetitions of the search stop after
+ * the outage, so this takes a whole one. */
+static char *harms_added(const struct search *search, const struct scenario *changed)
+{
+    struct world_shape *shape = shape_new(changed, SHAPE_RUN);
+    struct run_result *result = run_repeat(shape, search->run->seed, search->occurrences, NS_NEVER,
+                                           MAX(search->events_left, 2 * search->run->totals.events));
+    g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
+    for (size_t kind = 0; result->measures != NULL && kind < HARM_KINDS; kind++) {
+        double before = fmax(0, run_harm(search->scenario, search->run, kind)), after = run_harm(changed, result, kind);
+        if (!(after > ALIKE * before))
+            continue;
+        g_autofree char *amount = harm_amount_words(&harm_kinds[kind], after);
+        g_autofree char *former = harm_amount_words(&harm_kinds[kind], before);
+        g_ptr_array_add(phrases, g_strdup_printf("%s (%s, against %s)", harm_kinds[kind].noun, amount, former));
+    }
+    run_result_free(result);
+    shape_free(shape);
+    return phrases->len > 0 ? list_words(phrases) : NULL;
+}
+
 static struct timeout_proof *proof_new(const struct search *search, const struct suspect *culprit, int64_t left_ns)
 {
     const struct scenario *scenario = search->scenario;
@@ -329,7 +352,9 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
                                   .path = g_strdup(culprit->path),
                                   .value = g_strdup(culprit->value),
                                   .shorter = g_strdup(culprit->shorter)};
-    scenario_free(scenario_with(search, culprit, 1, &proof.beats_faster));
+    struct scenario *changed = scenario_with(search, culprit, 1, &proof.beats_faster);
+    proof.adds = harms_added(search, changed);
+    scenario_free(changed);
     g_autofree char *refusal = profile_setting_refusal(scenario, proof.path, proof.value);
     proof.setting = refusal == NULL ? profile_setting_text(scenario, proof.path, proof.value) : NULL;
     if (proof.setting != NULL) {
@@ -374,6 +399,7 @@ void timeout_proof_free(struct timeout_proof *proof)
     g_free(proof->value);
     g_free(proof->shorter);
     g_free(proof->setting);
+    g_free(proof->adds);
     g_free(proof);
 }
 
@@ -392,6 +418,7 @@ void timeout_json(struct json *json, const struct scenario *scenario, const stru
     json_string(json, "tried", proof->shorter);
     json_bool(json, "faster_heartbeats", proof->beats_faster);
     json_number(json, "remaining", in_seconds(proof->remaining_ns));
+    json_string(json, "adds", proof->adds);
     json_string(json, "software", proof->software);
     json_string(json, "setting", proof->setting);
     json_string(json, "source", proof->source);

@@ -65,6 +65,23 @@ char *violation_subject(const struct world_shape *shape, const struct message *s
     return g_string_free(text, FALSE);
 }
 
+/* The oldest message that lacks this latency, because it still waits or is gone; NULL: there is none. */
+static const struct witness *open_witness(const struct measures *measures, const char *path)
+{
+    static const char *const fates[] = {
+        "unanswered", "lost", "kept", "undelivered", "in_progress", "unfinished", "lost_after_delivery"};
+    const char *name = g_strrstr(path, "latency.");
+    bool confirm = name != NULL && g_str_has_prefix(name, "latency.confirm");
+    size_t end = name == NULL ? 0 : confirm ? 1 : g_str_has_prefix(name, "latency.delivery") ? 4 : G_N_ELEMENTS(fates);
+    const struct witness *oldest = NULL;
+    for (size_t i = confirm ? 0 : 1; i < end; i++) {
+        g_autofree char *fate = g_strdup_printf("%.*smessages.%s", (int)(name - path), path, fates[i]);
+        const struct witness *witness = measures_witness(measures, fate);
+        oldest = witness != NULL && (oldest == NULL || witness->time_ns < oldest->time_ns) ? witness : oldest;
+    }
+    return oldest;
+}
+
 const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
 {
     const struct run_result *first = experiment->results->pdata[0];
@@ -73,7 +90,9 @@ const struct witness *report_witness(const struct experiment *experiment, const 
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
     const struct harm_kind *harm = harm_forbidden(experiment->scenario, result->expectation, run->measures);
     g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(result->expectation->path);
-    return measures_witness(run->measures, path);
+    bool cut = (result->range.cut & (CUT_BY_RUN_END | CUT_BY_LOSS)) != 0;
+    const struct witness *open = cut ? open_witness(run->measures, path) : NULL;
+    return open != NULL ? open : measures_witness(run->measures, path);
 }
 
 char *report_message(const struct experiment *experiment, const struct message *message)
