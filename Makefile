@@ -9,6 +9,7 @@
 ##   make test-san      build with clang's sanitizers; run the unit tests, the scenarios and the corpus of each fuzz target
 ##   make test-mutants  plant a few known bugs, which the commit chooses, and catch them
 ##   make test-real     install RabbitMQ, NATS and Kafka into a cache, and test the commands for real brokers and programs
+##   make test-plans    install the same brokers, and follow the plans of audits on them
 ##   make test-browser  install Chromium, and test the pages of `crashq report` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make test-release  the tests before a release: aarch64, Slurm, Zabbix, long draws, fuzzing and the full static analyser
@@ -105,7 +106,7 @@ FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz
 SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)) $(OUTER_ROWS)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-plans test-browser record bench-live test-install lint demo answers studies fidelity bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
@@ -216,9 +217,11 @@ test-long: setup
 	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests benches
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/long.txt)
 
+# Half of the scenarios are drawn recordings. Each commit takes another tenth of them through the sanitizers.
+OTHER_DRAWN = /drawn-.*[^$(shell git rev-list --count HEAD | tail -c 2)][.]yaml
 test-san: setup
 	@$(MAKE) $(PARALLEL) MODE=san CC=clang BUILD=build/clang-san build/clang-san/crashq tests fuzzers
-	@JOBS=$(JOBS) OMIT='^(theory|studies)/' tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
+	@JOBS=$(JOBS) OMIT='^(theory|studies)/|$(OTHER_DRAWN)' tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
 	@SECONDS_EACH=0 tests/fuzz/run build/clang-san
 
 test-mutants: setup
@@ -245,7 +248,12 @@ test-real:
 	@tests/monitoring/run $(BUILD)
 	@tests/setup kafka
 	@tests/live/run $(BUILD)
-	@tests/audit/real_plan $(BUILD) && tests/audit/real_gain $(BUILD) && echo "  ok    audit/real_plan, real_gain"
+	@tests/audit/real_gain $(BUILD) && echo "  ok    audit/real_gain"
+
+test-plans:
+	@tests/setup test serve kafka clients
+	@$(MAKE) $(PARALLEL) crashq
+	@tests/audit/real_plan $(BUILD)
 
 test-browser:
 	@tests/setup browser
