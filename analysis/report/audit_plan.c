@@ -160,9 +160,12 @@ static void gain_append(GString *text, const struct sheet *sheet, struct json_ob
         g_autofree char *left = figure_words(after, harm);
         g_string_append_printf(text, "the other changes need it: %s in %s (%s) without it, %s with it", caused, queue,
                                name, left);
+    } else if (GROWTH_MIN * without < before.value) {
+        g_string_append_printf(text, "%s → %s in %s (%s), after the other steps bring %s → %s", lacking, to, queue,
+                               name, from, lacking);
     } else {
         g_string_append_printf(text, "%s → %s in %s (%s)", from, to, queue, name);
-        if (GROWTH_MIN * without < before.value || without > GROWTH_MIN * before.value)
+        if (without > GROWTH_MIN * before.value)
             g_string_append_printf(text, "; %s if you leave out this step", lacking);
     }
     if (worst.finding == SHEET_RISK && worst.value > after.value)

@@ -1,5 +1,6 @@
 #include "sim/scenario/evidence.h"
 
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/recorded.h"
@@ -80,6 +81,15 @@ static void client_gaps_find(struct evidence *evidence, const struct scenario *s
     }
 }
 
+/* A gap of idempotent producers does not matter if no producer is one. */
+static bool lacks_subject(const struct scenario *scenario, const struct profile_gap *gap)
+{
+    bool lacks = g_str_has_prefix(gap->rule, "idempotent producers");
+    for (uint32_t i = 0; lacks && i < scenario->producer_count; i++)
+        lacks = !scenario_is_idempotent(scenario, &scenario->producers[i]);
+    return lacks;
+}
+
 /* Each struct profile_gap that matters if these faults strike; `struck` NULL: all of them. */
 static GArray *gaps_met(const struct scenario *scenario, const struct evidence *evidence, const bool *struck,
                         unsigned unmet)
@@ -98,7 +108,7 @@ static GArray *gaps_met(const struct scenario *scenario, const struct evidence *
         for (const struct profile_gap *gap = tables[i]; gap->rule; gap++)
             if ((gap->scope & evidence->queues) != 0 && (gap->when & situations) != 0 &&
                 (gap->only == 0 || (gap->only & scenario->profile->member) != 0) &&
-                !((gap->when & UNLESS_ONLY_LOGS) && only_logs))
+                !((gap->when & UNLESS_ONLY_LOGS) && only_logs) && !lacks_subject(scenario, gap))
                 g_array_append_val(gaps, *gap);
     for (guint i = 0; i < evidence->client_gaps->len; i++)
         if ((((const struct profile_gap *)evidence->client_gaps->pdata[i])->when & situations) != 0)

@@ -13,6 +13,7 @@ struct reading {
     const char *has, *lacks;              /* parts of the scenario on one line, or NULL */
     const char *doubt;                    /* a part of something unread; NULL: nothing is unread; "": not tested */
     const char *problem;                  /* a part of the first problem, with its place; NULL: there is none */
+    const char *set;                      /* an argument of --set, or NULL */
 };
 
 static inline void reading_judge(const struct reading *reading, const struct imported *imported)
@@ -38,8 +39,9 @@ static inline void reading_check(const struct reading *reading)
         files[i] = (struct import_file){names->pdata[i], reading->files[i] + length + 1, 0};
         files[i].length = strlen(files[i].bytes);
     }
+    const char *sets[] = {reading->set, NULL};
     struct imported *imported =
-        import_convert(&(struct import_request){.files = files, .file_count = names->len}, &problems);
+        import_convert(&(struct import_request){.files = files, .file_count = names->len, .sets = sets}, &problems);
     if (imported != NULL) {
         reading_judge(reading, imported);
         imported_free(imported);

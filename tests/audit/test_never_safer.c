@@ -1,18 +1,21 @@
 /* An import gives the cluster that the files make, or has a doubt. It never gives a safer one. */
 #include "tests/audit/readings.h"
 
-#define VOTERS "controller.quorum.voters=7@a:9093,8@b:9093,9@c:9093\n"
+#define VOTERS "controller.quorum.voters=7@a:9093,8@b:9093,9@c:9093\nlog.dirs=/data\n"
 #define BROKER(more) "broker\nprocess.roles=broker\nnode.id=1\noffsets.topic.replication.factor=3\n" VOTERS more
 #define CONTROLLER(more) "controller\nprocess.roles=controller\nnode.id=7\n" VOTERS more
 #define NODE(id, more) "node" #id "\nprocess.roles=broker,controller\nnode.id=" #id "\n" VOTERS more
 #define VERSIONED(version) "image\nservices: {k: {image: 'apache/kafka:" version "', scale: 0}}"
-#define RESOURCE                                                                                                       \
-    "topic\n{\"apiVersion\": \"kafka.strimzi.io/v1\", \"kind\": \"KafkaTopic\", \"metadata\": {\"name\": \"t\"}, "     \
-    "\"spec\": {\"replicas\": 3}}"
-#define SERVICES(node) "compose\nservices: {a: &node {" node "}, b: *node, c: *node}"
-#define KAFKA(image, volume, variables)                                                                                \
-    SERVICES("image: '" image "', volumes: ['data:" volume "'], environment: {" variables "}")
-#define RABBIT(more) SERVICES("image: 'rabbitmq:4.2.5', volumes: ['data:/var/lib/rabbitmq'], " more)
+#define LABELLED(labels)                                                                                               \
+    "topic\n{\"apiVersion\": \"kafka.strimzi.io/v1\", \"kind\": \"KafkaTopic\", \"metadata\": {\"name\": \"t\", "      \
+    "\"labels\": {" labels "}}, \"spec\": {\"replicas\": 3}}"
+#define RESOURCE LABELLED("\"strimzi.io/cluster\": \"shop\"")
+#define SERVICE(name, source, target, node) name ": {volumes: ['" source ":" target "'], " node "}, "
+#define SERVICES(target, node)                                                                                         \
+    "compose\nservices: {" SERVICE("a", "a", target, node) SERVICE("b", "b", target, node)                             \
+        SERVICE("c", "c", target, node) "}"
+#define KAFKA(image, volume, variables) SERVICES(volume, "image: '" image "', environment: {" variables "}")
+#define RABBIT(more) SERVICES("/var/lib/rabbitmq", "image: 'rabbitmq:4.2.5', " more)
 #define QUORUM_QUEUE "definitions\n{" V4 "'queues': [" QUEUE("q", QUORUM) "]}"
 
 static void separate_controllers_decide_their_settings(G_GNUC_UNUSED void **state)
@@ -147,6 +150,30 @@ static void the_deepest_mount_must_outlive_the_container(G_GNUC_UNUSED void **st
         {{ONE("cloudamqp/lavinmq:2.4.0", "volumes: ['v:/data']"), CLASSIC_QUEUE}, .doubt = "(/var/lib/lavinmq)"});
 }
 
+static void each_node_needs_its_own_volume(G_GNUC_UNUSED void **state)
+{
+#define PAIR(one, other, target, node)                                                                                 \
+    "compose\nservices: {" SERVICE("a", one, target, node) SERVICE("b", other, target, node) "}"
+#define BITNAMI "image: 'bitnami/kafka:3.7'"
+    READINGS_CHECK(
+        {{PAIR("v", "v", "/bitnami", BITNAMI), RESOURCE}, .doubt = "its own disk: volume 'v'"},
+        {{PAIR("v", "w", "/bitnami", BITNAMI) "\nvolumes: {w: {name: v}}", RESOURCE}, .doubt = "on one volume"},
+        {{PAIR("./d", "./d/", "/data", "image: 'nats:2.11', command: -js -sd /data")}, .doubt = "on one volume"},
+        {{PAIR("v", "v", "/var/lib/lavinmq", "image: 'cloudamqp/lavinmq:2.4.0'"), CLASSIC_QUEUE},
+         .doubt = "on one volume"},
+        {{NAMED("v:" NODES, "deploy: {replicas: 3}"), QUORUM_QUEUE}, .doubt = "on one volume"},
+        {{KAFKA("apache/kafka:4.0.0", "/d", "KAFKA_LOG_DIRS: '/d/1,/d/2'"), RESOURCE}, .has = "nodes: 3"});
+}
+
+static void what_a_file_of_kafka_leaves_out_is_a_doubt(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK(
+        {{TOPICS(""), "node\nnode.id=1"}, .doubt = "Kafka uses /tmp/kafka-logs"},
+        {{TOPICS(""), "node\nnode.id=1\nlog.dir=/data"}, .has = "replicas: 3"},
+        {{BROKER(""), CONTROLLER("metadata.log.dir=/tmp/m"), RESOURCE}, .doubt = "temporary directory"},
+        {{NODE(7, ""), LABELLED("")}, .doubt = "the operator ignores it, so the broker may differ: topic 't'"});
+}
+
 static void a_mounted_directory_is_given_with_its_settings(G_GNUC_UNUSED void **state)
 {
 #define MOUNTING NAMED("v:" NODES "', './mq/etc:/etc/rabbitmq", "")
@@ -239,6 +266,8 @@ int main(void)
         cmocka_unit_test(a_volume_must_hold_the_messages),
         cmocka_unit_test(a_node_of_rabbitmq_has_the_directory_of_its_name),
         cmocka_unit_test(the_deepest_mount_must_outlive_the_container),
+        cmocka_unit_test(each_node_needs_its_own_volume),
+        cmocka_unit_test(what_a_file_of_kafka_leaves_out_is_a_doubt),
         cmocka_unit_test(a_mounted_directory_is_given_with_its_settings),
         cmocka_unit_test(a_key_counts_only_for_the_chart_that_reads_it),
         cmocka_unit_test(containers_are_a_cluster_only_if_a_file_joins_them),

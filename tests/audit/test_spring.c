@@ -13,7 +13,8 @@
 static void producers_of_kafka_get_acks_and_retries(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK(
-        {{KAFKA("producer: {acks: 1, retries: 0}"), LOG}, .has = "acks: 1, retry: {attempts: 1}, idempotent: false"},
+        {{KAFKA("producer: {acks: 1, retries: 0}"), LOG}, .has = "acks: 1, retry: {attempts: 1}"},
+        {{KAFKA("producer: {retries: 0}"), LOG}, "attempts: 1", .lacks = "idempotent"},
         {{KAFKA("producer: {acks: -1, retries: 2147483647}"), LOG}, "acks: all", .lacks = "attempts"},
         {{KAFKA("producer: {acks: 0}, properties: {acks: all}"), LOG}, .has = "acks: 0"},
         {{KAFKA("producer: {acks: all, properties: {acks: 1}}"), LOG}, .has = "acks: 1"},
@@ -47,7 +48,12 @@ static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED v
     READINGS_CHECK(
         {{RABBIT("host: mq"), MAILS}, .has = "client: spring, confirms: false"},
         {{RABBIT("publisher-confirm-type: CORRELATED, publisher-returns: true"), MAILS},
-         .has = "confirms: true, mandatory: true"},
+         "confirms: true, mandatory: true",
+         .doubt = "--set producers.producer1.retry.attempts=1"},
+        {{RABBIT("publisher-confirm-type: simple"), MAILS},
+         "attempts: 1",
+         .set = "producers.producer1.retry.attempts=1"},
+        {{RABBIT("publisher-confirm-type: simple"), MAILS}, .set = "producers.producer1.retry.attempts=unlimited"},
         {{RABBIT("publisher-returns: true, template: {mandatory: false}"), MAILS}, .lacks = "mandatory"},
         {{RABBIT("publisher-confirms: true"), MAILS}, "confirms: false", .doubt = "no effect since"},
         {{RABBIT("listener: {simple: {acknowledge-mode: none}}"), MAILS}, .has = "ack: auto"},
@@ -60,6 +66,21 @@ static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED v
         {{RABBIT("requested-heartbeat: 10"), MAILS}, .has = "heartbeat-timeout: 10s"},
         {{RABBIT("requested-heartbeat: 10m"), MAILS}, .lacks = "heartbeat-timeout"},
         {{YAML("spring: {cloud: {stream: {bindings: {in: {destination: a}}}}}"), MAILS}, .doubt = "cloud.stream"});
+}
+
+static void a_rejected_message_without_a_dead_letter_exchange_is_dropped(G_GNUC_UNUSED void **state)
+{
+#define LETTERS(bindings)                                                                                              \
+    "definitions\n{" V4 "'queues': [" QUEUE("mails", "'x-dead-letter-exchange': 'x'") "], 'exchanges': [" EXCHANGE(    \
+        "x", "fanout") "], 'bindings': [" bindings "]}"
+#define DROPPING RABBIT("listener: {simple: {default-requeue-rejected: false}}")
+    READINGS_CHECK(
+        {{DROPPING, MAILS}, .doubt = "is dropped if its listener throws"},
+        {{DROPPING, LETTERS("")}, .doubt = "queue 'mails'"},
+        {{DROPPING, LETTERS(BINDING("x", "", "mails"))}, .has = "dead-letter"},
+        {{RABBIT("listener: {type: direct, direct: {retry: {enabled: true}}}"), MAILS}, .doubt = "no MessageRecoverer"},
+        {{RABBIT("listener: {simple: {default-requeue-rejected: true, retry: {enabled: false}}}"), MAILS},
+         .has = "client: spring"});
 }
 
 static void only_active_profiles_count(G_GNUC_UNUSED void **state)
@@ -120,6 +141,7 @@ int main(void)
         cmocka_unit_test(producers_of_kafka_get_acks_and_retries),
         cmocka_unit_test(listeners_of_kafka_commit_after_each_poll),
         cmocka_unit_test(clients_of_rabbitmq_have_no_confirms_unless_they_ask),
+        cmocka_unit_test(a_rejected_message_without_a_dead_letter_exchange_is_dropped),
         cmocka_unit_test(only_active_profiles_count),
         cmocka_unit_test(a_placeholder_is_a_guess_unless_a_file_has_its_value),
         cmocka_unit_test(a_change_names_the_property_that_wins),

@@ -16,6 +16,8 @@
     "Deleting a queue deletes its messages and bindings, and the broker confirms and drops messages for a missing\n"   \
     "queue. To declare one anew, stop all clients of its virtual host, see that it has no ready and no\n"              \
     "unacknowledged message, and restore its bindings before a client returns."
+#define TRANSLATION_ADVICE                                                                                             \
+    "# With Helm or Compose, translate this into the values of the chart, or add it to the file that a node mounts.\n"
 
 struct configuration {
     const char *name, *preface;
@@ -24,14 +26,15 @@ struct configuration {
 static const struct configuration
     rabbitmq_file = {"rabbitmq.conf",
                      "# Add these lines to rabbitmq.conf of each node. If the file has one of the keys,\n"
-                     "# change that line instead. Keep all other lines.\n"},
+                     "# change that line instead. Keep all other lines.\n" TRANSLATION_ADVICE},
     operator_file = {"rabbitmq.conf", "# Add these lines to spec.rabbitmq.additionalConfig of the RabbitmqCluster.\n"},
     lavinmq_file = {"lavinmq.ini",
                     "# Add each key to its section in lavinmq.ini of each node, and keep all other lines.\n"
-                    "# Stop the node and copy its data directory before you enable clustering.\n"},
+                    "# Stop the node and copy its data directory before you enable clustering.\n" TRANSLATION_ADVICE},
     nats_file = {"nats-server.conf",
                  "# Put this line INSIDE the block jetstream { ... } of each server. It needs NATS 2.10 or later.\n"
-                 "# Do not add a second block: it would replace the first with its store_dir, and hide all streams.\n"};
+                 "# Do not add a second block: it would replace the first with its store_dir, and hide all "
+                 "streams.\n" TRANSLATION_ADVICE};
 
 struct sheets {
     const struct audit *audit;

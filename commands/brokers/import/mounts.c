@@ -10,12 +10,14 @@
 struct mount {
     char *source, *target; /* the target ends with a slash */
     bool lasts;
+    char *volume; /* the same for all spellings of a source */
 };
 
 static void mount_clear(void *mount)
 {
     g_free(((struct mount *)mount)->source);
     g_free(((struct mount *)mount)->target);
+    g_free(((struct mount *)mount)->volume);
 }
 
 static char *directory_new(const char *path)
@@ -35,14 +37,17 @@ static struct mount mount_of(const struct tree_node *entry, const struct tree_no
     const struct tree_node *volume = declared != NULL ? tree_get(declared, source) : NULL;
     const char *type = text_at(volume, "driver_opts.type", text_at(entry, "type", ""));
     bool is_read_only = text_matches(line, "[:,]ro(,|\\z)") || g_str_equal(text_at(entry, "read_only", ""), "true");
+    const char *real = text_at(volume, "driver_opts.device", text_at(volume, "name", source));
+    g_autofree char *path = g_build_filename(real, text_at(entry, "volume.subpath", ""), NULL);
     return (struct mount){g_strdup(source), directory_new(target),
-                          *source != '\0' && !is_temporary(source) && !is_read_only && !g_str_equal(type, "tmpfs")};
+                          *source != '\0' && !is_temporary(source) && !is_read_only && !g_str_equal(type, "tmpfs"),
+                          g_canonicalize_filename(path, *path == '.' ? "/project" : "/volumes")};
 }
 
 static void passing_add(GArray *mounts, const char *target)
 {
     g_autofree char *path = g_strndup(target, strcspn(target, ":"));
-    struct mount mount = {g_strdup(""), directory_new(path), false};
+    struct mount mount = {g_strdup(""), directory_new(path), false, NULL};
     if (*path != '\0')
         g_array_append_val(mounts, mount);
     else
@@ -87,7 +92,7 @@ static bool settings_note(struct import *import, const struct mount *mount, stru
 /* ---- messages ---- */
 
 /* Of two mounts on one directory, the first one counts. */
-static bool is_kept(const GArray *mounts, const char *directory)
+static const struct mount *holder_of(const GArray *mounts, const char *directory)
 {
     g_autofree char *path = directory_new(directory);
     const struct mount *holder = NULL;
@@ -96,7 +101,21 @@ static bool is_kept(const GArray *mounts, const char *directory)
         if (g_str_has_prefix(path, mount->target) && (holder == NULL || strlen(mount->target) > strlen(holder->target)))
             holder = mount;
     }
-    return holder != NULL && holder->lasts;
+    return holder;
+}
+
+/* The deployment keeps the service that has its messages on each volume of the file. */
+static void sharing_note(struct import *import, const struct container *container, const struct mount *holder)
+{
+    struct tree_node *users = collection_in(import->deployment, "volume-users", TREE_MAP);
+    const char *count = text_at(container->service, "deploy.replicas", text_at(container->service, "scale", "1"));
+    if (g_str_equal(count, "0"))
+        return;
+    if (!g_str_equal(count, "1") || !g_str_equal(text_of(users, holder->volume, container->name), container->name))
+        notes_add(import->gaps, container->service->at,
+                  "several nodes keep their messages on one volume, but the scenario gives each its own disk", "volume",
+                  holder->source, NULL);
+    put_text(users, holder->volume, container->name);
 }
 
 static void directory_note(struct import *import, const GArray *mounts, const struct container *container,
@@ -110,8 +129,11 @@ static void directory_note(struct import *import, const GArray *mounts, const st
     g_autofree char *path = g_strconcat(start, *start != '\0' && !g_str_has_suffix(start, "/") ? "/" : "", directory,
                                         by_host ? host : "", is_nats ? "/jetstream" : "", NULL);
     bool is_nameless = by_host && *host == '\0';
-    if (*path == '/' && !is_nameless && is_kept(mounts, path))
+    const struct mount *holder = *path == '/' ? holder_of(mounts, path) : NULL;
+    if (holder != NULL && holder->lasts && !is_nameless) {
+        sharing_note(import, container, holder);
         return;
+    }
     g_autofree char *whole = text_escaped(path, ""),
                     *shown = g_utf8_substring(whole, 0, MIN(g_utf8_strlen(whole, -1), SHOWN_MAX));
     g_autofree char *reason =

@@ -210,6 +210,7 @@ static void compose_read(struct import *import, const struct document *document)
     const struct tree_node *services = services_of(document), *name;
     const struct tree_node *declared = map_at(document_root(document), "volumes");
     gint64 nodes = 0, controllers = 0;
+    tree_remove(import->deployment, "volume-users"); /* another file can be that of another machine */
     for (guint i = 0; (name = item_at(services, i)) != NULL; i += 2) {
         const struct tree_node *service = item_at(services, i + 1);
         unsigned broker = service_broker(name, service);

@@ -61,9 +61,14 @@ static void properties_file_read(struct import *import, const struct document *d
     const char *id = text_of(settings, "node.id", text_of(settings, "broker.id", ""));
     const struct tree_node *directories = entry_member(settings, "log.dirs");
     directories = directories != NULL ? directories : entry_member(settings, "log.dir");
+    if (kafka_only_controls(settings) && entry_member(settings, "metadata.log.dir") != NULL)
+        directories = entry_member(settings, "metadata.log.dir");
     kafka_settings_add(import, settings, *id != '\0' ? "properties" : NULL);
     if (directories != NULL && is_temporary(directories->text) && !has_any(import->deployment, "contained"))
         import_unread(import, directories->at, IN_TEMPORARY);
+    else if (directories == NULL && !has_any(import->deployment, "contained"))
+        import_unread(import, document_place(document, 1),
+                      "without 'log.dirs', Kafka uses /tmp/kafka-logs: " IN_TEMPORARY);
     struct tree_node *ids =
         collection_in(import->deployment, kafka_only_controls(settings) ? "controller-ids" : "broker-ids", TREE_MAP);
     put_text(ids, id, "true");

@@ -1,6 +1,20 @@
 /* Reads the resources of Strimzi, Kafka's operator for Kubernetes: KafkaTopic, Kafka and KafkaNodePool. */
 #include "commands/brokers/import/parts.h"
 
+static const char *cluster_of(const struct tree_node *resource, G_GNUC_UNUSED const char **space)
+{
+    return text_of(map_at(resource, "metadata.labels"), "strimzi.io/cluster", NULL);
+}
+
+static void label_note(struct import *import, const struct tree_node *resource, const char *kind, const char *name)
+{
+    const char *cluster = cluster_of(resource, NULL);
+    if (cluster == NULL || *cluster == '\0')
+        notes_add(import->gaps, resource->at,
+                  "without the label 'strimzi.io/cluster', the operator ignores it, so the broker may differ", kind,
+                  name, NULL);
+}
+
 static void topic_read(struct import *import, const struct tree_node *resource)
 {
     const char *name = text_at(resource, "spec.topicName", text_at(resource, "metadata.name", NULL));
@@ -11,6 +25,7 @@ static void topic_read(struct import *import, const struct tree_node *resource)
     if (g_str_equal(text_of(map_at(resource, "metadata.annotations"), "strimzi.io/managed", ""), "false"))
         notes_add(import->gaps, resource->at, "the operator does not apply it, so the broker may differ", "topic", name,
                   NULL);
+    label_note(import, resource, "topic", name);
     struct tree_node *topic = kafka_topic(import, name, resource->at);
     put_from(topic, "partitions", resource, "spec.partitions");
     put_from(topic, "replicas", resource, "spec.replicas");
@@ -54,6 +69,7 @@ static void pool_read(struct import *import, const struct tree_node *resource)
     struct tree_node *pools = collection_in(import->deployment, "pools", TREE_MAP);
     const struct tree_node *pool;
     gint64 brokers = 0, controllers = 0, voters = 0;
+    label_note(import, resource, "node pool", text_at(resource, "metadata.name", ""));
     put_from(pools, text_at(resource, "metadata.name", ""), resource, "spec");
     for (guint i = 1; (pool = item_at(pools, i)) != NULL; i += 2) {
         gint64 replicas = CLAMP(import_number(import, pool, "replicas", 1), 0, G_MAXINT32);
@@ -67,11 +83,6 @@ static void pool_read(struct import *import, const struct tree_node *resource)
     if (voters > 0)
         put_count(import->deployment, "voters", (guint64)voters);
     storage_note(import, map_at(resource, "spec.storage"));
-}
-
-static const char *cluster_of(const struct tree_node *resource, G_GNUC_UNUSED const char **space)
-{
-    return text_of(map_at(resource, "metadata.labels"), "strimzi.io/cluster", NULL);
 }
 
 static const struct resource_row rows[] = {

@@ -5,12 +5,14 @@
  * read leaves `rest`, so each other one gets a note. */
 #include <string.h>
 
+#include "analysis/measures/measures.h"
 #include "commands/brokers/import/parts.h"
 #include "models/base/units.h"
 #include "sim/scenario/value.h"
 
 #define DECIDING                                                                                                       \
-    "acks$|retries$|idempotence|autocommit$|auto\\.commit$|offset\\.?reset|confirm|ack(nowledge)?mode|transaction"
+    "acks$|retries$|idempotence|autocommit$|auto\\.commit$|offset\\.?reset|confirm|ack(nowledge)?mode|transaction|"    \
+    "requeuerejected$|listener\\.\\w+\\.retry\\.enabled$"
 #define CAN_HIDE_LOSS                                                                                                  \
     "^spring\\.(config\\.import|cloud\\.stream\\.|kafka\\.(streams|retry\\.topic\\.enabled|listener\\.asyncacks)|"     \
     "rabbitmq\\.stream\\.)|transaction.*id|group\\.protocol$"
@@ -185,7 +187,8 @@ static void kafka_session_check(struct spring *spring)
                                           : "shorter than the session of 45 s");
 }
 
-/* ProducerConfig.java in 3.8.0: a conflict turns idempotence off, unless the user has asked for it. */
+/* ProducerConfig.java in 3.8.0: a conflict turns idempotence off, unless the user has asked for it. The scenario
+ * derives that from acks and attempts itself, so a change of these turns it on again. */
 static void kafka_producer_read(struct spring *spring)
 {
     enum { IDEMPOTENT_IN_FLIGHT_MAX = 5 };
@@ -196,14 +199,14 @@ static void kafka_producer_read(struct spring *spring)
     struct value in_flight = kafka_value(spring, "producer", "max.in.flight.requests.per.connection", NULL);
     const char *word = words[word_of(spring, acks, "0|1|all|-1", 2)];
     guint64 repeats = count_of(spring, retries, G_MAXINT32);
-    bool conflicts = repeats == 0 || count_of(spring, in_flight, 1) > IDEMPOTENT_IN_FLIGHT_MAX;
+    bool is_crowded = count_of(spring, in_flight, 1) > IDEMPOTENT_IN_FLIGHT_MAX;
     if (acks.text != NULL)
         put_text(spring->producer, "acks", word);
     if (repeats <= G_MAXUINT16)
         amount_put(spring, spring->producer, IN_RETRY, "attempts", retries, repeats + 1);
-    if (flag_of(spring, idempotence, false) && (conflicts || !g_str_equal(word, "all")))
+    if (flag_of(spring, idempotence, false) && (is_crowded || repeats == 0 || !g_str_equal(word, "all")))
         value_refuse(spring, idempotence, "false, because Kafka needs acks=all, retries and at most 5 requests for it");
-    else if (conflicts || !flag_of(spring, idempotence, true))
+    else if (is_crowded || !flag_of(spring, idempotence, true))
         put_text(spring->producer, "idempotent", "false");
 }
 
@@ -247,6 +250,23 @@ static void rabbit_connection_read(struct spring *spring, struct tree_node *clie
 }
 
 /* Without a type of confirms, RabbitTemplate asks for none. */
+/* A confirm only tells the application. Its code decides whether it sends the message again. */
+static void resends_note(const struct spring *spring, struct place at)
+{
+    struct import *import = spring->import;
+    for (guint i = 0; item_at(import->producers, i) != NULL; i += 2) {
+        g_autofree char *subject = measures_subject("producers", item_at(import->producers, i)->text);
+        g_autofree char *set = g_strconcat(subject, ".retry.attempts=", NULL);
+        if (import_set_value(import, set) != NULL)
+            continue;
+        import_unread(import, at,
+                      "Spring does not resend a message whose confirm is missing or negative, but the scenario does: "
+                      "add --set %s1, or =unlimited if your code resends%s",
+                      set, item_at(import->producers, i + 2) != NULL ? ", and the same for each later producer" : "");
+        return;
+    }
+}
+
 static void rabbit_producer_read(struct spring *spring)
 {
     struct value type = value_take(spring, "spring.rabbitmq.", "publisherconfirmtype");
@@ -258,16 +278,47 @@ static void rabbit_producer_read(struct spring *spring)
     if (flag_of(spring, value_take(spring, "spring.rabbitmq.", "template.mandatory"), returns))
         put_text(spring->producer, "mandatory", "true");
     if (confirms)
-        problem_note(&spring->import->problems, type.at, true,
-                     "the scenario sends a message again if its confirm is missing; in Spring, your code must do so");
+        resends_note(spring, type.at);
     else if (flag_of(spring, former, false))
         import_unread(spring->import, former.at,
                       "'publisher-confirms' has no effect since Spring Boot 2.2: write 'publisher-confirm-type'");
 }
 
+static bool keeps_dead_letters(const struct import *import, const char *queue)
+{
+    const struct tree_node *letters = map_at(tree_get(import->queues, queue), "dead-letter"), *binding;
+    const char *exchange = text_at(letters, "exchange", "");
+    bool is_routed = letters != NULL && *exchange == '\0';
+    for (guint i = 0; *exchange != '\0' && (binding = item_at(import->bindings, i)) != NULL; i++)
+        is_routed |= g_str_equal(text_at(binding, "exchange", ""), exchange);
+    return is_routed;
+}
+
+/* After the last retry, Spring Boot's RejectAndDontRequeueRecoverer rejects a message, too. */
+static void drops_note(struct spring *spring, const char *prefix)
+{
+    struct import *import = spring->import;
+    struct value requeues = value_take(spring, prefix, "defaultrequeuerejected");
+    struct value retries = value_take(spring, prefix, "retry.enabled");
+    bool never_requeues = !flag_of(spring, requeues, true), gives_up = flag_of(spring, retries, false);
+    if (!never_requeues && !gives_up)
+        return;
+    struct value cause = gives_up ? retries : requeues;
+    g_autofree char *reason = g_strdup_printf(
+        "with '%s', a message is dropped if its listener throws%s, because no dead-letter exchange routes it",
+        cause.name, gives_up ? " in each attempt and your code has no MessageRecoverer" : "");
+    notes_add(import->notes, cause.at, "not simulated", "setting", cause.name, NULL);
+    for (guint i = 1; item_at(import->consumers, i) != NULL; i += 2) {
+        const char *queue = text_at(item_at(import->consumers, i), "queue", "");
+        if (!keeps_dead_letters(import, queue))
+            notes_add(import->gaps, cause.at, reason, "queue", queue, NULL);
+    }
+}
+
 /* The mode AUTO acknowledges after the listener has returned. NONE is RabbitMQ's automatic acknowledgement. */
 static void rabbit_consumer_read(struct spring *spring)
 {
+    enum { NONE, AUTO };
     struct value type = value_take(spring, "spring.rabbitmq.", "listener.type");
     int container = word_of(spring, type, "simple|direct|stream", 0);
     const char *prefix = container == 1 ? "spring.rabbitmq.listener.direct." : "spring.rabbitmq.listener.simple.";
@@ -276,8 +327,11 @@ static void rabbit_consumer_read(struct spring *spring)
     put_text(spring->names, "listener", prefix);
     if (container == 2)
         notes_add(spring->import->gaps, type.at, "not simulated", "setting", type.name, "stream");
-    if (word_of(spring, value_take(spring, prefix, "acknowledgemode"), "none|auto|manual", 1) == 0)
+    int mode = word_of(spring, value_take(spring, prefix, "acknowledgemode"), "none|auto|manual", AUTO);
+    if (mode == NONE)
         put_text(spring->consumer, "ack", "auto");
+    if (mode <= AUTO) /* a plan can turn NONE into AUTO */
+        drops_note(spring, prefix);
     if (count_of(spring, prefetch, 1) == 0) /* also with NONE, because it counts as soon as the mode changes */
         put_text(spring->consumer, "prefetch", "unlimited");
     else if (prefetch.text != NULL)
