@@ -1,7 +1,6 @@
 # The distribution function of latencies.
 #   entry[], axis, x_text, caption[1]
-#   $percentiles   row, share, latency, low, high
-#   $marks         row, share, latency, size
+#   $marks         row, share, latency, low, high, size
 #   $curves        row, share, latency, solid (0: a range without any latency)
 
 eval measure_legend
@@ -20,6 +19,6 @@ p = 1; eval caption_label
 eval legend
 plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? to_x($3) : NaN):(100 * $2) \
          with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? to_x($3) : NaN):(100 * $2):(to_x(low(3))):(to_x(high(3))) with xerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i && opens(3, 1) ? to_x($3) : NaN):(100 * $2):(reach_x(1)):(0) with @bound lc rgb colour(i), \
-     for [i = 1:entry_count] $marks using ($1 == i ? to_x($3) : NaN):(100 * $2):(0.65 * size * $4) with points pt mark(i) ps variable lc rgb colour(i)
+     for [i = 1:entry_count] $marks using ($1 == i && valid(4) ? to_x($3) : NaN):(100 * $2):(to_x(low(3))):(to_x(high(3))) with xerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
+     for [i = 1:entry_count] $marks using ($1 == i && opens(3, 1) ? to_x($3) : NaN):(100 * $2):(reach_x(1)):(0) with @bound lc rgb colour(i), \
+     for [i = 1:entry_count] $marks using ($1 == i ? to_x($3) : NaN):(100 * $2):(0.75 * size * $6) with points pt mark(i) ps variable lc rgb colour(i)

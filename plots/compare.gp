@@ -1,6 +1,6 @@
 # Differences of each variant to the first one, with their intervals: one panel for each measure, one row for each variant.
 #   row[]                 names of the variants
-#   panels, axis[], caption[], heading
+#   panels, axis[], caption[], heading ("": the values are no differences, but those of a trade-off)
 #   $differences          difference low high significant, for each row of the first panel, then of the second ...
 
 eval measure_rows
@@ -8,7 +8,7 @@ line = 1.35 * em + row_extra
 eval measure_captions
 left = names + 1.0 * em; right = 1.2 * em; above = 1.9 * em + caption_extra; below = 1.6 * em
 panel = line * row_count + 0.3 * em
-top = 1.5 * em + extra(heading, page); height = top + panels * (above + panel + below)
+top = heading eq "" ? 0 : 1.5 * em + extra(heading, page); height = top + panels * (above + panel + below)
 eval terminal
 set grid xtics lc rgb grid lw 0.6 lt 1
 set border 1
@@ -22,7 +22,7 @@ do for [p = 1:panels] {
     eval axis[p]
     eval caption_label
     do for [i = 1:row_count] { eval row_label }
-    set arrow 1 from first to_x(0), graph 0 to first to_x(0), graph 1 nohead lc rgb frame lw 1 back
+    if (heading ne "") { set arrow 1 from first to_x(0), graph 0 to first to_x(0), graph 1 nohead lc rgb frame lw 1 back }
     first = (p - 1) * row_count
     plot $differences every ::first::first + row_count - 1 using (to_x($1)):($0 + 1):(to_x(low(1))):(to_x(high(1))) with xerrorbars pt 7 ps no_mark lw 1.2 lc rgb colours[1], \
          for [side = -1:1:2] '' every ::first::first + row_count - 1 using (opens(1, side) ? to_x($1) : NaN):($0 + 1):(reach_x(side)):(0) with @bound lc rgb colours[1], \

@@ -1,5 +1,5 @@
 # The phases of each failover: one row for each fault, and a line from the fault to the end of each phase.
-#   row[], remark[] (of a row without a failover), entry[] (phases), axis, x_text
+#   row[], remark[] (of a row without a failover; stayed_down gets an arrow), entry[] (phases), axis, x_text
 #   $failovers   row, time of the fault, and the seconds from there until: detected elected first_confirm recovery
 
 eval measure_legend
@@ -19,7 +19,9 @@ eval x_title
 eval legend
 do for [i = 1:row_count] {
     eval row_label
-    set label remark[i] at first to_x(0), first i left offset screen 0.3 * em / width, 0 front tc rgb frame
+    down = remark[i] eq stayed_down
+    set label remark[i] at first to_x(0), first i - down * 0.5 * em / line left offset screen 0.3 * em / width, 0 front tc rgb frame
+    if (down) { set arrow from first to_x(0), first i + 0.4 * em / line to graph 1, first i + 0.4 * em / line head nofilled size screen 0.5 * em / width, 32 fixed lw 1.1 lc rgb frame front }
 }
 at(r, phase) = r + (phase - 2.5) * 0.62 * em / line
 plot for [k = 1:4] $failovers using (to_x(0)):(at($1, k)):(to_x(column(k + 2)) - to_x(0)):(0) with vectors nohead lw 1.2 lc rgb colour(k), \

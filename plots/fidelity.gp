@@ -3,7 +3,7 @@
 #   least[], median[], most[]     recorded
 
 array entry[2] = ["predicted", "recorded: median and extremes"]; entry_count = 2
-entry_colour(i) = i == 1 ? colours[5] : colours[2]
+entry_colour(i) = i == 1 ? colours[6] : colours[2]
 entry_mark(i) = i == 1 ? 5 : 13
 eval measure_legend
 left = 1.0 * em; right = 1.0 * em; above = 1.6 * em; below = 2.2 * em; panel = 6.0 * em
@@ -35,7 +35,7 @@ do for [p = 1:panels] {
     set label 2 "" at median[p], 1.15 * counts_max point pt 13 ps 1.2 * size lc rgb colours[2]
     set arrow 1 from least[p], 1.15 * counts_max to most[p], 1.15 * counts_max nohead lw 1.5 lc rgb colours[2]
     set arrow 2 from median[p], 0 to median[p], 1.15 * counts_max nohead front lw 0.7 dt 2 lc rgb colours[2]
-    plot $counts using 1:2 with boxes lc rgb colours[5]
+    plot $counts using 1:2 with boxes lc rgb colours[6]
     unset label; unset arrow
 }
 unset multiplot

@@ -1,7 +1,8 @@
 # Latencies by percentile, on the axis of HdrHistogram: 90, 99 and 99.9 % have equal distances.
 #   entry[], axis, x_text, caption[1], share_max
-#   $percentiles, $marks, $curves   as for cdf.gp
+#   $marks, $curves   as for cdf.gp
 
+marks[5] = 15; marks[6] = 3 # below the arrow of a bound, a triangle on its tip would read as a second head
 eval measure_legend
 eval measure_captions
 left = y_ticks + 1.2 * em; right = 1.6 * em
@@ -20,6 +21,6 @@ p = 1; eval caption_label
 eval legend
 plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? nines($2) : NaN):(to_y($3)) \
          with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i ? nines($2) : NaN):(to_y($3)):(nines($2)):(nines($2)):(to_y(low(3))):(to_y(high(3))) with xyerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
-     for [i = 1:entry_count] $percentiles using ($1 == i && opens(3, 1) ? nines($2) : NaN):(to_y($3)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
-     for [i = 1:entry_count] $marks using ($1 == i ? nines($2) : NaN):(to_y($3)):(0.65 * size * $4) with points pt mark(i) ps variable lc rgb colour(i)
+     for [i = 1:entry_count] $marks using ($1 == i && valid(4) ? nines($2) : NaN):(to_y($3)):(nines($2)):(nines($2)):(to_y(low(3))):(to_y(high(3))) with xyerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
+     for [i = 1:entry_count] $marks using ($1 == i && opens(3, 1) ? nines($2) : NaN):(to_y($3)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
+     for [i = 1:entry_count] $marks using ($1 == i ? nines($2) : NaN):(to_y($3)):(0.75 * size * $6) with points pt mark(i) ps variable lc rgb colour(i)

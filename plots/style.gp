@@ -1,8 +1,8 @@
 # The style that all figures share. crashq puts it before the data and the file of the kind. Lengths are in pixels; 96 are an inch.
 #   figure, kind (svg, png or pdf), width, em (size of the text)    from the command line; 0: not given
 #   title, note          stand above and below the layout of each kind
-#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. The green is darker
-#                        and the sky blue lighter, so that the first five also differ in grey.
+#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. The green and the
+#                        purple are darker, for grey prints.
 #   wide(text)           the room for a text. It suffices in DejaVu Sans, the widest font that stands in for Helvetica
 #   wrapped(text, room)  the text in lines of this width; extra(text, room) is the height of all lines but the first
 #   eval terminal        begins a figure with the variables width and height
@@ -18,7 +18,7 @@ set encoding utf8
 mm = 96 / 25.4; point = 96 / 72.0
 width = width > 0 ? width : 88 * mm
 em = em > 0 ? em : 8 * point
-array colours[8] = ["#0072B2", "#D55E00", "#004D38", "#E69F00", "#8CCDF2", "#CC79A7", "#000000", "#7F7F7F"]
+array colours[8] = ["#0072B2", "#D55E00", "#004D38", "#E69F00", "#B85C9E", "#56B4E9", "#000000", "#7F7F7F"]
 array marks[8] = [7, 5, 9, 13, 11, 15, 6, 4]
 colour(i) = colours[(i - 1) % 8 + 1]
 mark(i) = marks[(i - 1) % 8 + 1]
@@ -72,8 +72,9 @@ x_title_height(text) = 3.1 * em + extra(text, page) # with the ticks
 measure_rows = 'names = 0.0; do for [i = 1:row_count] { names = smaller(larger(names, wide(row[i])), 0.45 * width) };' \
     .'row_extra = 0.0; do for [i = 1:row_count] { row_extra = larger(row_extra, extra(row[i], names)) }'
 row_label = 'set label wrapped(row[i], names) at graph 0, first i right offset screen -0.6 * em / width, screen 0.5 * extra(row[i], names) / canvas'
-measure_captions = 'caption_extra = 0.0; do for [i = 1:|caption|] { caption_extra = larger(caption_extra, extra(caption[i], page)) }'
-caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em, smaller(left, page - wide(caption[p]))) / width,' \
+measure_captions = 'caption_extra = 0.0; caption_wide = 0.0;' \
+    .'do for [i = 1:|caption|] { caption_extra = larger(caption_extra, extra(caption[i], page)); caption_wide = larger(caption_wide, wide(caption[i])) }'
+caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em, smaller(left, page - caption_wide)) / width,' \
     .' screen from_top(ceiling - 0.9 * em - extra(caption[p], page)) left'
 
 measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em;' \

@@ -5,10 +5,10 @@
 #   $deliveries  one data set per column: time and rate at the corners of an area
 #   $marks   one data set per column: lane begin end
 #   $notes   one data set per column: lane "text" begin end
-#   $peaks   one data set per column: time and rate of a burst above rate_max
+#   $peaks   one data set per column: time and rate of each window above rate_max; rates_cut: there are some
 #   $faults  one data set per column: "name" begin end line, and 1 where the name ends at `begin`
 
-offered = "#999999"; confirmed = colours[1]; tail = colours[2]; waiting = "#007A5A"; shade = "#C8E69F00"; edge = "#B07800"; delivered = "#B4DCF5"
+offered = "#999999"; confirmed = colours[1]; tail = colours[4]; waiting = "#007A5A"; shade = "#C8E69F00"; edge = "#B07800"; delivered = "#86BFE6"
 array lane_colours[6] = ["#B02000", "#B02000", colours[2], "#444444", "#444444", colours[1]]
 array lane_marks[6] = [2, 1, 10, 0, 0, 13] # 0: a bar
 lane_colour(i) = lane_colours[lane_kind[i] + 1]
@@ -34,7 +34,7 @@ set xrange [0:time_max]
 name_x(name, begin) = larger(0, smaller(begin, time_max * (1 - (wide(name) + 0.5 * em) / span))) # a long name begins before its fault
 set style fill solid noborder
 array keys[12] = [name_lines > 0 ? "fault" : "", load_end[1] <= time_max ? "end of load" : "", "", "offered", "confirmed", delivered_name, \
-                  "confirm p99", "p50", "", "waiting in queues", "", ""] # three for each panel
+                  "confirm p99", "median", "", "waiting in queues", "", ""] # three for each panel
 array key_colours[12] = [shade, frame, "", offered, confirmed, delivered, tail, confirmed, "", waiting, "", ""]
 array key_widths[12] = [8, 0.9, 0, 4, 1.6, 8, 1.8, 1.2, 0, 1.8, 0, 0]
 key_dashes(k) = k == 2 ? 4 : 1
@@ -55,7 +55,7 @@ do for [c = 1:columns] {
         if (c == 1) {
             if (r > 0) { set label wrapped(labels[r], high + 2 * em) at screen (left - 5.6 * em - extra(labels[r], high + 2 * em)) / width, screen from_top(ceiling + high / 2) center rotate by 90 }
             set format y "%g"
-            key_y = from_top(ceiling - 0.95 * em); key_x = larger(0.3 * em, smaller(left, width - (sum [k = 3 * r + 1:3 * r + 3] key_wide(k))))
+            key_y = from_top(ceiling - (r == 1 && rates_cut ? 1.15 : 0.95) * em); key_x = larger(0.3 * em, smaller(left, width - (sum [k = 3 * r + 1:3 * r + 3] key_wide(k))))
             do for [k = 3 * r + 1:3 * r + 3] {
                 if (strlen(keys[k]) > 0) {
                     set arrow 10 + k from screen key_x / width, screen key_y to screen (key_x + 1.4 * em) / width, screen key_y nohead lw key_widths[k] dt key_dashes(k) lc rgb key_colours[k]
@@ -87,19 +87,14 @@ do for [c = 1:columns] {
                  $faults index c - 1 using ($5 == 1 ? $2 : NaN):(name_y($4)):1 with labels right offset screen -0.25 * em / width, 0 tc rgb "#5A3E00" noenhanced
         }
         if (r == 1) {
-            low = 0.0; most = rate_max / (1 - 1.3 * em / high) # a line for the height of a burst
+            low = 0.0; most = rate_max * (rates_cut ? 1.0 : 1.1)
             set yrange [low:most]; set ytics 0, rate_step * (rate_step / most * high < 1.1 * em ? 2 : 1), rate_max
-            peak_y = rate_max + 0.65 * em / high * most
-            peak_half(rate) = wide(sprintf("%.0f", rate)) / 2 * time_max / span
-            peak_x(time, rate) = time + window / 2.0 + (time > time_max / 2 ? -1 : 1) * (0.6 * em * time_max / span + peak_half(rate))
             plot @shading, \
-                 $peaks index c - 1 using ($2 > 0 ? peak_x($1, $2) : NaN):(peak_y):(peak_half($2)):(0.55 * em / high * most) with boxxyerror fc rgb "white", \
                  $deliveries index c - 1 using 1:2 with filledcurves closed fc rgb delivered, \
-                 $deliveries index c - 1 using 1:2 with lines lc rgb colours[5] lw 0.7, \
+                 $deliveries index c - 1 using 1:2 with lines lc rgb confirmed lw 0.5, \
                  $rows index c - 1 using 1:2 with steps lc rgb offered lw 4, \
                  $rows index c - 1 using 1:(smaller(rate_max, $3)) with steps lc rgb confirmed lw 1.6, \
-                 $peaks index c - 1 using ($1 + window / 2.0):(peak_y) with points pt 9 ps 0.8 * size lc rgb frame, \
-                 $peaks index c - 1 using (peak_x($1, $2)):(peak_y):(sprintf("%.0f", $2)) with labels center
+                 $peaks index c - 1 using ($2 > 0 ? $1 + window / 2.0 : NaN):(0.999 * most) with points pt 9 ps 0.8 * size lc rgb "black"
         }
         if (r == 2) {
             set logscale y

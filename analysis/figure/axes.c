@@ -36,14 +36,19 @@ static bool axis_is_logarithmic(const struct axis *axis)
 {
     if (axis->unit == MEASURE_SHARE || axis->smallest <= 0)
         return false;
-    return axis->least > 0 ? axis_reach(axis) / axis->smallest > 20 : axis->largest / axis->smallest > 100;
+    if (axis->least > 0)
+        return axis_reach(axis) / axis->smallest > 20;
+    return axis->largest / axis->smallest > (axis->unit == MEASURE_COUNT ? 30 : 100); /* a few must not look like none */
 }
 
 const char *axis_unit(const struct axis *axis)
 {
-    if (axis->unit == MEASURE_COUNT)
-        return axis_is_logarithmic(axis) ? "per run, log scale" : "per run";
-    return axis_is_logarithmic(axis) ? "log scale" : unit_scale_of(axis->unit, axis_reach(axis)).name;
+    bool count = axis->unit == MEASURE_COUNT;
+    if (!axis_is_logarithmic(axis))
+        return count ? "per run" : unit_scale_of(axis->unit, axis_reach(axis)).name;
+    if (axis->least > 0)
+        return count ? "per run, log scale" : "log scale";
+    return count ? "per run, symmetric log" : "symmetric log scale";
 }
 
 /* The ends of an axis, and the mapping of values to positions. */
@@ -68,6 +73,10 @@ static struct extent axis_extent(const struct axis *axis)
     double low = axis->least, high = axis->most;
     if (extent.scale == LINEAR_AROUND_ZERO)
         extent.linear = pow(10, floor(log10(fmax(axis->smallest, axis_reach(axis) / 1e4))));
+    if (extent.scale == LINEAR_AROUND_ZERO && low < 0 && high > 0) { /* each side reaches a tick with a text */
+        low = fmin(low, -100 * extent.linear);
+        high = fmax(high, 100 * extent.linear);
+    }
     if (extent.scale == LINEAR && (axis->unit != MEASURE_SHARE || low < 0.6 * high || low == high)) {
         low = fmin(low, 0);
         high = fmax(high, 0);
@@ -135,16 +144,16 @@ static void ticks_powers(struct ticks *ticks, double from, double to, double sig
         return;
     int first = (int)ceil(log10(from) - 1e-9), last = (int)floor(log10(to) + 1e-9);
     int most = axis->ticks > 0 ? (int)axis->ticks : 4, step = 1 + (last - first) / most;
-    bool crowded = axis->least < 0 && axis->most > 0; /* the ticks next to 0, unless a side has no other */
+    bool both_sides = axis->least < 0 && axis->most > 0; /* they have the same ticks, and none next to 0 */
     for (int power = first - 1; power <= last; power++)
-        for (int digit = 1; digit <= 9; digit++) {
+        for (int digit = 1; digit <= (both_sides ? 1 : 9); digit++) {
             double value = digit * pow(10, power);
             struct unit_scale scale = unit_scale_of(axis->unit, value);
-            bool between = !crowded && last - first < 1 && (digit == 2 || digit == 5);
-            bool skipped = crowded && power == first && first < last;
+            bool between = last - first < 1 && (digit == 2 || digit == 5);
+            bool named = both_sides ? power > first && (power - first) % 2 == 0
+                                    : between || (digit == 1 && (last - power) % step == 0);
             if (value >= from * 0.999 && value <= to * 1.001)
-                tick_append(ticks, sign * value, between || (digit == 1 && (last - power) % step == 0 && !skipped),
-                            &scale);
+                tick_append(ticks, sign * value, named, &scale);
         }
 }
 

@@ -158,6 +158,15 @@ void missing_note(struct drawing *drawing, const struct results *results, const 
  * frees the text. NULL: none or all of them do. */
 char *missing_words(const struct drawing *drawing, const struct results *results, const char *const *paths);
 
+/* Whether two variants or points of a result had the same kinds of faults. */
+bool faults_are_alike(struct json_object *entry, struct json_object *other);
+/* The first of the entries with the most common faults. NULL: there are no entries. */
+struct json_object *faults_most_common(const GPtrArray *entries);
+/* A sentence about the entries with other faults; `names` has one for each. The caller frees it. NULL: none has. */
+char *faults_difference(const struct drawing *drawing, const GPtrArray *entries, const GPtrArray *names);
+/* Adds it to a figure and its caption, because such a variant can seem better than it is. */
+void faults_note(struct drawing *drawing, const struct results *results);
+
 /* The place of a mark in its panel, from 0 to 1, and the variant or line that it belongs to. */
 struct spot {
     double x, y;

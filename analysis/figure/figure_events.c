@@ -25,10 +25,13 @@ static const struct {
 } phases[] = {
     {"detected", "detected"}, {"elected", "new leader"}, {"first_confirm", "first confirm"}, {"recovery", "in sync"}};
 
+#define STAYED_DOWN "not within the run"
+
 struct failovers {
     struct drawing *drawing;
     GPtrArray *rows, *remarks;
     GPtrArray *unreached; /* "in sync with async" */
+    GPtrArray *cut;       /* the variants with a failover and an outage that was cut short */
     bool several_variants, several_faults;
     struct axis axis;
 };
@@ -54,10 +57,11 @@ static guint failover_runs(const struct results *results, bool stored, struct sh
 }
 
 /* All failovers after one fault of one variant share a row. A variant without any has a row that says so. */
-static void failovers_write(struct failovers *failovers, const struct result_variant *variant, struct json_object *run)
+static void failovers_write(struct failovers *failovers, const struct result_variant *variant,
+                            const struct shown_run *shown)
 {
     struct drawing *drawing = failovers->drawing;
-    struct json_object *failover;
+    struct json_object *failover, *run = run_object(variant, shown);
     for (guint i = 0; (failover = field_item(run, "failover", i)) != NULL; i++) {
         const char *fault = field_text(failover, "fault");
         g_autofree char *row = !failovers->several_variants ? g_strdup(fault)
@@ -79,7 +83,13 @@ static void failovers_write(struct failovers *failovers, const struct result_var
         table_row_end(drawing);
     }
     bool none = field_count(run, "failover") == 0;
-    const char *remark = field(run, "failover") == NULL ? "not stored for this seed" : none ? "no failover" : "";
+    bool down = run_is_cut(variant, "outage.publish.longest", shown->seed);
+    const char *remark = field(run, "failover") == NULL ? "not stored for this seed"
+                         : !none                        ? ""
+                         : down                         ? STAYED_DOWN
+                                                        : "no failover";
+    if (down && !none)
+        g_ptr_array_add(failovers->cut, variant->label);
     if (none)
         g_ptr_array_add(failovers->rows, g_strdup(variant->label));
     while (failovers->remarks->len < failovers->rows->len)
@@ -91,15 +101,16 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func(g_free),
                          remarks = g_ptr_array_new_with_free_func(g_free),
                          unreached = g_ptr_array_new_with_free_func(g_free), entries = g_ptr_array_new();
+    g_autoptr(GPtrArray) cut = g_ptr_array_new();
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     guint faults = failover_runs(results, false, runs);
     if (faults == 0) /* a rare failover is still worth a figure, whose note then names the seeds */
         faults = failover_runs(results, true, runs);
-    struct failovers failovers = {drawing, rows, remarks, unreached, results->variants->len > 1, faults > 1,
+    struct failovers failovers = {drawing, rows, remarks, unreached, cut, results->variants->len > 1, faults > 1,
                                   {.unit = MEASURE_SECONDS, .ticks = 6}};
     table_begin(drawing, "failovers", "variant,fault,at,detected,elected,first_confirm,recovery");
     for (guint i = 0; i < results->variants->len; i++)
-        failovers_write(&failovers, variant_at(results, i), run_object(variant_at(results, i), &runs[i]));
+        failovers_write(&failovers, variant_at(results, i), &runs[i]);
     table_end(drawing);
     if (!failovers.axis.values) {
         figure_refuse(drawing, "the results have no failover: no fault stopped the leader of a queue with "
@@ -112,12 +123,16 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     script_names(drawing, "entry", entries);
     script_names(drawing, "row", rows);
     script_names(drawing, "remark", remarks);
+    script_take(drawing->script, "stayed_down", g_strdup(figure_label(drawing, STAYED_DOWN)));
     script_take(drawing->script, "x_text",
                 axis_label(drawing, 'x', figure_label(drawing, "time since the fault"), axis_unit(&failovers.axis)));
     script_axis(g_string_append(drawing->script, "axis = "), 'x', &failovers.axis);
     g_autofree char *list = names_words(unreached, 4);
     if (unreached->len > 0)
         figure_note(drawing, "Not reached before the run ended: %s.", list);
+    g_autofree char *repaired = figure_list(drawing, cut);
+    if (cut->len > 0)
+        figure_note(drawing, "The drain cut an outage of %s short, so its failover can take longer.", repaired);
     g_string_append(drawing->caption, "Time from the fault that stopped the leader until the end of each phase.");
     shown_runs_tell(drawing, results, runs);
     return rows_check(drawing, rows, FAILOVERS_MAX);

@@ -21,6 +21,7 @@ static const struct csv_layout histograms_layout = {
     .unquoted = "latency",
 };
 
+#define CURVE_MARKS 3 /* they only tell the curves apart */
 #define GAP 2 /* a range without latencies is dotted if its ends differ by this factor */
 
 static const struct {
@@ -33,6 +34,12 @@ struct bin {
     double from, to, count;
 };
 
+struct quantile {
+    guint row;
+    double share;
+    struct interval latency;
+};
+
 struct latencies {
     struct drawing *drawing;
     const char *kind; /* such as latency.confirm */
@@ -41,7 +48,8 @@ struct latencies {
     double share_max, runs;
     GArray *bins;          /* of the present variant */
     double total, endless; /* its requests; those without an end */
-    GArray *spots;         /* struct spot: the latency and the share of each mark */
+    GArray *marks;         /* struct quantile: the percentiles that no curve shows, and some points of each curve */
+    bool cdf, shortened;   /* the kind of figure; a curve ends before its bounds */
 };
 
 static void percentiles_write(struct latencies *latencies, const struct result_variant *variant, guint row)
@@ -58,8 +66,7 @@ static void percentiles_write(struct latencies *latencies, const struct result_v
         table_number(latencies->drawing, percentiles[i].share);
         table_interval(latencies->drawing, &interval);
         table_row_end(latencies->drawing);
-        axis_interval(&latencies->axis, &interval);
-        g_array_append_vals(latencies->spots, &(struct spot){interval.centre, percentiles[i].share, row}, 1);
+        g_array_append_vals(latencies->marks, &(struct quantile){row, percentiles[i].share, interval}, 1);
         latencies->share_max = fmax(latencies->share_max, percentiles[i].share);
     }
 }
@@ -93,11 +100,59 @@ static void corner_write(struct latencies *latencies, guint row, double share, d
     axis_value(&latencies->axis, latency);
 }
 
-static void curve_write(struct latencies *latencies, const struct result_variant *variant, guint row)
+/* The share of the messages whose latencies are exact. A histogram also counts bounds, so each run contributes its last
+ * percentile before the first bound. */
+static double exact_share(const struct latencies *latencies, const struct result_variant *variant)
 {
+    g_autofree char *median = g_strconcat(latencies->kind, ".p50", NULL);
+    const GArray *runs = g_hash_table_lookup(variant->measures, median);
+    double missing = 0;
+    for (guint run = 0; runs != NULL && run < runs->len; run++)
+        for (size_t i = 0; i < G_N_ELEMENTS(percentiles); i++) {
+            g_autofree char *path = g_strdup_printf("%s.%s", latencies->kind, percentiles[i].name);
+            if (!run_is_cut(variant, path, g_array_index(runs, struct run_value, run).seed))
+                continue;
+            missing += (1 - (i > 0 ? percentiles[i - 1].share : 0)) / runs->len;
+            break;
+        }
+    return 1 - missing;
+}
+
+/* A curve replaces the percentiles that it reaches by a few marks. Each variant has them at other shares. */
+static void curve_mark(struct latencies *latencies, guint row, guint rows, double reached)
+{
+    for (guint i = latencies->marks->len; i-- > 0;) {
+        const struct quantile *mark = &g_array_index(latencies->marks, struct quantile, i);
+        if (mark->row == row && !(mark->share > reached && mark->latency.range.cut))
+            g_array_remove_index(latencies->marks, i);
+    }
+    for (guint k = 0; k < CURVE_MARKS; k++) {
+        double place = (k + (row - 0.5) / rows) / CURVE_MARKS, seen = 0;
+        double share = latencies->cdf ? place : 1 - pow(1 - latencies->share_max, place);
+        share = k == 0 && share > reached ? reached / 2 : share;
+        for (guint i = 0; share <= reached && i < latencies->bins->len; i++) {
+            struct bin bin = g_array_index(latencies->bins, struct bin, i);
+            seen += bin.count;
+            if (seen < share * latencies->total)
+                continue;
+            struct interval latency = {.centre = (bin.from + bin.to) / 2, .low = NAN, .high = NAN};
+            g_array_append_vals(latencies->marks, &(struct quantile){row, share, latency}, 1);
+            break;
+        }
+    }
+}
+
+/* Returns the share at which the curve ends. */
+static double curve_write(struct latencies *latencies, const struct result_variant *variant, guint row)
+{
+    double exact = exact_share(latencies, variant) * latencies->total;
     double seen = 0, end = NAN;
     for (guint i = 0; i < latencies->bins->len; i++) {
         struct bin bin = g_array_index(latencies->bins, struct bin, i);
+        if (seen + bin.count > exact + 0.5) {
+            latencies->shortened = true;
+            break;
+        }
         if (bin.from > GAP * end) {
             corner_write(latencies, row, seen / latencies->total, end, false);
             corner_write(latencies, row, seen / latencies->total, bin.from, false);
@@ -111,6 +166,7 @@ static void curve_write(struct latencies *latencies, const struct result_variant
         g_string_append_printf(latencies->drawing->table, ",%s,%s,,\n", number_text(seen / latencies->total, share),
                                number_text(end, latency));
     }
+    return seen / latencies->total;
 }
 
 /* Returns the exit status. */
@@ -128,7 +184,8 @@ static int curves_write(struct latencies *latencies, const struct results *resul
             status = stored_csv_read(variant->directory, CRASHQ_FORMAT, &histograms_layout, bin_read, latencies);
         if (status != EXIT_HELD)
             return status;
-        curve_write(latencies, variant, i + 1);
+        if (latencies->total > 0)
+            curve_mark(latencies, i + 1, results->variants->len, curve_write(latencies, variant, i + 1));
         g_autofree char *share = value_words(MEASURE_SHARE, latencies->endless / fmax(latencies->total, 1));
         if (latencies->endless > 0)
             g_ptr_array_add(endless, g_strdup_printf("%s with %s", share, figure_label(drawing, variant->label)));
@@ -140,40 +197,47 @@ static int curves_write(struct latencies *latencies, const struct results *resul
         figure_note(drawing, "Lost, or still waiting at the end: %s.", open);
     if (without->len > 0 && without->len < results->variants->len)
         figure_note(drawing, "There is no histogram for %s.", lacking);
-    g_string_append(drawing->caption,
-                    "Marks: percentiles of a run, as the median over the seeds with its 95 % interval. ");
+    if (latencies->shortened)
+        figure_note(drawing, "A curve ends before its latencies become bounds.");
     if (without->len == results->variants->len)
         g_string_append(drawing->caption, "The result has no histogram of this latency, so there are no curves.");
     else
         g_string_append_printf(drawing->caption,
                                "Curves: all messages of %.0f run%s; no latency lies in a dotted range.",
                                latencies->runs, plural_ending(latencies->runs));
+    if (without->len > 0 || latencies->shortened)
+        g_string_append(drawing->caption, " Marks without a curve: percentiles of a run, as the median over the seeds "
+                                          "with its 95 % interval.");
     g_string_append_printf(drawing->script, "$curves << END_OF_DATA\n0 0 1 0\n%sEND_OF_DATA\n", latencies->curves->str);
     return EXIT_HELD;
 }
 
-/* The marks of the percentiles with their sizes, which need the finished axis. */
-static void marks_write(const struct latencies *latencies)
+/* The sizes of the marks need the finished axis. Beside curves, larger marks would hide them. */
+static void marks_write(struct latencies *latencies)
 {
     struct drawing *drawing = latencies->drawing;
-    g_autoptr(GArray) placed = g_array_copy(latencies->spots);
-    for (guint i = 0; i < placed->len; i++) {
-        struct spot *spot = &g_array_index(placed, struct spot, i);
-        *spot = (struct spot){axis_place(&latencies->axis, spot->x), log10(1 - spot->y), spot->series};
+    const struct quantile *marks = (const struct quantile *)(void *)latencies->marks->data;
+    g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
+    for (guint i = 0; i < latencies->marks->len; i++)
+        axis_interval(&latencies->axis, &marks[i].latency);
+    for (guint i = 0; i < latencies->marks->len; i++) {
+        struct spot spot = {axis_place(&latencies->axis, marks[i].latency.centre), log10(1 - marks[i].share),
+                            marks[i].row};
+        g_array_append_val(spots, spot);
     }
-    g_string_append(drawing->script, "$marks << END_OF_DATA\n");
-    for (guint i = 0; i < placed->len; i++) {
-        const struct spot *spot = &g_array_index(latencies->spots, struct spot, i);
-        table_position(drawing, spot->series);
-        script_number(drawing->script, spot->y);
-        script_number(drawing->script, spot->x);
-        script_number(drawing->script, spot_size(drawing, placed, i));
+    drawing->bounded = latencies->axis.arrows[1];
+    drawing->bare = drawing->bare && latencies->curves->len == 0;
+    g_string_append(drawing->script, "$marks << END_OF_DATA\n0 0 1 1 1 1\n");
+    for (guint i = 0; i < latencies->marks->len; i++) {
+        table_position(drawing, marks[i].row);
+        script_number(drawing->script, marks[i].share);
+        script_number(drawing->script, marks[i].latency.centre);
+        script_number(drawing->script, marks[i].latency.low);
+        script_number(drawing->script, marks[i].latency.high);
+        script_number(drawing->script, latencies->curves->len > 0 ? 1 : spot_size(drawing, spots, i));
         g_string_append_c(drawing->script, '\n');
     }
     table_end(drawing);
-    if (drawing->nested && latencies->curves->len > 0)
-        figure_note(drawing, "Curves hide each other where their marks are nested.");
-    drawing->nested = drawing->nested && latencies->curves->len == 0;
 }
 
 /* `letter` is the axis of the latencies. */
@@ -200,9 +264,15 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     g_autoptr(GString) curves = g_string_new(NULL);
     g_autoptr(GArray) bins = g_array_new(FALSE, FALSE, sizeof(struct bin));
-    g_autoptr(GArray) spots = g_array_new(FALSE, FALSE, sizeof(struct spot));
-    struct latencies latencies = {drawing,      kind,          {.unit = MEASURE_SECONDS, .ticks = 7}, curves, 0.9,
-                                  .bins = bins, .spots = spots};
+    g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct quantile));
+    struct latencies latencies = {.drawing = drawing,
+                                  .kind = kind,
+                                  .axis = {.unit = MEASURE_SECONDS, .ticks = 7},
+                                  .curves = curves,
+                                  .share_max = 0.9,
+                                  .bins = bins,
+                                  .marks = marks,
+                                  .cdf = letter == 'x'};
     if (results->variants->len > VARIANTS_MAX) {
         figure_refuse(drawing,
                       "the results have %u variants, but a figure of latencies shows 1 to %d: choose them with "
@@ -216,7 +286,7 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
         g_ptr_array_add(names, variant_at(results, i)->label);
     }
     table_end(drawing);
-    if (!latencies.axis.values) {
+    if (marks->len == 0) {
         figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s", kind,
                       "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;

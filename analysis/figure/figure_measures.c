@@ -157,8 +157,11 @@ int figure_compare(struct drawing *drawing, const struct results *results)
     for (guint i = 0; i < panels && status == EXIT_HELD; i++)
         status = compare_panel(drawing, comparison, paths->pdata[i], names);
     table_end(drawing);
-    g_string_append(drawing->caption,
-                    "Paired differences with 95 % confidence intervals. Filled marks are significant.");
+    g_autofree char *marks = g_strdup_printf("Filled marks are significant after Holm's correction for %s differences.",
+                                             field_text(comparison, "differences_tested"));
+    const char *told = field(comparison, "differences_tested") != NULL ? marks : "Filled marks are significant.";
+    g_string_append_printf(drawing->caption, "Paired differences with uncorrected 95 %% intervals. %s", told);
+    figure_note(drawing, "%s", told);
     return status;
 }
 

@@ -56,8 +56,10 @@ static void caption_write(struct drawing *drawing, const struct swept *swept)
         g_string_append_printf(drawing->caption, "Panels: %s. ", facets);
     g_string_append(drawing->caption, "Means over the seeds (medians for percentiles), with 95 % intervals");
     g_string_append(drawing->caption, drawing->bare ? " where the runs suffice." : ".");
-    if (base != NULL)
-        g_string_append(drawing->caption, " Filled marks are significant after Holm's correction for this figure.");
+    if (base == NULL)
+        return;
+    g_string_append(drawing->caption, " Filled marks are significant after Holm's correction for this figure.");
+    figure_note(drawing, "Filled marks are significant after Holm's correction.");
 }
 
 static void places_write(struct drawing *drawing, const struct swept *swept)

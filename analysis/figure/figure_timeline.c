@@ -187,7 +187,7 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
 
 /* ---- the script for gnuplot: ranges ---- */
 
-/* Rates above this multiple of the offered rate are cut off, and the figure shows the highest one as a number. */
+/* Rates above this multiple of the offered rate are cut off, and a note gives the highest one. */
 #define BURST_MAX 2
 
 struct ranges {
@@ -369,23 +369,25 @@ static void script_deliveries(GString *script, const struct timeline_column *col
     g_string_append(script, "\n\n");
 }
 
-/* The highest rate of a column if the axis ends below it. The first row is invisible; gnuplot does not accept an empty
- * data set. */
-static void script_peak(GString *script, const struct timeline_column *column, const struct ranges *ranges)
+/* The rates of a column above the end of the axis. Returns the highest one, or 0. The first row is invisible; gnuplot
+ * does not accept an empty data set. */
+static double script_peaks(GString *script, const struct timeline_column *column, const struct ranges *ranges,
+                           bool coarse)
 {
-    const struct timeline_point *peak = NULL;
+    g_autofree bool *kept = rows_choose(column->rows, ranges, coarse);
+    double highest = 0;
+    g_string_append(script, "-9 0\n");
     for (guint row = 0; row < column->rows->len; row++) {
         const struct timeline_point *point = &g_array_index(column->rows, struct timeline_point, row);
-        if (row_served(point) > (peak != NULL ? row_served(peak) : ranges->rate))
-            peak = point;
-    }
-    g_string_append(script, "-9 0\n");
-    if (peak != NULL) {
-        script_number(script, peak->values[ROW_TIME]);
-        script_number(script, row_served(peak));
+        if (!kept[row] || !(row_served(point) > ranges->rate))
+            continue;
+        script_number(script, point->values[ROW_TIME]);
+        script_number(script, row_served(point));
         g_string_append_c(script, '\n');
+        highest = fmax(highest, row_served(point));
     }
     g_string_append(script, "\n\n");
+    return highest;
 }
 
 /* ---- names of faults ---- */
@@ -541,9 +543,13 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const ch
     for (guint i = 0; i < count; i++)
         script_deliveries(script, columns->pdata[i], &ranges, drawing->coarse);
     g_string_append(script, "END_OF_DATA\n$peaks << END_OF_DATA\n");
+    double peak = 0;
     for (guint i = 0; i < count; i++)
-        script_peak(script, columns->pdata[i], &ranges);
-    g_string_append(script, "END_OF_DATA\n$faults << END_OF_DATA\n");
+        peak = fmax(peak, script_peaks(script, columns->pdata[i], &ranges, drawing->coarse));
+    g_string_append_printf(script, "END_OF_DATA\nrates_cut = %d\n", peak > 0);
+    if (peak > 0)
+        figure_note(drawing, "Triangles mark rates above the axis, up to %.0f/s.", peak);
+    g_string_append(script, "$faults << END_OF_DATA\n");
     guint name_lines = 0;
     for (guint i = 0; i < count; i++) {
         guint lines = script_faults(drawing, columns->pdata[i], ranges.time, margins.span, unnamed);

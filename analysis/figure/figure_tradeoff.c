@@ -1,5 +1,5 @@
 /* The figure of a trade-off: a panel for each measure in which the variants differ, above a price such as the confirm
- * latency, with one point for each variant. */
+ * latency, with one point for each variant. If points would cover each other, each variant gets a row instead. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"
@@ -100,6 +100,20 @@ static bool differs_slightly(const struct results *results, const char *path)
     return axis.unit == MEASURE_SECONDS && axis.least > 0.95 * axis.most;
 }
 
+/* Whether the variants differ in a harm only because some had other faults, and less of it. */
+static bool differs_by_faults(const struct results *results, const char *path)
+{
+    g_autoptr(GPtrArray) entries = g_ptr_array_new();
+    for (guint i = 0; i < results->variants->len; i++)
+        g_ptr_array_add(entries, variant_at(results, i)->result);
+    struct json_object *common = faults_most_common(entries);
+    double most = centres_axis(results, path).most;
+    for (guint i = 0; i < entries->len; i++)
+        if (faults_are_alike(common, entries->pdata[i]) && trade_interval(variant_at(results, i), path).centre != most)
+            return false;
+    return true;
+}
+
 /* Gives the panels to the first measures. A note names the others, lest a variant seem free of these harms. */
 static void panels_assign(struct drawing *drawing, struct choice *choice, const struct results *results,
                           const GPtrArray *paths)
@@ -110,7 +124,9 @@ static void panels_assign(struct drawing *drawing, struct choice *choice, const 
         clear += !differs_slightly(results, paths->pdata[i]);
     for (guint i = 0; i < paths->len; i++) {
         bool slight = clear > 0 && differs_slightly(results, paths->pdata[i]);
-        if (choice->panels < PANELS_MAX && !slight) {
+        bool yields = !slight && clear > PANELS_MAX && differs_by_faults(results, paths->pdata[i]);
+        clear -= yields;
+        if (choice->panels < PANELS_MAX && !slight && !yields) {
             choice->paths[++choice->panels] = paths->pdata[i];
             continue;
         }
@@ -257,6 +273,61 @@ static void trades_axes(struct drawing *drawing, const struct choice *choice, co
     }
 }
 
+/* Whether the mark or the intervals of one variant touch the mark of another one in a panel. */
+static bool trades_collide(const struct trade *trades, guint count, const struct axis *axes, guint panels)
+{
+    static const double radius[] = {0.035, 0.1}; /* of a mark, relative to the width and the height of a panel */
+    for (guint panel = 1; panel <= panels; panel++)
+        for (guint pair = 0; pair < count * count; pair++) {
+            const struct trade *one = &trades[pair / count], *other = &trades[pair % count];
+            guint near = 0, within = 0;
+            for (guint side = 0; side < 2 && one != other; side++) {
+                const struct interval *own = &one->values[side * panel];
+                double centre = other->values[side * panel].centre;
+                const struct axis *axis = &axes[side * panel];
+                bool close = fabs(axis_place(axis, own->centre) - axis_place(axis, centre)) < radius[side];
+                near += close;
+                within += close || (own->low <= centre && centre <= own->high);
+            }
+            if (near > 0 && within == 2)
+                return true;
+        }
+    return false;
+}
+
+/* The layout of the kind compare: a panel for each harm and the last one for the price, with a row for each variant. */
+static void trades_rows(struct drawing *drawing, const struct results *results, const struct trade *trades,
+                        const struct choice *choice, struct axis *axes)
+{
+    GString *script = drawing->script;
+    guint panels = choice->panels + 1;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    for (guint i = 0; i < results->variants->len; i++)
+        g_ptr_array_add(names, variant_at(results, i)->label);
+    drawing->layout = "compare";
+    drawing->nested = false;
+    script_names(drawing, "row", names);
+    g_string_append_printf(script, "heading = \"\"; panels = %u\narray axis[panels]\narray caption[panels]\n", panels);
+    for (guint panel = 1; panel <= panels; panel++) {
+        guint i = panel % panels;
+        const char *letter = i == 0 ? "x" : choice->panels == 1 ? "y" : "";
+        g_autofree char *variable = g_strdup_printf("caption[%u]", panel);
+        axes[i].ticks = 5;
+        script_take(script, variable, measure_title(drawing, *letter, choice->paths[i], &axes[i]));
+        g_string_append_printf(script, "axis[%u] = ", panel);
+        script_axis(script, 'x', &axes[i]);
+    }
+    g_string_append(script, "$differences << END_OF_DATA\n");
+    for (guint i = 0; i < panels * names->len; i++) {
+        const struct interval *value = &trades[i % names->len].values[(i / names->len + 1) % panels];
+        script_number(script, value->centre);
+        script_number(script, value->low);
+        script_number(script, value->high);
+        g_string_append(script, "1\n");
+    }
+    table_end(drawing);
+}
+
 int figure_tradeoff(struct drawing *drawing, const struct results *results)
 {
     guint count = results->variants->len, given = drawing->measures != NULL ? g_strv_length(drawing->measures) : 0;
@@ -291,6 +362,9 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
                                                     : "There is no other variant to compare with.");
     trades_legend(drawing, results, trades, trades_style(trades, count, &choice));
     trades_table(drawing, results, trades, &choice, axes);
-    trades_axes(drawing, &choice, axes, count, choice.panels > 0 ? "variant" : drawing->caption->str);
+    if (choice.paths[0] != NULL && count <= STYLES && trades_collide(trades, count, axes, choice.panels))
+        trades_rows(drawing, results, trades, &choice, axes);
+    else
+        trades_axes(drawing, &choice, axes, count, choice.panels > 0 ? "variant" : drawing->caption->str);
     return EXIT_HELD;
 }

@@ -15,13 +15,14 @@ static void rank_add(struct ranking *ranking, const char *name, const char *outc
 {
     struct drawing *drawing = ranking->drawing;
     bool measured = !isnan(interval.centre);
+    const char *shown = !g_str_equal(outcome, "untested") ? outcome : interval.range.cut ? "only a bound" : "not judged";
     interval = interval_possible(ranking->axis.unit, interval);
     g_ptr_array_add(ranking->rows, g_strdup(name));
-    g_ptr_array_add(ranking->remarks, measured ? g_strdup("") : g_strconcat(outcome, ", no value", NULL));
+    g_ptr_array_add(ranking->remarks, measured ? g_strdup("") : g_strconcat(shown, ", no value", NULL));
     table_text(drawing, name);
     table_text(drawing, outcome);
     table_position(drawing, ranking->rows->len);
-    table_position(drawing, measured ? text_index(ranking->outcomes, outcome) + 1 : 0);
+    table_position(drawing, measured ? text_index(ranking->outcomes, shown) + 1 : 0);
     table_interval(drawing, &interval);
     table_row_end(drawing);
     axis_interval(&ranking->axis, &interval);
@@ -68,10 +69,12 @@ int figure_tune(struct drawing *drawing, const struct results *results)
         rank_add(&ranking, "present settings", "on fresh seeds", field_interval(winner, "before"));
     }
     guint tested = rows->len;
+    bool dropped = false;
     for (guint i = 0; i < MIN(count, CANDIDATES_MAX); i++) {
         struct json_object *candidate = field_item(result, "candidates", i);
         g_autofree char *name = candidate_name(candidate, keys);
         rank_add(&ranking, name, field_text(candidate, "outcome"), field_interval(candidate, "interval"));
+        dropped = dropped || field_is(candidate, "outcome", "dropped");
     }
     table_end(drawing);
     if (!ranking.axis.values) {
@@ -89,7 +92,8 @@ int figure_tune(struct drawing *drawing, const struct results *results)
         figure_note(drawing, "The figure shows the first %d of %u candidates.", CANDIDATES_MAX, count);
     g_string_append_printf(drawing->caption,
                            "The candidates on the seeds of the search, the best first; %s is better. Means (medians "
-                           "for percentiles) with 95 %% intervals. Dropped candidates had fewer runs.",
-                           field_is(result, "tune.goal", "maximize") ? "more" : "less");
+                           "for percentiles) with 95 %% intervals.%s",
+                           field_is(result, "tune.goal", "maximize") ? "more" : "less",
+                           dropped ? " Dropped candidates had fewer runs." : "");
     return EXIT_HELD;
 }

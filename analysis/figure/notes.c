@@ -81,6 +81,65 @@ void missing_note(struct drawing *drawing, const struct results *results, const 
         figure_note(drawing, "Not measured with %s: %s.", list, words);
 }
 
+bool faults_are_alike(struct json_object *entry, struct json_object *other)
+{
+    guint faults = field_count(entry, "struck.faults");
+    bool same = field_count(other, "struck.faults") == faults;
+    for (guint at = 0; same && at < faults; at++)
+        same = field_is(field_item(other, "struck.faults", at), "action",
+                        field_text(field_item(entry, "struck.faults", at), "action"));
+    return same;
+}
+
+struct json_object *faults_most_common(const GPtrArray *entries)
+{
+    struct json_object *common = NULL;
+    for (guint i = 0, most = 0; i < entries->len && 2 * most < entries->len; i++) {
+        guint count = 0;
+        for (guint other = 0; other < entries->len; other++)
+            count += faults_are_alike(entries->pdata[i], entries->pdata[other]);
+        common = count > most ? entries->pdata[i] : common;
+        most = MAX(most, count);
+    }
+    return common;
+}
+
+char *faults_difference(const struct drawing *drawing, const GPtrArray *entries, const GPtrArray *names)
+{
+    struct json_object *common = faults_most_common(entries);
+    g_autoptr(GPtrArray) odd = g_ptr_array_new_with_free_func(g_free), usual = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < entries->len; i++)
+        text_index(faults_are_alike(common, entries->pdata[i]) ? usual : odd, names->pdata[i]);
+    if (odd->len == 0)
+        return NULL;
+    if (g_ptr_array_find_with_equal_func(usual, odd->pdata[0], g_str_equal, NULL))
+        return g_strdup("The combinations had different faults.");
+    g_autofree char *list = figure_list(drawing, odd);
+    return g_strdup_printf("The faults of %s differ from those of %s.", list,
+                           usual->len > 1 ? "the other variants" : figure_label(drawing, usual->pdata[0]));
+}
+
+void faults_note(struct drawing *drawing, const struct results *results)
+{
+    g_autoptr(GPtrArray) entries = g_ptr_array_new(), names = g_ptr_array_new();
+    struct json_object *point;
+    for (guint i = 0; i < results->variants->len && results->varied == NULL; i++) {
+        g_ptr_array_add(entries, variant_at(results, i)->result);
+        g_ptr_array_add(names, variant_at(results, i)->label);
+    }
+    g_autoptr(GPtrArray) shown = results->varied != NULL ? parameter_values(results, 0) : g_ptr_array_new();
+    for (guint i = 0, at; (point = field_item(results->trees->pdata[0], "points", i)) != NULL; i++)
+        if (g_ptr_array_find_with_equal_func(shown, field_text(point, "variant"), g_str_equal, &at)) {
+            g_ptr_array_add(entries, point);
+            g_ptr_array_add(names, shown->pdata[at]);
+        }
+    g_autofree char *text = faults_difference(drawing, entries, names);
+    if (text == NULL)
+        return;
+    figure_note(drawing, "%s", text);
+    g_string_append_printf(drawing->caption, " %s", text);
+}
+
 double spot_size(struct drawing *drawing, const GArray *spots, guint index)
 {
     const struct spot *spot = &g_array_index(spots, struct spot, index);

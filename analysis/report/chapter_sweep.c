@@ -62,7 +62,7 @@ static void grids_add(const struct swept_chapter *sweep, const char *path, bool 
     guint most = columns > COLUMNS_MAX ? COLUMNS_MAX - 1 : COLUMNS_MAX;
     g_autofree char *name = measure_name(path);
     g_autofree char *title = measure_heading(path);
-    g_autofree char *caption = across > 1 ? g_strdup_printf("%s, with a column for each value of %s.", title,
+    g_autofree char *caption = across > 1 ? g_strdup_printf("%s" COLUMN_FOR_EACH "%s.", title,
                                                             (const char *)sweep->parameters->pdata[keys])
                                           : g_strconcat(title, ".", NULL);
     for (guint first = 0; first < columns; first += most) {
@@ -83,7 +83,8 @@ static void grids_add(const struct swept_chapter *sweep, const char *path, bool 
                 cell_take(table, point_cell(sweep, setting + column * step, path));
         }
         if (!sweep->subject->wishes.figures && field_number(sweep->subject->result, "runs") > 1)
-            chapter_add(sweep->subject->chapter, BLOCK_NOTE, "Means (medians for percentiles) with 95 %% intervals.");
+            chapter_add(sweep->subject->chapter, BLOCK_NOTE,
+                        "Means per run (medians for percentiles) with 95 %% intervals.");
     }
 }
 

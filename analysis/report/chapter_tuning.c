@@ -222,14 +222,14 @@ static void candidates_add(const struct subject *subject, const char *path)
     struct chapter *chapter = subject->chapter;
     struct json_object *candidate, *result = subject->result;
     g_autoptr(GPtrArray) keys = field_keys(field_item(result, "candidates", 0), "values");
-    g_autofree char *definition = measure_definition(path);
+    g_autofree char *definition = measure_definition(path), *measure = measure_name(path);
     g_autoptr(GString) more = g_string_new(NULL);
     guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
     chapter_add(chapter, BLOCK_SECTION, "Candidates");
     figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
     struct page_table *best =
         candidates_table(chapter, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
-    chapter_add(chapter, BLOCK_NOTE, "The value is %s: %s.", path, definition);
+    chapter_add(chapter, BLOCK_NOTE, "Value: %s (%s).", measure, definition);
     struct page_table *others = candidates_table(chapter, "The other candidates.", keys);
     chapter_last(chapter)->detail = true;
     for (guint i = 0, alike = 0; (candidate = field_item(result, "candidates", i)) != NULL; i++) {

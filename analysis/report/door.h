@@ -128,5 +128,6 @@ const char *property_meaning(const char *name);
 
 /* The begin of the caption of a table of differences. The name of a variant and a comma follow. */
 #define DIFFERENCES_TO "Differences to "
+#define COLUMN_FOR_EACH ", with a column for each value of " /* a path and a full stop follow */
 
 #endif

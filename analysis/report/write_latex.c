@@ -156,16 +156,48 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     g_string_append(out, " \\tabularnewline\n");
 }
 
-/* The columns share the width of the line, so a table fits each layout. `note` can be NULL. */
-static void float_write(GString *out, const struct page_block *block, guint first, const char *note)
+/* Copies the cells. A long text that several of them have moves into `notes`, except for a short "outcome: " before it. */
+static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
 {
-    const struct page_table *table = &block->table;
+    enum { LONG_TEXT = 80, OUTCOME_MAX = 20 };
+    GPtrArray *cells = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) moved = g_ptr_array_new();
+    for (guint i = 0; i < table->cells->len; i++) {
+        const char *text = table->cells->pdata[i], *colon = g_strstr_len(text, OUTCOME_MAX, ": ");
+        bool is_long = table->aligns->str[i % table->aligns->len] == 't' && strlen(text) > LONG_TEXT;
+        guint copies = 0, number = moved->len;
+        for (guint other = 0; is_long && other < table->cells->len; other++)
+            copies += g_str_equal(text, table->cells->pdata[other]);
+        if (copies > 1 && !g_ptr_array_find_with_equal_func(moved, text, g_str_equal, &number)) {
+            g_ptr_array_add(moved, table->cells->pdata[i]);
+            g_string_append_printf(notes, " Note %u: %s%s", number + 1, colon != NULL ? colon + 2 : text,
+                                   g_str_has_suffix(text, ".") ? "" : ".");
+        }
+        g_ptr_array_add(cells, copies < 2      ? g_strdup(text)
+                               : colon != NULL ? g_strdup_printf("%.*s (note %u)", (int)(colon - text), text, number + 1)
+                                               : g_strdup_printf("see note %u", number + 1));
+    }
+    return cells;
+}
+
+/* "Study: NAME; 8 runs of each variant." A table is printed without its chapter. The caller frees the text. */
+static char *study_words(const struct chapter *chapter)
+{
+    g_auto(GStrv) parts = g_strsplit(chapter->origin, " · ", 3);
+    bool runs = g_strv_length(parts) > 1 && g_ascii_isdigit(*parts[1]) && strstr(parts[1], " run") != NULL;
+    return g_strdup_printf("Study: %s%s%s.", chapter->title, runs ? "; " : "", runs ? parts[1] : "");
+}
+
+/* The columns share the width of the line, so a table fits each layout. */
+static void float_write(GString *out, const struct page_table *table, guint first, const char *caption,
+                        const char *note)
+{
     g_autofree guint *widths = g_new0(guint, table->aligns->len);
     guint sum = widths_measure(table, widths), end = MIN(page_table_rows(table), first + ROWS_OF_A_FLOAT);
     const char *environment = sum > COLUMN_WIDTH ? "table*" : "table";
     g_string_append_printf(out, "\n\\begin{%s}[tp]\\centering\\%s\\tabcolsep=4pt\\def\\arraystretch{1.2}\n",
                            environment, sum > PAGE_WIDTH ? "scriptsize" : "footnotesize");
-    text_write(out, "\\caption{", block->text, first > 1 ? " (Continued.)}\n" : "}\n");
+    text_write(out, "\\caption{", caption, first > 1 ? " (Continued.)}\n" : "}\n");
     g_string_append(out, "\\smallskip\\begin{tabular}{");
     for (gsize column = 0; column < table->aligns->len; column++)
         g_string_append_printf(out, "p{\\dimexpr\\linewidth*%u/%u-2\\tabcolsep}", widths[column], sum + 1);
@@ -178,7 +210,7 @@ static void float_write(GString *out, const struct page_block *block, guint firs
     if (end == page_table_rows(table) && table->omitted > 0)
         g_string_append_printf(out, "\\par\\smallskip %" G_GUINT64_FORMAT " more rows are left out.\n",
                                table->omitted / table->aligns->len);
-    if (end == page_table_rows(table) && note != NULL)
+    if (end == page_table_rows(table) && *note != '\0')
         text_write(out, "\\par\\smallskip\\raggedright ", note, "\n");
     g_string_append_printf(out, "\\end{%s}\n", environment);
 }
@@ -187,12 +219,19 @@ static void chapter_write(GString *out, const struct chapter *chapter)
 {
     text_write(out, "\n% ", chapter->title, "\n");
     text_write(out, "% ", chapter->origin, "\n");
+    g_autofree char *study = study_words(chapter);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         const struct page_block *block = chapter->blocks->pdata[i];
         const struct page_block *next = i + 1 < chapter->blocks->len ? chapter->blocks->pdata[i + 1] : NULL;
-        guint rows = block->kind == BLOCK_TABLE ? page_table_rows(&block->table) : 0;
-        for (guint first = 1; first < rows; first += ROWS_OF_A_FLOAT)
-            float_write(out, block, first, next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
+        if (block->kind != BLOCK_TABLE)
+            continue;
+        g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
+        g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
+        g_autofree char *caption = g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
+        struct page_table table = block->table;
+        table.cells = cells;
+        for (guint first = 1; first < page_table_rows(&table); first += ROWS_OF_A_FLOAT)
+            float_write(out, &table, first, caption, notes->str);
     }
 }
 

@@ -86,12 +86,15 @@ static void a_burst_after_an_outage_does_not_flatten_the_rates(void **state)
     struct timeline_column column;
     GPtrArray *columns = columns_with(&column, NULL, 0);
     struct timeline_point burst = {{[ROW_TIME] = 12, [ROW_OFFERED] = 200, [ROW_CONFIRMED] = 50000}};
+    struct timeline_point lower = {{[ROW_TIME] = 13, [ROW_OFFERED] = 200, [ROW_DELIVERED] = 450}};
     g_array_append_val(column.rows, burst);
+    g_array_append_val(column.rows, lower);
     g_autoptr(GString) caption = g_string_new(NULL);
     struct drawing drawing = {.script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
     timeline_script(&drawing, columns, "title");
     assert_non_null(strstr(drawing.script->str, "\nrate_max = 400 \n"));
-    assert_non_null(strstr(drawing.script->str, "$peaks << END_OF_DATA\n-9 0\n12 50000 \n"));
+    assert_non_null(strstr(drawing.script->str, "$peaks << END_OF_DATA\n-9 0\n12 50000 \n13 450 \n"));
+    assert_non_null(strstr(drawing.script->str, "up to 50000/s"));
     g_string_free(drawing.script, TRUE);
     g_string_free(drawing.table, TRUE);
     g_ptr_array_unref(columns);

@@ -57,36 +57,92 @@ static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *direc
     }
 }
 
+static gboolean name_replace(const GMatchInfo *match, GString *text, gpointer drawing)
+{
+    g_autofree char *name = g_match_info_fetch(match, 0);
+    g_string_append(text, figure_label(drawing, name));
+    return FALSE;
+}
+
+/* Finds the faults that a sentence names, as in "during crash (kill n1)" or "the fault 'crash'". NULL: no labels. */
+static GRegex *names_regex(const struct figure_texts *texts)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    g_autoptr(GList) keys = g_list_sort(g_hash_table_get_keys(texts->labels), (GCompareFunc)g_strcmp0);
+    for (const GList *key = keys; key != NULL; key = key->next) {
+        g_autofree char *escaped = g_regex_escape_string(key->data, -1);
+        g_string_append_printf(names, "%s%s", names->len > 0 ? "|" : "", escaped);
+    }
+    g_autofree char *pattern = g_strdup_printf("(?<![^ ])(?:%s)(?= \\()|(?<=')(?:%s)(?=')", names->str, names->str);
+    return names->len > 0 ? g_regex_new(pattern, G_REGEX_RAW, 0, NULL) : NULL;
+}
+
 /* The head of a column of settings gets words, as an axis does. */
-static char *cell_labelled(const struct drawing *drawing, const struct page_table *table, guint index)
+static char *cell_labelled(struct drawing *drawing, const GRegex *names, const struct page_table *table, guint index)
 {
     const char *cell = table->cells->pdata[index];
-    bool setting = index < table->aligns->len && table->aligns->str[index] == 'k' && strchr(cell, '.') != NULL;
+    bool setting = index < table->aligns->len && table->aligns->str[index] != 'n' && strchr(cell, '.') != NULL;
     g_autoptr(GPtrArray) head = g_ptr_array_new();
     for (guint i = 0; setting && i < table->aligns->len; i++)
         g_ptr_array_add(head, table->cells->pdata[i]);
     g_ptr_array_add(head, NULL);
-    return setting ? setting_words(drawing, (const char *const *)head->pdata, index) : figure_phrase(drawing, cell);
+    if (setting)
+        return setting_words(drawing, (const char *const *)head->pdata, index);
+    char *phrase = figure_phrase(drawing, cell);
+    if (names == NULL || !g_str_equal(phrase, cell))
+        return phrase;
+    g_free(phrase);
+    return g_regex_replace_eval(names, cell, -1, 0, 0, name_replace, drawing, NULL);
 }
 
-/* Cells and captions that name a variant or a measure get the label that the scenario has for it. */
+/* The caller frees it. */
+static char *caption_labelled(const struct drawing *drawing, const char *caption)
+{
+    const char *columns = strstr(caption, COLUMN_FOR_EACH);
+    if (columns != NULL) {
+        const char *rest = columns + strlen(COLUMN_FOR_EACH);
+        g_autofree char *path = g_strndup(rest, strlen(rest) - 1);
+        g_autofree char *words = setting_words(drawing, (const char *[]){path, NULL}, 0);
+        return g_strdup_printf("%.*s%s.", (int)(rest - caption), caption, words);
+    }
+    if (!g_str_has_prefix(caption, DIFFERENCES_TO))
+        return g_strdup(caption);
+    g_autofree char *rest = figure_phrase(drawing, caption + strlen(DIFFERENCES_TO));
+    return g_strconcat(DIFFERENCES_TO, rest, NULL);
+}
+
+/* Cells and captions that name a variant, a fault or a measure get the label that the scenario has for it. A table of
+ * variants tells if their faults differ, because it is printed without the conclusion. */
 static void tables_label(const struct chapter *chapter, const char *directory)
 {
+    int status;
     struct drawing drawing = {.texts = figure_texts_new()};
     figure_texts_read(drawing.texts, directory);
+    g_autoptr(GRegex) names = names_regex(drawing.texts);
+    g_autoptr(json_object) result = directory_has(directory, "result.json") ? stored_json_tree(directory, &status) : NULL;
+    bool sweep = field(result, "points") != NULL;
+    struct json_object *entry;
+    g_autoptr(GPtrArray) entries = g_ptr_array_new(), variants = g_ptr_array_new();
+    while ((entry = field_item(result, sweep ? "points" : "variants", entries->len)) != NULL) {
+        g_ptr_array_add(entries, entry);
+        g_ptr_array_add(variants, (gpointer)field_text(entry, sweep ? "variant" : "name"));
+    }
+    g_autofree char *faults = faults_difference(&drawing, entries, variants);
     for (guint i = 0; i < chapter->blocks->len; i++) {
         struct page_block *block = chapter->blocks->pdata[i];
         if (block->kind != BLOCK_TABLE)
             continue;
         GPtrArray *cells = g_ptr_array_new_with_free_func(g_free);
-        for (guint cell = 0; cell < block->table.cells->len; cell++)
-            g_ptr_array_add(cells, cell_labelled(&drawing, &block->table, cell));
+        bool warns = false;
+        for (guint cell = 0; cell < block->table.cells->len; cell++) {
+            g_ptr_array_add(cells, cell_labelled(&drawing, names, &block->table, cell));
+            warns = warns || (faults != NULL && g_ptr_array_find_with_equal_func(
+                                                    variants, block->table.cells->pdata[cell], g_str_equal, NULL));
+        }
         g_ptr_array_unref(block->table.cells);
         block->table.cells = cells;
-        if (g_str_has_prefix(block->text, DIFFERENCES_TO)) {
-            g_autofree char *caption = block->text, *rest = figure_phrase(&drawing, caption + strlen(DIFFERENCES_TO));
-            block->text = g_strconcat(DIFFERENCES_TO, rest, NULL);
-        }
+        g_autofree char *plain = block->text, *caption = caption_labelled(&drawing, plain);
+        block->text = g_strconcat(caption, warns ? " " : NULL, faults, NULL);
     }
     figure_texts_free(drawing.texts);
 }
