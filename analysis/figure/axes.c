@@ -38,7 +38,8 @@ static bool axis_is_logarithmic(const struct axis *axis)
         return false;
     if (axis->least > 0)
         return axis_reach(axis) / axis->smallest > 20;
-    return axis->largest / axis->smallest > (axis->unit == MEASURE_COUNT ? 30 : 100); /* a few must not look like none */
+    /* A few messages must not look like none. */
+    return axis->largest / axis->smallest > (axis->unit == MEASURE_COUNT ? 30 : 100);
 }
 
 const char *axis_unit(const struct axis *axis)

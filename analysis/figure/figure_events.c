@@ -106,8 +106,10 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     guint faults = failover_runs(results, false, runs);
     if (faults == 0) /* a rare failover is still worth a figure, whose note then names the seeds */
         faults = failover_runs(results, true, runs);
-    struct failovers failovers = {drawing, rows, remarks, unreached, cut, results->variants->len > 1, faults > 1,
-                                  {.unit = MEASURE_SECONDS, .ticks = 6}};
+    struct failovers failovers = {drawing,    rows,
+                                  remarks,    unreached,
+                                  cut,        results->variants->len > 1,
+                                  faults > 1, {.unit = MEASURE_SECONDS, .ticks = 6}};
     table_begin(drawing, "failovers", "variant,fault,at,detected,elected,first_confirm,recovery");
     for (guint i = 0; i < results->variants->len; i++)
         failovers_write(&failovers, variant_at(results, i), &runs[i]);
@@ -132,7 +134,7 @@ int figure_failover(struct drawing *drawing, const struct results *results)
         figure_note(drawing, "Not reached before the run ended: %s.", list);
     g_autofree char *repaired = figure_list(drawing, cut);
     if (cut->len > 0)
-        figure_note(drawing, "The drain cut an outage of %s short, so its failover can take longer.", repaired);
+        figure_note(drawing, "With %s, the drain cut the outage short; a failover can take longer.", repaired);
     g_string_append(drawing->caption, "Time from the fault that stopped the leader until the end of each phase.");
     shown_runs_tell(drawing, results, runs);
     return rows_check(drawing, rows, FAILOVERS_MAX);

@@ -5,6 +5,7 @@
  * The price is each trait in which a chosen entry is behind one that was not chosen. */
 #include <math.h>
 
+#include "analysis/figure/door.h"
 #include "analysis/report/private.h"
 
 enum { RUNS_FOR_INTERVALS = 6 /* of a median */ };
@@ -202,12 +203,8 @@ static GPtrArray *entries_with_faults_of(const GPtrArray *entries, struct json_o
 {
     GPtrArray *peers = g_ptr_array_new();
     g_autoptr(GPtrArray) parameters = entries_parameters(entries);
-    guint faults = field_count(entry, "struck.faults");
     for (guint i = 0; i < entries->len; i++) {
-        bool same = field_count(entries->pdata[i], "struck.faults") == faults;
-        for (guint at = 0; same && at < faults; at++)
-            same = field_is(field_item(entries->pdata[i], "struck.faults", at), "action",
-                            field_text(field_item(entry, "struck.faults", at), "action"));
+        bool same = faults_are_alike(entry, entries->pdata[i]);
         for (guint at = 0; same && at < parameters->len; at++) { /* a fault is no setting to choose */
             const char *path = parameters->pdata[at];
             same = !g_str_has_prefix(path, "faults") ||

@@ -62,9 +62,9 @@ static void grids_add(const struct swept_chapter *sweep, const char *path, bool 
     guint most = columns > COLUMNS_MAX ? COLUMNS_MAX - 1 : COLUMNS_MAX;
     g_autofree char *name = measure_name(path);
     g_autofree char *title = measure_heading(path);
-    g_autofree char *caption = across > 1 ? g_strdup_printf("%s" COLUMN_FOR_EACH "%s.", title,
-                                                            (const char *)sweep->parameters->pdata[keys])
-                                          : g_strconcat(title, ".", NULL);
+    g_autofree char *caption =
+        across > 1 ? g_strdup_printf("%s" COLUMN_FOR_EACH "%s.", title, (const char *)sweep->parameters->pdata[keys])
+                   : g_strconcat(title, ".", NULL);
     for (guint first = 0; first < columns; first += most) {
         struct page_table *table = chapter_table(sweep->subject->chapter, caption, "");
         guint end = MIN(first + most, columns);

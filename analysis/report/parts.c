@@ -39,6 +39,7 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
         subject_fail(subject, refusal->len > 0 ? EXIT_HELD : status);
         return NULL;
     }
+    faults_note(&drawing, subject->results);
     g_autofree char *whole = figure_script_whole(&drawing, kind, "svg", GNUPLOT_OUTPUT);
     g_autoptr(GString) svg = whole != NULL ? gnuplot_draw(whole) : NULL;
     if (svg == NULL) {
@@ -109,9 +110,9 @@ char *intervals_caption(const char *title, struct json_object *measures)
 void intervals_note_add(const struct subject *subject)
 {
     chapter_add(subject->chapter, BLOCK_NOTE,
-                "The confidence interval of a mean is Student's, and that of a median comes from order statistics. An "
-                "interval ends at 0 if the measure cannot be negative. It is left out if its ends are equal, or if "
-                "there are too few runs: a median needs 6.");
+                "Numbers of messages are per run. The confidence interval of a mean is Student's, and that of a median "
+                "comes from order statistics. An interval ends at 0 if the measure cannot be negative. It is left out "
+                "if its ends are equal, or if there are too few runs: a median needs 6.");
 }
 
 /* ---- limits of a conclusion ---- */

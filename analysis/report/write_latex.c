@@ -156,7 +156,7 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     g_string_append(out, " \\tabularnewline\n");
 }
 
-/* Copies the cells. A long text that several of them have moves into `notes`, except for a short "outcome: " before it. */
+/* Copies the cells. A long text that repeats moves into `notes`, except for a short "outcome: " before it. */
 static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
 {
     enum { LONG_TEXT = 80, OUTCOME_MAX = 20 };
@@ -173,9 +173,10 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
             g_string_append_printf(notes, " Note %u: %s%s", number + 1, colon != NULL ? colon + 2 : text,
                                    g_str_has_suffix(text, ".") ? "" : ".");
         }
-        g_ptr_array_add(cells, copies < 2      ? g_strdup(text)
-                               : colon != NULL ? g_strdup_printf("%.*s (note %u)", (int)(colon - text), text, number + 1)
-                                               : g_strdup_printf("see note %u", number + 1));
+        g_ptr_array_add(cells, copies < 2 ? g_strdup(text)
+                               : colon != NULL
+                                   ? g_strdup_printf("%.*s (note %u)", (int)(colon - text), text, number + 1)
+                                   : g_strdup_printf("see note %u", number + 1));
     }
     return cells;
 }
@@ -227,7 +228,8 @@ static void chapter_write(GString *out, const struct chapter *chapter)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
-        g_autofree char *caption = g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
+        g_autofree char *caption =
+            g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;
         table.cells = cells;
         for (guint first = 1; first < page_table_rows(&table); first += ROWS_OF_A_FLOAT)

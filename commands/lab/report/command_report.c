@@ -119,7 +119,8 @@ static void tables_label(const struct chapter *chapter, const char *directory)
     struct drawing drawing = {.texts = figure_texts_new()};
     figure_texts_read(drawing.texts, directory);
     g_autoptr(GRegex) names = names_regex(drawing.texts);
-    g_autoptr(json_object) result = directory_has(directory, "result.json") ? stored_json_tree(directory, &status) : NULL;
+    g_autoptr(json_object) result =
+        directory_has(directory, "result.json") ? stored_json_tree(directory, &status) : NULL;
     bool sweep = field(result, "points") != NULL;
     struct json_object *entry;
     g_autoptr(GPtrArray) entries = g_ptr_array_new(), variants = g_ptr_array_new();
