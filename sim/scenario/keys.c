@@ -510,7 +510,7 @@ const struct key keys[] = {
      .line = "copies each message after this delay", .range = "<1..300>ms"},
 
     {IN_ELECTION, "eligible", KEY_BOOL, FIELD(scenario_queue, elects_eligible), .fallback = "false",
-     .range = "-|true", .tier = TIER_PROFILED,
+     .range = "-|true",
      .line = "fencing: replicas that leave an in-sync set of fewer than min-in-sync can still be elected"},
     {IN_ELECTION, "on-suspect", KEY_DISTRIBUTION, FIELD(scenario_queue, on_suspect), .fallback = "uniform(5s..6s)",
      .line = "a follower stands for election so long after a detector suspected the leader, except for a heartbeat "

@@ -139,7 +139,7 @@ static void list_measures(struct chapter *chapter)
         "the second column is the comparison of a value without one: 'confirm.p99: 200ms' means at most 200 ms.");
     chapter_add(chapter, BLOCK_TEXT,
                 "each queue has its own messages, outage, availability and latency: queues.orders.messages.lost");
-    chapter_add(chapter, BLOCK_TEXT, "'harm: none' in 'expect' covers all harm at once: see 'crashq list harms'");
+    chapter_add(chapter, BLOCK_TEXT, "the expectation 'harm: none' covers all harm at once: see 'crashq list harms'");
     table = list_table(chapter, "short names in 'expect', also for a queue: queues.orders.lost");
     for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
         const char *rest = g_str_has_suffix(row->name, ".") ? "X" : "";
