@@ -28,6 +28,11 @@ struct faults_left faults_left(const struct scenario *scenario, const struct mea
     return left;
 }
 
+bool fault_freezes(const struct scenario_fault *fault)
+{
+    return fault->kind->scope == FAULT_OF_ACTORS && fault->kind->of_process && fault_effects(fault) == FAULT_SILENCES;
+}
+
 bool measure_is_diluted(const char *path)
 {
     static const char *const patterns[] = {"*latency.*.p*",        "*latency.*.mean",       "*availability.*.requests",
@@ -100,16 +105,17 @@ char *cut_reason(const struct scenario *scenario, const struct measures *run, co
     const struct {
         unsigned cut;
         const char *before, *after;
-    } rows[] = {{grows ? CUT_BY_LOAD_END : 0, "the load ended while a fault still slowed ", ""},
-                {poison_loops(scenario, run, path) ? CUT_BY_RUN_END : 0, "consumers reject the poison messages of ",
-                 " again and again, so no longer run would finish them"},
-                {CUT_BY_REPAIR, repair,
-                 strstr(path, "stuck") != NULL ? " was rid of the messages at a hanging consumer" : " had recovered"},
-                {CUT_BY_DOWNTIME, "", " was still down when the run ended"},
-                {CUT_BY_LOOP, "a group was still repeating the same messages of ", " when the run ended"},
-                {CUT_BY_RUN_END, "the run ended while ", " still kept clients waiting"},
-                {CUT_BY_LOAD_END, "no client saw that ", " works again"},
-                {CUT_BY_LOSS, "some messages of ", loss_words(run, path)}};
+    } rows[] = {
+        {grows ? CUT_BY_LOAD_END : 0, "the load ended while a fault still slowed ", ""},
+        {poison_loops(scenario, run, path) ? CUT_BY_RUN_END : 0, "consumers reject the poison messages of ",
+         " again and again, so no longer run would finish them"},
+        {CUT_BY_REPAIR, repair,
+         strstr(path, "stuck") != NULL ? " had taken its messages back from the hanging consumer" : " had recovered"},
+        {CUT_BY_DOWNTIME, "", " was still down when the run ended"},
+        {CUT_BY_LOOP, "a group was still repeating the same messages of ", " when the run ended"},
+        {CUT_BY_RUN_END, "the run ended while ", " still kept clients waiting"},
+        {CUT_BY_LOAD_END, "no client saw that ", " works again"},
+        {CUT_BY_LOSS, "some messages of ", loss_words(run, path)}};
     unsigned cut = measures_get(run, path).range.cut;
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
         if ((cut & rows[i].cut) == 0)

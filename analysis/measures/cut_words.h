@@ -23,4 +23,10 @@ char *cut_remedy(const struct scenario *scenario, const struct measures *run, co
 /* What follows the reason: ". For the exact value, ..." with the remedy, or what to do instead, or "". */
 char *cut_advice(const struct scenario *scenario, const struct measures *run, const char *path);
 
+/* Whether it stops a process that stays alive. */
+bool fault_freezes(const struct scenario_fault *fault);
+/* expect_ranges.c: the least that an expected share could be without its blind spots; NAN: it has none. */
+double expectation_least_share(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                               const struct measures *run);
+
 #endif

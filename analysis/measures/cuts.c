@@ -13,6 +13,7 @@
  * But a backlog behind such a fault grows for as long as the load lasts, so the fault must not outlast the load. */
 #include "analysis/measures/cuts.h"
 
+#include "analysis/measures/cut_words.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
@@ -167,6 +168,68 @@ void cuts_message_open(const struct recorder *recorder, const struct producer_re
         latency_open(cuts, LATENCY_DELIVERY, goes_on, waited_ns);
     if (!goes_on && sequence > producer->served_max[SIDE_DELIVERY] && entry->delivered_ns == 0) /* not in a crash */
         cuts->vanished_ns = MAX(cuts->vanished_ns, entry->intended_ns);
+}
+
+struct unsent {
+    uint64_t most;  /* a generous estimate of their number */
+    int64_t due_ns; /* one of them was certainly due by then; NS_NEVER: there may be none */
+};
+
+/* A paused producer draws no arrivals, so only its settings tell what has come due. */
+static struct unsent unsent_since(const struct recorder *recorder, const struct producer_record *record,
+                                  int64_t since_ns)
+{
+    const struct scenario_producer *producer = record->scenario;
+    int64_t load_ns = MIN(recorder->scenario->duration_ns, recorder->end_ns), lanes = MAX(producer->lanes, 1);
+    struct unsent unsent = {.due_ns = NS_NEVER};
+    uint64_t served = MAX(record->served_max[SIDE_PUBLISH], record->served_max[SIDE_DELIVERY]);
+    if (since_ns >= load_ns || (producer->messages > 0 && served * (uint64_t)lanes >= producer->messages))
+        return unsent;
+    for (uint64_t i = 0; i < producer->trace_count; i++)
+        unsent.most += producer->trace_ns[i] > since_ns && producer->trace_ns[i] < load_ns;
+    if (producer->trace_count > 0)
+        return unsent;
+    int64_t longest_ns = variate_at(&producer->interval, UINT64_MAX);
+    unsent.most = 1 + 2 * (uint64_t)((load_ns - since_ns) / MAX(variate_mean(&producer->interval), 1));
+    if (producer->messages == 0 && longest_ns < (load_ns - since_ns) / lanes)
+        unsent.due_ns = since_ns + longest_ns * lanes;
+    return unsent;
+}
+
+static void unsent_note(const struct recorder *recorder, const struct producer_record *record, struct unsent unsent)
+{
+    struct cuts *cuts = cuts_of(&record->traffic->cuts);
+    cuts->delay[SIDE_PUBLISH] |= CUT_BY_RUN_END;
+    if (unsent.due_ns != NS_NEVER)
+        delays_sent_late(recorder, record, UINT32_MAX, unsent.due_ns, waits_end_ns(recorder));
+    for (enum latency_kind kind = 0; kind < LATENCY_KINDS; kind++) {
+        bool delivery = kind == LATENCY_DELIVERY || kind == LATENCY_COMPLETION;
+        if (delivery ? !delivery_is_measured(recorder, record->traffic)
+                     : record->without_confirms || kind == LATENCY_OTHERWISE)
+            continue;
+        cuts->latency[kind].gone += unsent.most;
+        if (unsent.due_ns == NS_NEVER)
+            continue;
+        int64_t waited_ns = MAX(waits_end_ns(recorder) - unsent.due_ns, 0);
+        latency_open(cuts, kind, true, waited_ns);
+        if (waited_ns > record->traffic->slowest_ns[kind]) /* the slowest message has no story */
+            record->traffic->witness[WITNESS_SLOWEST + kind] = (struct witness){.time_ns = NS_NEVER};
+    }
+}
+
+void cuts_unsent(const struct recorder *recorder)
+{
+    for (guint i = 0; recorder->view == VIEW_ALL && i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        uint32_t client = active->actor - recorder->nodes;
+        if (client >= recorder->producing || client == recorder->guest ||
+            !fault_freezes(&recorder->scenario->faults[active->fault]))
+            continue;
+        const struct producer_record *first = &recorder->producers[client];
+        struct unsent unsent = unsent_since(recorder, first, MAX(active->since_ns, recorder->scenario->warm_up_ns));
+        for (uint32_t at = 0; unsent.most > 0 && at <= first->scenario->further_count; at++)
+            unsent_note(recorder, at == 0 ? first : &recorder->producers[first->further + at - 1], unsent);
+    }
 }
 
 /* Marks the outage that goes on at this moment, or that would begin with it if `down`. With `repeats`, it must be the

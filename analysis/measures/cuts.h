@@ -44,6 +44,8 @@ enum open_fate { OPEN_GOES_ON, OPEN_REMOVED, OPEN_GONE }; /* a queue or a consum
 /* At the end of the run: for each open message before its waits are ended, and once before outages_judge(). */
 void cuts_message_open(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                        const struct ledger_entry *entry, enum open_fate fate);
+/* Before delays_settle(): the publishes that are due at producers that are still paused. */
+void cuts_unsent(const struct recorder *recorder);
 void cuts_close(struct recorder *recorder, struct queue_traffic *all);
 void cuts_free(struct cuts *cuts);
 

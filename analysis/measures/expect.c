@@ -200,6 +200,43 @@ static char *harm_blind_spot(const struct scenario *scenario, const struct scena
     return reason;
 }
 
+/* A backlog that was still growing when the drain ended its fault would have become an outage. */
+static void harm_growth_explain(const struct scenario *scenario, struct expectation_result *result,
+                                const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    static const char *const waits[][2] = {{"latency.confirm.max", "publish_outage"},
+                                           {"latency.delivery.max", "delivery_outage"},
+                                           {"latency.completion.max", "delivery_outage"}};
+    for (size_t run = 0; run < count; run++)
+        for (size_t i = 0; i < G_N_ELEMENTS(waits) && result->gap == NULL; i++) {
+            if ((measures_get(runs[run], waits[i][0]).range.cut & CUT_BY_REPAIR) == 0 ||
+                isinf(harm_permitted(result->expectation, harm_kind_named(waits[i][1]))))
+                continue;
+            g_autofree char *why = cut_reason(scenario, runs[run], waits[i][0]);
+            result->gap = reason_of_run(why, seeds[run], count);
+            result->advice = cut_advice(scenario, runs[run], waits[i][0]);
+        }
+}
+
+/* A share that a blind spot leaves untested shows the range on which it was judged. */
+static void share_widen(const struct scenario *scenario, struct expectation_result *result,
+                        const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    const struct scenario_expectation *expectation = result->expectation;
+    for (size_t run = 0; run < count && expectation->over != EXPECT_MEAN; run++) {
+        double least = expectation_least_share(scenario, expectation, runs[run]);
+        if (isnan(least) || expectation_accepts(expectation, least))
+            continue;
+        struct measure share = measures_get(runs[run], expectation->path);
+        result->seed = seeds[run];
+        result->range =
+            (struct value_range){share.range.cut | CUT_BY_LOAD_END, fmin(least, range_low(share.value, share.range)),
+                                 range_high(share.value, share.range)};
+        judged(result, OUTCOME_UNTESTED, share.value, range_words(share.unit, share.value, result->range));
+        return;
+    }
+}
+
 static void gap_explain(const struct scenario *scenario, struct expectation_result *result,
                         const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
@@ -249,6 +286,10 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
             result.gap = harm_blind_spot(scenario, result.expectation, runs, seeds, count);
         else if (result.verdict == OUTCOME_HELD || is_behind_slowdown(scenario, &result, runs[0]))
             result.gap = expectation_blind_spot(scenario, result.expectation, runs, seeds, count, &result.advice);
+        if (result.verdict == OUTCOME_HELD && result.expectation->list == EXPECT_HARM)
+            harm_growth_explain(scenario, &result, runs, seeds, count);
+        if (result.gap != NULL && result.expectation->list == EXPECT_VALUE)
+            share_widen(scenario, &result, runs, seeds, count);
         if (result.verdict == OUTCOME_UNTESTED && result.gap == NULL)
             gap_explain(scenario, &result, runs, seeds, count);
         if (result.gap != NULL)

@@ -254,6 +254,14 @@ static double scope_harm(const struct scenario *scenario, const struct scope *sc
     return own > 0 ? fmin(own, measures_harm(scenario, scope->run, kind)) : 0;
 }
 
+/* "at least 15 s". The caller frees it. */
+static char *scope_harm_words(const struct scope *scope, const struct harm_kind *kind, double amount)
+{
+    g_autofree char *path = g_strconcat(scope->beginning, kind->path, NULL), *words = harm_amount_words(kind, amount);
+    return g_strconcat(harm_is_time(kind) && measures_get(scope->run, path).range.cut != 0 ? "at least " : "", words,
+                       NULL);
+}
+
 /* The kinds that no expectation names, if they fail this one. A publish without an answer waits for ever. */
 static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
                           const struct scenario_expectation *expectation, const struct scope *scope)
@@ -268,7 +276,7 @@ static void uncovered_add(GPtrArray *phrases, const struct scenario *scenario,
         double more = kind->severity == SEVERITY_REJECTED ? INFINITY : g_str_has_suffix(name, ".count") ? 1 : amount;
         if (!(amount > 0) || (!adds && (more <= measured || expectation_accepts(expectation, more))))
             continue;
-        g_autofree char *words = harm_amount_words(kind, amount);
+        g_autofree char *words = scope_harm_words(scope, kind, amount);
         const char *why = kind == harm_kind_named("publish_outage") ? " that 'measures.deadline' hides" : "";
         g_ptr_array_add(phrases, is_removal(kind) ? removed_words(scenario, scope, kind, amount)
                                                   : g_strdup_printf("the %s (%s)%s", kind->noun, words, why));
@@ -321,6 +329,34 @@ static char *deliveries_uncovered(const struct scenario *scenario, const struct 
     return g_strdup_printf("the availability of delivery (%s)", words);
 }
 
+/* A request that succeeds within the deadline counts as available, even if it has waited through an outage. */
+static char *outage_uncovered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                              const struct scope *scope, bool delivery)
+{
+    const struct harm_kind *kind = harm_kind_named(delivery ? "delivery_outage" : "publish_outage");
+    double total_s = scope_value(scope, delivery ? "outage.delivery.total" : "outage.publish.total");
+    double share = 1 - total_s * NS_PER_S / (double)(scenario->duration_ns - scenario->warm_up_ns);
+    if (!(total_s > 0) || !expectation_accepts(expectation, 1) || expectation_accepts(expectation, fmax(share, 0)) ||
+        is_expected(scenario, scope->beginning, kind))
+        return NULL;
+    g_autofree char *words = scope_harm_words(scope, kind, scope_value(scope, kind->path));
+    return g_strdup_printf("the %s (%s) that 'measures.deadline' hides", kind->noun, words);
+}
+
+static char *share_uncovered(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                             const struct scope *scope, const char *name)
+{
+    bool delivery = strstr(name, ".delivery.") != NULL;
+    char *words = outage_uncovered(scenario, expectation, scope, delivery);
+    if (words != NULL || !g_str_equal(expectation->path, "availability.publish.requests") ||
+        strstr(expectation->text, "publish") != NULL)
+        return words;
+    words = deliveries_uncovered(scenario, expectation, scope->run);
+    return words != NULL || is_expected(scenario, "", &(struct harm_kind){.path = "availability.delivery.requests"})
+               ? words
+               : outage_uncovered(scenario, expectation, scope, true);
+}
+
 /* A message has no latency if its way ends early. One that is lost or still waits makes the latency a range. */
 static char *latency_uncovered(const struct scenario *scenario, const struct scope *scope, const char *name)
 {
@@ -354,8 +390,9 @@ char *harm_not_covered(const struct scenario *scenario, const struct scenario_ex
     bool meets = expectation->over == EXPECT_MEAN || expectation_accepts(expectation, measures_get(run, path).value);
     if (meets && g_str_has_prefix(path + length, "latency.") && !g_str_has_suffix(path, ".count"))
         return expectation_accepts(expectation, INFINITY) ? NULL : latency_uncovered(scenario, &scope, path + length);
-    if (meets && g_str_equal(path, "availability.publish.requests") && strstr(expectation->text, "publish") == NULL)
-        return deliveries_uncovered(scenario, expectation, run);
+    if (meets && g_str_has_prefix(path + length, "availability.") &&
+        (g_str_has_suffix(path, ".requests") || g_str_has_suffix(path, ".time")))
+        return share_uncovered(scenario, expectation, &scope, path + length);
     const char *name = narrow_name(path + length);
     if (name != path + length || expectation->over == EXPECT_MEAN || !expectation_accepts(expectation, 0))
         return NULL;

@@ -221,6 +221,7 @@ static double with_unmet_fault(const struct question *question, GString *why)
     const GArray *spans = question->run->fault_spans;
     double longest_s = 0;
     if (scope_value(question, "latency.confirm_during_faults.count") != 0 ||
+        scope_value(question, "outage.publish.delayed") > 0 ||
         scope_value(question, "messages.acknowledged") != scope_value(question, "messages.attempted"))
         return NAN;
     for (guint i = 0; spans != NULL && i < spans->len; i++)
@@ -274,6 +275,49 @@ static double with_rest_of_fault(const struct question *question, GString *why)
     return scope_value(question, question->name) * load_s / (left.end_s - seconds(scenario->warm_up_ns));
 }
 
+static bool span_hits_producer(const struct scenario *scenario, const struct fault_span *span)
+{
+    uint32_t producing = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        producing += producer_clients(&scenario->producers[i]);
+    for (uint32_t i = 0; i < MIN(span->target_count, SPAN_TARGETS); i++)
+        if (span->targets[i].actor - scenario->node_count < producing)
+            return true;
+    return false;
+}
+
+/* The publishes that a paused producer never made are in no count and no share. The latencies have them as ranges. */
+static double with_unsent(const struct question *question, GString *why)
+{
+    const struct scenario *scenario = question->scenario;
+    const GArray *spans = question->run->fault_spans;
+    g_autofree char *delayed = g_strconcat(question->scope, "outage.publish.delayed", NULL);
+    if (scenario->heal || g_str_has_prefix(question->name, "latency.") ||
+        (measures_get(question->run, delayed).range.cut & CUT_BY_RUN_END) == 0)
+        return NAN;
+    for (guint i = 0; spans != NULL && i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        const struct scenario_fault *fault = &scenario->faults[span->fault];
+        if (span->end_ns < scenario->duration_ns || !fault_freezes(fault) || !span_hits_producer(scenario, span))
+            continue;
+        g_string_printf(why, "the fault '%s' kept a producer from sending until the run ended", fault->name);
+        g_string_assign(question->advice, ". To count its publishes, let the pause end within the run");
+        return measure_is_diluted(question->name) ? 0 : INFINITY;
+    }
+    return NAN;
+}
+
+double expectation_least_share(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                               const struct measures *run)
+{
+    g_autofree char *scope = path_scope(expectation->path);
+    g_autoptr(GString) unused = g_string_new(NULL);
+    const struct question question = {scenario, expectation, run, scope, expectation->path + strlen(scope), unused};
+    if (!g_str_has_prefix(question.name, "availability.") || !measure_is_diluted(question.name))
+        return NAN;
+    return fmin(with_unsent(&question, unused), with_rest_of_fault(&question, unused));
+}
+
 #define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count max-outage "
 
 static const struct blind_spot {
@@ -284,6 +328,7 @@ static const struct blind_spot {
     {" messages.lost messages.expired messages.kept ", without_any_confirm, true},
     {" messages.lost ", with_unconfirmed, false},
     {" messages.rejected ", with_given_up, false},
+    {OF_PUBLISHING "messages.missing messages.unanswered diluted ", with_unsent, false},
     {" max-outage ", with_dead_partition, false},
     {" diluted ", with_rest_of_fault, false},
     {OF_PUBLISHING, with_downtime, false},

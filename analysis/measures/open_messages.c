@@ -216,6 +216,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         ledger_foreach_open(producer->ledger, open_message, &open);
         outages_series_end(recorder, open.traffic, &open.series);
     }
+    cuts_unsent(recorder);
     delays_settle(recorder);
 }
 

@@ -67,7 +67,9 @@ static void harms_add(const struct subject *subject)
         struct interval amount = entry_harm(subject->result, kind);
         g_autofree char *words =
             range_words(harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT, amount.centre, amount.range);
-        if (amount.centre > 0)
+        bool told = g_str_has_prefix(kind->key, "kept") &&
+                    amount.centre == entry_harm(subject->result, harm_kind_named("abandoned")).centre;
+        if (amount.centre > 0 && !told)
             chapter_harm(subject->chapter, kind->severity, "%s: %s%s.", kind->sentence,
                          harm_is_time(kind) && amount.range.cut == 0 ? "up to " : "", words);
     }

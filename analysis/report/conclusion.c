@@ -267,7 +267,7 @@ static void step_say(struct chapter *chapter, const GArray *steps, const struct 
     if (changing->len < lines->len)
         g_string_append_printf(text, ", with %s", where);
     if (others > 0)
-        g_string_append_printf(text, ", and at %u more step%s", others, plural_ending(others));
+        g_string_append_printf(text, ", and between %u other pair%s of adjacent values", others, plural_ending(others));
     chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
 }
 

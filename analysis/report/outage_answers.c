@@ -121,6 +121,8 @@ static void delay_answer_add(const struct subject *subject, bool delivery)
     bool one = count.sum == 1;
     g_autofree char *time = range_words(MEASURE_SECONDS, longest.most, longest.range);
     g_autoptr(GString) text = g_string_new(count.runs > 1 ? TOGETHER : "");
+    if (!delivery && one && longest.range.cut != 0) /* a paused producer may have more */
+        g_string_append(text, count.runs > 1 ? "at least " : "At least ");
     g_string_append_printf(text, "%.0f %s", count.sum,
                            delivery ? (one ? "message" : "messages") : (one ? "publish" : "publishes"));
     queues_append(text, result, counted);
