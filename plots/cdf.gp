@@ -2,23 +2,33 @@
 #   entry[], axis, x_text, caption[1]
 #   $marks         row, share, latency, low, high, size
 #   $curves        row, share, latency, solid (0: a range without any latency)
+#   $ranges        row, last share, first and last latency, 1 if messages lie beyond it; ranged: there are some
 
 eval measure_legend
 eval measure_captions
-left = wide("100") + 1.2 * em; right = 1.6 * em
-ceiling = legend_height + 1.9 * em + caption_extra; panel = smaller(0.45 * width, 20 * em)
+left = larger(wide("100") + 1.2 * em, ranged * (wide("range") + 0.6 * em)); right = 1.6 * em
+ceiling = legend_height + 1.9 * em + caption_extra; curves_high = smaller(0.45 * width, 20 * em)
+# Tails cover each other near 100 %, so the range of each curve has a line of its own above them.
+panel = curves_high + ranged * (0.8 * entry_count + 0.3) * em
+range_y(i) = 105 + (entry_count - i + 0.6) * 0.8 * em * 105 / curves_high
 height = ceiling + panel + x_title_height(x_text)
 eval terminal
 eval axis
 set grid lc rgb grid lw 0.6 lt 1
 eval place_panel
-set yrange [0:105]
-set ytics 0, 25
+set yrange [0:105 * panel / curves_high]
+set ytics 0, 25, 100
+if (ranged) { set label 2 "range" at screen (left - 0.4 * em) / width, first range_y(0.5 * (entry_count + 1)) right tc rgb frame }
 eval x_title
 p = 1; eval caption_label
 eval legend
-plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? to_x($3) : NaN):(100 * $2) \
-         with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
+plot for [i = 1:entry_count] $ranges using ($1 == i && $5 == 0 ? to_x($4) : NaN):(100 * $2):(0):(range_y(i) - 100 * $2) with vectors nohead lw 0.5 lc rgb pale, \
+     for [i = 1:entry_count] $ranges using ($1 == i ? ($3 > 0 ? to_x($3) : low_x) : NaN):(range_y(i)):(to_x($4) - ($3 > 0 ? to_x($3) : low_x)):(0) \
+         with vectors nohead lw 1.3 dt curve_dashes(i, 1) lc rgb colour(i), \
+     for [i = 1:entry_count] $ranges using ($1 == i && $5 == 1 ? to_x($4) : NaN):(range_y(i)):(smaller(reach_x(1), 0.995 * (high_x - to_x($4)))):(0) with @bound lc rgb colour(i), \
+     for [i = 1:entry_count] $ranges using ($1 == i ? to_x($4) : NaN):(range_y(i)) with points pt mark(i) ps 0.75 * size lc rgb colour(i), \
+     for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? to_x($3) : NaN):(100 * $2) \
+         with lines lw 0.7 + 0.6 * solid dt curve_dashes(i, solid) lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i && valid(4) ? to_x($3) : NaN):(100 * $2):(to_x(low(3))):(to_x(high(3))) with xerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i && opens(3, 1) ? to_x($3) : NaN):(100 * $2):(reach_x(1)):(0) with @bound lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i ? to_x($3) : NaN):(100 * $2):(0.75 * size * $6) with points pt mark(i) ps variable lc rgb colour(i)

@@ -20,7 +20,7 @@ eval x_title
 p = 1; eval caption_label
 eval legend
 plot for [solid = 0:1] for [i = 1:entry_count] $curves using ($1 == i && $4 == solid ? nines($2) : NaN):(to_y($3)) \
-         with lines lw 0.7 + 0.6 * solid dt 3 - 2 * solid lc rgb colour(i), \
+         with lines lw 0.7 + 0.6 * solid dt curve_dashes(i, solid) lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i && valid(4) ? nines($2) : NaN):(to_y($3)):(nines($2)):(nines($2)):(to_y(low(3))):(to_y(high(3))) with xyerrorbars pt 7 ps no_mark lw 0.7 lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i && opens(3, 1) ? nines($2) : NaN):(to_y($3)):(0):(reach_y(1)) with @bound lc rgb colour(i), \
      for [i = 1:entry_count] $marks using ($1 == i ? nines($2) : NaN):(to_y($3)):(0.75 * size * $6) with points pt mark(i) ps variable lc rgb colour(i)

@@ -23,6 +23,10 @@ array marks[8] = [7, 5, 9, 13, 11, 15, 6, 4]
 colour(i) = colours[(i - 1) % 8 + 1]
 mark(i) = marks[(i - 1) % 8 + 1]
 dashes(i) = (i - 1) % 5 + 1 # a line shows through a later one
+# Dashes of curves, in which dots mean a range without values
+set dashtype 12 (16, 5); set dashtype 13 (8, 6); set dashtype 14 (22, 5, 6, 5); set dashtype 15 (30, 6)
+set dashtype 16 (12, 12); set dashtype 17 (18, 4, 6, 4, 6, 4); set dashtype 18 (40, 5)
+curve_dashes(i, solid) = !solid ? 3 : i == 1 ? 1 : 10 + i
 pale = "#B8B8B8"; frame = "#444444"; grid = "#E4E4E4"
 size = em / (kind eq "svg" ? 16.0 : 13.0) # of marks
 no_mark = 0.02 # size of an invisible mark; some readers of SVG do not accept 0
@@ -80,15 +84,17 @@ caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em
 measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em;' \
     .'legend_end = wide(legend_title) + (legend_title ne "") * 0.4 * em; legend_height = extra(legend_title, page);' \
     .'do for [i = 1:entry_count] {' \
+    .'if (entry_hidden(i)) { continue };' \
     .'if (legend_end > 0 && legend_end + wide(entry[i]) > legend_room) { legend_height = legend_height + 1.4 * em; legend_end = 0.0; };' \
     .'legend_x[i] = legend_end + em; legend_y[i] = legend_height + 0.9 * em; legend_end = legend_end + wide(entry[i]) + 2.0 * em;' \
     .'legend_height = legend_height + extra(entry[i], legend_room); };' \
     .'legend_height = entry_count > 0 ? legend_height + 1.4 * em : 0'
 legend = 'set label 1000 wrapped(legend_title, page) left at screen 0.3 * em / width, screen from_top(0.9 * em);' \
-    .'do for [i = 1:entry_count] { set label 1000 + i wrapped(entry[i], legend_room) left at screen (legend_x[i] + 0.8 * em) / width, screen from_top(legend_y[i]);' \
+    .'do for [i = 1:entry_count] { if (entry_hidden(i)) { continue }; set label 1000 + i wrapped(entry[i], legend_room) left at screen (legend_x[i] + 0.8 * em) / width, screen from_top(legend_y[i]);' \
     .'set label 2000 + i "" at screen legend_x[i] / width, screen from_top(legend_y[i]) point pt entry_mark(i) ps size lc rgb entry_colour(i) }'
 entry_colour(i) = colour(i)
 entry_mark(i) = mark(i)
+entry_hidden(i) = 0
 
 # ---- axes: their commands set low_x and high_x, or low_y and high_y, and ask for the text of each tick ----
 x_named = 1; y_named = 1

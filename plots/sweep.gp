@@ -4,7 +4,11 @@
 #   facets, heading[], row_length  each facet has as many headings; a row of the grid has row_length facets if they fit
 #   panels, axis[], caption[]      the measures
 #   $points                        panel line place value low high filled
+#   paired, bases                  the values are differences; a bit for each line that is their base, and is not drawn
 
+# A triangle on its tip would read as the head of an arrow. Each of these marks has a hollow form.
+marks[5] = 15; marks[6] = 7; marks[7] = 5; marks[8] = 13
+entry_hidden(i) = (bases >> (i - 1)) & 1
 eval measure_legend
 eval measure_captions
 left = y_ticks + 1.2 * em; right = 0.8 * em; gap = 1.0 * em
@@ -36,7 +40,7 @@ top = legend_height + 0.3 * em
 height = top + panels * block + (facets > 1 ? 0 : values) + 1.3 * em + extra(x_text, page)
 eval terminal
 beside(i) = (numeric ? smaller(0.5 * em / span, 0.1 / lines) : smaller(0.8 * em / span, 0.7 / lines / value_count)) * (i - 0.5 * (lines + 1)) * (place_max - place_min) # so that intervals do not hide each other
-own(i) = column(1) == (p - 1) * facets + f + 1 && column(2) == i ? column(3) + beside(i) : NaN
+own(i) = column(1) == (p - 1) * facets + f + 1 && column(2) == i && !entry_hidden(i) ? column(3) + beside(i) : NaN
 set grid lc rgb grid lw 0.6 lt 1
 set multiplot
 set xrange [place_min:place_max]
@@ -52,6 +56,7 @@ do for [p = 1:panels] {
         set tmargin at screen from_top(north); set bmargin at screen from_top(north + panel)
         y_named = f % across == 0
         eval axis[p]
+        if (paired && low_y < 0 && high_y > 0) { set arrow 1 from graph 0, first 0 to graph 1, first 0 nohead lc rgb frame lw 0.7 back } else { unset arrow 1 }
         do for [i = 1:each] {
             set label wrapped(heading[f * each + i], room) center tc rgb frame \
                 at graph 0.5, screen from_top(north - headings + (sum [k = 1:i - 1] (1.2 * em + extra(heading[f * each + k], room))) + 0.7 * em)
@@ -65,7 +70,8 @@ do for [p = 1:panels] {
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
              for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb colour(i), \
-             for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.45 * size lc rgb "white"
+             for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) ps 0.8 * size lc rgb "white", \
+             for [i = 1:lines] $points using ($7 == 0 ? own(i) : NaN):(to_y($4)) with points pt mark(i) - 1 ps 0.8 * size lw 0.9 lc rgb colour(i)
         unset label
     }
 }

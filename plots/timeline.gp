@@ -1,4 +1,4 @@
-# A run over time, with one column for each variant: lanes of marks, rates, confirm latency and waiting messages. Faults are shaded and named.
+# A run over time, with one column for each variant: lanes of marks, rates, confirm latency and waiting messages. Each fault is a named bar.
 #   left, right, gap, labels[] (of the vertical axes), x_text, columns, span (width of one), names[], time_max, time_step, window, rate_max, latency_min, latency_max, queue_max, rate_step, queue_step
 #   name_lines (of faults), lane[], lane_kind[] (0 lost ... 5 elections), load_end[], delivered_name
 #   $rows    one data set per column: time offered confirmed p50 p99 waiting
@@ -6,7 +6,7 @@
 #   $marks   one data set per column: lane begin end
 #   $notes   one data set per column: lane "text" begin end
 #   $peaks   one data set per column: time and rate of each window above rate_max; rates_cut: there are some
-#   $faults  one data set per column: "name" begin end line, and 1 where the name ends at `begin`
+#   $faults  one data set per column: "name" begin end line (-1: none), and the end of the shade that begins here
 
 offered = "#999999"; confirmed = colours[1]; tail = colours[4]; waiting = "#007A5A"; shade = "#C8E69F00"; edge = "#B07800"; delivered = "#86BFE6"
 array lane_colours[6] = ["#B02000", "#B02000", colours[2], "#444444", "#444444", colours[1]]
@@ -16,7 +16,7 @@ lane_mark(i) = lane_marks[lane_kind[i] + 1]
 width = left + span * columns + gap * (columns - 1) + right; page = width - 0.6 * em
 high = 6.0 * em; between = 2.3 * em; lane_room = left - 0.8 * em
 pitch = 1.45 * em; do for [i = 1:lane_count] { pitch = larger(pitch, 1.45 * em + extra(lane[i], lane_room)) }
-names_high = name_lines > 0 ? (1.2 * name_lines + 0.3) * em : 0
+names_high = name_lines > 0 ? (1.8 * name_lines + 0.2) * em : 0
 lanes_high = names_high + pitch * lane_count
 lane_y(i) = names_high + (i - 0.5) * pitch
 name_room = span + 0.6 * gap
@@ -33,14 +33,16 @@ set grid ytics lc rgb grid lw 0.6 lt 1
 set xrange [0:time_max]
 name_x(name, begin) = larger(0, smaller(begin, time_max * (1 - (wide(name) + 0.5 * em) / span))) # a long name begins before its fault
 set style fill solid noborder
-array keys[12] = [name_lines > 0 ? "fault" : "", load_end[1] <= time_max ? "end of load" : "", "", "offered", "confirmed", delivered_name, \
-                  "confirm p99", "median", "", "waiting in queues", "", ""] # three for each panel
+log_label = labels[2]." (log scale)"; log_fits = left >= 6.5 * em + extra(log_label, high + 2 * em) # otherwise the key says it
+if (log_fits) { labels[2] = log_label }
+array keys[12] = [name_lines > 0 ? "any fault" : "", load_end[1] <= time_max ? "end of load" : "", "", "offered", "confirmed", delivered_name, \
+                  "confirm p99", "median", log_fits ? "" : "(log scale)", "waiting in queues", "", ""] # three for each panel
 array key_colours[12] = [shade, frame, "", offered, confirmed, delivered, tail, confirmed, "", waiting, "", ""]
 array key_widths[12] = [8, 0.9, 0, 4, 1.6, 8, 1.8, 1.2, 0, 1.8, 0, 0]
 key_dashes(k) = k == 2 ? 4 : 1
 key_wide(k) = strlen(keys[k]) > 0 ? 2.4 * em + wide(keys[k]) : 0
 first_panel = lanes_high > 0 ? 0 : 1
-shading = '$faults index c - 1 using 2:(low):2:3:(low):(most) with boxxyerror fc rgb shade,' \
+shading = '$faults index c - 1 using ($5 > $2 || $0 == 0 ? $2 : NaN):(low):2:5:(low):(most) with boxxyerror fc rgb shade,' \
     .' $faults index c - 1 using 2:(low):(0):(most - low) with vectors nohead lc rgb edge lw 0.8 dt 3'
 set multiplot
 do for [c = 1:columns] {
@@ -58,8 +60,8 @@ do for [c = 1:columns] {
             key_y = from_top(ceiling - (r == 1 && rates_cut ? 1.15 : 0.95) * em); key_x = larger(0.3 * em, smaller(left, width - (sum [k = 3 * r + 1:3 * r + 3] key_wide(k))))
             do for [k = 3 * r + 1:3 * r + 3] {
                 if (strlen(keys[k]) > 0) {
-                    set arrow 10 + k from screen key_x / width, screen key_y to screen (key_x + 1.4 * em) / width, screen key_y nohead lw key_widths[k] dt key_dashes(k) lc rgb key_colours[k]
-                    set label 10 + k keys[k] at screen (key_x + 1.8 * em) / width, screen key_y left
+                    if (key_widths[k] > 0) { set arrow 10 + k from screen key_x / width, screen key_y to screen (key_x + 1.4 * em) / width, screen key_y nohead lw key_widths[k] dt key_dashes(k) lc rgb key_colours[k] }
+                    set label 10 + k keys[k] at screen (key_x + (key_widths[k] > 0) * 1.8 * em) / width, screen key_y left
                 }
                 key_x = key_x + key_wide(k)
             }
@@ -73,18 +75,18 @@ do for [c = 1:columns] {
                 set ytics add ("" lane_y(i))
                 if (c == 1) { set label wrapped(lane[i], lane_room) at screen (left - 0.6 * em) / width, first lane_y(i) - 0.5 * extra(lane[i], lane_room) right }
             }
-            name_y(line) = (0.7 + 1.2 * line) * em
+            name_y(line) = (0.7 + 1.8 * line) * em
             least = 0.2 * em * time_max / span # so that a short outage is visible
-            plot $faults index c - 1 using 2:(low):2:3:(low):(most) with boxxyerror fc rgb shade, \
-                 $faults index c - 1 using 2:(low):(0):(name_y($4) - 0.5 * em - low) with vectors nohead lc rgb edge lw 0.8 dt 3, \
+            plot $faults index c - 1 using ($5 > $2 || $0 == 0 ? $2 : NaN):(low):2:5:(low):(most) with boxxyerror fc rgb shade, \
+                 $faults index c - 1 using 2:(low):(0):($4 >= 0 ? name_y($4) + 0.6 * em - low : 0) with vectors nohead lc rgb edge lw 0.8 dt 3, \
+                 $faults index c - 1 using ($4 >= 0 ? $2 : NaN):(name_y($4)):2:(larger($3, $2 + least)):(name_y($4) + 0.6 * em):(name_y($4) + 1.05 * em) with boxxyerror fc rgb edge, \
                  for [i = 1:lane_count] $marks index c - 1 using ($1 == i && lane_mark(i) == 0 ? $2 : NaN):(lane_y(i)):2:(larger($3, $2 + least)):(lane_y(i) - 0.32 * em):(lane_y(i) + 0.32 * em) \
                      with boxxyerror fc rgb lane_colour(i), \
                  for [i = 1:lane_count] $marks index c - 1 using ($1 == i && lane_mark(i) > 0 ? $2 : NaN):(lane_y(i)) \
                      with points pt lane_mark(i) ps size lw (lane_mark(i) < 3 ? 2 : 1) lc rgb lane_colour(i), \
                  $notes index c - 1 using 3:(lane_y($1)):3:4:(lane_y($1) - 0.55 * em):(lane_y($1) + 0.55 * em) with boxxyerror fc rgb "white", \
                  $notes index c - 1 using (($3 + $4) / 2):(lane_y($1)):2 with labels center offset 0, kind eq "svg" ? -0.1 : 0, \
-                 $faults index c - 1 using ($5 == 0 ? name_x(strcol(1), $2) : NaN):(name_y($4)):1 with labels left offset screen 0.25 * em / width, 0 tc rgb "#5A3E00" noenhanced, \
-                 $faults index c - 1 using ($5 == 1 ? $2 : NaN):(name_y($4)):1 with labels right offset screen -0.25 * em / width, 0 tc rgb "#5A3E00" noenhanced
+                 $faults index c - 1 using (name_x(strcol(1), $2)):(name_y($4)):1 with labels left offset screen 0.1 * em / width, 0 tc rgb "#5A3E00" noenhanced
         }
         if (r == 1) {
             low = 0.0; most = rate_max * (rates_cut ? 1.0 : 1.1)

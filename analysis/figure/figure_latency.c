@@ -44,7 +44,7 @@ struct latencies {
     struct drawing *drawing;
     const char *kind; /* such as latency.confirm */
     struct axis axis;
-    GString *curves;
+    GString *curves, *ranges;
     double share_max, runs;
     GArray *bins;          /* of the present variant */
     double total, endless; /* its requests; those without an end */
@@ -166,6 +166,14 @@ static double curve_write(struct latencies *latencies, const struct result_varia
         g_string_append_printf(latencies->drawing->table, ",%s,%s,,\n", number_text(seen / latencies->total, share),
                                number_text(end, latency));
     }
+    if (seen > 0) {
+        g_string_append_printf(latencies->ranges, "%u ", row);
+        script_number(latencies->ranges, seen / latencies->total);
+        script_number(latencies->ranges, g_array_index(latencies->bins, struct bin, 0).from);
+        script_number(latencies->ranges, end);
+        latencies->axis.arrows[1] = latencies->axis.arrows[1] || (latencies->cdf && seen < latencies->total);
+        g_string_append_printf(latencies->ranges, "%d\n", seen < latencies->total);
+    }
     return seen / latencies->total;
 }
 
@@ -209,6 +217,11 @@ static int curves_write(struct latencies *latencies, const struct results *resul
         g_string_append(drawing->caption, " Marks without a curve: percentiles of a run, as the median over the seeds "
                                           "with its 95 % interval.");
     g_string_append_printf(drawing->script, "$curves << END_OF_DATA\n0 0 1 0\n%sEND_OF_DATA\n", latencies->curves->str);
+    g_string_append_printf(drawing->script, "ranged = %d\n$ranges << END_OF_DATA\n0 0 1 1 0\n%sEND_OF_DATA\n",
+                           latencies->ranges->len > 0, latencies->ranges->str);
+    if (latencies->cdf && latencies->ranges->len > 0)
+        figure_note(drawing, "Top: the range of each curve, marked at %s.",
+                    endless->len > 0 || latencies->shortened ? "its end" : "the maximum");
     return EXIT_HELD;
 }
 
@@ -262,13 +275,14 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     g_autofree char *kind = g_strndup(measure, dot != NULL ? (gsize)(dot - measure) : strlen(measure));
     g_autofree char *median = g_strconcat(kind, ".p50", NULL);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
-    g_autoptr(GString) curves = g_string_new(NULL);
+    g_autoptr(GString) curves = g_string_new(NULL), ranges = g_string_new(NULL);
     g_autoptr(GArray) bins = g_array_new(FALSE, FALSE, sizeof(struct bin));
     g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct quantile));
     struct latencies latencies = {.drawing = drawing,
                                   .kind = kind,
                                   .axis = {.unit = MEASURE_SECONDS, .ticks = 7},
                                   .curves = curves,
+                                  .ranges = ranges,
                                   .share_max = 0.9,
                                   .bins = bins,
                                   .marks = marks,

@@ -31,7 +31,11 @@ static void lines_write(struct drawing *drawing, const struct swept *swept)
     g_autofree char *title = g_strconcat(paths, *paths != '\0' ? ":" : "", NULL);
     script_names(drawing, "entry", swept->lines->len > 1 ? swept->lines : none);
     script_string(g_string_append(drawing->script, "legend_title = "), title);
-    g_string_append_printf(drawing->script, "lines = %u\n", swept->lines->len);
+    guint bases = 0; /* a bit for each line that would show the base against itself */
+    for (guint i = 0; i < swept->points->len && swept->roles[swept->against] == SWEPT_LINE; i++)
+        bases |= (guint)(point_at(swept, i)->base == point_at(swept, i)->variant) << point_at(swept, i)->line;
+    g_string_append_printf(drawing->script, "lines = %u\nbases = %u\npaired = %d\n", swept->lines->len, bases,
+                           swept->against_value != NULL);
 }
 
 /* "async" or "nodes = 3". The caller frees it. */
@@ -54,7 +58,9 @@ static void caption_write(struct drawing *drawing, const struct swept *swept)
         g_string_append_printf(drawing->caption, "Lines: %s. ", lines);
     if (*facets != '\0')
         g_string_append_printf(drawing->caption, "Panels: %s. ", facets);
-    g_string_append(drawing->caption, "Means over the seeds (medians for percentiles), with 95 % intervals");
+    size_t runs = results_seeds(swept->results);
+    g_string_append_printf(drawing->caption, "Means of %zu run%s (medians for percentiles), with 95 %% intervals", runs,
+                           plural_ending((double)runs));
     g_string_append(drawing->caption, drawing->bare ? " where the runs suffice." : ".");
     if (base == NULL)
         return;

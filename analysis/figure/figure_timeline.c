@@ -390,90 +390,63 @@ static double script_peaks(GString *script, const struct timeline_column *column
     return highest;
 }
 
-/* ---- names of faults ---- */
+/* ---- faults ---- */
 
-enum { LABEL_LINES = 3 };
+enum { FAULT_LINES = 8 };
 
-struct label {
-    double from, to;
-    guint line;
-    bool again;     /* an earlier fault has the same name */
-    bool leftwards; /* right-aligned, because there is no space to the right */
-    bool placed;
-};
-
-static bool line_free(const GArray *placed, const struct label *label)
+/* A fault without duration is drawn as a thin bar. */
+static double fault_end(const struct timeline_fault *fault, double time_max)
 {
-    for (guint i = 0; i < placed->len; i++) {
-        const struct label *other = &g_array_index(placed, struct label, i);
-        if (other->line == label->line && other->from < label->to && label->from < other->to)
-            return false;
-    }
-    return true;
+    return fmin(time_max, fmax(fault->end, fault->begin + time_max / 300));
 }
 
-/* Uses the first line on which the label does not overlap another one. If there is none, it is left out. */
-static void label_place(struct label *label, GArray *placed)
+/* The end of the period in which this fault and the later ones that overlap it are active. */
+static double period_end(const GArray *faults, guint first, double time_max)
 {
-    while (label->line < LABEL_LINES && !line_free(placed, label))
-        label->line++;
-    label->placed = label->placed && label->line < LABEL_LINES;
-    label->line %= LABEL_LINES;
-    if (label->placed)
-        g_array_append_val(placed, *label);
+    const struct timeline_fault *all = &g_array_index(faults, struct timeline_fault, 0);
+    double end = fault_end(&all[first], time_max);
+    for (guint i = first + 1; i < faults->len && all[i].begin < end; i++)
+        end = fmax(end, fault_end(&all[i], time_max));
+    return end;
 }
 
-/* Places a label for each fault. `panel` is the width of the panel, relative to the size of the text. Repeated names
- * come last and get the remaining space. Free the result with g_free(). */
-static struct label *labels_place(const struct drawing *drawing, const struct timeline_column *column, double time_max,
-                                  double panel)
+static int fault_order(gconstpointer left, gconstpointer right)
 {
-    guint count = column->faults->len;
-    struct label *labels = g_new0(struct label, count);
-    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
-    g_autoptr(GArray) placed = g_array_new(FALSE, FALSE, sizeof *labels);
-    for (guint i = 0; i < count; i++) {
-        const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
-        double room = (text_ems(figure_label(drawing, fault->name)) + 0.5) * time_max / panel;
-        labels[i].placed = room <= time_max;
-        labels[i].again = !g_hash_table_add(names, fault->name);
-        labels[i].leftwards = fault->begin + room > time_max && fault->begin > room;
-        labels[i].from = labels[i].leftwards ? fault->begin - room : fmax(0, fmin(fault->begin, time_max - room));
-        labels[i].to = labels[i].from + room;
-    }
-    for (int again = 0; again <= 1; again++)
-        for (guint i = 0; i < count; i++)
-            if (labels[i].again == again)
-                label_place(&labels[i], placed);
-    return labels;
+    double one = ((const struct timeline_fault *)left)->begin, other = ((const struct timeline_fault *)right)->begin;
+    return (one > other) - (one < other);
 }
 
-/* A fault without duration is drawn as a thin line. The first row is invisible; gnuplot does not accept an empty data
- * set. Returns the number of lines that the names need, and adds the faults whose name has no room to `unnamed`. */
+/* Each name has a line of its own for its bars. `panel` is the width of the panel, relative to the size of the text.
+ * The first row is invisible; gnuplot does not accept an empty data set. Returns the number of lines, and adds the
+ * faults whose name has no room to `unnamed`. */
 static guint script_faults(struct drawing *drawing, const struct timeline_column *column, double time_max, double panel,
                            GPtrArray *unnamed)
 {
     GString *script = drawing->script;
-    g_autofree struct label *labels = labels_place(drawing, column, time_max, panel);
-    guint lines = 0;
-    g_string_append(script, "\"\" -9 -9 0 0\n");
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    double shaded = -INFINITY;
+    g_array_sort(column->faults, fault_order);
+    g_string_append(script, "\"\" -9 -9 -1 -9\n");
     for (guint i = 0; i < column->faults->len; i++) {
         const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
         const char *name = figure_label(drawing, fault->name);
+        guint known = names->len, line = text_index(names, fault->name);
+        bool fits = line < FAULT_LINES && text_ems(name) + 0.5 <= panel, opens = fault->begin >= shaded;
         g_autofree char *begin = value_words(MEASURE_SECONDS, fault->begin);
         g_autofree char *told = g_strdup_printf("%s at %s", name, begin);
-        if (!labels[i].placed && !labels[i].again)
+        if (line == known && !fits)
             text_index(unnamed, told);
-        script_text(script, labels[i].placed ? name : "");
+        shaded = opens ? period_end(column->faults, i, time_max) : shaded;
+        script_text(script, line == known && fits ? name : "");
         g_string_append_c(script, ' ');
         script_number(script, fault->begin);
-        script_number(script, fmin(time_max, fmax(fault->end, fault->begin + time_max / 300)));
-        g_string_append_printf(script, "%u %d\n", labels[i].line, labels[i].leftwards);
-        if (labels[i].placed)
-            lines = MAX(lines, labels[i].line + 1);
+        script_number(script, fault_end(fault, time_max));
+        script_number(script, line < FAULT_LINES ? (double)line : -1);
+        script_number(script, opens ? shaded : fault->begin);
+        g_string_append_c(script, '\n');
     }
     g_string_append(script, "\n\n");
-    return lines;
+    return MIN(names->len, FAULT_LINES);
 }
 
 /* ---- the whole script ---- */

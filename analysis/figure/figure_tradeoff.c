@@ -4,6 +4,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/result/door.h"
+#include "analysis/text/say.h"
 #include "analysis/text/severity.h"
 
 #define STYLES 8 /* colours and marks that a reader can tell apart */
@@ -131,10 +132,19 @@ static void panels_assign(struct drawing *drawing, struct choice *choice, const 
             continue;
         }
         g_autofree char *name = measure_words(drawing, paths->pdata[i]);
-        g_autofree char *least = value_words(MEASURE_SECONDS, centres_axis(results, paths->pdata[i]).least);
+        struct axis centres = centres_axis(results, paths->pdata[i]);
+        g_autofree char *least = value_words(MEASURE_SECONDS, centres.least);
+        g_autofree char *most = value_words(MEASURE_SECONDS, centres.most);
+        bool bounds = false;
+        for (guint at = 0; at < results->variants->len; at++)
+            bounds = bounds || result_interval(variant_at(results, at), paths->pdata[i]).range.cut != 0;
         g_string_append_printf(omitted, "%s%s", omitted->len > 0 ? "; " : "", name);
-        if (slight)
+        if (slight && bounds)
             g_string_append_printf(omitted, " (at least %s in each variant)", least);
+        else if (slight && g_str_equal(least, most))
+            g_string_append_printf(omitted, " (a mean of %s in each variant)", least);
+        else if (slight)
+            g_string_append_printf(omitted, " (means from %s to %s)", least, most);
     }
     if (omitted->len > 0)
         figure_note(drawing, "Not shown: %s.", omitted->str);
@@ -338,7 +348,9 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
                       1 + PANELS_MAX);
         return EXIT_USAGE;
     }
-    g_string_append(drawing->caption, "Means over the seeds (median for percentiles), with 95 % intervals.");
+    size_t runs = results_seeds(results);
+    g_string_append_printf(drawing->caption, "Means of %zu run%s (medians for percentiles), with 95 %% intervals.",
+                           runs, plural_ending((double)runs));
     struct choice choice = given == 0 ? choice_make(drawing, results) : (struct choice){.panels = given - 1};
     for (guint i = 0; i < given; i++)
         choice.paths[i] = drawing->measures[i];

@@ -94,8 +94,8 @@ int figure_tune(struct drawing *drawing, const struct results *results)
         figure_note(drawing, "The figure shows the first %d of %u candidates.", CANDIDATES_MAX, count);
     g_string_append_printf(drawing->caption,
                            "The candidates on the seeds of the search, the best first; %s is better. Means (medians "
-                           "for percentiles) with 95 %% intervals.%s",
-                           field_is(result, "tune.goal", "maximize") ? "more" : "less",
-                           dropped ? " Dropped candidates had fewer runs." : "");
+                           "for percentiles) of %s%s runs, with 95 %% intervals.%s",
+                           field_is(result, "tune.goal", "maximize") ? "more" : "less", dropped ? "up to " : "",
+                           field_text(result, "runs"), dropped ? " Dropped candidates had fewer runs." : "");
     return EXIT_HELD;
 }

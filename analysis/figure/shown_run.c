@@ -2,6 +2,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/severity.h"
 
 struct shown_run shown_run_stored(const struct result_variant *variant)
 {
@@ -39,6 +40,37 @@ struct shown_run shown_run_of(const struct results *results, const struct result
     return run;
 }
 
+/* One run can mislead, so the figure says how many runs had the worst harm of a variant, unless all had it. */
+static void standing_tell(struct drawing *drawing, const struct result_variant *variant, guint64 seed, bool named)
+{
+    const struct harm_kind *worst = NULL;
+    guint harmed = 0, all = 0;
+    bool shown = false;
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        const GArray *runs = kind->path != NULL ? g_hash_table_lookup(variant->measures, kind->path) : NULL;
+        guint hits = 0;
+        bool here = false;
+        for (guint i = 0; runs != NULL && i < runs->len; i++) {
+            const struct run_value *run = &g_array_index(runs, struct run_value, i);
+            hits += run->value > 0;
+            here = here || (run->value > 0 && run->seed == seed);
+        }
+        if (hits == 0 || (worst != NULL && kind->severity <= worst->severity))
+            continue;
+        worst = kind;
+        harmed = hits;
+        all = runs->len;
+        shown = here;
+    }
+    if (harmed == all)
+        return;
+    g_autofree char *of = g_strconcat(named ? " of " : "", named ? figure_label(drawing, variant->label) : "", NULL);
+    g_autofree char *text = g_strdup_printf("%s in %u of the %u runs%s, %s this one.", worst->sentence, harmed, all, of,
+                                            shown ? "including" : "but not in");
+    figure_note(drawing, "%s", text);
+    g_string_append_printf(drawing->caption, " %s", text);
+}
+
 void shown_runs_tell(struct drawing *drawing, const struct results *results, const struct shown_run *runs)
 {
     g_autoptr(GPtrArray) each = g_ptr_array_new_with_free_func(g_free);
@@ -59,6 +91,8 @@ void shown_runs_tell(struct drawing *drawing, const struct results *results, con
                                    : g_strdup_printf("One run%s, with seed %" G_GUINT64_FORMAT ".", of, runs->seed);
     figure_note(drawing, "%s", text);
     g_string_append_printf(drawing->caption, " %s", text);
+    for (guint i = 0; i < results->variants->len; i++)
+        standing_tell(drawing, variant_at(results, i), runs[i].seed, each->len > 1);
 }
 
 bool run_is_cut(const struct result_variant *variant, const char *path, guint64 seed)

@@ -266,7 +266,7 @@ static void caption_write(GString *caption, const GPtrArray *columns, guint show
         without_outages += !lane_is_recorded(column, LANE_PUBLISH);
         load_end = fmax(load_end, column->load_end);
     }
-    g_string_append(caption, "Faults are shaded.");
+    g_string_append(caption, "Each fault is a named bar, and the time with any fault is shaded.");
     if ((shown & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
         g_string_append(caption, " A lost or unprocessed message is marked at the time of its publish.");
     if (shown != 0)

@@ -1,4 +1,6 @@
 /* The chapter of `crashq tune`. */
+#include <math.h>
+
 #include "analysis/report/cut_note.h"
 #include "analysis/report/door.h"
 #include "analysis/report/parts.h"
@@ -19,9 +21,20 @@ static guint outcome_count(const struct subject *subject, const char *outcome)
     return count;
 }
 
+/* A difference to a bound is a bound, even if the result has stored it without one. */
+static struct interval winner_difference(struct json_object *winner)
+{
+    struct interval difference = field_interval(winner, "difference"), before = field_interval(winner, "before");
+    if (difference.range.cut == 0 && before.range.cut != 0 && isinf(before.range.at_most)) {
+        difference.range = (struct value_range){before.range.cut, -INFINITY, difference.centre};
+        difference.low = -INFINITY;
+    }
+    return difference;
+}
+
 static bool present_is_better(const struct subject *subject, struct json_object *winner)
 {
-    struct interval difference = field_interval(winner, "difference");
+    struct interval difference = winner_difference(winner);
     return field(winner, "before_failure") == NULL && field(winner, "before_vacuous") == NULL &&
            (field_is(subject->result, "tune.goal", "maximize") ? difference.high < 0 : difference.low > 0);
 }
@@ -56,7 +69,7 @@ static void harms_say(const struct subject *subject, struct json_object *winner)
 
 static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
 {
-    struct interval difference = field_interval(winner, "difference");
+    struct interval difference = winner_difference(winner);
     g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "before"), false);
     if (field_number(winner, "before.count") == 0)
         SAY(subject, "The present settings give no value of this measure.");
@@ -202,7 +215,7 @@ static void winner_add(const struct subject *subject, struct json_object *winner
     cell_take(table, measure_name(path));
     cell_take(table, interval_words(path, field_interval(winner, "before"), false));
     cell_take(table, interval_words(path, field_interval(winner, "confirmed"), false));
-    cell_take(table, interval_words(path, field_interval(winner, "difference"), true));
+    cell_take(table, interval_words(path, winner_difference(winner), true));
 }
 
 static struct page_table *candidates_table(struct chapter *chapter, const char *caption, const GPtrArray *keys)
@@ -234,7 +247,8 @@ static void candidates_add(const struct subject *subject, const char *path)
     chapter_last(chapter)->detail = true;
     for (guint i = 0, alike = 0; (candidate = field_item(result, "candidates", i)) != NULL; i++) {
         const char *outcome = field_text(candidate, "outcome"), *reason = field_text(candidate, "reason");
-        const char *shown = field_is(candidate, "excluded", "true") ? "excluded" : outcome;
+        bool bound = g_str_equal(outcome, "untested") && field_interval(candidate, "interval").range.cut != 0;
+        const char *shown = field_is(candidate, "excluded", "true") ? "excluded" : bound ? "only a bound" : outcome;
         struct page_table *table = ++alike <= most ? best : others;
         for (guint key = 0; key < keys->len; key++)
             cell_add(table, field_text(field(candidate, "values"), keys->pdata[key]));

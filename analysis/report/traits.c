@@ -16,6 +16,8 @@ struct interval trait_value(const struct harm_kind *trait, struct json_object *e
 char *trait_words(const struct harm_kind *trait, struct json_object *entry)
 {
     struct interval value = trait_value(trait, entry);
+    if (value.of_median && isinf(value.high) && isfinite(value.range.at_most)) /* a figure has an arrow here */
+        return interval_phrase(measure_unit_at(trait->path), value, false);
     return range_words(measure_unit_at(trait->path), value.centre, value.range);
 }
 

@@ -67,6 +67,12 @@ static bool precedes_unit(const char *line, const char *at)
     return g_strv_contains((const char *[]){"ns", "µs", "ms", "s", "min", "h", "%", NULL}, word);
 }
 
+static bool is_minus_sign(const char *line, const char *at)
+{
+    return *at == '-' && g_ascii_isdigit(at[1]) &&
+           (at == line || strchr(" (", at[-1]) != NULL || g_utf8_get_char(g_utf8_prev_char(at)) == 0xa0);
+}
+
 static void text_write(GString *out, const char *before, const char *text, const char *after)
 {
     g_autofree char *line = g_strdelimit(text_escaped(text, "\n\t"), "\n\t", ' ');
@@ -76,6 +82,8 @@ static void text_write(GString *out, const char *before, const char *text, const
         int bytes = (int)(g_utf8_next_char(at) - at);
         if (precedes_unit(line, at))
             g_string_append_c(out, '~');
+        else if (is_minus_sign(line, at))
+            g_string_append(out, "\\ensuremath{-}");
         else if (command_for(letter) != NULL)
             g_string_append(out, command_for(letter));
         else if (bytes > 1 && !is_common_letter(letter))
@@ -156,7 +164,16 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     g_string_append(out, " \\tabularnewline\n");
 }
 
-/* Copies the cells. A long text that repeats moves into `notes`, except for a short "outcome: " before it. */
+/* A reader of a paper cannot add an option, so the advice at the end of a text is left out. The caller frees it. */
+static char *advice_remove(const char *text)
+{
+    const char *option = strstr(text, " --set "), *end = option;
+    while (end != NULL && end > text && !(strchr(".;", *end) != NULL && end[1] == ' '))
+        end--;
+    return end != NULL && end > text ? g_strndup(text, (gsize)(end - text)) : g_strdup(text);
+}
+
+/* Copies the cells. A long reason, or a long text that repeats, moves into `notes`. A short "outcome: " stays. */
 static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
 {
     enum { LONG_TEXT = 80, OUTCOME_MAX = 20 };
@@ -168,12 +185,13 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
         guint copies = 0, number = moved->len;
         for (guint other = 0; is_long && other < table->cells->len; other++)
             copies += g_str_equal(text, table->cells->pdata[other]);
-        if (copies > 1 && !g_ptr_array_find_with_equal_func(moved, text, g_str_equal, &number)) {
+        bool moves = copies > 1 || (is_long && colon != NULL);
+        if (moves && !g_ptr_array_find_with_equal_func(moved, text, g_str_equal, &number)) {
+            g_autofree char *note = advice_remove(colon != NULL ? colon + 2 : text);
             g_ptr_array_add(moved, table->cells->pdata[i]);
-            g_string_append_printf(notes, " Note %u: %s%s", number + 1, colon != NULL ? colon + 2 : text,
-                                   g_str_has_suffix(text, ".") ? "" : ".");
+            g_string_append_printf(notes, " Note %u: %s%s", number + 1, note, g_str_has_suffix(note, ".") ? "" : ".");
         }
-        g_ptr_array_add(cells, copies < 2 ? g_strdup(text)
+        g_ptr_array_add(cells, !moves ? advice_remove(text)
                                : colon != NULL
                                    ? g_strdup_printf("%.*s (note %u)", (int)(colon - text), text, number + 1)
                                    : g_strdup_printf("see note %u", number + 1));

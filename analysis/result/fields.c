@@ -90,6 +90,10 @@ struct interval field_interval(struct json_object *object, const char *path)
         interval.centre = isfinite(range.at_least) ? range.at_least : range.at_most;
     interval.low = isfinite(range.at_least) ? field_number(bounds, "low") : -INFINITY;
     interval.high = isfinite(range.at_most) ? field_number(bounds, "high") : INFINITY;
+    if (isnan(interval.low) != isnan(interval.high)) { /* JSON has no infinity; with too few runs, both are missing */
+        interval.low = fmax(interval.low, -INFINITY);
+        interval.high = fmin(interval.high, INFINITY);
+    }
     return interval;
 }
 

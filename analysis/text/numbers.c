@@ -102,7 +102,9 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
     if (!difference)
         interval = interval_possible(unit, interval);
     GString *text = g_string_new(NULL);
-    double width = interval.high - interval.low, size = fmax(fabs(interval.centre), width / 4);
+    double width = interval.high - interval.low;
+    bool open = isinf(width) && (isfinite(interval.low) || isfinite(interval.high)); /* some runs were cut short */
+    double size = fmax(fabs(interval.centre), open ? 0 : width / 4);
     struct notation notation = notation_of(unit, size);
     notation.sign = difference;
     notation.digits = width > 0.1 * size ? 3 : 4;
@@ -115,6 +117,11 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
     }
     if (!g_string_equal(low, high))
         g_string_append_printf(text, cell ? "\n%s to %s" : " (%s to %s)", low->str, high->str);
+    if (open) {
+        number_append(low, &notation, isinf(interval.high) ? interval.low : interval.high);
+        g_string_append_printf(text, cell ? "\n%s or %s" : " (%s or %s)", low->str,
+                               isinf(interval.high) ? "more" : "less");
+    }
     return g_string_free(text, FALSE);
 }
 

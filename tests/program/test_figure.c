@@ -33,9 +33,9 @@ static char *faults_told(const GPtrArray *columns)
     struct drawing drawing = {
         .size.width_px = 470, .script = g_string_new(NULL), .table = g_string_new(NULL), .caption = caption};
     timeline_script(&drawing, columns, "title");
-    const char *begin = strstr(drawing.script->str, "$faults << END_OF_DATA\n\"\" -9 -9 0 0\n");
+    const char *begin = strstr(drawing.script->str, "$faults << END_OF_DATA\n\"\" -9 -9 -1 -9\n");
     assert_non_null(begin);
-    begin = strstr(begin, "0 0\n") + strlen("0 0\n");
+    begin = strstr(begin, "-1 -9\n") + strlen("-1 -9\n");
     char *lines = g_strndup(begin, (gsize)(strstr(begin, "\n\n") + 1 - begin));
     g_string_free(drawing.script, TRUE);
     g_string_free(drawing.table, TRUE);
@@ -55,29 +55,30 @@ static void told(const struct timeline_fault *faults, guint count, const char *e
     g_array_unref(column.marks);
 }
 
-static void a_name_without_room_to_its_right_ends_at_its_fault(void **state)
+static void each_fault_has_a_line_of_its_own(void **state)
 {
     (void)state;
     told((struct timeline_fault[]){{(char[]){"kill"}, 10, 12}, {(char[]){"at-the-end"}, 28, 29}}, 2,
-         "\"kill\" 10 12 0 0\n\"at-the-end\" 28 29 0 1\n");
+         "\"kill\" 10 12 0 12 \n\"at-the-end\" 28 29 1 29 \n");
 }
 
-static void names_that_would_hide_one_another_stand_on_other_lines(void **state)
+static void faults_that_overlap_share_one_shade(void **state)
 {
     (void)state;
     char first[] = "first", second[] = "second", third[] = "third";
-    told((struct timeline_fault[]){{first, 10, 12}, {second, 11, 12}, {third, 20, 21}}, 3,
-         "\"first\" 10 12 0 0\n\"second\" 11 12 1 0\n\"third\" 20 21 0 0\n");
+    told((struct timeline_fault[]){{first, 10, 12}, {second, 11, 14}, {third, 20, 21}}, 3,
+         "\"first\" 10 12 0 14 \n\"second\" 11 14 1 11 \n\"third\" 20 21 2 21 \n");
 }
 
-static void a_fault_that_comes_too_often_is_named_where_it_hides_no_other(void **state)
+static void a_fault_that_repeats_keeps_its_line_and_is_named_once(void **state)
 {
     (void)state;
     char again[] = "again", other[] = "other";
     told(
         (struct timeline_fault[]){
             {again, 10, 12}, {again, 11, 12}, {again, 12, 13}, {again, 12.5, 13}, {other, 12.5, 13}},
-        5, "\"again\" 10 12 0 0\n\"again\" 11 12 2 0\n\"\" 12 13 0 0\n\"\" 12.5 13 0 0\n\"other\" 12.5 13 1 0\n");
+        5,
+        "\"again\" 10 12 0 12 \n\"\" 11 12 0 11 \n\"\" 12 13 0 13 \n\"\" 12.5 13 0 12.5 \n\"other\" 12.5 13 1 12.5 \n");
 }
 
 static void a_burst_after_an_outage_does_not_flatten_the_rates(void **state)
@@ -174,9 +175,9 @@ static void a_label_keeps_the_unit_of_its_axis(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_name_without_room_to_its_right_ends_at_its_fault),
-        cmocka_unit_test(names_that_would_hide_one_another_stand_on_other_lines),
-        cmocka_unit_test(a_fault_that_comes_too_often_is_named_where_it_hides_no_other),
+        cmocka_unit_test(each_fault_has_a_line_of_its_own),
+        cmocka_unit_test(faults_that_overlap_share_one_shade),
+        cmocka_unit_test(a_fault_that_repeats_keeps_its_line_and_is_named_once),
         cmocka_unit_test(a_burst_after_an_outage_does_not_flatten_the_rates),
         cmocka_unit_test(similar_values_have_a_linear_axis_from_zero),
         cmocka_unit_test(values_that_differ_much_have_a_logarithmic_axis),

@@ -72,16 +72,15 @@ static void json_values(struct json *json, const struct scenario *point)
 /* The winner less the unchanged scenario, seed by seed. */
 static struct interval tune_difference(const struct tune *tune)
 {
-    g_autofree double *differences = g_new(double, tune->seeds);
-    size_t count = 0;
+    g_autoptr(GArray) differences = g_array_new(FALSE, FALSE, sizeof(struct measure));
     for (guint i = 0; i < tune->seeds; i++) {
         const struct run_result *after = tune->confirmed->results->pdata[i], *before = tune->before->results->pdata[i];
-        double difference =
-            measures_get(after->measures, tune->path).value - measures_get(before->measures, tune->path).value;
-        if (!isnan(difference))
-            differences[count++] = difference;
+        struct measure difference =
+            measure_less(measures_get(after->measures, tune->path), measures_get(before->measures, tune->path));
+        if (!isnan(difference.value))
+            g_array_append_val(differences, difference);
     }
-    return comparison_interval_of(tune->path, differences, count);
+    return comparison_interval_within(tune->path, differences, NULL);
 }
 
 /* The candidates that may be as good as the winner, and the faults of the unchanged scenario. */
