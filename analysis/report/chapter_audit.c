@@ -334,6 +334,17 @@ static void repetition_add(const struct subject *subject)
         chapter_labelled(subject->chapter, BLOCK_CODE, "repeat", "%s", options_append(subject, line)->str);
 }
 
+/* A bare "held" below a list of losses would seem to deny them. */
+static void verdict_add(const struct subject *subject)
+{
+    if (!field_is(subject->result, "verdict", "held"))
+        return;
+    chapter_labelled(subject->chapter, BLOCK_TEXT, "verdict", "held: %s",
+                     field(subject->result, "gate") != NULL
+                         ? "no risk fails the gate"
+                         : "no run broke a promise of the broker, and no gate was set");
+}
+
 void chapter_of_audit(struct subject *subject)
 {
     struct sheet sheet = sheet_read(subject);
@@ -352,6 +363,7 @@ void chapter_of_audit(struct subject *subject)
     notes_add(subject);
     audit_risks_add(subject);
     failures_add(subject);
+    verdict_add(subject);
     repetition_add(subject);
     sheet_clear(&sheet);
 }

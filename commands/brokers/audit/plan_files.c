@@ -5,6 +5,7 @@
 #include "commands/brokers/audit/parts.h"
 #include "commands/brokers/audit/plan.h"
 #include "commands/brokers/audit/script.h"
+#include "models/base/bits.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
@@ -42,6 +43,7 @@ struct sheets {
     const struct configuration *configuration; /* the file for `lines` */
     GString *lines, *clients, *queues;
     GHashTable *known; /* the lines of all three */
+    uint32_t members;  /* the most replicas that a step gives a quorum queue */
 };
 
 /* Takes ownership of `text`. An empty one gives no file. */
@@ -323,17 +325,22 @@ static void declarations_write(const struct plan *plan, struct sheets *sheets, b
     }
 }
 
-/* A quorum queue that exists gets no replicas on new nodes by itself. */
-static void growth_add(struct script *script, const struct plan *plan, const struct audit *audit)
+/* A quorum queue gets no replicas on new nodes by itself, and definitions do not tell how many it has. So the script
+ * verifies the simulated ones of each. */
+static void members_add(struct sheets *sheets, const struct plan *plan, bool exported)
 {
     for (uint32_t queue = 0; queue < plan->rewrite->queue_count; queue++) {
-        const struct imported_queue *origin = plan->rewrite->queues[queue].origin;
-        int replicas = __builtin_popcount(plan_setup(plan)->scenario->queues[queue].replicas);
-        if (plan->rewrite->queues[queue].anew || !g_str_equal(origin->type, "quorum") ||
-            __builtin_popcount(audit->input.scenario->queues[queue].replicas) >= replicas)
+        const struct rewritten_queue *rewritten = &plan->rewrite->queues[queue];
+        const struct scenario_queue *simulated = &plan_setup(plan)->scenario->queues[queue];
+        uint32_t replicas = bits_count(simulated->replicas);
+        bool grows = replicas > bits_count(sheets->audit->input.scenario->queues[queue].replicas);
+        bool quorum = rewritten->anew ? exported && simulated->quorum && !g_str_equal(rewritten->origin->type, "stream")
+                                      : g_str_equal(rewritten->origin->type, "quorum");
+        if (!quorum || replicas < 2 || (is_operated(sheets->audit) && !grows))
             continue;
-        g_autofree char *host = host_word(origin), *name = text_shell_quoted(origin->name);
-        script_add(script, STAGE_REPLICAS, "step members %s %s %d", host, name, replicas);
+        g_autofree char *host = host_word(rewritten->origin), *name = text_shell_quoted(rewritten->origin->name);
+        script_add(sheets->script, STAGE_REPLICAS, "step members %s %s %u", host, name, replicas);
+        sheets->members = MAX(sheets->members, replicas);
     }
 }
 
@@ -346,12 +353,12 @@ static void definitions_write(struct plan *plan, struct sheets *sheets)
     if (exported)
         definitions_add(plan, sheets);
     declarations_write(plan, sheets, exported);
-    growth_add(sheets->script, plan, sheets->audit);
+    members_add(sheets, plan, exported);
 }
 
 /* ---- nodes ---- */
 
-static bool adds_replicas(const struct plan *plan)
+bool plan_adds_replicas(const struct plan *plan)
 {
     for (guint i = 0; i < plan->steps->len; i++)
         if (remedy_is_in(remedies_named("quorum followers"), g_array_index(plan->steps, struct plan_step, i).remedy))
@@ -359,19 +366,25 @@ static bool adds_replicas(const struct plan *plan)
     return false;
 }
 
-/* The number of nodes in the files can be a guess, so the script verifies it whenever the plan adds replicas. */
+bool plan_assumes_nodes(const struct audit *audit)
+{
+    return is_of(audit, "RabbitMQ") && audit->input.imported != NULL && audit->input.imported->nodes_guessed &&
+           audit->input.scenario->node_count > 1;
+}
+
+/* The number of nodes in the files can be a guess, so the script verifies it whenever the plan relies on it. */
 static void nodes_write(struct sheets *sheets, const struct plan *plan)
 {
     const struct audit *audit = sheets->audit;
     const struct scenario *after = plan_setup(plan)->scenario;
     bool grows = after->node_count > audit->input.scenario->node_count, kafka = is_of(audit, "Kafka");
-    uint32_t count = MIN(scenario_brokers(after), 3);
+    uint32_t count = MAX(MIN(scenario_brokers(after), 3), sheets->members);
     if (is_operated(audit) && grows)
         line_add(sheets, sheets->queues,
                  g_strdup_printf(kafka ? "Kafka or KafkaNodePool: replicas = %u, before the other changes"
                                        : "RabbitmqCluster: spec.replicas = %u",
                                  count));
-    if (is_operated(audit) || !adds_replicas(plan))
+    if (is_operated(audit) || !(plan_adds_replicas(plan) || sheets->members > 0 || plan_assumes_nodes(audit)))
         return;
     const char *kind = is_of(audit, "NATS") ? "cluster" : "nodes";
     script_add(sheets->script, STAGE_NODES, "step %s %u", kafka ? "brokers" : kind, count);
@@ -384,11 +397,15 @@ void plan_files_add(struct plan *plan, const struct audit *audit)
     const struct profile *profile = audit->input.scenario->profile;
     g_autoptr(GString) lines = g_string_new(NULL), clients = g_string_new(NULL), queues = g_string_new(NULL);
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct sheets sheets = {audit, script_new(profile != NULL ? profile->title : ""), NULL, lines, clients, queues,
-                            known};
-    nodes_write(&sheets, plan);
+    struct sheets sheets = {.audit = audit,
+                            .script = script_new(profile != NULL ? profile->title : ""),
+                            .lines = lines,
+                            .clients = clients,
+                            .queues = queues,
+                            .known = known};
     if (plan->rewrite != NULL)
         definitions_write(plan, &sheets);
+    nodes_write(&sheets, plan);
     changes_write(&sheets, plan);
     file_add(plan, "queues.txt", text_escaped(queues->str, "\n"));
     if (sheets.configuration != NULL)

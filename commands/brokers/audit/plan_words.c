@@ -74,8 +74,8 @@ static void growth_add(GPtrArray *texts, const struct plan *plan, const struct s
     const struct scenario *after = plan_setup(plan)->scenario;
     uint32_t brokers = scenario_brokers(after);
     if (is_of_broker(after, "Kafka") && after->controllers == 0)
-        text_take(texts, g_strdup_printf("%u brokers, which are also the %u controllers (process.roles, "
-                                         "controller.quorum.voters)",
+        text_take(texts, g_strdup_printf("%u brokers, and %u controllers on their machines (each new controller is a "
+                                         "process of its own)",
                                          brokers, brokers));
     else
         text_take(texts,
@@ -233,6 +233,10 @@ static void step_describe(struct plan_step *step, const struct plan *plan, const
         g_ptr_array_add(step->prices,
                         g_strdup_printf("%u more node%s, %u in all", after->node_count - before->node_count,
                                         plural_ending(after->node_count - before->node_count), after->node_count));
+    } else if (plan_assumes_nodes(audit) &&
+               (plan_adds_replicas(plan) ? replicates(step->remedy) : (void *)step == plan->steps->data)) {
+        g_ptr_array_add(step->prices,
+                        g_strdup_printf("%u nodes in all, which the audit assumed that you have", after->node_count));
     }
     for (guint i = 0; i < step->queues->len; i++) {
         uint32_t queue = g_array_index(step->queues, uint32_t, i);

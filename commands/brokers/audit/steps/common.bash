@@ -75,8 +75,17 @@ step_call() {
 steps_leave() {
   local status=$? job
   for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done
+  [ "$status" -eq 0 ] || unfinished_tell >&2 || true
   rm -rf "$answers"
-  [ "$status" -eq 0 ] || unfinished_tell >&2
+}
+
+# The commands of a run inherit its lock, because one that outlives an interrupt can still change the broker.
+lock_take() {
+  exec 9<.
+  if ! command -v flock >/dev/null || flock -n 9; then return; fi
+  local seconds=$((${PATIENCE:-600} < 60 ? ${PATIENCE:-600} : 60))
+  echo "Waiting up to $seconds s for another run of this script, or for the last command of an interrupted one."
+  flock -w "$seconds" 9 || stop 'this script is running already, or a command that it started has not ended.'
 }
 
 steps_run() {
@@ -89,11 +98,10 @@ steps_run() {
     esac
   done
   needs jq
+  lock_take
   answers=$(mktemp -d)
   trap steps_leave EXIT
   trap 'exit 130' INT TERM HUP
-  exec 9<.
-  ! command -v flock >/dev/null || flock -n 9 || stop 'this script is running already.'
   broker_prepare
 
   for index in "${!steps[@]}"; do

@@ -97,7 +97,8 @@ Add controllers until $1 vote. Never add them to controller.quorum.voters: two e
        kafka-features.sh --bootstrap-server $BROKER upgrade --feature kraft.version=1
      Then replace that key by controller.quorum.bootstrap.servers=HOST:PORT on each node, and restart one node at a time.
      With an older Kafka, upgrade first. With ZooKeeper, run $1 servers of ZooKeeper instead; this script cannot verify them.
-  3. Give each new controller process.roles=controller, its own node.id and listeners, an empty directory, and that key. Run
+  3. A new controller is a process of its own. The audit simulated one on the machine of each broker.
+     Give it process.roles=controller, its own node.id and listeners, an empty directory, and controller.quorum.bootstrap.servers. Run
        kafka-storage.sh format --cluster-id ID --config FILE --no-initial-controllers
      Start it, and run on its machine
        kafka-metadata-quorum.sh --bootstrap-server $BROKER --command-config FILE add-controller

@@ -7,15 +7,23 @@
 
 closed=_crashq.closed
 declare -A api_files=()
+undone=() # the folders of the streams that this run has closed, as long as to open them is all that a failure needs
+day_ns=86400e9
 
 broker_prepare() { needs nats; }
 
 unfinished_tell() {
-  local folders=("$saved"/{storage,cluster}/*)
-  [ "${#folders[@]}" -gt 0 ] || return 0
-  printf '\nThese streams stay closed until this script has finished: %s. Keep %s.\n' "${folders[*]##*/}" "$saved"
+  local folder names=()
+  for folder in "${undone[@]}"; do (forget; stream_open "$folder") || true; done
+  for folder in "$saved"/{storage,cluster}/*; do
+    (forget; is_unharmed "$folder") 2>/dev/null || names+=("${folder##*/}")
+  done
+  [ "${#names[@]}" -gt 0 ] || return 0
+  printf '\nThese streams stay closed until this script has finished: %s. Keep %s.\n' "${names[*]}" "$saved"
   echo "To give up instead, open each with 'nats stream edit STREAM --subjects=SUBJECT,...'. Its file 'subjects' there lists them."
 }
+
+is_unharmed() { if stream_query "${1##*/}" true; then ! stream_is_closed "${1##*/}"; else [ ! -e "$1/backup" ]; fi; }
 
 # api_query SUBJECT BODY FILTER [JQ_ARGUMENT...]: false if the stream is missing
 api_query() {
@@ -26,6 +34,13 @@ api_query() {
   *'"error":{'* | '') stop "JetStream cannot answer $1." "$(cat "$answers/$file")" ;;
   esac
   query "${@:4}" --arg closed "$closed" "$3" "$answers/$file"
+}
+# The same for JSON that returns to the server. Long numbers pass jq as text, because it would round them.
+api_exact() {
+  local question="$1 $2"
+  api_query "$1" "$2" true || stop "the stream of $1 is missing."
+  query -c "${@:4}" "$3" <(sed -E 's/([^\\]":)([0-9]{16,})/\1"_crashq.number.\2"/g' "$answers/${api_files[$question]}")
+  found=$(sed -E 's/"_crashq\.number\.([0-9]+)"/\1/g' <<<"$found")
 }
 stream_query() { api_query "STREAM.INFO.$1" '{}' "${@:2}"; }
 stream_is_closed() { stream_query "$1" '.config.subjects == [$closed + "." + .config.name]'; }
@@ -38,7 +53,16 @@ known_query() {
   for file in "$saved"/{storage,cluster}/"$1"/backup/backup.json; do
     if [ -e "$file" ]; then query "${@:3}" "$2" "$file"; return; fi
   done
-  stop "this account has no stream $1."
+  stop "this account has no stream $1." 'If you have deleted it, remove its lines from commands.sh.'
+}
+
+# stream_edit NAME KEY JSON OPTION...: the options say the same for the tool, which edits the stream of a bucket only on a terminal.
+stream_edit() {
+  if [[ $1 != KV_* && $1 != OBJ_* ]]; then change nats stream edit --force "${@:4}" -- "$1"; return; fi
+  api_exact "STREAM.INFO.$1" '{}' '.config | .[$key] = $value' --arg key "$2" --argjson value "$3"
+  echo "  + nats request$(shown "\$JS.API.STREAM.UPDATE.$1") with $2 = $3"
+  api_query "STREAM.UPDATE.$1" "$found" true
+  forget
 }
 
 # Sets $streams to all streams of the account.
@@ -56,6 +80,19 @@ closing_check() {
     'Then run this script with --downtime.'
   ! stream_is_closed "$name" || [ -e "$saved/storage/$name/subjects" ] || [ -e "$saved/cluster/$name/subjects" ] ||
     stop "a script in another folder has closed the stream $name. Finish that one first."
+  ! stream_is_closed "$name" || return 0
+  # No consumer can work between the backup and the restore, but the clock goes on.
+  [ -n "${planned["max_age $name"]:-}" ] || ! stream_query "$name" '
+    (if .state.messages > 0 then now - (.state.first_ts[:19] + "Z" | fromdate) else 0 end) as $age |
+    .config.max_age | . > 0 and . < $age * 1e9 + $day' --argjson day "$day_ns" ||
+    stop "messages of the stream $name expire within a day (max_age), and could do so while no consumer can reach them." \
+      "To lift the limit, put the line 'step stream $name max_age 0' before the other steps in commands.sh. Set it again afterwards."
+  local needed=.config.durable_name
+  if stream_query "$name" '.config.retention == "interest"'; then needed=true; fi
+  consumers_find "$name" 1 "$needed and (.config.inactive_threshold // 0 | . > 0 and . < $day_ns)"
+  [ "${#lacking[@]}" -eq 0 ] ||
+    stop "the server deletes these consumers of $name if their clients return late (inactive_threshold): ${lacking[*]}." \
+      "Raise it to a day with 'nats consumer edit --inactive-threshold=24h', or let them finish and delete them."
 }
 
 stream_close() {
@@ -66,7 +103,8 @@ stream_close() {
   stream_can_close "$name" || return 0
   stream_query "$name" '.config.subjects[]'
   keep "$1/subjects" printf '%s\n' "$found"
-  change nats stream edit --force --subjects="$closed.$name" -- "$name"
+  undone+=("$1")
+  stream_edit "$name" subjects "$(jq -nc --arg subject "$closed.$name" '[$subject]')" --subjects="$closed.$name"
   await stream_is_closed "$name"
 }
 
@@ -75,7 +113,7 @@ stream_open() {
   touch "$1/opening"
   if stream_is_closed "$name"; then
     mapfile -t subjects <"$1/subjects"
-    change nats stream edit --force "${subjects[@]/#/--subjects=}" -- "$name"
+    stream_edit "$name" subjects "$(jq -Rnc '[inputs]' "$1/subjects")" "${subjects[@]/#/--subjects=}"
     await stream_query "$name" '(.config.subjects | join("\n")) + "\n" == $subjects' --rawfile subjects "$1/subjects"
   fi
   retire "$1"
@@ -96,14 +134,14 @@ memory_backup() {
   nats reply "$inbox" '' >/dev/null 2>&1 9<&- &
   listeners+=($!)
   await inbox_answers "$inbox"
-  api_query "STREAM.SNAPSHOT.$name" "{\"deliver_subject\": \"$inbox\"}" '{config: (.config | .storage = "file"), state}'
+  api_exact "STREAM.SNAPSHOT.$name" "{\"deliver_subject\": \"$inbox\"}" '{config: (.config | .storage = "file"), state}'
   keep "$folder/backup.json" printf '%s\n' "$found"
   await parts_join "$folder"
   kill "${listeners[@]}"
   rm -r "$folder/parts"
 }
 parts_arrive() { nats publish "$1" '' >/dev/null 2>&1; [ -e "$2/parts/1.json" ]; }
-inbox_answers() { nats request "$1" '' 2>&1 | grep 'Received' >/dev/null; }
+inbox_answers() { nats request --timeout=2s "$1" '' 2>&1 | grep 'Received' >/dev/null; }
 parts_join() {
   local part=0
   while [ -e "$1/parts/$((++part)).json" ]; do cat "$1/parts/$part.json"; done | jq -r '.Data // empty' | base64 -d >"$1/stream.arc.s2" &&
@@ -145,11 +183,12 @@ stream_restore() {
 stream_say() { echo "set $2 = $3 for the stream $1"; }
 stream_done() { known_query "$1" '.config[$key] == $value' --arg key "$2" --argjson value "$3"; }
 stream_check() { stream_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed or missing."; planned["$2 $1"]=$3; }
-stream_apply() { change nats stream edit --force "--${2//_/-}=$3" -- "$1"; }
+stream_apply() { stream_edit "$@" "--${2//_/-}=$3"; }
 
 storage_say() { echo "move the stream $1 from memory to files, with its messages and consumers"; }
 storage_done() { [ ! -e "$saved/storage/$1" ] && known_query "$1" '.config.storage == "file"'; }
 storage_check() {
+  known_query "$1" true
   closing_check "$saved/storage/$1"
   planned["storage $1"]=yes
   stream_query "$1" '.config.storage == "memory"' || return 0
@@ -166,6 +205,7 @@ storage_apply() {
   local folder=$saved/storage/$1
   if stream_query "$1" '.config.storage == "memory"' && { [ ! -e "$folder/deleting" ] || stream_is_closed "$1"; }; then
     stream_backup "$folder"
+    undone=()
     touch "$folder/deleting"
     change nats stream rm --force -- "$1"
   fi
@@ -178,8 +218,16 @@ cluster_say() { echo "back up all streams, start a cluster of $1 servers (your s
 is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && stream_query "${streams[0]}" '.cluster | (.name // .leader) != .leader'; }
 cluster_done() { local moving=("$saved"/cluster/*/); [ "${#moving[@]}" -eq 0 ] && is_cluster; }
 cluster_check() {
-  local name
+  local name folder
   planned[cluster]=yes
+  if is_cluster || [ "${#streams[@]}" -eq 0 ]; then
+    for folder in "$saved"/cluster/*; do
+      [ -e "$folder/backup" ] || [ -e "$folder/opening" ] ||
+        stop "the stream ${folder##*/} has no backup, so it cannot be restored on this server." \
+          "If you have deleted that stream, remove the folder $folder, and run this script again." \
+          'Otherwise start the old server with its old configuration and store_dir, and run this script there.'
+    done
+  fi
   if is_cluster; then return; fi
   nats backup stream --help >/dev/null 2>&1 || stop 'the backup needs version 0.5 of the tool nats.'
   for name in "${streams[@]}"; do
@@ -199,8 +247,10 @@ cluster_apply() {
     for folder in "$saved"/cluster/*; do stream_open "$folder"; done
     return
   fi
+  for folder in "$saved"/cluster/*; do stream_query "${folder##*/}" true || retire "$folder"; done # deleted since an earlier run
   for name in "${streams[@]}"; do stream_close "$saved/cluster/$name"; done
   for name in "${streams[@]}"; do stream_backup "$saved/cluster/$name"; done
+  undone=()
   hand_over <<END
 All streams of this account are closed, and have a backup in $saved/cluster.
   1. If other accounts have streams, back them up with 'nats backup account', after you have stopped their publishers.
@@ -209,6 +259,7 @@ All streams of this account are closed, and have a backup in $saved/cluster.
        cluster { name: NAME, listen: HOST:6222, routes: [nats://HOST1:6222, nats://HOST2:6222, nats://HOST3:6222] }
      If the plan has a file nats-server.conf, add its line now.
   4. Keep clients that create streams away until this script has restored the streams.
+  5. Finish within a day: messages of a stream with max_age grow older in the backup, too.
 Restore: start the old server with its old configuration and store_dir.
 END
 }
@@ -223,7 +274,7 @@ replicas_check() {
   planned["replicas $1"]=$2
 }
 replicas_apply() {
-  stream_query "$1" '.config.num_replicas >= $count' --argjson count "$2" || change nats stream edit --force --replicas="$2" -- "$1"
+  stream_query "$1" '.config.num_replicas >= $count' --argjson count "$2" || stream_edit "$1" num_replicas "$2" --replicas="$2"
 }
 
 consumers_say() { echo "give each durable consumer of $1 $2 replicas"; }
@@ -233,16 +284,16 @@ consumers_find() {
   lacking=()
   while api_query "CONSUMER.LIST.$1" "{\"offset\": $offset}" '.consumers | length | select(. > 0)'; do
     local next=$((offset + found))
-    if api_query "CONSUMER.LIST.$1" "{\"offset\": $offset}" "$is_replicated .consumers[] | select(.config.durable_name and ($3)).name" \
+    if api_query "CONSUMER.LIST.$1" "{\"offset\": $offset}" "$is_replicated .consumers[] | select($3).name" \
       --argjson count "$2"; then mapfile -t -O "${#lacking[@]}" lacking <<<"$found"; fi
     offset=$next
   done
 }
-consumers_done() { replicas_done "$@" && consumers_find "$@" 'replicated | not' && [ "${#lacking[@]}" -eq 0 ]; }
+consumers_done() { replicas_done "$@" && consumers_find "$@" '.config.durable_name and (replicated | not)' && [ "${#lacking[@]}" -eq 0 ]; }
 consumers_check() { [ -n "${planned["replicas $1"]:-}" ] || replicas_done "$@" || stop "the stream $1 lacks $2 current replicas."; }
 consumers_apply() {
   local name
-  consumers_find "$@" '.config.num_replicas | . > 0 and . < $count'
+  consumers_find "$@" '.config | .durable_name and .num_replicas > 0 and .num_replicas < $count'
   for name in "${lacking[@]}"; do change nats consumer edit --force --replicas="$2" -- "$1" "$name"; done
 }
 

@@ -17,10 +17,12 @@ unfinished_tell() {
 }
 
 # One question, because list_queues reports the length of a quorum queue seconds late. The connections are counted before the messages.
+# `rules` are those of the policy and the operator policy together. `taken` counts the unacknowledged messages of a quorum queue.
 state='
   Hosts = maps:from_list([{Host, #{connections => length(rabbit_connection_tracking:list(Host)),
+    consumed => lists:usort([element(4, proplists:get_value(queue_name, C)) || C <- rabbit_amqqueue:consumers_all(Host)]),
     unacknowledging => lists:usort([element(4, proplists:get_value(queue_name, C))
-      || C <- rabbit_amqqueue:consumers_all(Host), not proplists:get_value(ack_required, C)]),
+      || C <- rabbit_amqqueue:consumers_all(Host), proplists:get_value(ack_required, C) =:= false]),
     limits => maps:from_list(case rabbit_runtime_parameters:value(Host, <<"vhost-limits">>, <<"limits">>) of
       not_found -> []; Limits -> rabbit_data_coercion:to_proplist(Limits) end)}} || Host <- rabbit_vhost:list_names()]),
   Length = fun(Q, rabbit_quorum_queue) ->
@@ -30,6 +32,10 @@ state='
     auto_delete => amqqueue:is_auto_delete(Q), exclusive => is_pid(amqqueue:get_exclusive_owner(Q)), type => amqqueue:get_type(Q),
     arguments => rabbit_misc:amqp_table(amqqueue:get_arguments(Q)), policy => rabbit_policy:name(Q),
     letters => [rabbit_policy:get(Key, Q) || Key <- [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]],
+    rules => maps:from_list([{Key, Value} || Key <- [<<"expires">>, <<"message-ttl">>, <<"max-age">>, <<"delivery-limit">>],
+      Value <- [rabbit_policy:get(Key, Q)], Value =/= undefined]),
+    taken => try {ok, Taken, _} = ra:consistent_query({_, _} = amqqueue:get_pid(Q), {rabbit_fifo, query_messages_checked_out, []}, 30000),
+      Taken catch _:_ -> unknown end,
     members => try {ok, Members, _} = ra:members({_, _} = amqqueue:get_pid(Q)), [Node || {_, Node} <- Members] catch _:_ -> [] end,
     messages => try Length(Q, amqqueue:get_type(Q)) catch _:_ -> unknown end} || Q <- rabbit_amqqueue:list()],
   Nodes = [#{name => Node, running => rabbit:is_running(Node), net_ticktime => rpc:call(Node, net_kernel, get_net_ticktime, []),
@@ -75,6 +81,7 @@ Add nodes until there are $1. Never run join_cluster or reset on a present node:
   2. Start each NEW node with an empty data directory, and with the version, plugins and Erlang cookie of the present ones.
   3. On each NEW node: rabbitmqctl stop_app; rabbitmqctl join_cluster $first_node; rabbitmqctl start_app
 Restore: stop the new nodes, and remove each with 'rabbitmqctl forget_cluster_node NODE'. They hold no messages before the next step.
+To stay with the present nodes, audit again with --set cluster.nodes=N.
 END
 }
 
@@ -138,9 +145,40 @@ filled_stop() {
     'Stop the publishers of these queues, and let their consumers finish, or move the messages to another queue with a shovel.'
 }
 
+# host_query HOST FILTER: the filter gets each queue of the host, and has the state of the host as $its
+host_query() {
+  state_query 'def rule($key): [.arguments["x-" + $key]?, .rules[$key] | values];
+    .hosts[$host] as $its | .queues[] | select(.vhost == $host) | ('"$2"') as $why | "  \(.name | tojson) \($why)"' --arg host "$1"
+}
+
+# Finds the queues that can lose messages by the clock, while no client can use them. An empty one can be filled until the host closes.
+expiring_find() {
+  host_query "$1" '
+    if rule("expires") != [] then "is deleted after \(rule("expires") | min) ms without a client (expires)"
+    elif .messages == 0 and $its.connections == 0 then empty
+    else ("message-ttl", "max-age") as $key | select(rule($key) != []) | "lets its messages expire (\($key))" end'
+}
+expiring_stop() {
+  stop 'while the virtual host is closed, these queues could lose messages:' "$1" \
+    'If a policy or an operator policy has the key, take it out until this script has finished, and audit the definitions again.' \
+    'If it is an argument, stop the publishers, let the consumers empty the queue, and stop all clients. Delete a queue with x-expires then.'
+}
+
+# Finds the queues that can lose messages when their connections close. A quorum queue of RabbitMQ 4 has a delivery limit by default.
+fragile_find() {
+  host_query "$1" '
+    if .name | IN($its.unacknowledging[]) then "has a consumer without acknowledgements"
+    elif .exclusive or (.auto_delete and (.messages != 0 or (.name | IN($its.consumed[])))) then "ends with its clients"
+    elif .type == "rabbit_quorum_queue" and
+      (rule("delivery-limit") as $limits | ($limits | index(0)) or (($limits | max // 20) > 0 and .taken != 0))
+    then "has a delivery limit, towards which the return of an unacknowledged message counts" else empty end'
+}
+
 queues_say() { echo "close the virtual host$(shown "$1"), and declare anew, with their bindings:$(shown "${@:2}")"; }
 queues_done() { host_folder "$1"; [ ! -e "$folder" ] && queues_query '$stale == []' "$@"; }
 queues_check() {
+  local name
+  for name in "${@:2}"; do planned["queue $1 $name"]=yes; done
   host_folder "$1"
   if [ -e "$folder/opening" ]; then return; fi
   running_check
@@ -151,14 +189,13 @@ queues_check() {
     . and declaration == ($before | entries("queues") | named($host; $name) | declaration) | not)' "$@" ||
     stop 'these queues are missing, or have changed since the audit:' "$found" "$audit_again"
   [ -e "$folder/before.json" ] || ! filled_find "$@" || filled_stop "$found" # a closed host must open first
+  [ -e "$folder/before.json" ] || ! expiring_find "$1" || expiring_stop "$found"
   state_query '.hosts[$host].connections | select(. > 0)' --arg host "$1" || return 0
   [ -n "$downtime" ] || stop "the virtual host $1 has $found connections, which could publish while a queue is missing." \
     'Stop its clients. Or stop those that publish without confirms, and run this script with --downtime, which closes the others.' \
     'Clients that declare these queues need the arguments in clients.txt when they return.'
-  ! state_query '.hosts[$host].unacknowledging[], (.queues[] | select(.vhost == $host and (.exclusive or .auto_delete) and
-    .messages != 0).name)' --arg host "$1" ||
-    stop 'closing the connections would lose messages of these queues, which are temporary or need no acknowledgements:' "$found" \
-      'Stop their clients yourself.'
+  ! fragile_find "$1" ||
+    stop 'closing the connections would lose messages of these queues:' "$found" 'Let their clients finish, and stop them yourself.'
 }
 
 host_open() {
@@ -191,8 +228,10 @@ host_close() {
 
 queues_are_back() { queues_query '$stale == [] and $kept[0].bindings - .bindings == []' "$@"; }
 
+queues_are_whole() { queues_query '$kept[0].bindings - .bindings == [] and all($names[]; . as $name | $queues | named($host; $name))' "$@"; }
+
 queues_apply() {
-  local name filled names=()
+  local name reasons names=()
   host_folder "$1"
   if [ -e "$folder/opening" ]; then
     host_open "$1"
@@ -201,11 +240,14 @@ queues_apply() {
   fi
   host_close "$@"
   if filled_find "$@"; then
-    filled=$found
-    if queues_query '$kept[0].bindings - .bindings == [] and all($names[]; . as $name | $queues | named($host; $name))' "$@"; then
-      host_open "$1"
-    fi
-    filled_stop "$filled"
+    reasons=$found
+    if queues_are_whole "$@"; then host_open "$1"; fi
+    filled_stop "$reasons"
+  fi
+  # A client can have declared such a queue after the check. If a queue is missing already, to finish is the fastest way to open.
+  if expiring_find "$1" && reasons=$found && queues_query '$stale != []' "$@" && queues_are_whole "$@"; then
+    host_open "$1"
+    expiring_stop "$reasons"
   fi
   # Bindings can have changed until the host was closed.
   queues_query '. as $state | $kept[0] | .exchanges = (.exchanges + [$state.exchanges[] | select(.vhost == $host)] | unique) |
@@ -231,7 +273,7 @@ members_query() {
 members_done() { members_query "$@" '.members | length >= $count'; }
 members_check() {
   running_check
-  members_query "$@" '.members != []' || stop "$2 is no quorum queue with a leader." "$audit_again"
+  [ -n "${planned["queue $1 $2"]:-}" ] || members_query "$@" '.members != []' || stop "$2 is no quorum queue with a leader." "$audit_again"
   [ -n "${planned[nodes]:-}" ] || nodes_done "$3" || stop "$2 needs $3 nodes for its replicas."
 }
 members_apply() {
@@ -249,5 +291,6 @@ setting_apply() {
   2. Add the lines of the plan's rabbitmq.conf as that file says.
   3. Restart one node at a time, each after 'rabbitmq-queues check_if_node_is_quorum_critical' has passed on it.
      A restart loses the transient messages of its classic queues, and the queues that are not durable: let consumers empty them first.
+     It disconnects the clients of the node, so temporary queues end, and unused queues and messages can expire.
 END
 }
