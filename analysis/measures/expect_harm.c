@@ -357,6 +357,16 @@ static char *share_uncovered(const struct scenario *scenario, const struct scena
                : outage_uncovered(scenario, expectation, scope, true);
 }
 
+/* Only the whole run has messages without a queue. One that was returned is among the rejected publishes. */
+static void unrouted_add(GPtrArray *phrases, const struct scenario *scenario, const struct scope *scope)
+{
+    const struct harm_kind unrouted = {.path = "messages.unroutable"}, missing = {.path = "messages.missing"};
+    double count = scope_value(scope, unrouted.path) - fmax(0, scope_value(scope, "messages.returned"));
+    bool counted = scope_value(scope, "messages.lost") >= count && is_expected(scenario, "", harm_kind_named("lost"));
+    if (count > 0 && !counted && !is_expected(scenario, "", &unrouted) && !is_expected(scenario, "", &missing))
+        g_ptr_array_add(phrases, g_strdup_printf("the %.0f message%s without a route", count, plural_ending(count)));
+}
+
 /* A message has no latency if its way ends early. One that is lost or still waits makes the latency a range. */
 static char *latency_uncovered(const struct scenario *scenario, const struct scope *scope, const char *name)
 {
@@ -371,6 +381,8 @@ static char *latency_uncovered(const struct scenario *scenario, const struct sco
                                                       : g_strdup_printf("the %.0f rejected publish%s", amount,
                                                                         amount == 1 ? "" : "es"));
     }
+    if (count > 1)
+        unrouted_add(phrases, scenario, scope);
     const struct harm_kind letters = {.path = "messages.dead_letters_kept"};
     double kept = count == G_N_ELEMENTS(harms) ? scope_value(scope, letters.path) : 0;
     if (kept > 0 && !is_expected(scenario, scope->beginning, &letters))

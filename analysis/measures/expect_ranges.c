@@ -197,8 +197,12 @@ static double with_downtime(const struct question *question, GString *why)
         if (!down->has_producers || !scope_has(question, down->queue) || value <= most)
             continue;
         g_autofree char *length = value_words(MEASURE_SECONDS, seconds(down->longest_ns));
-        g_string_printf(why, "the queue %s was down for %s, but no message waited that long",
-                        question->scenario->queues[down->queue].name, length);
+        g_autofree char *scope = queue_scope(question->scenario, down->queue);
+        const struct question own = {question->scenario, .run = question->run, .scope = scope};
+        bool unasked = question->scenario->guest == NULL && scope_has_producer_without_confirms(&own) &&
+                       scope_value(&own, "messages.acknowledged") == 0;
+        g_string_printf(why, "the queue %s was down for %s, and %s", question->scenario->queues[down->queue].name,
+                        length, unasked ? "its producer asks for no confirms" : "no message waited that long");
         most = value;
     }
     return most;

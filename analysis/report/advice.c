@@ -80,7 +80,8 @@ static struct contrasts contrasts_begin(const GPtrArray *all, const GPtrArray *c
     return (struct contrasts){all, chosen, g_ptr_array_new_with_free_func(g_free), g_ptr_array_new(), NULL};
 }
 
-/* "fewer lost messages (0, against 8.667 with async)". It names one of several chosen entries, and a new rival. */
+/* "fewer lost messages (0, against 8.667 with async)". It names one of several chosen entries, and the rival,
+ * unless that has been named and no other is possible. */
 static void contrast_add(struct contrasts *list, const char *comparative, const struct harm_kind *trait,
                          struct json_object *own, struct json_object *rival)
 {
@@ -94,7 +95,8 @@ static void contrast_add(struct contrasts *list, const char *comparative, const 
     g_autofree char *best = trait_words(trait, trait_extreme(trait, list->chosen, -1));
     if (name != NULL && !g_str_equal(best, amount))
         g_string_append_printf(text, " with %s", name);
-    g_string_append_printf(text, rival == list->rival ? ", against %s)" : ", against %s with %s)", other, rival_name);
+    bool known = rival == list->rival && (list->all == NULL || list->all->len <= list->chosen->len + 1);
+    g_string_append_printf(text, known ? ", against %s)" : ", against %s with %s)", other, rival_name);
     g_ptr_array_add(list->words, g_string_free(text, FALSE));
     g_ptr_array_add(list->traits, (gpointer)trait);
     list->rival = rival;

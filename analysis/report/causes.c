@@ -222,7 +222,9 @@ char *timeout_words(struct json_object *timeout)
         g_string_append_printf(text, "the outage of %s is %s.", side, remaining);
     else
         g_string_append_printf(text, "the outage of %s goes away.", side);
-    if (strstr(field_text(timeout, "setting"), "brokers accept") != NULL)
+    if (field(timeout, "refusal") != NULL)
+        g_string_append(text, " That value is only an experiment, because the real setting cannot have it.");
+    else if (strstr(field_text(timeout, "setting"), "brokers accept") != NULL)
         g_string_append(text, " That value is only an experiment, and a real broker may refuse it.");
     if (field(timeout, "adds") != NULL)
         g_string_append_printf(text, " But that change adds harm: %s.", field_text(timeout, "adds"));

@@ -146,22 +146,26 @@ static void lossless_add(struct chapter *chapter, const GPtrArray *entries)
                 removed->len > 0 ? ", apart from those that a rule removed" : "", g_ascii_tolower(*bound), bound + 1);
 }
 
-/* Only if it is true of each entry with this outage. */
+/* It names the entries, unless it is true of each one with this outage. */
 static void slow_service_add(struct chapter *chapter, const GPtrArray *entries, const struct harm_kind *kind)
 {
-    g_autoptr(GPtrArray) harmed = entries_harmed(entries, kind);
+    g_autoptr(GPtrArray) harmed = entries_harmed(entries, kind), slowed = g_ptr_array_new();
     struct json_object *slowest = NULL;
     double most = 0;
     for (guint i = 0; i < harmed->len; i++) {
         double wait = field_number(field(field(harmed->pdata[i], "harm"), kind->key), "slow_service");
         if (isnan(wait))
-            return;
+            continue;
+        g_ptr_array_add(slowed, harmed->pdata[i]);
         slowest = wait > most ? harmed->pdata[i] : slowest;
         most = fmax(most, wait);
     }
     g_autofree char *slow = entry_slow_service(slowest, kind);
-    if (slow != NULL)
-        chapter_add(chapter, BLOCK_ANSWER, "%s This concerns the %s.", slow, kind->noun);
+    if (slow == NULL)
+        return;
+    g_autofree char *names = slowed->len < harmed->len ? entries_words(entries, slowed, "and") : g_strdup("");
+    chapter_add(chapter, BLOCK_ANSWER, "%s This concerns the %s%s%s.", slow, kind->noun, *names != '\0' ? " with " : "",
+                names);
 }
 
 /* ---- verdicts ---- */

@@ -110,6 +110,21 @@ static void side_answer_add(const struct subject *subject, bool delivery)
     chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 
+/* No repetition proves the cause of a delay, so this names only the pause of a client that lasted about as long. */
+static void pause_append(GString *text, struct json_object *result, double wait)
+{
+    struct json_object *fault;
+    for (guint i = 0; (fault = field_item(result, "summary.first_run.faults", i)) != NULL; i++) {
+        double length = outage_length(fault);
+        if (!g_pattern_match_simple("* (pause *.*)", field_text(fault, "fault")) ||
+            !(fabs(wait - length) < length / 10))
+            continue;
+        g_string_append_printf(text, " The longest wait matches %s; a paused producer sends late, which is no outage.",
+                               field_text(fault, "fault"));
+        return;
+    }
+}
+
 static void delay_answer_add(const struct subject *subject, bool delivery)
 {
     struct json_object *result = subject->result;
@@ -129,8 +144,12 @@ static void delay_answer_add(const struct subject *subject, bool delivery)
     g_string_append_printf(text, " waited %s%s", one || longest.range.cut != 0 ? "" : "up to ", time);
     if (count.runs > 1)
         g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", longest.seed);
-    chapter_harm(subject->chapter, kind->severity, "%s for %s %s, beyond any outage.", text->str, one ? "its" : "their",
-                 delivery ? "delivery or redelivery" : "confirm");
+    bool outage = summary_over(result, outage_path(result, delivery)).hits > 0;
+    g_string_append_printf(text, " for %s %s%s.", one ? "its" : "their",
+                           delivery ? "delivery or redelivery" : "confirm", outage ? ", beyond any outage" : "");
+    if (!delivery && !outage && field_number(result, "summary.first_seed") == (double)longest.seed)
+        pause_append(text, result, longest.most);
+    chapter_harm(subject->chapter, kind->severity, "%s", text->str);
 }
 
 /* The `length` of an entry of the summary, such as "12 s" or "12 s (seed 3)". */
@@ -148,10 +167,12 @@ static void unserved_answer_add(const struct subject *subject)
     if (unserved == NULL)
         return;
     g_autofree char *length = length_words(subject->result, unserved);
+    bool unasked = summary_over(subject->result, "error_rate.publish").measured == 0 &&
+                   summary_over(subject->result, "messages.unanswered").sum > 0;
     chapter_harm(subject->chapter, harm_kind_named("downtime")->severity,
-                 "The queue %s was unable to serve for a total of %s. Outages count only the time in which a message "
-                 "waited.",
-                 field_text(unserved, "queue"), length);
+                 "The queue %s was unable to serve for a total of %s. %s", field_text(unserved, "queue"), length,
+                 unasked ? "A publish without a confirm does not wait for the queue."
+                         : "Outages count only the time in which a message waited.");
 }
 
 /* The wait of a message for its delivery can have ended before it became a dead letter. */

@@ -209,6 +209,18 @@ static void not_covered_append(GString *text, struct json_object *entry, const c
     }
 }
 
+/* A hunt counts these seeds for all of its expectations together. */
+static void seeds_not_covered_append(GString *text, struct json_object *risk)
+{
+    guint count = field_count(risk, "expectations");
+    for (guint i = 0; i < count; i++)
+        g_string_append_printf(text, "%s'%s'", i > 0 ? " or " : "",
+                               field_text(field_item(risk, "expectations", i), ""));
+    g_string_append_printf(text, "%s does not cover a larger harm in %s of %s seeds. ",
+                           count == 0 ? "an expectation" : "", field_text(risk, "runs_not_covered"),
+                           field_text(risk, "runs"));
+}
+
 /* Earlier releases stored only the harm. */
 static bool had_later_loss(struct json_object *entry)
 {
@@ -232,8 +244,7 @@ void later_losses_answer_add(const struct subject *subject)
         earlier = earlier || had_later_loss(entry);
     }
     if (field_number(result, "at_risk.runs_not_covered") > 0)
-        g_string_append_printf(text, "An expectation does not cover a larger harm in %s of %s seeds. ",
-                               field_text(result, "at_risk.runs_not_covered"), field_text(result, "at_risk.runs"));
+        seeds_not_covered_append(text, field(result, "at_risk"));
     if (earlier)
         g_string_append(text, "'lost' does not cover the messages lost after a delivery. ");
     if (text->len > 0)

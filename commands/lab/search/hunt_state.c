@@ -142,6 +142,13 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     json_unsigned(json, "runs", risk->runs);
     json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
     json_unsigned(json, "runs_not_covered", risk->runs_not_covered);
+    if (scenario != NULL && risk->runs_not_covered > 0) {
+        json_open(json, "expectations", '[');
+        for (uint32_t i = 0; i < scenario->expectation_count; i++)
+            if (scenario->expectations[i].list == EXPECT_VALUE)
+                json_string(json, NULL, scenario->expectations[i].text);
+        json_close(json, ']');
+    }
     json_open(json, "runs_with_harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);

@@ -54,7 +54,7 @@ struct timeout_proof {
     struct harm outage;
     int64_t remaining_ns;
     bool beats_faster;
-    char *path, *value, *shorter, *setting, *adds;
+    char *path, *value, *shorter, *setting, *adds, *refusal;
     const char *software, *source;
 };
 
@@ -357,6 +357,7 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
     scenario_free(changed);
     g_autofree char *refusal = profile_setting_refusal(scenario, proof.path, proof.value);
     proof.setting = refusal == NULL ? profile_setting_text(scenario, proof.path, proof.value) : NULL;
+    proof.refusal = profile_setting_refusal(scenario, proof.path, proof.shorter);
     if (proof.setting != NULL) {
         proof.software = scenario->profile->title;
     } else if (node->row != NULL) {
@@ -400,6 +401,7 @@ void timeout_proof_free(struct timeout_proof *proof)
     g_free(proof->shorter);
     g_free(proof->setting);
     g_free(proof->adds);
+    g_free(proof->refusal);
     g_free(proof);
 }
 
@@ -422,5 +424,7 @@ void timeout_json(struct json *json, const struct scenario *scenario, const stru
     json_string(json, "software", proof->software);
     json_string(json, "setting", proof->setting);
     json_string(json, "source", proof->source);
+    if (proof->refusal != NULL)
+        json_string(json, "refusal", proof->refusal);
     json_close(json, '}');
 }
