@@ -383,6 +383,12 @@ static char *latency_uncovered(const struct scenario *scenario, const struct sco
     }
     if (count > 1)
         unrouted_add(phrases, scenario, scope);
+    const struct harm_kind *dropped = harm_kind_named("dead_letters_lost");
+    double gone = count > 1 ? scope_harm(scenario, scope, dropped) : 0;
+    if (count < G_N_ELEMENTS(harms)) /* the others had a delivery before their death */
+        gone = fmin(gone, scope_value(scope, "messages.missing"));
+    if (gone > 0 && !is_expected(scenario, scope->beginning, dropped))
+        g_ptr_array_add(phrases, g_strdup_printf("the %.0f lost dead letter%s", gone, plural_ending(gone)));
     const struct harm_kind letters = {.path = "messages.dead_letters_kept"};
     double kept = count == G_N_ELEMENTS(harms) ? scope_value(scope, letters.path) : 0;
     if (kept > 0 && !is_expected(scenario, scope->beginning, &letters))
