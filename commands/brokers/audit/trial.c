@@ -40,6 +40,7 @@ static void figure_offer(const struct reading *reading, enum harm harm, double v
     *worst = (struct audit_figure){value, worst->at_least, reading->source, reading->run->seed};
 }
 
+/* Messages that wait on after the service is back count too, or a remedy would seem complete while they still wait. */
 static void outage_offer(const struct reading *reading, enum harm harm, const char *name)
 {
     struct measure outage = queue_measure(reading, name);
@@ -79,12 +80,14 @@ static void figures_read(const struct reading *reading)
     figure_offer(reading, HARM_REJECTED, rejected);
     figure_offer(reading, HARM_DUPLICATED, measure_of(reading, "messages.duplicated"));
     outage_offer(reading, HARM_PUBLISH_OUTAGE, "outage.publish.longest");
+    outage_offer(reading, HARM_PUBLISH_OUTAGE, "outage.publish.longest_delay");
     if (reading->source->backlog)
         return;
     struct cell *cell = &reading->source->trial->cells[reading->queue];
     cell->confirm_s = fmax(cell->confirm_s, measure_of(reading, "latency.confirm.p50"));
     figure_offer(reading, HARM_EXPIRED, expired + discarded);
     outage_offer(reading, HARM_DELIVERY_OUTAGE, "outage.delivery.longest");
+    outage_offer(reading, HARM_DELIVERY_OUTAGE, "outage.delivery.longest_delay");
     figure_offer(reading, HARM_STUCK, measure_of(reading, "messages.stuck"));
 }
 
