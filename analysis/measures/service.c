@@ -27,6 +27,19 @@ static bool service_runs(const struct recorder *recorder, uint32_t node, bool sl
     return (recorder->serving >> node & 1) != 0 && service_hears(recorder, node, node, slowly);
 }
 
+static bool most_of(uint32_t voters, uint32_t reached)
+{
+    return 2 * __builtin_popcount(voters & reached) > __builtin_popcount(voters);
+}
+
+/* Separate controllers can remove any number of brokers from the in-sync set, so a minority can be enough. */
+static bool controllers_suffice(const struct scenario *scenario, const struct scenario_queue *queue, uint32_t reached)
+{
+    uint32_t controllers = ((1u << scenario->controllers) - 1) << (scenario->node_count - scenario->controllers);
+    return most_of(controllers, reached) &&
+           (uint32_t)__builtin_popcount(queue->replicas & reached) >= queue->min_in_sync;
+}
+
 static bool service_reaches_majority(const struct recorder *recorder, const struct scenario_queue *queue, uint32_t node,
                                      bool slowly)
 {
@@ -34,15 +47,16 @@ static bool service_reaches_majority(const struct recorder *recorder, const stru
     for (uint32_t peer = 0; peer < recorder->nodes; peer++)
         if (peer == node || (service_runs(recorder, peer, slowly) && service_hears(recorder, peer, node, slowly) &&
                              service_hears(recorder, node, peer, slowly)))
-            reached += voters >> peer & 1;
-    bool ignores = queue->replication == REPLICATION_PASSIVE && !queue->quorum &&
-                   recorder->scenario->partition_handling == PARTITION_IGNORE;
-    return ignores || 2 * reached > (uint32_t)__builtin_popcount(voters);
+            reached |= 1u << peer;
+    if (most_of(voters, reached))
+        return true;
+    return queue->replication == REPLICATION_PASSIVE && !queue->quorum &&
+           (recorder->scenario->partition_handling == PARTITION_IGNORE ||
+            controllers_suffice(recorder->scenario, queue, reached));
 }
 
 /* `nodes` has a bit for each node that may lead. */
-static enum service_state service_state_of(const struct recorder *recorder, uint32_t index, uint32_t nodes,
-                                           bool slowly)
+static enum service_state service_state_of(const struct recorder *recorder, uint32_t index, uint32_t nodes, bool slowly)
 {
     const struct scenario_queue *queue = &recorder->scenario->queues[index];
     enum service_state state = SERVICE_NO_MAJORITY;
