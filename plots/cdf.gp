@@ -2,7 +2,7 @@
 #   entry[], axis, x_text, caption[1]
 #   $marks         row, share, latency, low, high, size
 #   $curves        row, share, latency, solid (0: a range without any latency)
-#   $ranges        row, last share, first and last latency, 1 if messages lie beyond it; ranged: there are some
+#   $ranges        row, last share, first and largest known latency, 1 if messages lie beyond it; ranged: there are some
 
 eval measure_legend
 eval measure_captions

@@ -66,6 +66,12 @@ do for [p = 1:panels] {
                 set label wrapped(value[i], slot) center at screen (west + centre(i)) / width, screen from_top(north + panel + em)
             }
         }
+        do for [k = 1:|$points|] {
+            fields = $points[k]; i = int(word(fields, 2))
+            if (int(word(fields, 1)) == (p - 1) * facets + f + 1 && !entry_hidden(i) && word(fields, 4) eq "NaN" && word(fields, 6) ne "NaN") {
+                set label "unknown" at first word(fields, 3) + 2 * beside(i), graph 0.7 rotate by 90 center tc rgb colour(i)
+            }
+        }
         plot for [i = 1:lines] $points using (numeric && exact(4) ? own(i) : NaN):(to_y($4)) with lines lw 1.4 dt dashes(i) lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
              for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \

@@ -27,6 +27,19 @@ void axis_interval(struct axis *axis, const struct interval *interval)
     axis->arrows[1] = axis->arrows[1] || isinf(interval->high);
 }
 
+bool interval_is_unknown(const struct interval *interval)
+{
+    return interval->range.cut != 0 && isinf(interval->range.at_least) && isinf(interval->range.at_most);
+}
+
+void axis_estimate(struct axis *axis, const struct interval *interval)
+{
+    if (interval_is_unknown(interval))
+        axis_value(axis, 0);
+    else
+        axis_interval(axis, interval);
+}
+
 static double axis_reach(const struct axis *axis)
 {
     return fmax(fabs(axis->least), fabs(axis->most));

@@ -93,6 +93,7 @@ void table_text(struct drawing *drawing, const char *text);                    /
 void table_position(struct drawing *drawing, guint position);                  /* only for gnuplot */
 void table_number(struct drawing *drawing, double number);                     /* NAN: empty */
 void table_interval(struct drawing *drawing, const struct interval *interval); /* three numbers, perhaps infinite */
+void table_estimate(struct drawing *drawing, const struct interval *interval); /* the same; no value if unknown */
 void table_row_end(struct drawing *drawing);
 void table_end(struct drawing *drawing);
 
@@ -110,6 +111,9 @@ struct axis {
 };
 void axis_value(struct axis *axis, double value); /* NAN is ignored */
 void axis_interval(struct axis *axis, const struct interval *interval);
+/* The difference of two bounds can have any value. It gets no mark, and axis_estimate() keeps no room for it. */
+bool interval_is_unknown(const struct interval *interval);
+void axis_estimate(struct axis *axis, const struct interval *interval);
 /* Appends a string with gnuplot commands for the axis x or y, and a line break. They define the function to_x() or
  * to_y(), which maps a value to its position. tick_x() or tick_y() returns the text to print for the text of a tick. */
 void script_axis(GString *script, char letter, const struct axis *axis);

@@ -142,6 +142,18 @@ static void curve_mark(struct latencies *latencies, guint row, guint rows, doubl
     }
 }
 
+/* The largest percentile of a variant that is only a bound, or 0. */
+static double largest_bound(const struct latencies *latencies, guint row)
+{
+    double largest = 0;
+    for (guint i = 0; i < latencies->marks->len; i++) {
+        const struct quantile *mark = &g_array_index(latencies->marks, struct quantile, i);
+        if (mark->row == row && mark->latency.range.cut)
+            largest = fmax(largest, mark->latency.centre);
+    }
+    return largest;
+}
+
 /* Returns the share at which the curve ends. */
 static double curve_write(struct latencies *latencies, const struct result_variant *variant, guint row)
 {
@@ -167,6 +179,9 @@ static double curve_write(struct latencies *latencies, const struct result_varia
                                number_text(end, latency));
     }
     if (seen > 0) {
+        if (latencies->cdf && seen < latencies->total) /* a short range would make the slowest variant look best */
+            end = fmax(end, largest_bound(latencies, row));
+        axis_value(&latencies->axis, end);
         g_string_append_printf(latencies->ranges, "%u ", row);
         script_number(latencies->ranges, seen / latencies->total);
         script_number(latencies->ranges, g_array_index(latencies->bins, struct bin, 0).from);
@@ -206,7 +221,7 @@ static int curves_write(struct latencies *latencies, const struct results *resul
     if (without->len > 0 && without->len < results->variants->len)
         figure_note(drawing, "There is no histogram for %s.", lacking);
     if (latencies->shortened)
-        figure_note(drawing, "A curve ends before its latencies become bounds.");
+        figure_note(drawing, "A curve ends at its last exact percentile.");
     if (without->len == results->variants->len)
         g_string_append(drawing->caption, "The result has no histogram of this latency, so there are no curves.");
     else
@@ -220,8 +235,8 @@ static int curves_write(struct latencies *latencies, const struct results *resul
     g_string_append_printf(drawing->script, "ranged = %d\n$ranges << END_OF_DATA\n0 0 1 1 0\n%sEND_OF_DATA\n",
                            latencies->ranges->len > 0, latencies->ranges->str);
     if (latencies->cdf && latencies->ranges->len > 0)
-        figure_note(drawing, "Top: the range of each curve, marked at %s.",
-                    endless->len > 0 || latencies->shortened ? "its end" : "the maximum");
+        figure_note(drawing, "Top: the range of the latencies, marked at %s.",
+                    endless->len > 0 || latencies->shortened ? "the largest known value" : "the maximum");
     return EXIT_HELD;
 }
 

@@ -78,7 +78,7 @@ static struct axis differences_axis(struct json_object *comparison, const char *
     axis.values = false;
     for (guint i = 0; i < names->len; i++) {
         struct difference difference = difference_find(comparison, path, names->pdata[i]);
-        axis_interval(&axis, &difference.interval);
+        axis_estimate(&axis, &difference.interval);
     }
     axis.least = fmin(axis.least, 0);
     axis.most = fmax(axis.most, 0);
@@ -115,7 +115,7 @@ static int compare_panel(struct drawing *drawing, struct json_object *comparison
         table_text(drawing, path);
         table_text(drawing, names->pdata[i]);
         table_text(drawing, field_text_or_null(field_item(comparison, "differences", 0), "to"));
-        table_interval(drawing, &difference.interval);
+        table_estimate(drawing, &difference.interval);
         table_number(drawing, difference.significant);
         table_row_end(drawing);
     }
@@ -157,11 +157,18 @@ int figure_compare(struct drawing *drawing, const struct results *results)
     for (guint i = 0; i < panels && status == EXIT_HELD; i++)
         status = compare_panel(drawing, comparison, paths->pdata[i], names);
     table_end(drawing);
-    g_autofree char *marks = g_strdup_printf("Filled marks are significant after Holm's correction for %s differences.",
+    g_autofree char *marks = g_strdup_printf("Filled marks are significant after Holm's correction for all %s "
+                                             "differences of the comparison.",
                                              field_text(comparison, "differences_tested"));
     const char *told = field(comparison, "differences_tested") != NULL ? marks : "Filled marks are significant.";
     g_string_append_printf(drawing->caption, "Paired differences with uncorrected 95 %% intervals. %s", told);
     figure_note(drawing, "%s", told);
+    bool medians = false;
+    for (guint i = 0; i < panels; i++)
+        medians = medians || g_regex_match_simple("\\.p[0-9]+$", paths->pdata[i], G_REGEX_RAW, 0);
+    if (medians && field(comparison, "runs_for_medians") != NULL)
+        figure_note(drawing, "A percentile needs at least %s runs to be significant.",
+                    field_text(comparison, "runs_for_medians"));
     return status;
 }
 

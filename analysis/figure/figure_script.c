@@ -106,6 +106,17 @@ void table_interval(struct drawing *drawing, const struct interval *interval)
     drawing->bare = drawing->bare || (!isnan(interval->centre) && isnan(interval->low));
 }
 
+void table_estimate(struct drawing *drawing, const struct interval *interval)
+{
+    if (!interval_is_unknown(interval)) {
+        table_interval(drawing, interval);
+        return;
+    }
+    table_number(drawing, NAN);
+    table_number(drawing, -INFINITY);
+    table_number(drawing, INFINITY);
+}
+
 void table_row_end(struct drawing *drawing)
 {
     g_string_append_c(drawing->table, '\n');

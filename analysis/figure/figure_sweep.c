@@ -175,7 +175,7 @@ static bool axes_write(struct drawing *drawing, const struct swept *swept, const
     for (guint panel = 0; panel < paths->len; panel++) {
         struct axis axis = {.unit = measure_unit_at(paths->pdata[panel])};
         for (guint i = 0; i < swept->points->len; i++)
-            axis_interval(&axis, intervals++);
+            axis_estimate(&axis, intervals++);
         if (!axis.values) {
             figure_refuse(drawing, "the results have no values of %s", (const char *)paths->pdata[panel]);
             return false;
@@ -196,7 +196,7 @@ static bool axes_write(struct drawing *drawing, const struct swept *swept, const
 static int sweep_write(struct drawing *drawing, const struct swept *swept, const GPtrArray *paths)
 {
     guint points = swept->points->len;
-    bool paired = swept->against_value != NULL;
+    bool paired = swept->against_value != NULL, unknown = false;
     g_autofree struct interval *intervals = g_new(struct interval, paths->len * points);
     g_autofree double *p_values = g_new(double, paths->len * points);
     estimates_fill(&(struct estimates){intervals, p_values}, swept, paths);
@@ -213,7 +213,8 @@ static int sweep_write(struct drawing *drawing, const struct swept *swept, const
         table_position(drawing, i / points * swept->facets->len + point->facet + 1);
         point_write(drawing, swept, point);
         table_text(drawing, paths->pdata[i / points]);
-        table_interval(drawing, &intervals[i]);
+        table_estimate(drawing, &intervals[i]);
+        unknown = unknown || interval_is_unknown(&intervals[i]);
         if (paired)
             table_number(drawing, p_values[i] < 1 - REPORT_CONFIDENCE);
         else
@@ -222,6 +223,8 @@ static int sweep_write(struct drawing *drawing, const struct swept *swept, const
     }
     table_end(drawing);
     caption_write(drawing, swept);
+    if (unknown)
+        figure_note(drawing, "A difference is unknown if the end of a run cut both values short.");
     return EXIT_HELD;
 }
 

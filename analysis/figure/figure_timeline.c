@@ -179,8 +179,13 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
     g_autofree char *title = timeline_title(results);
     timeline_script(drawing, columns, title);
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
-    for (guint i = 0; i < results->variants->len; i++)
+    bool cut = false;
+    for (guint i = 0; i < results->variants->len; i++) {
         runs[i] = shown_run_of(results, variant_at(results, i));
+        cut = cut || run_is_cut(variant_at(results, i), "latency.confirm.p99", runs[i].seed);
+    }
+    if (cut)
+        figure_note(drawing, "Latencies after the end of the load may be only lower bounds.");
     shown_runs_tell(drawing, results, runs);
     return EXIT_HELD;
 }

@@ -15,9 +15,9 @@ static void rank_add(struct ranking *ranking, const char *name, const char *outc
 {
     struct drawing *drawing = ranking->drawing;
     bool measured = !isnan(interval.centre);
-    const char *shown = !g_str_equal(outcome, "untested") ? outcome
-                        : interval.range.cut              ? "only a bound"
-                                                          : "not judged";
+    const char *shown = g_str_equal(outcome, "winner") ? "chosen" : outcome;
+    if (g_str_equal(outcome, "untested"))
+        shown = interval.range.cut ? "only a bound" : "not judged";
     interval = interval_possible(ranking->axis.unit, interval);
     g_ptr_array_add(ranking->rows, g_strdup(name));
     g_ptr_array_add(ranking->remarks, measured ? g_strdup("") : g_strconcat(shown, ", no value", NULL));

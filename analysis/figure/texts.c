@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/say.h"
 #include "analysis/text/severity.h"
 #include "sim/scenario/stored_tree.h"
 
@@ -217,6 +218,14 @@ static bool text_names_unit(const char *text, const char *unit)
     return g_strv_contains((const char *const *)words, unit);
 }
 
+/* The length of a text without a unit in brackets at its end. */
+static size_t length_before_unit(const char *text)
+{
+    g_auto(GStrv) parts = g_regex_split_simple(
+        " *[(\\[](?:in )?(?:(?:n|u|µ|μ|m)?s(?:ec)?|(?:micro|milli)?seconds|min|h|%)[)\\]] *$", text, G_REGEX_RAW, 0);
+    return parts[0] != NULL ? strlen(parts[0]) : 0;
+}
+
 char *axis_label(const struct drawing *drawing, char letter, const char *words, const char *unit)
 {
     struct figure_texts *texts = drawing->texts;
@@ -226,7 +235,12 @@ char *axis_label(const struct drawing *drawing, char letter, const char *words, 
     }
     if (*unit == '\0' || text_names_unit(words, unit))
         return g_strdup(words);
-    return g_strdup_printf("%s (%s)", words, unit);
+    size_t length = length_before_unit(words);
+    char *label = g_strdup_printf("%.*s (%s)", (int)length, words, unit);
+    if (words[length] != '\0' && drawing->refusal == NULL)
+        cli_say(stderr, "crashq: warning: the axis does not have the unit of the label '%s', so it reads '%s'\n", words,
+                label);
+    return label;
 }
 
 char *measure_title(const struct drawing *drawing, char letter, const char *path, const struct axis *axis)

@@ -331,7 +331,7 @@ void marks_script(struct drawing *drawing, const GPtrArray *columns, double time
     g_string_append_printf(script, "$marks << END_OF_DATA\n%sEND_OF_DATA\n$notes << END_OF_DATA\n%sEND_OF_DATA\n",
                            marks->str, notes->str);
     if ((cut & shown) != 0)
-        figure_note(drawing, "≥ marks a lower bound: the end of the run cut the outage short.");
+        figure_note(drawing, "≥\u00a0marks a lower bound: the end of the run cut the outage short.");
     caption_write(drawing->caption, columns, older == columns->len ? shown & ~(1u << LANE_LOST) : shown, time_max);
 }
 

@@ -147,7 +147,9 @@ static void ranges_add(const struct swept_chapter *sweep, const GPtrArray *trait
 /* A row for each point. */
 static void points_add(const struct swept_chapter *sweep, const GPtrArray *traits)
 {
-    struct page_table *table = chapter_table(sweep->subject->chapter, "The main measures that the settings change.",
+    struct page_table *table = chapter_table(sweep->subject->chapter,
+                                             "The main measures that the settings change. Means per run (medians for "
+                                             "percentiles).",
                                              sweep->variants->len > 1 ? "k:variant" : "");
     for (guint i = 0; i < sweep->parameters->len; i++)
         column_add(table, 'k', sweep->parameters->pdata[i]);

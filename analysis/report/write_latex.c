@@ -199,6 +199,14 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
     return cells;
 }
 
+static bool has_bound(const struct page_table *table)
+{
+    for (gsize i = table->aligns->len; i < table->cells->len; i++)
+        if (table->aligns->str[i % table->aligns->len] == 'n' && strstr(table->cells->pdata[i], "at least ") != NULL)
+            return true;
+    return false;
+}
+
 /* "Study: NAME; 8 runs of each variant." A table is printed without its chapter. The caller frees the text. */
 static char *study_words(const struct chapter *chapter)
 {
@@ -246,6 +254,8 @@ static void chapter_write(GString *out, const struct chapter *chapter)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
+        if (has_bound(&block->table) && strstr(notes->str, "bound") == NULL)
+            g_string_append(notes, " At least: a lower bound, because the end of a run cut the value short.");
         g_autofree char *caption =
             g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;
