@@ -9,6 +9,7 @@ closed=_crashq.closed
 declare -A api_files=()
 undone=() # the folders of the streams that this run has closed, as long as to open them is all that a failure needs
 day_ns=86400e9
+instead='This script cannot move it. Create new streams in files, with the planned replicas, and move your clients to them.'
 
 broker_prepare() { needs nats; }
 
@@ -21,6 +22,7 @@ unfinished_tell() {
   [ "${#names[@]}" -gt 0 ] || return 0
   printf '\nThese streams stay closed until this script has finished: %s. Keep %s.\n' "${names[*]}" "$saved"
   echo "To give up instead, open each with 'nats stream edit STREAM --subjects=SUBJECT,...'. Its file 'subjects' there lists them."
+  echo 'A stream that is missing exists only in its backup, or on the old server. Run this script again to restore it.'
 }
 
 is_unharmed() { if stream_query "${1##*/}" true; then ! stream_is_closed "${1##*/}"; else [ ! -e "$1/backup" ]; fi; }
@@ -75,6 +77,9 @@ streams_find() {
 
 closing_check() {
   local name=${1##*/}
+  # It would go on copying after its backup, and a work queue deletes what was copied. After a restore it can copy all again.
+  ! stream_query "$name" '.config | .sources != null or .mirror != null' ||
+    stop "the stream $name copies other streams, so it cannot be closed, and its backup could lack messages." "$instead"
   [ -n "$downtime" ] || stop "the stream $name must refuse publishes from its backup until its restore." \
     'Stop the publishers that do not wait for an acknowledgement, and the clients that create or update streams.' \
     'Then run this script with --downtime.'
@@ -192,11 +197,15 @@ storage_check() {
   closing_check "$saved/storage/$1"
   planned["storage $1"]=yes
   stream_query "$1" '.config.storage == "memory"' || return 0
-  local instead='Instead, create a stream in files under another name, and move your clients to it.'
   { api_query INFO '' '.api.level >= 5' && nats backup validate --help >/dev/null 2>&1; } ||
     stop 'a backup of a stream in memory needs NATS 2.15, and version 0.5 of the tool nats.' "$instead"
-  { stream_can_close "$1" && stream_query "$1" '.config.sources == null'; } ||
-    stop "the stream $1 is sealed or copies other streams, so it cannot be closed." "$instead"
+  stream_can_close "$1" || stop "the stream $1 is sealed, so it cannot be closed." "$instead"
+  local other
+  streams_find
+  for other in "${streams[@]}"; do
+    ! stream_query "$other" '.config | any(.sources[]?, .mirror // empty; .name == $name)' --arg name "$1" ||
+      stop "the stream $other copies $1, and could copy its messages again after the restore." "$instead"
+  done
   [ -n "${planned["max_bytes $1"]:-}" ] ||
     stream_query "$1" '.config.max_bytes <= 0 or .state.bytes + 18 * .state.messages <= .config.max_bytes' ||
     stop "a message takes up to 18 bytes more in a file, so the stream $1 would exceed its max_bytes. Raise that limit."
@@ -260,7 +269,7 @@ All streams of this account are closed, and have a backup in $saved/cluster.
      If the plan has a file nats-server.conf, add its line now.
   4. Keep clients that create streams away until this script has restored the streams.
   5. Finish within a day: messages of a stream with max_age grow older in the backup, too.
-Restore: start the old server with its old configuration and store_dir.
+Restore: start the old server with its old configuration and store_dir. Its streams are still closed: open them as described below.
 END
 }
 
