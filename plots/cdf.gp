@@ -4,13 +4,14 @@
 #   $curves        row, share, latency, solid (0: a range without any latency)
 #   $ranges        row, last share, first and largest known latency, 1 if messages lie beyond it; ranged: there are some
 
+legend_line = ranged * 2.2 * em
 eval measure_legend
 eval measure_captions
 left = larger(wide("100") + 1.2 * em, ranged * (wide("range") + 0.6 * em)); right = 1.6 * em
 ceiling = legend_height + 1.9 * em + caption_extra; curves_high = smaller(0.45 * width, 20 * em)
 # Tails cover each other near 100 %, so the range of each curve has a line of its own above them.
-panel = curves_high + ranged * (0.8 * entry_count + 0.3) * em
-range_y(i) = 105 + (entry_count - i + 0.6) * 0.8 * em * 105 / curves_high
+panel = curves_high + ranged * (0.8 * entry_count + 0.7) * em
+range_y(i) = 105 + (entry_count - i + 1.1) * 0.8 * em * 105 / curves_high
 height = ceiling + panel + x_title_height(x_text)
 eval terminal
 eval axis
@@ -19,6 +20,11 @@ eval place_panel
 set yrange [0:105 * panel / curves_high]
 set ytics 0, 25, 100
 if (ranged) { set label 2 "range" at screen (left - 0.4 * em) / width, first range_y(0.5 * (entry_count + 1)) right tc rgb frame }
+if (ranged) { # the axis of the shares ends at 100, and a rule divides the ranges from it
+    set border 1
+    set arrow 1 from graph 0, first 0 to graph 0, first 100 nohead lc rgb frame lw 0.7
+    set arrow 2 from screen 0.3 * em / width, first range_y(entry_count + 0.8) to graph 1, first range_y(entry_count + 0.8) nohead lc rgb frame lw 0.5
+}
 eval x_title
 p = 1; eval caption_label
 eval legend

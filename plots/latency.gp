@@ -3,6 +3,7 @@
 #   $marks, $curves   as for cdf.gp
 
 marks[5] = 15; marks[6] = 3 # below the arrow of a bound, a triangle on its tip would read as a second head
+legend_line = ranged * 2.2 * em
 eval measure_legend
 eval measure_captions
 left = y_ticks + 1.2 * em; right = 1.6 * em

@@ -24,13 +24,14 @@ colour(i) = colours[(i - 1) % 8 + 1]
 mark(i) = marks[(i - 1) % 8 + 1]
 dashes(i) = (i - 1) % 5 + 1 # a line shows through a later one
 # Dashes of curves, in which dots mean a range without values
-set dashtype 12 (16, 5); set dashtype 13 (8, 6); set dashtype 14 (22, 5, 6, 5); set dashtype 15 (30, 6)
-set dashtype 16 (12, 12); set dashtype 17 (18, 4, 6, 4, 6, 4); set dashtype 18 (40, 5)
+set dashtype 12 (16, 5); set dashtype 13 (32, 6, 10, 6); set dashtype 14 (32, 8); set dashtype 15 (16, 14)
+set dashtype 16 (24, 5, 8, 5, 8, 5); set dashtype 17 (50, 6); set dashtype 18 (30, 18)
 curve_dashes(i, solid) = !solid ? 3 : i == 1 ? 1 : 10 + i
 pale = "#B8B8B8"; frame = "#444444"; grid = "#E4E4E4"
 size = em / (kind eq "svg" ? 16.0 : 13.0) # of marks
 no_mark = 0.02 # size of an invisible mark; some readers of SVG do not accept 0
 title = ""; note = ""; legend_title = ""
+legend_line = 0 # the room for the dashes of a curve after its mark
 larger(a, b) = a > b ? a : b
 smaller(a, b) = a < b ? a : b
 
@@ -81,16 +82,18 @@ measure_captions = 'caption_extra = 0.0; caption_wide = 0.0;' \
 caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em, smaller(left, page - caption_wide)) / width,' \
     .' screen from_top(ceiling - 0.9 * em - extra(caption[p], page)) left'
 
-measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em;' \
+measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em - legend_line;' \
     .'legend_end = wide(legend_title) + (legend_title ne "") * 0.4 * em; legend_height = extra(legend_title, page);' \
     .'do for [i = 1:entry_count] {' \
     .'if (entry_hidden(i)) { continue };' \
     .'if (legend_end > 0 && legend_end + wide(entry[i]) > legend_room) { legend_height = legend_height + 1.4 * em; legend_end = 0.0; };' \
-    .'legend_x[i] = legend_end + em; legend_y[i] = legend_height + 0.9 * em; legend_end = legend_end + wide(entry[i]) + 2.0 * em;' \
+    .'legend_x[i] = legend_end + em; legend_y[i] = legend_height + 0.9 * em; legend_end = legend_end + wide(entry[i]) + 2.0 * em + legend_line;' \
     .'legend_height = legend_height + extra(entry[i], legend_room); };' \
     .'legend_height = entry_count > 0 ? legend_height + 1.4 * em : 0'
 legend = 'set label 1000 wrapped(legend_title, page) left at screen 0.3 * em / width, screen from_top(0.9 * em);' \
-    .'do for [i = 1:entry_count] { if (entry_hidden(i)) { continue }; set label 1000 + i wrapped(entry[i], legend_room) left at screen (legend_x[i] + 0.8 * em) / width, screen from_top(legend_y[i]);' \
+    .'do for [i = 1:entry_count] { if (entry_hidden(i)) { continue }; set label 1000 + i wrapped(entry[i], legend_room) left at screen (legend_x[i] + 0.8 * em + legend_line) / width, screen from_top(legend_y[i]);' \
+    .'if (legend_line > 0) { set arrow 2000 + i from screen legend_x[i] / width, screen from_top(legend_y[i]) to screen (legend_x[i] + 0.4 * em + legend_line) / width,' \
+    .' screen from_top(legend_y[i]) nohead lw 1.3 dt curve_dashes(i, 1) lc rgb entry_colour(i) };' \
     .'set label 2000 + i "" at screen legend_x[i] / width, screen from_top(legend_y[i]) point pt entry_mark(i) ps size lc rgb entry_colour(i) }'
 entry_colour(i) = colour(i)
 entry_mark(i) = mark(i)
@@ -103,6 +106,8 @@ spaced(text, at, half) = at - half < taken_high && at + half > taken_low ? "" : 
     (taken_low = smaller(taken_low, at - half), taken_high = larger(taken_high, at + half), text)
 x_pixel(at) = left + (at - low_x) / (high_x - low_x) * (width - left - right)
 tick_x(text, at) = x_named && x_pixel(at) + 0.5 * wide(text) < width ? spaced(text, x_pixel(at), 0.5 * wide(text) + 0.2 * em) : ""
+# The n-th named power from the end. If the texts need more room than there is between two of them, every second or third one remains.
+power_x(text, at, n, room, one, next) = x_named && n % ceil((room + 0.4) * em / larger(1, x_pixel(to_x(next)) - x_pixel(to_x(one)))) == 0 ? tick_x(text, at) : ""
 tick_y(text, at) = y_named ? spaced(text, (at - low_y) / (high_y - low_y) * panel, 0.55 * em) : ""
 
 # ---- intervals ----

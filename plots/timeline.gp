@@ -35,8 +35,10 @@ name_x(name, begin) = larger(0, smaller(begin, time_max * (1 - (wide(name) + 0.5
 set style fill solid noborder
 log_label = labels[2]." (log scale)"; log_fits = left >= 6.5 * em + extra(log_label, high + 2 * em) # otherwise the key says it
 if (log_fits) { labels[2] = log_label }
+# A line between two samples of the queues would hide what happened between them.
+sampled = sprintf("waiting in queues, sampled every %g s", window); if (wide(sampled) + 2.7 * em > width) { sampled = "samples of queues" }
 array keys[12] = [name_lines > 0 ? "any fault" : "", load_end[1] <= time_max ? "end of load" : "", "", "offered", "confirmed", delivered_name, \
-                  "confirm p99", "median", log_fits ? "" : "(log scale)", "waiting in queues", "", ""] # three for each panel
+                  "confirm p99", "median", log_fits ? "" : "(log scale)", sampled, "", ""] # three for each panel
 array key_colours[12] = [shade, frame, "", offered, confirmed, delivered, tail, confirmed, "", waiting, "", ""]
 array key_widths[12] = [8, 0.9, 0, 4, 1.6, 8, 1.8, 1.2, 0, 1.8, 0, 0]
 key_dashes(k) = k == 2 ? 4 : 1
@@ -60,7 +62,8 @@ do for [c = 1:columns] {
             key_y = from_top(ceiling - (r == 1 && rates_cut ? 1.15 : 0.95) * em); key_x = larger(0.3 * em, smaller(left, width - (sum [k = 3 * r + 1:3 * r + 3] key_wide(k))))
             do for [k = 3 * r + 1:3 * r + 3] {
                 if (strlen(keys[k]) > 0) {
-                    if (key_widths[k] > 0) { set arrow 10 + k from screen key_x / width, screen key_y to screen (key_x + 1.4 * em) / width, screen key_y nohead lw key_widths[k] dt key_dashes(k) lc rgb key_colours[k] }
+                    if (r == 3) { set label 30 "" at screen (key_x + 0.9 * em) / width, screen key_y point pt 7 ps 0.45 * size lc rgb waiting }
+                    if (r < 3 && key_widths[k] > 0) { set arrow 10 + k from screen key_x / width, screen key_y to screen (key_x + 1.4 * em) / width, screen key_y nohead lw key_widths[k] dt key_dashes(k) lc rgb key_colours[k] }
                     set label 10 + k keys[k] at screen (key_x + (key_widths[k] > 0) * 1.8 * em) / width, screen key_y left
                 }
                 key_x = key_x + key_wide(k)
@@ -113,7 +116,7 @@ do for [c = 1:columns] {
             low = 0.0; most = queue_max * 1.1
             set yrange [low:most]; set ytics 0, queue_step * (queue_step / most * high < 1.1 * em ? 2 : 1), most
             plot @shading, \
-                 $rows index c - 1 using ($1 + window):6 with lines lc rgb waiting lw 1.8
+                 $rows index c - 1 using ($1 + window):6 with points lc rgb waiting pt 7 ps 0.45 * size
         }
         unset logscale y; unset label; unset arrow
     }

@@ -114,21 +114,30 @@ struct ticks {
     GString *text;
     char letter;
     const struct axis *axis;
-    double widest; /* text, in units of its size */
+    double widest;       /* text, in units of its size */
+    const char *spacing; /* of the present tick: the last arguments of power_x(). NULL: it is no such power */
 };
 
 /* A tick of a logarithmic axis has its own unit, such as "10 ms". */
+static char *tick_text(double value, const struct unit_scale *scale)
+{
+    g_autofree char *number = value_words_precise(MEASURE_NUMBER, value * scale->factor);
+    return g_strconcat(number, scale->name[0] != '\0' ? " " : "", scale->name, NULL);
+}
+
 static void tick_append(struct ticks *ticks, double value, bool named, const struct unit_scale *scale)
 {
     char digits[G_ASCII_DTOSTR_BUF_SIZE];
-    g_autofree char *number = value_words_precise(MEASURE_NUMBER, value * scale->factor);
-    g_autofree char *shown = g_strconcat(number, scale->name[0] != '\0' ? " " : "", scale->name, NULL);
+    g_autofree char *shown = tick_text(value, scale);
     g_autofree char *at = g_strdup_printf("to_%c(%s)", ticks->letter, number_text(value, digits));
     if (!named) {
         g_string_append_printf(ticks->text, ", \"\" %s 1", at);
         return;
     }
-    g_string_append_printf(ticks->text, ", tick_%c(\"%s\", %s) %s", ticks->letter, shown, at, at);
+    if (ticks->spacing != NULL)
+        g_string_append_printf(ticks->text, ", power_x(\"%s\", %s, %s) %s", shown, at, ticks->spacing, at);
+    else
+        g_string_append_printf(ticks->text, ", tick_%c(\"%s\", %s) %s", ticks->letter, shown, at, at);
     ticks->widest = fmax(ticks->widest, text_ems(shown));
 }
 
@@ -150,6 +159,19 @@ static void ticks_linear(struct ticks *ticks, double low, double high)
         tick_append(ticks, i * step, true, &scale);
 }
 
+/* The distance that the texts of two neighbouring named powers need, in hundredths of their size. */
+static int powers_room(const struct axis *axis, int first, int last, int step)
+{
+    double room = 0, before = 0;
+    for (int power = last; power >= first; power -= step) {
+        struct unit_scale scale = unit_scale_of(axis->unit, pow(10, power));
+        g_autofree char *shown = tick_text(pow(10, power), &scale);
+        room = fmax(room, (before + text_ems(shown)) / 2);
+        before = text_ems(shown);
+    }
+    return (int)ceil(100 * room);
+}
+
 /* Ticks at the powers of ten from `from` to `to`, with unnamed ticks between them. `sign` is 1 or -1. */
 static void ticks_powers(struct ticks *ticks, double from, double to, double sign)
 {
@@ -159,6 +181,8 @@ static void ticks_powers(struct ticks *ticks, double from, double to, double sig
     int first = (int)ceil(log10(from) - 1e-9), last = (int)floor(log10(to) + 1e-9);
     int most = axis->ticks > 0 ? (int)axis->ticks : 4, step = 1 + (last - first) / most;
     bool both_sides = axis->least < 0 && axis->most > 0; /* they have the same ticks, and none next to 0 */
+    bool even = ticks->letter == 'x' && !both_sides && last > first;
+    int room = powers_room(axis, first, last, step);
     for (int power = first - 1; power <= last; power++)
         for (int digit = 1; digit <= (both_sides ? 1 : 9); digit++) {
             double value = digit * pow(10, power);
@@ -166,8 +190,12 @@ static void ticks_powers(struct ticks *ticks, double from, double to, double sig
             bool between = last - first < 1 && (digit == 2 || digit == 5);
             bool named = both_sides ? power > first && (power - first) % 2 == 0
                                     : between || (digit == 1 && (last - power) % step == 0);
+            g_autofree char *spacing =
+                g_strdup_printf("%d, %d / 100.0, 1e%d, 1e%d", (last - power) / step, room, last - step, last);
+            ticks->spacing = even ? spacing : NULL;
             if (value >= from * 0.999 && value <= to * 1.001)
                 tick_append(ticks, sign * value, named, &scale);
+            ticks->spacing = NULL;
         }
 }
 

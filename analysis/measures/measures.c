@@ -431,7 +431,7 @@ const struct measure_row measure_rows[] = {
     {"messages.kept_unconfirmed", MEASURE_COUNT, BARE_EXACTLY, "the same for those that asked for no confirm",
      messages_kept_unconfirmed},
     {"messages.abandoned", MEASURE_COUNT, BARE_EXACTLY,
-     "kept or unfinished in a queue that works, but whose consumers never returned", messages_abandoned},
+     "kept or unfinished in a queue that works, but whose consumers were away at the end", messages_abandoned},
     {"messages.missing", MEASURE_COUNT, BARE_EXACTLY, "attempted and not delivered, whatever the answer",
      messages_missing},
     {"messages.recovered", MEASURE_COUNT, BARE_EXACTLY, "delivered without acknowledgement", messages_recovered},

@@ -96,6 +96,8 @@ static void side_answer_add(const struct subject *subject, bool delivery)
         largest_cause_append(g_string_append_c(text, '.'), result, side);
     } else if (longest.range.cut != 0) {
         g_string_append(text, " had no outage as far as it was measured.");
+        if (delivery && summary_over(result, outage_path(result, false)).hits > 0)
+            g_string_append(text, " But what was not accepted in the outage of publishing could not be delivered.");
     } else {
         g_string_append(text,
                         outages_are_exact(result) ? " had no outage." : " had no outage beyond measures.deadline.");

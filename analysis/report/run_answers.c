@@ -207,7 +207,7 @@ static void fates_add(const struct subject *subject)
     g_autofree char *removed = g_strdup_printf("removed by %s without a delivery", rules);
     harm_fate_add(subject, "expired", "were was", removed);
     harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
-    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that never returned");
+    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that was away when the run ended");
     g_autoptr(GString) cause = g_string_new(NULL);
     largest_cause_append(cause, result, "unfinished");
     if (unfinished > 0)
