@@ -59,7 +59,7 @@ literal(text) = strlen(text) > 1 ? literal(text[1:strlen(text) / 2]).literal(tex
 # ---- the canvas ----
 from_top(y) = 1 - (title_height + y) / canvas
 from_bottom(y) = (note_height + y) / canvas
-terminal = 'title_height = title eq "" ? 0 : 1.7 * em + extra(title, page); note_height = note eq "" ? 0 : 1.5 * em + extra(note, page);' \
+terminal = 'title_height = title eq "" ? 0 : 1.7 * em + extra(title, page); note_height = note eq "" ? 0.3 * em : 1.5 * em + extra(note, page);' \
     .'canvas = title_height + height + note_height;' \
     .'if (kind eq "svg") { set terminal svg size width, canvas fixed font sprintf("Helvetica,Arial,sans-serif,%g", em) background "white" };' \
     .'if (kind eq "png") { set terminal pngcairo size 3 * width, 3 * canvas font sprintf("Helvetica,%g", em / point) fontscale 3 linewidth 3 pointscale 3 };' \
