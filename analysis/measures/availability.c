@@ -209,7 +209,9 @@ static void queue_outages(const struct availability *queue, GArray *outages)
             continue;
         }
         if (open == NULL) {
-            struct cause cause = outage_cause(queue, window.failed_ns);
+            /* Before the end of the run, a window can be down only by requests that still wait. */
+            struct cause cause =
+                window.failed_ns == NS_NEVER ? (struct cause){0} : outage_cause(queue, window.failed_ns);
             struct outage outage = {.start_ns = (int64_t)window.index * queue->window_ns,
                                     .cause = cause.fault == NULL ? "none" : cause.fault,
                                     .cause_since_ns = cause.since_ns};

@@ -107,7 +107,9 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool skipped = lost && open_is_passed(open, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
     cuts_message_open(open->recorder, open->record, sequence, entry,
-                      removed ? OPEN_REMOVED : held || in_progress ? OPEN_GOES_ON : OPEN_GONE);
+                      removed               ? OPEN_REMOVED
+                      : held || in_progress ? OPEN_GOES_ON
+                                            : OPEN_GONE);
     outages_message_open(open->recorder, open->record, sequence, entry, held, &open->series);
     counts->kept += kept;
     counts->kept_unconfirmed += kept_unconfirmed;

@@ -91,7 +91,7 @@ struct json;
 struct over_runs {
     double runs, measured, hits; /* all; those with a value; those with a value above 0 */
     double sum, least, most;
-    guint64 seed; /* the first one with the value `most` */
+    guint64 seed;                        /* the first one with the value `most` */
     struct value_range range, sum_range; /* of `most` and `sum`; they are cut if the value of any run is */
 };
 

@@ -37,8 +37,9 @@ static struct over_runs over_find(struct json_object *result, const char *path, 
         return (struct over_runs){.runs = runs};
     guint64 seed = g_ascii_strtoull(field_text(result, "seed"), NULL, 10);
     struct value_range range = field_range(field_member(field(result, "bounded"), path));
-    return (struct over_runs){runs, runs, value > 0 ? runs : 0, runs * value, value, value, seed, range,
-                              {range.cut, runs * range.at_least, runs * range.at_most}};
+    return (struct over_runs){runs,         runs,  value > 0 ? runs : 0,
+                              runs * value, value, value,
+                              seed,         range, {range.cut, runs * range.at_least, runs * range.at_most}};
 }
 
 struct over_runs summary_over(struct json_object *result, const char *path)

@@ -190,7 +190,8 @@ static void settings_inspect(struct inspection *inspection)
 static void turns_inspect(struct inspection *inspection)
 {
     const struct scenario *scenario = inspection->scenario;
-    for (const struct scenario_turn *turn = scenario->turns; turn < scenario->turns + scenario->turn_count; turn++) {
+    for (uint32_t i = 0; i < scenario->turn_count; i++) {
+        const struct scenario_turn *turn = &scenario->turns[i];
         const char *name = scenario->queues[turn->queue].name;
         struct mistake *mistake =
             turn->target_count > 0 || turn->cycles
