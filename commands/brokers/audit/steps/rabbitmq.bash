@@ -39,6 +39,7 @@ state='
     members => try {ok, Members, _} = ra:members({_, _} = amqqueue:get_pid(Q)), [Node || {_, Node} <- Members] catch _:_ -> [] end,
     messages => try Length(Q, amqqueue:get_type(Q)) catch _:_ -> unknown end} || Q <- rabbit_amqqueue:list()],
   Nodes = [#{name => Node, running => rabbit:is_running(Node), net_ticktime => rpc:call(Node, net_kernel, get_net_ticktime, []),
+    ticktime_configured => rpc:call(Node, application, get_env, [kernel, net_ticktime, none]),
     heartbeat => rpc:call(Node, application, get_env, [rabbit, heartbeat, none]),
     consumer_timeout => rpc:call(Node, application, get_env, [rabbit, consumer_timeout, none]),
     cluster_partition_handling => rpc:call(Node, application, get_env, [rabbit, cluster_partition_handling, none])}
@@ -286,6 +287,11 @@ setting_say() { echo "set $1 = $2 on each node (your step)"; }
 setting_done() { state_query 'all(.nodes[][$key]; tostring == $value)' --arg key "$1" --arg value "$2"; }
 setting_check() { :; }
 setting_apply() {
+  # A node of 4.2.5 takes the tick time of the cluster that it joins, whatever its file says, so restarts in turn never change it.
+  if [ "$1" = net_ticktime ] && state_query 'all(.nodes[].ticktime_configured; tostring == $value)' --arg value "$2"; then
+    change rabbitmqctl eval "rpc:multicall(rabbit_nodes:all(), net_kernel, set_net_ticktime, [$2, 15])."
+    return
+  fi
   hand_over <<END
   1. Backup: copy rabbitmq.conf of each node. Restore: put the copy back.
   2. Add the lines of the plan's rabbitmq.conf as that file says.
