@@ -157,7 +157,7 @@ int gather_repeat(const struct request *request)
     g_autoptr(GPtrArray) words = g_ptr_array_new();
     for (char **word = first->words; word != NULL && *word != NULL; word++)
         g_ptr_array_add(words, *word);
-    if (words->len == 0 || first->words[0][0] == '-') {
+    if (first->words == NULL || first->words[0] == NULL || first->words[0][0] == '-') {
         g_ptr_array_add(words, "--");
         g_ptr_array_add(words, request->input.files->pdata[0]);
     }
