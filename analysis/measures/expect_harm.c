@@ -221,7 +221,7 @@ static bool is_of_its_kind(const struct scenario_expectation *expectation, const
                            const struct harm_kind *kind)
 {
     bool delivery = strstr(name, ".delivery.") != NULL;
-    if (g_str_equal(name, "messages.lost")) /* what a rule removes is gone, too */
+    if (g_str_equal(name, "messages.lost")) /* users also count removed messages as lost */
         return (kind->severity == SEVERITY_LOST && !kind->repeats) || is_removal(kind);
     if (g_str_equal(name, "messages.missing")) /* it ends with the first delivery */
         return kind == harm_kind_named("lost_after_delivery") || kind == harm_kind_named("discarded") ||

@@ -1,4 +1,4 @@
-/* Which variant or point to choose, what the choice gains, and what it costs.
+/* Chooses a variant or a point of a sweep, and words the gain and the price of this choice.
  *
  * The choice is among the entries that held and met the same faults. The aims rule entries out, the worst harm first,
  * in rounds that accept ever smaller differences. So a trifle in a worse harm does not buy a long outage.

@@ -10,7 +10,7 @@
 /* One line without a label or a full stop. It begins with "measured", "recorded", "read" or "describes". The caller
  * frees it. */
 char *evidence_text(const struct scenario *scenario);
-/* What the scenario asks of its profile's broker in vain: "RabbitMQ 4.2.5 has no 'replication: passive'". NULL: the
+/* Names a setting that the profile's broker lacks: "RabbitMQ 4.2.5 has no 'replication: passive'". NULL: the
  * broker has everything, or there is no profile. */
 const char *evidence_lack(const struct scenario *scenario);
 

@@ -7,7 +7,7 @@
 #define SCRIPT_NAME "commands.sh"
 #define SCRIPT_FUNCTIONS_NAME "steps.bash"
 
-/* The steps run in this order, whatever their gains are, because each stage relies on the earlier ones. */
+/* A script orders its steps by stage and not by gain, because each stage relies on the earlier ones. */
 enum stage {
     STAGE_LIMITS,   /* so that no message expires during a later step */
     STAGE_STORAGE,  /* before a server stops */
@@ -21,7 +21,7 @@ enum stage {
 
 struct script;
 
-/* `broker` is the title of a profile. A broker without functions gets no script, whatever is added. */
+/* `broker` is the title of a profile. A broker without a file in steps/ gets no script. */
 struct script *script_new(const char *broker);
 void script_free(struct script *script);
 

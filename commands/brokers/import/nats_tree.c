@@ -15,7 +15,7 @@
 /* Those of YAML. An include is a level, and its values are copies. */
 enum { DEPTH_MAX = 24, VALUES_MAX = 4000000, COPIES_MAX = 500000, INCLUDES_MAX = 1000 };
 
-/* What a file shares with those that it includes. */
+/* The counts and the failure of a file, together with those of its included files. */
 struct reading {
     struct import *import;
     guint values, copies, includes;

@@ -97,7 +97,7 @@ static void sync_put(struct import *import, const struct tree_node *value, bool 
         put_count(import->settings, "sync", (guint64)own);
 }
 
-/* A weakness of one server stays, whatever the later ones have. */
+/* If the servers differ, the import keeps the least safe setting. */
 static void jetstream_read(struct import *import, const struct tree_node *root, bool is_first)
 {
     static const char *const limits[][2] = {{"max_file", "max_file_store|max_file"},

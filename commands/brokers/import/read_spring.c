@@ -255,7 +255,7 @@ static struct tree_node *merged_new(struct import *import, const struct tree_nod
     return merged;
 }
 
-/* A user who gives the file of a profile means that one, whatever other files choose. Returns whether there is one. */
+/* A profile's file in the command overrides spring.profiles.active. Returns whether there is one. */
 static bool profiles_choose(GHashTable *active, const struct tree_node *layers, const struct tree_node *base)
 {
     const char *first = NULL;

@@ -362,7 +362,7 @@ static void rest_note(const struct spring *spring, const char *broker)
     }
 }
 
-/* What a running broker has reported about a consumer stays. */
+/* Spring's settings do not replace the values that a running broker has reported for a consumer. */
 static void groups_fill(struct tree_node *groups, const struct tree_node *settings)
 {
     for (guint i = 1; i < groups->items->len; i += 2) {

@@ -245,7 +245,7 @@ static int64_t remaining_with(struct search *search, const struct suspect *suspe
     return left_ns;
 }
 
-/* What a culprit must remove. */
+/* A timeout is named only if a shorter value removes this much of the outage. */
 static int64_t third_of(const struct harm *outage)
 {
     return outage->amount / 3;
