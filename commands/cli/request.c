@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/text/say.h"
+#include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
@@ -53,7 +54,7 @@ static char *line_end(GString *line, const struct request *request, bool with_va
     for (const char **set = request->input.sets; *set != NULL; set++) {
         gboolean vary = g_str_has_prefix(*set, SCENARIO_VARY);
         g_autofree char *quoted = text_shell_quoted(*set + (vary ? strlen(SCENARIO_VARY) : 0));
-        if (g_str_has_prefix(*set, SET_BROKER) && g_ascii_islower((*set)[strlen(SET_BROKER)]))
+        if (g_str_has_prefix(*set, SET_BROKER) && (*set)[strspn(*set, PLAIN "=")] == '\0')
             g_string_append_printf(line, " --broker %s", *set + strlen(SET_BROKER));
         else if (g_str_has_prefix(*set, SET_BROKER_DIR "/") && (*set)[strspn(*set, PLAIN "=")] == '\0')
             g_string_append_printf(line, " --broker-dir %s", *set + strlen(SET_BROKER_DIR));
@@ -89,17 +90,8 @@ bool option_vary(const char *name, const char *text, void *member)
     return option_append(name, set, member);
 }
 
-bool option_broker(const char *name, const char *text, void *member)
-{
-    uint8_t index;
-    g_autofree char *problem = value_word(text, "none|" SCENARIO_BROKERS, &index);
-    g_autofree char *set = g_strconcat(SET_BROKER, text, NULL);
-    if (problem != NULL)
-        cli_say(stderr, "crashq: --%s takes nats, kafka, rabbitmq or none, not '%s'\n", name, text);
-    return problem == NULL && option_append(name, set, member);
-}
-
-bool option_broker_dir(const char *name, const char *text, void *member)
+/* `key` ends with '='. */
+static bool path_append(const char *name, const char *key, const char *text, void *member)
 {
     g_autofree char *path = scenario_broker_dir(".", text);
     if (!g_utf8_validate(path, -1, NULL)) {
@@ -107,8 +99,24 @@ bool option_broker_dir(const char *name, const char *text, void *member)
         return false;
     }
     bool plain = path[strspn(path, PLAIN)] == '\0';
-    g_autofree char *quoted = scenario_quoted(path), *set = g_strconcat(SET_BROKER_DIR, plain ? path : quoted, NULL);
+    g_autofree char *quoted = scenario_quoted(path), *set = g_strconcat(key, plain ? path : quoted, NULL);
     return option_append(name, set, member);
+}
+
+bool option_broker(const char *name, const char *text, void *member)
+{
+    g_autofree char *set = g_strconcat(SET_BROKER, text, NULL);
+    if (broker_is_built_in(text) || broker_is_shipped(text))
+        return option_append(name, set, member);
+    if (strpbrk(text, "./") != NULL || g_file_test(text, G_FILE_TEST_IS_REGULAR))
+        return path_append(name, SET_BROKER, text, member);
+    cli_say(stderr, "crashq: --%s takes " BROKER_NAMES_TEXT ", not '%s'\n", name, text);
+    return false;
+}
+
+bool option_broker_dir(const char *name, const char *text, void *member)
+{
+    return path_append(name, SET_BROKER_DIR, text, member);
 }
 
 /* A commit hash counts with its first 7 digits, so that a short one is the same seed. Decimal digits are a number. */

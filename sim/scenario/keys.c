@@ -167,8 +167,8 @@ const struct key keys[] = {
     {IN_FIGURES, "labels", KEY_OWN,
      .line = "texts to show for variants, faults, measures and varied keys: {async: Asynchronous, lost: Losses}"},
 
-    {IN_BROKER, "name", KEY_WORD, .words = "none|" SCENARIO_BROKERS,
-     .line = "the real broker, as --broker; none: the simulator"},
+    {IN_BROKER, "name", KEY_OWN,
+     .line = "the real broker, as --broker: nats, kafka or rabbitmq; for test also a recipe; none: the simulator"},
     {IN_BROKER, "dir", KEY_OWN, .line = "it is installed below this folder, as --broker-dir (default: on PATH)"},
     {IN_BROKER, "config", KEY_OWN, .line = "list of lines that are added to the configuration file of each node"},
 

@@ -1,6 +1,19 @@
 /* broker: the real broker that runs the scenario. The loader starts no program, so it does not look into the folder. */
+#include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/value.h"
+
+bool broker_is_built_in(const char *name)
+{
+    g_autofree char *problem = value_word(name, "none|" SCENARIO_BROKERS, &(uint8_t){0});
+    return problem == NULL;
+}
+
+bool broker_is_shipped(const char *name)
+{
+    return g_strv_contains((const char *const[]){"valkey", "mosquitto", "artemis", NULL}, name);
+}
 
 char *scenario_broker_dir(const char *directory, const char *written)
 {
@@ -30,6 +43,21 @@ static char **config_read(struct loading *loading, const struct tree_node *confi
     return g_strv_builder_end(lines);
 }
 
+/* The file of a recipe becomes an absolute path. NULL: none, or a problem. */
+static char *name_read(struct loading *loading, const struct tree_node *name)
+{
+    const char *text = bind_text(loading, name, "name");
+    if (text == NULL || g_str_equal(text, "none"))
+        return NULL;
+    if (broker_is_built_in(text) || broker_is_shipped(text))
+        return g_strdup(text);
+    if (strpbrk(text, "./") != NULL)
+        return scenario_broker_dir(loading->directory, text);
+    g_autofree char *shown = problem_shown(text);
+    problem_add(&loading->problems, name->at, "'name' takes " BROKER_NAMES_TEXT ", not '%s'", shown);
+    return NULL;
+}
+
 void load_broker(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *section = tree_get(root, "broker");
@@ -42,8 +70,8 @@ void load_broker(struct loading *loading, const struct tree_node *root)
     const struct tree_node *name = tree_get(section, "name"), *dir = tree_get(section, "dir");
     const struct tree_node *config = tree_get(section, "config");
     const char *written = dir != NULL ? bind_text(loading, dir, "dir") : NULL;
-    if (name != NULL && name->kind == TREE_TEXT && !g_str_equal(name->text, "none"))
-        broker->name = g_strdup(name->text);
+    if (name != NULL)
+        broker->name = name_read(loading, name);
     if (written != NULL)
         broker->dir = scenario_broker_dir(loading->directory, written);
     if (config != NULL)

@@ -1,4 +1,5 @@
-/* A real broker. To add one, write a file that defines a struct live_broker, and list it in broker.c.
+/* A real broker. To add one, write a file that defines a struct live_broker, and list it in broker.c. The broker of a
+ * recipe (recipe.h) has only nodes: no queues, no clients and no settings.
  *
  * The clients are those of the simulator (models/client). A session translates their frames into calls of the
  * broker's client library, and its answers back into frames. A broker with client_run() has its own clients
@@ -15,6 +16,7 @@
 #define LIVE_BODY_MIN 16 /* bytes that name a message */
 #define LIVE_OF_BROKER "the broker keeps its own behaviour"
 
+struct broker_recipe;
 struct cluster;
 struct live_plan;
 
@@ -42,6 +44,9 @@ struct live_broker {
     /* Pairs of a regular expression for names that broker.config must not set, and the key to use or NULL; then NULL */
     const char *const *reserved;
     const char *const *reserved_virtual; /* the same for names that crashq sets only in virtual time */
+    const struct broker_recipe *recipe;  /* NULL: it is built in */
+    uint32_t node_count;                 /* 0: any */
+    const uint16_t *ports;               /* that a program finds on localhost, then 0 */
     uint16_t port;
     int stop_signal;
     bool movable; /* installation.server works at any path */
@@ -64,6 +69,12 @@ struct live_broker {
     bool (*start)(struct cluster *cluster, uint32_t node, const char *home);
     /* The part of the last start in which the node waited for the cluster. NULL: a node opens its port first. */
     int64_t (*waited_ns)(uint32_t node);
+    /* Why a node does not serve yet, or NULL. The caller frees it. No function: a node serves when `port` is open. */
+    char *(*unready)(const struct cluster *cluster, uint32_t node);
+    /* Whether a node that serves leads the whole cluster. NULL: each queue has its `leader`. */
+    bool (*leads)(const struct cluster *cluster, uint32_t node);
+    /* The words NAME=VALUE that tell a program where the broker is. The caller frees the list. */
+    char **(*variables)(const struct cluster *cluster);
     /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
     /* Declares the exchanges, queues and bindings, with each leader on its first node. */
     char *(*declare)(const struct cluster *cluster);

@@ -11,6 +11,8 @@
 #include "models/base/bits.h"
 
 #define PROBE_EVERY_NS (50 * NS_PER_MS)
+#define ASK_EVERY_MIN_NS (200 * NS_PER_MS)
+#define ASK_EVERY_MAX_NS (5 * NS_PER_S)
 #define STOP_PATIENCE_NS (60 * NS_PER_S)
 
 char *cluster_home(uint32_t node)
@@ -139,6 +141,8 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     struct member *member = &cluster->members[actor];
     g_autofree char *home = cluster_home(actor);
     bool client = actor >= cluster->scenario->node_count;
+    if (!client && member->ended_ns == 0)
+        kill(-member->pid, SIGKILL); /* the rest of a node that has ended by itself */
     member->pid = 0;
     member->serves = false;
     cluster->wiped |= member->wipes && !client ? 1u << actor : 0;
@@ -153,14 +157,32 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     end_report(cluster, actor, status);
 }
 
+/* The probe of a recipe starts programs, so it becomes rare if a start takes long. */
+static int64_t probe_due_ns(const struct cluster *cluster, const struct member *member)
+{
+    if (cluster->plan->broker->unready == NULL)
+        return member->probed_ns + PROBE_EVERY_NS;
+    int64_t every_ns = CLAMP((member->probed_ns - member->started_ns) / 4, ASK_EVERY_MIN_NS, ASK_EVERY_MAX_NS);
+    return member->paused ? NS_NEVER : MAX(member->probed_ns, member->started_ns) + every_ns;
+}
+
+static bool node_is_ready(const struct cluster *cluster, uint32_t node)
+{
+    const struct live_broker *broker = cluster->plan->broker;
+    if (broker->unready == NULL)
+        return lan_accepts(&cluster->lan, node, broker->port);
+    g_autofree char *reason = broker->unready(cluster, node);
+    return reason == NULL;
+}
+
 static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
 {
     struct member *member = &cluster->members[node];
     struct live_machine *machine = &cluster->log->machine;
-    if (member->serves || now_ns < member->probed_ns + PROBE_EVERY_NS)
+    if (member->serves || now_ns < probe_due_ns(cluster, member))
         return;
     member->probed_ns = now_ns;
-    member->serves = lan_accepts(&cluster->lan, node, cluster->plan->broker->port);
+    member->serves = node_is_ready(cluster, node);
     if (member->serves && cluster->plan->is_virtual)
         cluster->boot_work_ns[node] = host_computed_ns(node) - member->computed_ns;
     if (!member->serves || cluster->log->stage < STAGE_LOAD)
@@ -229,7 +251,7 @@ int64_t cluster_due_ns(const struct cluster *cluster)
         else if (member->pid != 0 && member->ended_ns != 0)
             due_ns = MIN(due_ns, member->ended_ns + STOP_PATIENCE_NS + 1);
         else if (member->pid != 0 && !member->serves && actor < cluster->scenario->node_count)
-            due_ns = MIN(due_ns, member->probed_ns + PROBE_EVERY_NS);
+            due_ns = MIN(due_ns, probe_due_ns(cluster, member));
     }
     return due_ns;
 }
@@ -281,8 +303,19 @@ static uint32_t replicas_running(const struct cluster *cluster, const struct sce
     return running & queue->replicas;
 }
 
+static uint32_t node_leading(const struct cluster *cluster)
+{
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        if (cluster->members[node].serves && !cluster->members[node].paused &&
+            cluster->plan->broker->leads(cluster, node))
+            return node;
+    return LIVE_NO_NODE;
+}
+
 uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue)
 {
+    if (cluster->plan->broker->leads != NULL)
+        return node_leading(cluster);
     const struct scenario_queue *declared = &cluster->scenario->queues[queue];
     uint32_t votes[NODES_MAX] = {0}, running = replicas_running(cluster, declared);
     uint32_t voters = bits_count(declared->quorum ? declared->replicas : running);
@@ -302,6 +335,8 @@ uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue)
 bool cluster_is_in_sync(const struct cluster *cluster)
 {
     bool in_sync = cluster_serves(cluster);
+    if (cluster->plan->broker->in_sync == NULL)
+        return in_sync;
     for (uint32_t queue = 0; in_sync && queue < cluster->scenario->queue_count; queue++) {
         const struct scenario_queue *declared = &cluster->scenario->queues[queue];
         if (declared->replication != REPLICATION_PASSIVE)

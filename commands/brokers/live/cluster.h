@@ -20,6 +20,7 @@ struct member {
     int64_t due_ns;                          /* since when its next or present process is wanted; 0: unknown */
     int64_t boots_ns;                        /* in virtual time: when its machine will start the process; 0: never */
     int64_t computed_ns;                     /* host_computed_ns() at the start of the process */
+    size_t output_from;                      /* of a recipe: where the output of this process begins in its log */
 };
 
 struct member_clock { /* as in host_clock_set() */
@@ -58,7 +59,7 @@ void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused);
 /* Whether all wanted nodes serve. */
 bool cluster_serves(const struct cluster *cluster);
 /* The living node that a majority of the replicas names as the leader, or LIVE_NO_NODE. Of mirrors, only those that
- * run count. Of an active queue, it is the first living replica. */
+ * run count. Of an active queue, it is the first living replica. Of a recipe, it is the first node that leads. */
 uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue);
 /* Whether all wanted nodes serve, and all followers of all queues have caught up with their leaders. */
 bool cluster_is_in_sync(const struct cluster *cluster);

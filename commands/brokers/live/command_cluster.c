@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "commands/brokers/live/parts.h"
+#include "commands/brokers/live/recipe.h"
 #include "commands/cli/door.h"
 #include "commands/supervisor/door.h"
 #include "sim/scenario/load.h"
@@ -28,6 +29,16 @@ struct cluster_options {
     bool drives;
 };
 
+/* The caller has read the recipe, so it has no problem. */
+static const struct live_broker *errand_broker(const struct live_errand *errand)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    if (errand->recipe[0] == '\0')
+        return live_broker_named(errand->broker);
+    return broker_of_recipe(broker_recipe_read(errand->broker, errand->recipe, strlen(errand->recipe), &problems),
+                            errand->broker);
+}
+
 /* ---- the driver ---- */
 
 static void driver_run(struct live_log *log)
@@ -41,7 +52,7 @@ static void driver_run(struct live_log *log)
         live_fail(log, "the scenario cannot be read inside the run: %s", first->message);
         return;
     }
-    const struct live_broker *broker = live_brokers[errand->broker];
+    const struct live_broker *broker = errand_broker(errand);
     static char place[] = SERVER_PLACE;
     struct live_plan plan = {.shape = shape_new(scenario, SHAPE_RUN),
                              .broker = broker,
@@ -72,7 +83,8 @@ static bool home_create(struct live_log *log)
 {
     if (unshare(CLONE_NEWNS) != 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0)
         return false;
-    int server = live_brokers[log->errand.broker]->movable ? open(log->errand.server, O_PATH | O_CLOEXEC) : -1;
+    const struct live_broker *built_in = live_broker_named(log->errand.broker);
+    int server = built_in != NULL && built_in->movable ? open(log->errand.server, O_PATH | O_CLOEXEC) : -1;
     return mount("tmpfs", SANDBOX_HOME, "tmpfs", MS_NOSUID | MS_NODEV, "size=" G_STRINGIFY(LIVE_DISK_GIB) "g") == 0 &&
            chdir(SANDBOX_HOME) == 0 && mkdir(KEEPER_FILES, 0700) == 0 &&
            mount("/proc/self/fd", KEEPER_FILES, NULL, MS_BIND, NULL) == 0 && (server < 0 || server_place(server)) &&

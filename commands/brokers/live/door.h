@@ -126,6 +126,9 @@ char *prediction_json(const struct prediction *prediction, const GPtrArray *note
 
 /* NULL: there is none with this name. */
 const struct live_broker *live_broker_named(const char *name);
+/* The broker of a value of broker.name, which can be a recipe. It lives as long as the process. NULL: an error was
+ * printed. It always sets the exit status. */
+const struct live_broker *live_broker_open(const char *name, int *ret_status);
 /* `directory` NULL: on PATH. False: the remedy was printed. */
 bool live_installation_find(const struct live_broker *broker, const char *directory, struct installation *installation);
 

@@ -79,6 +79,20 @@ static void culprit_find(const struct run *run)
             cluster->log->culprit = 1 + node;
 }
 
+static bool boot_fail(const struct run *run)
+{
+    const struct cluster *cluster = &run->cluster;
+    struct live_log *log = cluster->log;
+    culprit_find(run);
+    g_autofree char *reason = !run_failed(run) && cluster->plan->broker->unready != NULL
+                                  ? cluster->plan->broker->unready(cluster, log->culprit - 1)
+                                  : NULL;
+    if (reason == NULL)
+        return live_fail(log, "the nodes did not start within %d s", PATIENCE_S);
+    return live_fail(log, "%s was not ready within %d s: %s", cluster->scenario->nodes[log->culprit - 1].name,
+                     PATIENCE_S, reason);
+}
+
 static bool run_boot(struct run *run)
 {
     struct cluster *cluster = &run->cluster;
@@ -93,10 +107,10 @@ static bool run_boot(struct run *run)
     }
     for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
         cluster->members[node].wanted = true;
-    if (!nodes_await(run)) {
-        culprit_find(run);
-        return live_fail(log, "the nodes did not start within %d s", PATIENCE_S);
-    }
+    if (!nodes_await(run))
+        return boot_fail(run);
+    if (cluster->plan->broker->recipe != NULL)
+        return !run_failed(run);
     log->stage = STAGE_DECLARE;
     for (int64_t since_ns = live_clock_ns();;) {
         g_autofree char *problem = cluster->plan->broker->declare(cluster);

@@ -14,6 +14,7 @@
 
 #define LIVE_CLIENTS_MAX 100
 #define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
+#define LIVE_RECIPE_BYTES (64 << 10)
 #define LIVE_PPM 1000000
 #define LIVE_WAKE_SIGNAL SIGUSR1 /* to the driver: an event has happened for which a fault waits */
 
@@ -43,9 +44,9 @@ struct live_machine {
 
 struct live_errand { /* of a run in virtual time: its plan, for the processes of command_cluster.c */
     uint64_t seed;
-    uint32_t broker; /* in live_brokers */
-    bool probes;     /* only try whether this machine permits a run */
-    char file[PATH_MAX], server[PATH_MAX], runtime[PATH_MAX], version[64];
+    bool probes; /* only try whether this machine permits a run */
+    char file[PATH_MAX], broker[PATH_MAX], server[PATH_MAX], runtime[PATH_MAX], version[64];
+    char recipe[LIVE_RECIPE_BYTES]; /* its text; empty: the broker is built in */
 };
 
 struct live_death_note { /* of the first node that ended by itself after the load had begun */

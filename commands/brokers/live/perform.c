@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "commands/brokers/live/parts.h"
+#include "commands/brokers/live/recipe.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 
@@ -36,8 +37,8 @@ static void errand_write(struct live_errand *errand, const struct live_plan *pla
     const struct installation *installation = &plan->installation;
     g_autofree char *file = g_canonicalize_filename(plan->shape->scenario->file, NULL);
     *errand = (struct live_errand){.seed = plan->seed, .probes = probes};
-    while (live_brokers[errand->broker] != plan->broker)
-        errand->broker++;
+    g_strlcpy(errand->broker, plan->broker->name, sizeof errand->broker);
+    g_strlcpy(errand->recipe, plan->broker->recipe != NULL ? plan->broker->recipe->text : "", sizeof errand->recipe);
     g_strlcpy(errand->file, file, sizeof errand->file);
     g_strlcpy(errand->server, installation->server, sizeof errand->server);
     g_strlcpy(errand->version, installation->version, sizeof errand->version);

@@ -5,6 +5,7 @@
 #include "analysis/report/door.h"
 #include "analysis/text/shipped.h"
 #include "commands/cli/door.h"
+#include "sim/scenario/broker_names.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 
@@ -170,9 +171,12 @@ static int example_main(const void *parsed)
         cli_say(stderr, "crashq: example takes one name; to save an example: crashq example NAME >FILE\n");
         return EXIT_USAGE;
     }
-    g_autofree char *root = shipped_path("scenarios");
+    bool is_recipe = asked->len == 1 && broker_is_shipped(asked->pdata[0]);
+    g_autofree char *root = shipped_path(is_recipe ? "recipes" : "scenarios");
     if (root == NULL)
         return EXIT_IO;
+    if (is_recipe)
+        return example_print(root, asked->pdata[0]);
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     names_collect(root, "", names);
     g_ptr_array_sort(names, names_order);
@@ -186,7 +190,9 @@ static const char about[] =
     "scenarios in that folder. With a name, with or without its folder, it prints that scenario:\n"
     "\n"
     "  crashq example primary-crash >crash.yaml\n"
-    "  crashq compare crash.yaml --runs 30";
+    "  crashq compare crash.yaml --runs 30\n"
+    "\n"
+    "The names valkey, mosquitto and artemis print the recipes of these brokers, for 'crashq test --broker FILE'.";
 
 #define OPTIONS struct example_options
 static const struct option_row rows[] = {

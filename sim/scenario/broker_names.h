@@ -1,0 +1,15 @@
+/* The values of broker.name and --broker: a broker that crashq knows, a shipped recipe, or the file of a recipe. */
+#ifndef CRASHQ_SCENARIO_BROKER_NAMES_H
+#define CRASHQ_SCENARIO_BROKER_NAMES_H
+
+#include <stdbool.h>
+
+#define BROKER_NAMES_TEXT                                                                                              \
+    "nats, kafka, rabbitmq or none; for 'crashq test' also valkey, mosquitto, artemis or a recipe file"
+
+/* Whether it is none, or one of the brokers for which crashq has clients. */
+bool broker_is_built_in(const char *name);
+/* Whether the folder `recipes` has the file NAME.yaml. */
+bool broker_is_shipped(const char *name);
+
+#endif
