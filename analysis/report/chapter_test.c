@@ -12,6 +12,12 @@ static char *list_text(struct json_object *object, const char *path)
     return list_words(texts);
 }
 
+/* Whether the run without faults has a problem, and is the only one. */
+static bool test_halted(struct json_object *test)
+{
+    return field_count(test, "failures") == 1 && field_count(test, "only") == 0;
+}
+
 /* ---- the conclusion ---- */
 
 static enum severity finding_severity(struct json_object *finding)
@@ -78,7 +84,8 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     g_autofree char *search =
         searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched) : g_strdup(". There was no search");
     chapter_add(subject->chapter, BLOCK_ANSWER,
-                "The program coped with the faults in %.0f runs of the standard failures%s.", standard, search);
+                "The program coped with the faults in %.0f run%s of the standard failures%s.", standard,
+                plural_ending(standard), search);
 }
 
 /* Beside a finding, harm that the program cannot prevent must not take the first line. */
@@ -129,10 +136,13 @@ static void setting_answer(const struct subject *subject, struct json_object *te
                     field_text(test, "profile"));
     if (field_is(test, "bodies_unused", "true"))
         chapter_add(chapter, BLOCK_ANSWER, "Note: --bodies had no effect, because no consumer lacked messages.");
-    if (field_count(test, "failures") == 1)
+    if (test_halted(test))
         chapter_add(chapter, BLOCK_ANSWER, "No failure was tried, because the run without faults must hold first.");
     else if (*unfed != '\0')
         chapter_add(chapter, BLOCK_ANSWER, "Not tested: the work on messages from %s, because none arrived.", unfed);
+    g_autofree char *only = list_text(test, "only");
+    if (*only != '\0')
+        chapter_add(chapter, BLOCK_ANSWER, "Not tested: the failures other than %s, because of --only.", only);
     double ended = field_number(test, "search.ended_first");
     for (guint i = 0; i < field_count(test, "failures"); i++)
         ended += field_is(field_item(test, "failures", i), "outcome", "ended_first");
@@ -141,7 +151,7 @@ static void setting_answer(const struct subject *subject, struct json_object *te
             chapter, BLOCK_ANSWER,
             "Not tested: the recovery in %.0f run%s, in which the command ended first. Let it work for some minutes.",
             ended, plural_ending(ended));
-    if (!field_is(test, "ledger", "true") && field_count(test, "failures") > 1)
+    if (!field_is(test, "ledger", "true") && !test_halted(test))
         chapter_add(chapter, BLOCK_ANSWER,
                     "Not tested: work that is never published, acknowledged too early or done twice. For that, append "
                     "'want ID' and 'done ID' to the file $CRASHQ_LEDGER.");
@@ -204,7 +214,7 @@ static void failures_add(const struct subject *subject, struct json_object *test
         both |= field_is(row, "queues", "quorum");
         row_case(subject, row);
     }
-    if (field_count(test, "failures") == 1)
+    if (test_halted(test))
         return;
     chapter_add(subject->chapter, BLOCK_SECTION, "Failures");
     g_autofree char *caption =

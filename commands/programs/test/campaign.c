@@ -53,6 +53,7 @@ static void *record_make(void *context, const struct task *task)
     if (campaign->rig == NULL || g_atomic_int_get(&campaign->rig->status) != EXIT_HELD)
         return NULL;
     struct plan plan = run.number < campaign->standard->len ? g_array_index(campaign->standard, struct plan, run.number)
+                       : campaign->rig->only->len > 0       ? plan_vary(campaign->standard, task->seed)
                                                             : plan_draw(campaign->rig, &campaign->traits, task->seed);
     g_autoptr(json_object) record = attempt_perform(campaign->rig, &campaign->traits, plan, record_is_first, &run);
     if (record != NULL && run.number == 0)
@@ -149,6 +150,7 @@ static void campaign_init(struct campaign *campaign, struct rig *rig, const stru
     traits_init(&campaign->traits);
     g_mutex_init(&campaign->mutex);
     campaign->runner = runner_new(1, request->output.quiet);
+    campaign->runner.keeps_records = true;
 }
 
 static void campaign_clear(struct campaign *campaign)
@@ -273,7 +275,13 @@ int campaign_run(struct rig *rig, int64_t budget_ns)
     g_autofree char *options = options_text(rig);
     progress_show(&campaign.runner.progress, 0, 0, "learning the program");
     int status = EXIT_INTERRUPTED;
-    if (traits_learn(&campaign.traits, rig)) {
+    bool learnt = traits_learn(&campaign.traits, rig);
+    g_autofree char *problem = learnt ? failures_problem(rig, &campaign.traits) : NULL;
+    if (problem != NULL) {
+        progress_end(&campaign.runner.progress);
+        cli_say(stderr, "crashq: %s. Remove it from --only\n", problem);
+        status = EXIT_USAGE;
+    } else if (learnt) {
         if (campaign.traits.is_real && !campaign.traits.halts && !rig->request->output.quiet)
             cli_say(stderr,
                     "crashq: the clock has the real pace, because %s. The standard failures can take 20 minutes\n",

@@ -67,6 +67,10 @@ static int test_main(const void *parsed)
                       .queues = options->queues,
                       .serving = serving_new(options)};
     int status = rig_load(&rig);
+    if (status == EXIT_HELD && rig.only->len > 0 && options->for_ns == 0 && !request.seeds.runs_given) {
+        request.seeds.runs_given = true;
+        request.seeds.runs = 1;
+    }
     if (status == EXIT_HELD)
         status = campaign_run(&rig, options->for_ns > 0 || request.seeds.runs_given ? options->for_ns : BUDGET_NS);
     rig_clear(&rig);
@@ -105,10 +109,13 @@ static const struct option_row rows[] = {
     {"tls-port", "N", "serve AMQP with TLS from this port on (usual: 5671)", STRING(tls_port)},
     {"tls-cert", "FILE", "the certificate for TLS, in PEM (default: a generated one)", STRING(tls_certificate)},
     {"tls-key", "FILE", "its key (default: the file of the certificate)", STRING(tls_key)},
-    OPTIONS_INPUT(request.input),
+    OPTION_SET(request.input),
+    {"only", "NAME,...", "try only these failures, and search only with --for or --runs; or use this variant",
+     STRING(request.input.only)},
     OPTION_JOBS(request.jobs),
     OPTIONS_SHARDS(request.shards),
-    {"resume", NULL, "continue after the runs that this command has finished", FLAG(request.output.resume)},
+    {"resume", NULL, "continue after the runs that this command has finished, also with more --runs",
+     FLAG(request.output.resume)},
     OPTIONS_OUTPUT(request.output),
 };
 

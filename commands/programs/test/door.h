@@ -22,6 +22,7 @@ struct rig {
     const char *queues;     /* the type of the added queues; NULL: both */
     const char *file;       /* the scenario among the files of the request, or NULL */
     GPtrArray *definitions; /* char*: the other files, as options of `serve` */
+    GPtrArray *only;        /* char*: the failures that --only has chosen; empty: all */
     bool guesses_profile;
     GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
     struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */

@@ -83,18 +83,28 @@ struct plan {
 
 bool fault_ends_program(const struct planned_fault *fault);
 
-/* Whether each failure is tried with both types of queues. */
-bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
-/* The standard failures (struct plan), the simplest first. The caller frees the array. */
-GArray *plans_standard(const struct rig *rig, const struct traits *traits);
 /* The plan of the search with this seed. */
 struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64_t seed);
+/* The search of --only: one of the standard `plans` with this seed, and a little later. */
+struct plan plan_vary(const GArray *plans, uint64_t seed);
 /* Simplification number `step` of a plan. False: there are no more steps. The result can equal the plan. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan);
 bool plan_equal(const struct plan *one, const struct plan *other);
 
 /* The caller frees the tree. */
 struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan);
+
+/* ---- failures.c ---- */
+
+bool failure_is_standard(const char *name);
+/* The names of all. The caller frees the text. */
+char *failures_text(void);
+/* Why a failure of --only does not apply to the program. The caller frees it. NULL: all apply. */
+char *failures_problem(const struct rig *rig, const struct traits *traits);
+/* Whether each failure is tried with both types of queues. */
+bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
+/* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
+GArray *plans_standard(const struct rig *rig, const struct traits *traits);
 
 /* ---- attempt.c ---- */
 

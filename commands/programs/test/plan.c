@@ -1,4 +1,4 @@
-/* The standard plans, the simplifications of a plan, and its scenario. */
+/* The simplifications of a plan, and its scenario. */
 #include "commands/programs/test/parts.h"
 
 #include "commands/brokers/audit/door.h"
@@ -13,101 +13,6 @@
 #define DRAIN_NS SECONDS(3)
 #define PATIENT_DRAIN_NS SECONDS(30)
 #define PATIENT_EVENTS 20000.0
-
-/* ---- the standard failures ---- */
-
-bool plans_vary_queues(const struct rig *rig, const struct traits *traits)
-{
-    return traits->queues->len > 0 && rig->queues == NULL && rig->scenario->node_count > 1;
-}
-
-static void plan_add(GArray *plans, const struct rig *rig, const struct traits *traits, struct plan plan)
-{
-    const struct planned_fault *fault = plan.faults;
-    if (plan.count > 0 && (fault->aim == AIM_HOME || fault->aim == AIM_SPLIT) && rig->scenario->node_count == 1)
-        return;
-    plan.seed = rig->seed;
-    plan.apart = plan.count > 0 && fault->aim == AIM_HOME;
-    g_array_append_val(plans, plan);
-    plan.quorum = true;
-    if (plans_vary_queues(rig, traits))
-        g_array_append_val(plans, plan);
-}
-
-static struct plan plan_of(const char *name, const char *description, const char *action, enum aim aim,
-                           int64_t length_s, struct moment moment)
-{
-    return (struct plan){.name = name,
-                         .description = description,
-                         .count = 1,
-                         .faults = {{.action = action, .aim = aim, .length_ns = SECONDS(length_s), .moment = moment}}};
-}
-
-/* The failures of all nodes test the messages that the broker has confirmed. */
-static struct plan plan_of_audit(const struct standard_failure *failure, const struct traits *traits, uint32_t nodes)
-{
-    static const enum aim aims[] = {[REACH_NODE] = AIM_NODE,
-                                    [REACH_SPLIT] = AIM_SPLIT,
-                                    [REACH_LAST_NODE] = AIM_NODE,
-                                    [REACH_CLUSTER] = AIM_ALL,
-                                    [REACH_IN_TURN] = AIM_ALL};
-    if (failure->reach == REACH_CONSUMERS)
-        return plan_of("program-hangs", "the program freezes for 60 s", "pause", AIM_PROGRAM, failure->length_s,
-                       traits->acknowledged);
-    struct plan plan = plan_of(failure->name, failure->description, failure->action, aims[failure->reach],
-                               failure->length_s, aims[failure->reach] == AIM_ALL ? traits->answered : traits->usual);
-    if (failure->reach == REACH_IN_TURN) {
-        plan.faults[0].keys = failure->keys;
-        plan.faults[0].length_ns *= nodes;
-    }
-    return plan;
-}
-
-/* Without lines `want`, nothing says that a killed program still owed its unconfirmed message. It starts again when its
- * node is back. */
-static void deaths_add(GArray *plans, const struct rig *rig, const struct traits *traits)
-{
-    plan_add(plans, rig, traits,
-             plan_of("program-dies", "the program is killed, and restarts after 1 s", "kill", AIM_PROGRAM, 1,
-                     traits->acknowledged));
-    if (traits->works)
-        plan_add(plans, rig, traits,
-                 plan_of("dies-at-work", "the same, between a delivery and its acknowledgement", "kill", AIM_PROGRAM, 1,
-                         traits->working));
-    plan_add(plans, rig, traits,
-             plan_of("program-stops", "the program gets SIGTERM, and restarts after 1 s", "stop", AIM_PROGRAM, 1,
-                     traits->works ? traits->working : traits->acknowledged));
-    struct plan both = plan_of("both-die", "its node loses power for 2 s, and the program is killed in between",
-                               "power-off", AIM_NODE, 2, traits->usual);
-    both.faults[both.count++] =
-        (struct planned_fault){.action = "kill", .length_ns = SECONDS(15), .moment = traits->usual};
-    both.faults[1].moment.after_ns += NS_PER_S / 2;
-    if (traits->wants && g_str_equal(traits->usual.event, "published"))
-        plan_add(plans, rig, traits, both);
-}
-
-GArray *plans_standard(const struct rig *rig, const struct traits *traits)
-{
-    GArray *plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
-    CHECK(standard_failures[0].reach == REACH_NOTHING);
-    plan_add(plans, rig, traits,
-             (struct plan){.name = standard_failures[0].name, .description = standard_failures[0].description});
-    if (traits->halts)
-        return g_array_set_size(plans, 1);
-    plan_add(plans, rig, traits,
-             plan_of("disconnect", "its connections are reset", "disconnect", AIM_PROGRAM, 0, traits->usual));
-    for (const struct standard_failure *failure = standard_failures + 1; failure->name != NULL; failure++)
-        if (standard_failure_applies(failure, rig->scenario))
-            plan_add(plans, rig, traits, plan_of_audit(failure, traits, rig->scenario->node_count));
-    plan_add(plans, rig, traits,
-             plan_of("queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one",
-                     "kill", AIM_HOME, 30, traits->usual));
-    deaths_add(plans, rig, traits);
-    if (rig->scenario->fault_count > 0)
-        plan_add(plans, rig, traits,
-                 (struct plan){.name = "scenario", .description = "the faults of the scenario", .of_file = true});
-    return plans;
-}
 
 /* ---- simpler plans ---- */
 

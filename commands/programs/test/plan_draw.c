@@ -120,3 +120,17 @@ struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64
         plan.apart |= plan.faults[i].aim == AIM_HOME;
     return plan;
 }
+
+/* All faults move together, so they keep their order. */
+struct plan plan_vary(const GArray *plans, uint64_t seed)
+{
+    struct stream dice;
+    stream_seed(&dice, seed, DRAW_PICK, 0);
+    struct plan plan = g_array_index(plans, struct plan, below(&dice, plans->len));
+    int64_t later_ns = below(&dice, 2) == 0 ? 0 : length_draw(&dice, 100 * NS_PER_US, 4);
+    plan.name = plan.description = NULL;
+    plan.seed = seed;
+    for (uint32_t i = 0; i < plan.count; i++)
+        plan.faults[i].moment.after_ns += later_ns;
+    return plan;
+}

@@ -1,5 +1,5 @@
 /* The things that all runs of one `crashq test` share, and the start of a run (commands/programs/trial/door.h). */
-#include "commands/programs/test/door.h"
+#include "commands/programs/test/parts.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -84,6 +84,43 @@ static int files_sort(struct rig *rig, uint32_t *ret_nodes)
     return status;
 }
 
+static bool variant_exists(const struct rig *rig, const char *name)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    if (g_strcmp0(rig->file, "-") == 0) /* it can be read only once */
+        return false;
+    struct tree_node *tree = scenario_read_tree(rig->file, name, rig->request->input.sets, &problems, &(bool){false});
+    bool exists = tree != NULL;
+    tree_free(tree);
+    return exists;
+}
+
+/* --only names failures, and at most one variant of the scenario. A variant hides the failure with its name.
+ * False: an error was printed. The caller frees *ret_variant in both cases. */
+static bool only_sort(struct rig *rig, char **ret_variant)
+{
+    const char *only = rig->request->input.only;
+    if (only == NULL || variant_exists(rig, only)) {
+        *ret_variant = g_strdup(only);
+        return true;
+    }
+    g_auto(GStrv) words = g_strsplit(*only != '\0' ? only : " ", ",", -1);
+    for (char **word = words; *word != NULL; word++) {
+        bool is_variant = variant_exists(rig, g_strstrip(*word));
+        if (!is_variant && failure_is_standard(*word)) {
+            g_ptr_array_add(rig->only, g_strdup(*word));
+        } else if (*ret_variant == NULL && (is_variant || rig->file != NULL)) {
+            *ret_variant = g_strdup(*word); /* the loader says why it is none */
+        } else {
+            g_autofree char *names = failures_text();
+            cli_say(stderr, "crashq: --only takes one variant of a scenario and these failures, but not '%s': %s\n",
+                    *word, names);
+            return false;
+        }
+    }
+    return true;
+}
+
 int rig_load(struct rig *rig)
 {
     const struct input_options *input = &rig->request->input;
@@ -91,11 +128,15 @@ int rig_load(struct rig *rig)
     bool io_error = false;
     g_mutex_init(&rig->mutex);
     rig->definitions = g_ptr_array_new_with_free_func(g_free);
+    rig->only = g_ptr_array_new_with_free_func(g_free);
     uint32_t nodes = 0;
     int status = files_sort(rig, &nodes);
     if (status != EXIT_HELD)
         return status;
-    rig->tree = scenario_read_tree(rig->file, input->only, input->sets, &problems, &io_error);
+    g_autofree char *variant = NULL;
+    if (!only_sort(rig, &variant))
+        return EXIT_USAGE;
+    rig->tree = scenario_read_tree(rig->file, variant, input->sets, &problems, &io_error);
     cli_problems_print(problems);
     if (rig->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
@@ -128,6 +169,7 @@ void rig_clear(struct rig *rig)
     g_mutex_clear(&rig->mutex);
     g_clear_pointer(&rig->tree, tree_free);
     g_clear_pointer(&rig->scenario, scenario_free);
+    g_clear_pointer(&rig->only, g_ptr_array_unref);
     g_clear_pointer(&rig->serving, g_ptr_array_unref);
     g_clear_pointer(&rig->definitions, g_ptr_array_unref);
 }

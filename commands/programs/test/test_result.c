@@ -34,7 +34,7 @@ struct summary {
 static void texts_json(struct json *json, const char *key, const GPtrArray *texts, const GPtrArray *more)
 {
     json_open(json, key, '[');
-    for (guint i = 0; i < texts->len; i++)
+    for (guint i = 0; texts != NULL && i < texts->len; i++)
         json_string(json, NULL, texts->pdata[i]);
     for (guint i = 0; more != NULL && i < more->len; i++)
         json_string(json, NULL, more->pdata[i]);
@@ -54,6 +54,7 @@ struct json_object *program_described(const struct rig *rig, const struct traits
                 traits->is_old                   ? RIG_OLDER_PROFILE
                 : rig->scenario->profile != NULL ? rig->scenario->profile->name
                                                  : NULL);
+    texts_json(&json, "only", traits->halts ? NULL : rig->only, NULL);
     json_bool(&json, "older_profile", traits->is_old);
     texts_json(&json, "created", traits->queues, NULL);
     json_string(&json, "created_as", rig->queues);
@@ -179,7 +180,7 @@ static char *summary_gap(const struct summary *summary)
     g_autoptr(GPtrArray) held = texts_of_all(summary, "held"), untested = texts_of_all(summary, "untested");
     if (summary->standard < field_number(summary->program, "standard"))
         return g_strdup("some standard failures did not run");
-    if (field_number(summary->program, "standard") == 1)
+    if (field_number(summary->program, "standard") == 1 && field_count(summary->program, "only") == 0)
         return NULL; /* the run without faults has a finding */
     if (!field_is(summary->program, "publishes", "true") && !field_is(summary->program, "receives", "true"))
         return g_strdup("no message of the program reached a queue, and it received none. Start its counterpart in the "
@@ -308,7 +309,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
                  "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
                  "receives ledger "
                  "heartbeat "
-                 "ends_after kept_writes serve_options");
+                 "ends_after only kept_writes serve_options");
     json_close(&json, '}');
     return json_finish(&json);
 }

@@ -57,6 +57,11 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
 /* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
  * asked for. A file without records is always deleted. */
 void seed_journal_close(struct seed_journal *journal, gboolean complete);
+/* Gives the journal of a complete result another name, under which it outlasts seed_journal_close(). */
+void seed_journal_retire(const struct seed_journal *journal);
+/* Before seed_journal_open(): a retired journal becomes the journal again if it is `wanted` and has this identity.
+ * Otherwise it is deleted. */
+void seed_journal_revive(const char *directory, const char *identity, gboolean wanted);
 
 /* The text that an earlier command has added; free it with g_free(). NULL: there is none, or --resume was not given.
  * Any thread may call it. */

@@ -11,6 +11,7 @@
 #include "models/base/digest.h"
 
 #define CHECKSUM_DIGITS 16
+#define RETIRED "-done" /* ends the name of a retired journal */
 #define BODY_AT (CHECKSUM_DIGITS + 1)
 #define SYNC_EVERY_US (5 * G_TIME_SPAN_SECOND) /* a killed process loses no record; this bounds a power loss */
 
@@ -272,6 +273,25 @@ void seed_journal_close(struct seed_journal *journal, gboolean complete)
     g_array_unref(journal->entries);
     g_free(journal->path);
     g_free(journal);
+}
+
+void seed_journal_retire(const struct seed_journal *journal)
+{
+    g_autofree char *retired = g_strconcat(journal->path, RETIRED, NULL);
+    rename(journal->path, retired);
+}
+
+void seed_journal_revive(const char *directory, const char *identity, gboolean wanted)
+{
+    g_autofree char *path = g_build_filename(directory, SEED_JOURNAL_FILE, NULL);
+    g_autofree char *retired = g_strconcat(path, RETIRED, NULL), *problem = NULL;
+    struct seed_journal *journal = wanted ? seed_journal_load(retired, identity, FALSE, &problem) : NULL;
+    if (journal == NULL) {
+        unlink(retired);
+        return;
+    }
+    seed_journal_close(journal, FALSE);
+    rename(retired, path);
 }
 
 static char *entry_text(const struct entry *entry, int file)

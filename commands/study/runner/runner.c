@@ -178,8 +178,10 @@ struct runner runner_new(guint jobs, bool quiet)
 int runner_open(struct runner *runner, const char *directory, const char *identity, const struct output_options *output)
 {
     int status = EXIT_IO;
-    struct seed_journal *journal =
-        result_directory_usable(directory) ? seed_journal_open(directory, identity, output, &status) : NULL;
+    bool usable = result_directory_usable(directory);
+    if (usable)
+        seed_journal_revive(directory, identity, runner->keeps_records && output->resume);
+    struct seed_journal *journal = usable ? seed_journal_open(directory, identity, output, &status) : NULL;
     if (journal != NULL)
         runner->journals = g_slist_prepend(runner->journals, journal);
     runner->resumes = journal != NULL && output->resume;
@@ -205,8 +207,11 @@ void runner_close(struct runner *runner, bool complete)
 {
     if (cli_interrupted() && !complete && runner->journals != NULL && runner->asked > 1 && !runner->progress.quiet)
         cli_say(stderr, "crashq: to continue, repeat the command with --resume\n");
-    for (GSList *at = runner->journals; at != NULL; at = at->next)
+    for (GSList *at = runner->journals; at != NULL; at = at->next) {
+        if (complete && runner->keeps_records)
+            seed_journal_retire(at->data);
         seed_journal_close(at->data, complete);
+    }
     for (GSList *at = runner->slurm_directories; complete && at != NULL; at = at->next)
         slurm_forget(at->data);
     g_slist_free(g_steal_pointer(&runner->journals));

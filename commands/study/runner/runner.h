@@ -51,6 +51,7 @@ struct runner {
     gint64 deadline_us;       /* of g_get_monotonic_time(); 0: none */
     guint64 expected;         /* for the progress: `done` at the end of the command, or RUNNER_ENDLESS */
     guint64 done, performed;  /* tasks of all works; the latter excludes stored records */
+    bool keeps_records;       /* of a complete result too, so that --resume can add more */
     struct progress progress; /* the command ends it before it prints */
 
     /* Only the runner uses the other members. */
