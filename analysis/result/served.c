@@ -57,6 +57,25 @@ static struct scenario *samples_load(const struct scenario *scenario, GPtrArray 
     return samples;
 }
 
+void served_process_clear(struct served_process *process)
+{
+    g_free(process->name);
+    g_free(process->client);
+    g_free(process->error);
+}
+
+static void process_clear(gpointer process)
+{
+    served_process_clear(process);
+}
+
+GArray *served_processes_new(void)
+{
+    GArray *processes = g_array_new(FALSE, TRUE, sizeof(struct served_process));
+    g_array_set_clear_func(processes, process_clear);
+    return processes;
+}
+
 static void served_free(struct guest *guest)
 {
     struct served *served = (struct served *)guest;
@@ -70,6 +89,7 @@ static void served_free(struct guest *guest)
     g_array_unref(served->queues);
     g_array_unref(served->faults);
     g_ptr_array_unref(served->work);
+    g_array_unref(served->processes);
     g_clear_pointer(&served->virtual_time.limits, g_ptr_array_unref);
     g_byte_array_unref(served->inputs);
     g_hash_table_unref(served->names);
@@ -163,6 +183,7 @@ char *served_begin(struct scenario *scenario)
         .queues = g_array_new(FALSE, FALSE, sizeof(struct served_queue)),
         .faults = g_array_new(FALSE, FALSE, sizeof(struct served_fault)),
         .work = g_ptr_array_new_with_free_func(g_free),
+        .processes = served_processes_new(),
         .routes = g_array_new(FALSE, FALSE, sizeof(struct reroute)),
         .names = g_hash_table_new(g_str_hash, g_str_equal),
         .samples = samples,
@@ -233,6 +254,18 @@ bool served_add_queue(struct scenario *scenario, const struct served_queue *queu
         added->replicas |= (uint16_t)(1U << (queue->node + i) % scenario->node_count);
     queue_enlist(scenario, scenario->queue_count++);
     return true;
+}
+
+const char *const served_ledger_words[SIGN_ONCE + 1] = {
+    [SIGN_WANT] = "want", [SIGN_REFUSED] = "refused", [SIGN_DONE] = "done", [SIGN_ONCE] = "once"};
+
+const char *served_ledger_pattern(const struct scenario *scenario, enum guest_sign sign)
+{
+    const char *const path[] = {"program", "ledger", served_ledger_words[sign]};
+    const struct tree_node *node = scenario->tree;
+    for (size_t i = 0; i < G_N_ELEMENTS(path) && node != NULL; i++)
+        node = node->kind == TREE_MAP ? tree_get(node, path[i]) : NULL;
+    return node != NULL ? node->text : NULL;
 }
 
 static void letters_note(struct scenario *scenario)

@@ -28,6 +28,22 @@ struct served_fault {
     uint32_t queues; /* of the scenario at that time */
 };
 
+/* The texts are escaped, and can be NULL. Without virtual time, only `client` is known. */
+struct served_process {
+    char *name;   /* from its command */
+    char *client; /* the library, as its handshake names it */
+    char *error;  /* the last line of its output that names one */
+    int64_t started_ns, error_ns;
+    int64_t ended_ns; /* NS_NEVER: it ran until the end */
+    uint32_t status;  /* after a signal, 128 + its number */
+    bool dismissed;   /* a signal has asked or forced it to end */
+    bool buffers;     /* its lines for the ledger came late, and many at once */
+};
+
+void served_process_clear(struct served_process *process);
+/* A list of them, which clears its elements. */
+GArray *served_processes_new(void);
+
 enum second_run { SECOND_RUN_NONE, SECOND_RUN_SAME, SECOND_RUN_DIFFERENT };
 
 struct served_virtual_time {
@@ -40,10 +56,11 @@ struct served_virtual_time {
 struct served {
     struct guest guest;
     GByteArray *inputs;
-    GArray *queues;  /* struct served_queue, with escaped names */
-    GArray *faults;  /* struct served_fault */
-    GPtrArray *work; /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
-    GArray *routes;  /* the list of guest.reroutes */
+    GArray *queues;    /* struct served_queue, with escaped names */
+    GArray *faults;    /* struct served_fault */
+    GPtrArray *work;   /* the escaped ids of the ledger, from work 1 on; at most SERVED_WORK_NAMES_MAX */
+    GArray *processes; /* struct served_process, from process 1 on; older results have none */
+    GArray *routes;    /* the list of guest.reroutes */
     uint64_t route_numbers;
     bool routes_full;
     GHashTable *names;        /* of the scenario's queues */
@@ -72,6 +89,10 @@ bool served_add_queue(struct scenario *scenario, const struct served_queue *queu
 /* `text` is an entry of `faults` without a time, and can name the first `queues` queues. */
 char *served_add_fault(struct scenario *scenario, const char *text, uint32_t queues);
 char *served_check_fault(const struct scenario_fault *fault);
+
+/* The word of a line of the ledger, and its pattern in program.ledger; NULL: it has none. */
+extern const char *const served_ledger_words[SIGN_ONCE + 1];
+const char *served_ledger_pattern(const struct scenario *scenario, enum guest_sign sign);
 
 /* Fits the phases to the end of the guest. Events up to that time stay the same. */
 void served_end(struct scenario *scenario);

@@ -1,5 +1,5 @@
-/* Writes and reads program.json: the end of a guest, its queues, faults and work, and a checksum of inputs.bin. Numbers
- * that are 0 are left out. */
+/* Writes and reads program.json: the end of a guest, its queues, faults, work and processes, and a checksum of
+ * inputs.bin. Numbers that are 0 are left out. */
 #include <string.h>
 
 #include <glib/gstdio.h>
@@ -7,6 +7,7 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "analysis/result/served.h"
+#include "models/base/units.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/version.h"
 
@@ -106,6 +107,22 @@ static void routes_write(struct json *json, const struct reroutes *table)
     json_close(json, ']');
 }
 
+static void process_write(struct json *json, const struct served_process *process)
+{
+    json_open(json, NULL, '{');
+    json_string(json, "name", process->name);
+    json_string(json, "client", process->client);
+    json_string(json, "error", process->error);
+    json_unsigned(json, "started_ns", (guint64)process->started_ns);
+    json_unsigned(json, "error_ns", (guint64)process->error_ns);
+    if (process->ended_ns != NS_NEVER)
+        json_unsigned(json, "ended_ns", (guint64)process->ended_ns);
+    json_unsigned(json, "status", process->status);
+    json_bool(json, "dismissed", process->dismissed);
+    json_bool(json, "buffers", process->buffers);
+    json_close(json, '}');
+}
+
 void served_virtual_time_json(struct json *json, const struct scenario *scenario)
 {
     const struct served_virtual_time *record = &served_of(scenario)->virtual_time;
@@ -145,6 +162,10 @@ char *served_json(const struct scenario *scenario)
     }
     json_close(&json, ']');
     json_texts(&json, "work", served->work);
+    json_open(&json, "processes", '[');
+    for (guint i = 0; i < served->processes->len; i++)
+        process_write(&json, &g_array_index(served->processes, struct served_process, i));
+    json_close(&json, ']');
     served_virtual_time_json(&json, scenario);
     json_close(&json, '}');
     return g_string_free(json.text, FALSE);
@@ -203,6 +224,30 @@ static void work_read(const struct reading *reading)
     struct json_object *id = NULL;
     for (guint i = 0; i < SERVED_WORK_NAMES_MAX && (id = field_item(reading->tree, "work", i)) != NULL; i++)
         g_ptr_array_add(served_of(reading->scenario)->work, text_escaped(field_text(id, ""), ""));
+}
+
+static char *text_read(const struct reading *reading, const char *key)
+{
+    const char *text = field_text_or_null(reading->entry, key);
+    return text != NULL ? text_escaped(text, "") : NULL;
+}
+
+static void process_read(struct reading *reading, guint index)
+{
+    enum { TIME_MAX = 62 }; /* bits; a sum of two times cannot overflow */
+    const uint64_t most_ns = UINT64_C(1) << TIME_MAX;
+    entry_enter(reading, "processes", index, "name");
+    bool ended = field(reading->entry, "ended_ns") != NULL;
+    struct served_process process = {.name = text_read(reading, "name"),
+                                     .client = text_read(reading, "client"),
+                                     .error = text_read(reading, "error"),
+                                     .dismissed = field_is(reading->entry, "dismissed", "true"),
+                                     .buffers = field_is(reading->entry, "buffers", "true")};
+    process.started_ns = (int64_t)number_read(reading, "started_ns", most_ns);
+    process.error_ns = (int64_t)number_read(reading, "error_ns", most_ns);
+    process.ended_ns = ended ? (int64_t)number_read(reading, "ended_ns", most_ns) : NS_NEVER;
+    process.status = (uint32_t)number_read(reading, "status", UINT8_MAX);
+    g_array_append_val(served_of(reading->scenario)->processes, process);
 }
 
 static void route_read(struct reading *reading, guint index)
@@ -280,6 +325,8 @@ char *served_read(struct scenario *scenario, const char *json, const uint8_t *in
     end_read(&reading);
     virtual_time_read(&reading);
     work_read(&reading);
+    for (guint i = 0; reading.problem == NULL && field_item(tree, "processes", i) != NULL; i++)
+        process_read(&reading, i);
     for (guint i = 0; (text = entry_enter(&reading, "queues", i, "name")) != NULL; i++)
         queue_read(&reading, text);
     for (guint i = 0; (text = entry_enter(&reading, "faults", i, "text")) != NULL; i++)

@@ -23,8 +23,10 @@ static void child_adopt(struct tree *tree, struct thread *parent, bool vforked)
         return;
     child->process->read_signals = parent->process->read_signals;
     child->host = parent->host;
-    if (child->process != parent->process)
+    if (child->process != parent->process) {
         child->process->host = parent->host;
+        news_add(tree, child, (struct news){.kind = NEWS_FORKED, .value = (uint32_t)parent->process->id}, NULL);
+    }
     parent->vforked = child->id;
     parent->state = vforked ? THREAD_VFORKED : THREAD_READY;
 }
@@ -63,6 +65,7 @@ static bool stop_serve(struct tree *tree, struct thread *thread)
         tree->now_ns += COUNTER_NS;
     else
         thread->signal = signal;
+    news_add_signal(tree, thread);
     if (thread->signal == SIGSEGV || thread->signal == SIGBUS || thread->signal == SIGILL || thread->signal == SIGFPE)
         tree->now_ns += CALL_NS; /* a handler that returns to its fault must not stop the clock */
     return thread->state == THREAD_READY;
@@ -208,5 +211,5 @@ void tree_run(struct tree *tree, int64_t until_ns)
     if (tree->options->alone && ran)
         report->due_ns = tree->now_ns;
     if (any_ran)
-        tree_output_forward(tree);
+        tree_output_forward(tree, NULL);
 }

@@ -34,13 +34,29 @@ static void tracer_lost(struct report *report)
     report->error = ECHILD;
 }
 
+/* False: the tracer is gone. */
+static bool news_hear(const struct supervisor *supervisor)
+{
+    uint32_t count = supervisor->report.news_bytes;
+    g_autofree char *bytes = g_malloc(count);
+    for (uint32_t at = 0; at < count; at += NEWS_PACKET_BYTES)
+        if (TEMP_FAILURE_RETRY(recv(supervisor->socket, bytes + at, count - at, 0)) <= 0)
+            return false;
+    struct news news;
+    for (size_t at = 0; at < count; at += sizeof news + news.bytes) {
+        memcpy(&news, bytes + at, sizeof news);
+        supervisor->options.heard(supervisor->options.context, &news, bytes + at + sizeof news);
+    }
+    return true;
+}
+
 static void order_give(struct supervisor *supervisor, struct order order)
 {
     struct report *report = &supervisor->report;
     order.now_ns = report->state.now_ns;
     supervisor->rests = false;
     if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
-        TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0)
+        TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0 || !news_hear(supervisor))
         tracer_lost(report);
     supervisor_delay(supervisor, 0);
     for (enum limit limit = 0; limit < LIMITS; limit++) {

@@ -158,13 +158,17 @@ static bool report_collect(struct tree *tree, pid_t from)
         thread = status >> 16 == PTRACE_EVENT_EXEC ? thread_executes(tree, thread) : thread;
         thread->state = THREAD_READY;
         thread->stop = status;
-    } else if (thread != NULL) {
-        thread_end(tree, thread);
+        return true;
     }
-    if (!WIFSTOPPED(status) && id == tree->command) {
+    int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (thread != NULL && id == thread->process->id)
+        news_add(tree, thread, (struct news){.kind = NEWS_ENDED, .value = (uint32_t)code}, NULL);
+    if (thread != NULL)
+        thread_end(tree, thread);
+    if (id == tree->command) {
         tree->command = 0;
         tree->report.state.exited = true;
-        tree->report.state.status = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+        tree->report.state.status = code;
     }
     return true;
 }
@@ -230,7 +234,7 @@ static void thread_await(struct tree *tree, struct thread *thread, bool may_slee
     int64_t first_used_ns = -1, wait_ns = may_sleep ? FIRST_LOOK_NS : LOOK_NS;
     int64_t spin_ns = tree->options->alone ? HOST_SPIN_NS : SPIN_NS;
     for (int asleep = 0; thread->state == THREAD_RUNNING;) {
-        if (report_await(tree, thread, wait_ns) || tree_output_forward(tree))
+        if (report_await(tree, thread, wait_ns) || tree_output_forward(tree, thread))
             continue;
         wait_ns = MIN(2 * wait_ns, LOOK_NS);
         long call = 0;
@@ -238,7 +242,7 @@ static void thread_await(struct tree *tree, struct thread *thread, bool may_slee
         asleep = thread_sleeps(thread, &call) ? asleep + 1 : 0;
         first_used_ns = first_used_ns < 0 ? look.used_ns : first_used_ns;
         reports_collect(tree);
-        if (thread->state != THREAD_RUNNING || tree_output_forward(tree))
+        if (thread->state != THREAD_RUNNING || tree_output_forward(tree, thread))
             continue;
         if (look.state == 'Z') {
             thread->state = THREAD_ZOMBIE;

@@ -102,7 +102,7 @@ char *supervisor_obstacle(void)
 
 /* ---- services for the other files ---- */
 
-bool tree_output_forward(const struct tree *tree)
+bool tree_output_forward(const struct tree *tree, const struct thread *writer)
 {
     char bytes[OUTPUT_BYTES];
     bool any = false;
@@ -110,6 +110,9 @@ bool tree_output_forward(const struct tree *tree)
         struct pollfd to = {.fd = i == 0 && !tree->options->aside ? STDOUT_FILENO : STDERR_FILENO, .events = POLLOUT};
         ssize_t count = read(tree->outputs[i], bytes, sizeof bytes);
         any |= count > 0;
+        if (count > 0)
+            news_add(tree, writer,
+                     (struct news){.kind = NEWS_OUTPUT, .value = 1U + (uint32_t)i, .bytes = (uint32_t)count}, bytes);
         for (ssize_t done = 0; done < count;) {
             ssize_t written = write(to.fd, bytes + done, (size_t)(count - done));
             if (written < 0 && (errno != EAGAIN || poll(&to, 1, -1) < 0))
@@ -128,7 +131,7 @@ static G_NORETURN void tree_end(struct tree *tree)
     for (pid_t id; (id = waitpid(-1, &status, __WALL)) > 0;)
         if (WIFSTOPPED(status))
             kill(id, SIGKILL);
-    tree_output_forward(tree);
+    tree_output_forward(tree, NULL);
     _exit(EXIT_SUCCESS);
 }
 
@@ -245,6 +248,7 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
                         .real_date_ns = real_date.tv_sec * NS_PER_S + real_date.tv_nsec,
                         .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
                         .threads = g_ptr_array_new(),
+                        .news = g_byte_array_new(),
                         .vdso = vdso_new(),
                         .polled = g_array_new(FALSE, FALSE, sizeof(struct pollfd)),
                         .timers = timers_new(),
@@ -271,7 +275,9 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
     stream_seed(&tree.entropy, options->seed, DRAW_BODY, 0);
     for (struct order order; recv(socket, &order, sizeof order, 0) > 0;) {
         order_obey(&tree, &heritage, &order);
+        tree.report.news_bytes = tree.news->len;
         send(socket, &tree.report, sizeof tree.report, MSG_NOSIGNAL);
+        news_send(&tree);
     }
     tree_end(&tree);
 }

@@ -123,7 +123,7 @@ static void write_returned(struct tree *tree, struct thread *thread, long result
     if (thread->wait.file_count > 0)
         connection_flush(thread->wait.files[0].fd);
     else
-        tree_output_forward(tree);
+        tree_output_forward(tree, thread);
     tree->report.wrote = true;
     tree->signalled |= result == -EPIPE;
     timed_returned(tree, thread, result);
@@ -154,7 +154,9 @@ enum step call_write(struct tree *tree, struct thread *thread)
         }
         return error == 0 ? STEP_WORKS : call_answer(thread, -error, STEP_WORKS);
     }
-    bool may_sleep = S_ISFIFO(status.st_mode) && (!tree->options->alone || (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0);
+    bool is_heard = tree->options->heard != NULL && thread->call.argument[0] <= STDERR_FILENO;
+    bool may_sleep =
+        S_ISFIFO(status.st_mode) && (!tree->options->alone || is_heard || (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0);
     if (copy >= 0)
         close(copy);
     if (S_ISREG(status.st_mode))

@@ -137,6 +137,7 @@ struct tree {
     int socket, poller;
     int outputs[2]; /* the pipes behind standard output and standard error of the program */
     struct report report;
+    GByteArray *news;
     int64_t now_ns, computed_ns;
     int64_t real_date_ns;   /* of the start */
     GHashTable *file_dates; /* see disk_views.c */
@@ -161,10 +162,19 @@ struct tree {
 
 /* ---- tracer.c ---- */
 
-/* Copies the program's output to that of the tracer. Returns whether there was any. */
-bool tree_output_forward(const struct tree *tree);
+/* Copies the program's output to that of the tracer. Returns whether there was any. `writer` can be NULL. */
+bool tree_output_forward(const struct tree *tree, const struct thread *writer);
 void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
+
+/* ---- news.c ---- */
+
+/* Sets the time, and the members that name the thread, which can be NULL. */
+void news_add(const struct tree *tree, const struct thread *thread, struct news news, const void *bytes);
+/* The thread has executed a program; it gets `thread->signal`. */
+void news_add_program(const struct tree *tree, const struct thread *thread);
+void news_add_signal(const struct tree *tree, const struct thread *thread);
+void news_send(const struct tree *tree);
 
 /* ---- threads.c ---- */
 

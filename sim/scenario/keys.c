@@ -177,6 +177,8 @@ const struct key keys[] = {
     {IN_PROGRAM, "message-id", KEY_TEXT, FIELD(scenario, program.message_id),
      .line = "header or field of a JSON body with the id of a message, such as order.number"},
     {IN_PROGRAM, "may-lose", KEY_OWN, .line = "list of queues that may lose messages; * stands for any text"},
+    {IN_PROGRAM, "ledger", KEY_OWN,
+     .line = "for want, refused, done and once: a regular expression for lines of the output, whose group is the id"},
     {IN_PROGRAM, "must-end", KEY_BOOL, FIELD(scenario, program.must_end),
      .line = "true: the command fails unless it ends by itself before the scenario does"},
     {IN_PROGRAM, "min-length", KEY_DURATION, FIELD(scenario, program.min_length_ns),

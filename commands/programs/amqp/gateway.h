@@ -128,6 +128,8 @@ void link_force_close(struct link *link, const char *reason);
 void link_abandon(struct link *link);
 /* As negotiated; 0: none. */
 uint32_t link_heartbeat_s(const struct link *link);
+/* The library that the client names in its handshake, or NULL. The text is valid until the next command. */
+const char *link_product(const struct link *link);
 /* The silence after which the node gives the client up; 0: there are no heartbeats. */
 uint32_t link_patience_s(const struct link *link);
 

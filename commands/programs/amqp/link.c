@@ -106,6 +106,13 @@ uint32_t link_heartbeat_s(const struct link *link)
     return (uint32_t)(link->heartbeat_ns / SECOND_NS);
 }
 
+const char *link_product(const struct link *link)
+{
+    amqp_table_t properties = fields_kept(&link->gateway->pool, link->properties);
+    const amqp_field_value_t *product = field_named(&properties, "product");
+    return product != NULL && field_is_name(product) ? field_shown(&link->gateway->pool, product) : NULL;
+}
+
 uint32_t link_patience_s(const struct link *link)
 {
     return link->gateway->dialect.heartbeat_misses * link_heartbeat_s(link);

@@ -86,9 +86,10 @@ static bool parent_start(struct child *child, const struct server_options *optio
         own = g_environ_setenv(own, "TMPDIR", run->isolation.temporary, TRUE);
         own = g_environ_setenv(own, "PYTHONUNBUFFERED", "1", FALSE); /* its output is a pipe, and has a time */
     }
+    g_auto(GStrv) words = command_joined(options->command);
     if (run != NULL && run->supervised)
-        return (child->supervisor = virtual_run_supervise(run, options->command, own, options->json)) != NULL;
-    struct keeper_command command = {options->command, own, options->json, run != NULL ? &run->isolation : NULL};
+        return (child->supervisor = virtual_run_supervise(run, words, own, options->json)) != NULL;
+    struct keeper_command command = {words, own, options->json, run != NULL ? &run->isolation : NULL};
     pid_t keeper = keeper_start(&command, &child->socket);
     if (keeper > 0) {
         child->keeper = keeper;

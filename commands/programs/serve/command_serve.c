@@ -34,6 +34,7 @@ static const struct option_row rows[] = {
      FLAG(virtual_run.shares_network)},
     {"discard-writes", NULL, "with --virtual-time: the changes of COMMAND in /tmp and this directory end with the run",
      FLAG(virtual_run.isolation.discards_writes)},
+    OPTION_LEDGER(request.input.sets),
     OPTIONS_LOGINS(logins),
     OPTIONS_SERVICES(server.services),
     OPTION_SEED(request.seeds),

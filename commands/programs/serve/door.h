@@ -142,6 +142,39 @@ uint64_t message_id_digest(const void *text, size_t bytes);
 bool message_ids_match(const struct message_ids *ids, GHashTable *known,
                        void (*visit)(void *context, const struct message *message, uint64_t digest), void *context);
 
+/* ---- roster.c ---- */
+
+struct roster;
+struct work_ledger;
+
+/* `records` is from served_processes_new(), and roster_end() fills it. */
+struct roster *roster_new(GArray *records);
+void roster_free(struct roster *roster);
+/* From now on, the ledger gets each line of the output. */
+void roster_use_ledger(struct roster *roster, struct work_ledger *ledger);
+
+void roster_hear(struct roster *roster, const struct news *news, const char *bytes);
+/* Processes are numbered from 1, in the order of these calls. The id 0 is an unknown process, and has the number 0. */
+uint32_t roster_number(struct roster *roster, int32_t id);
+/* `client` can be NULL. */
+void roster_identify(struct roster *roster, int32_t id, const char *client);
+/* Once, before crashq ends the processes that are left. */
+void roster_end(struct roster *roster);
+
+/* ---- several.c ---- */
+
+#define COMMAND_SEPARATOR "--and"
+#define COMMAND_SCRIPT_HEAD "worst=0; set --; " /* of the shell that starts several commands */
+
+/* False: an error was printed. */
+bool command_is_valid(char *const *command);
+/* The words of one command that runs all. The caller frees them. */
+char **command_joined(char *const *command);
+/* The word of its script or module, or else its first word. */
+char *const *command_file(char *const *command);
+/* An escaped name, such as "worker.py+sender.py". The caller frees it. */
+char *command_name(char *const *command);
+
 /* ---- services.c ---- */
 
 enum service { SERVICE_AMQP, SERVICE_AMQPS, SERVICE_HTTP, SERVICE_HTTPS, SERVICES };
@@ -240,6 +273,7 @@ struct virtual_run {
     bool wanted, shares_network; /* the options */
     bool watched;                /* it prints no limits, makes no second run, and insists on its own network */
     struct scenario *scenario;
+    struct roster *roster; /* hears the supervisor; NULL: nothing does */
     struct isolation isolation;
     bool supervised; /* false: the machine permits no virtual time */
     uint64_t seed;
@@ -249,7 +283,8 @@ struct virtual_run {
 };
 
 /* False: an error was printed. */
-bool virtual_run_valid(const struct virtual_run *run, const struct server_options *options);
+bool virtual_run_valid(const struct virtual_run *run, const struct scenario *scenario,
+                       const struct server_options *options);
 /* Directly before server_run(), if it is `wanted`. False: an error was printed. */
 bool virtual_run_begin(struct virtual_run *run, struct scenario *scenario, struct server_options *options);
 /* Starts the supervisor, but not yet the command. NULL: see errno. */
@@ -294,6 +329,7 @@ struct stage {
     uint64_t messages;
     struct topology *topology;
     struct message_ids *ids;
+    struct roster *roster;
     uint64_t changes;        /* of the topology */
     uint64_t *routed_at;     /* by actor: `changes` when the producer's last message was routed */
     const GPtrArray *bodies; /* borrowed; see bodies_load(). NULL: none */
@@ -333,9 +369,26 @@ bool stage_declare(struct stage *stage, const struct declaration *declaration);
 #define WORK_LEDGER_LINES_MAX 4000000U
 #define WORK_LEDGER_LINE_BYTES_MAX 1024U
 
-struct work_ledger;
+/* clang-format off */
+// NOLINTBEGIN(bugprone-macro-parentheses): the parameter is a member
+#define OPTION_LEDGER(sets) \
+    {"ledger", "WORD=PATTERN", "count matching lines of the output as want, refused, done or once, as in 'done=got (\\S+)'", \
+     REPEATED(work_ledger_option, sets)}
+// NOLINTEND(bugprone-macro-parentheses)
+/* clang-format on */
+option_parser work_ledger_option;
 
+struct ledger_sink {
+    /* `number`: the work of a line, or that of SIGN_BAD_LINE in the file. `process`: the id of its writer, or 0. */
+    void (*add)(void *context, enum guest_sign sign, uint64_t number, int32_t process);
+    void *context;
+    GPtrArray *names; /* gets the escaped ids, from work 1 on */
+};
+
+/* The scenario gives the patterns. The second one is for a stage, which is its sink. */
+struct work_ledger *work_ledger_for(const struct scenario *scenario, struct ledger_sink sink);
 struct work_ledger *work_ledger_new(struct stage *stage);
+bool work_ledger_has_patterns(const struct scenario *scenario);
 /* Also removes a temporary file. */
 void work_ledger_free(struct work_ledger *ledger);
 
@@ -343,10 +396,12 @@ void work_ledger_free(struct work_ledger *ledger);
  * Returns the path, or NULL with errno. */
 const char *work_ledger_open(struct work_ledger *ledger, const char *path);
 /* Takes the new bytes of the file, unless it has just done so. */
-void work_ledger_follow(struct work_ledger *ledger);
+void work_ledger_follow(struct work_ledger *ledger, int64_t now_ns);
 /* The next bytes, which can end within a line. */
 void work_ledger_take(struct work_ledger *ledger, const char *bytes, size_t count);
-/* Takes the rest, and adds the inputs that name the work of each message. Unless the program has `finished`, a last
+/* A whole line of the output. Returns whether a pattern has matched. */
+bool work_ledger_match(struct work_ledger *ledger, int32_t process, const char *line);
+/* Takes the rest. A stage gets the inputs that name the work of each message. Unless the program has `finished`, a last
  * line without its end is incomplete. */
 void work_ledger_end(struct work_ledger *ledger, bool finished);
 

@@ -127,8 +127,8 @@ struct peers;
 struct peers *peers_new(void);
 void peers_free(struct peers *peers);
 
-/* The process at the other end of a TCP socket. They are numbered from 1, in the order of these calls; 0: unknown. */
-uint32_t peers_process(struct peers *peers, int descriptor);
+/* The process at the other end of a TCP socket. It has the id that the supervisor sees; 0: unknown. */
+int32_t peers_process(struct peers *peers, int descriptor);
 
 /* ---- port.c ---- */
 

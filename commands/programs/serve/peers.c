@@ -19,12 +19,12 @@
 
 struct peer {
     long id;
+    int32_t inner_id;
     long descriptor; /* of its last connection */
 };
 
 struct peers {
     int diagnosis;                  /* -1: the kernel has none */
-    GHashTable *numbers;            /* process id -> number */
     struct peer recent[RECENT_MAX]; /* the latest first; id 0: none */
     uint32_t misses;
 };
@@ -33,7 +33,6 @@ struct peers *peers_new(void)
 {
     struct peers *peers = g_new0(struct peers, 1);
     peers->diagnosis = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-    peers->numbers = g_hash_table_new(NULL, NULL);
     return peers;
 }
 
@@ -41,7 +40,6 @@ void peers_free(struct peers *peers)
 {
     if (peers->diagnosis >= 0)
         close(peers->diagnosis);
-    g_hash_table_unref(peers->numbers);
     g_free(peers);
 }
 
@@ -144,6 +142,16 @@ static bool is_supervisor(long id)
     return g_file_get_contents(path, &name, NULL, NULL) && g_str_equal(name, SUPERVISOR_PROCESS_NAME "\n");
 }
 
+/* Its id in the PID namespace of the run, which is the next one below that of crashq. */
+static int32_t inner_id_of(long id)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%ld/status", id), *text = NULL;
+    char *ids = g_file_get_contents(path, &text, NULL, NULL) ? strstr(text, "\nNSpid:") : NULL;
+    if (ids != NULL)
+        strtol(ids + strlen("\nNSpid:"), &ids, 10);
+    return (int32_t)(ids != NULL && *ids == '\t' ? strtol(ids, NULL, 10) : id);
+}
+
 static bool descendants_search(const char *link, struct peer *ret_peer)
 {
     g_autoptr(GDir) folder = g_dir_open("/proc", 0, NULL);
@@ -155,7 +163,7 @@ static bool descendants_search(const char *link, struct peer *ret_peer)
     return false;
 }
 
-uint32_t peers_process(struct peers *peers, int descriptor)
+int32_t peers_process(struct peers *peers, int descriptor)
 {
     uint32_t inode = peers->misses < MISSES_MAX ? inode_find(peers, descriptor) : 0;
     if (inode == 0)
@@ -171,9 +179,7 @@ uint32_t peers_process(struct peers *peers, int descriptor)
     }
     peers->misses = 0;
     memmove(peers->recent + 1, peers->recent, MIN(at, RECENT_MAX - 1) * sizeof peer);
+    peer.inner_id = peer.inner_id != 0 ? peer.inner_id : inner_id_of(peer.id);
     peers->recent[0] = peer;
-    gpointer id = GSIZE_TO_POINTER((size_t)peer.id);
-    if (!g_hash_table_contains(peers->numbers, id))
-        g_hash_table_insert(peers->numbers, id, GUINT_TO_POINTER(g_hash_table_size(peers->numbers) + 1));
-    return GPOINTER_TO_UINT(g_hash_table_lookup(peers->numbers, id));
+    return peer.inner_id;
 }

@@ -73,7 +73,8 @@ bool server_options_valid(const struct server_options *options, const struct sce
     else if (options->command == NULL && needs_command(scenario))
         cli_say(stderr, "%s: " SERVED_NEEDS_COMMAND "\n", scenario->file);
     else
-        return services_valid(&options->services, scenario->node_count);
+        return (options->command == NULL || command_is_valid(options->command)) &&
+               services_valid(&options->services, scenario->node_count);
     return false;
 }
 
@@ -122,7 +123,7 @@ static int64_t server_turn(struct server *server)
     server_advance(server);
     ports_follow(server);
     if (server->ledger != NULL)
-        work_ledger_follow(server->ledger);
+        work_ledger_follow(server->ledger, server->stage->now_ns);
     int64_t due_ns = sockets_run(server->sockets);
     int64_t kill_ns = strikes_follow(&server->strikes);
     server->calm_ns = MIN(MIN(due_ns, kill_ns), server->stage->now_ns + WAIT_MAX_NS);
@@ -213,8 +214,11 @@ static void server_loop(struct server *server)
     for (int64_t until_ns = clock_ns(server) + LAST_WORDS_NS;
          sockets_finishing(server->sockets) && clock_ns(server) < until_ns; due_ns = server_turn(server))
         server_wait(server, due_ns);
+    if (server->options->virtual_run != NULL)
+        server->options->virtual_run->roster = NULL;
     child_dismiss(&server->child);
     sockets_end(server->sockets);
+    roster_end(server->stage->roster);
     if (server->ledger != NULL)
         work_ledger_end(server->ledger, end->how == GUEST_EXITED || end->how == GUEST_DISMISSED);
     stage_advance(server->stage, server->stage->now_ns);
@@ -303,11 +307,16 @@ static int command_start(struct server *server)
     environment = g_environ_setenv(environment, WORK_LEDGER_VARIABLE, server->ledger_path, TRUE);
     if (server->metrics != NULL)
         environment = g_environ_setenv(environment, "CRASHQ_METRICS_URLS", all_metrics, TRUE);
+    if (server->options->virtual_run != NULL)
+        server->options->virtual_run->roster = server->stage->roster;
+    roster_use_ledger(server->stage->roster, server->ledger);
     g_autoptr(GError) error = NULL;
     bool started = child_start(&server->child, server->options, environment, &error);
     server->stage->supervisor = server->child.supervisor;
     if (started)
         return EXIT_HELD;
+    if (server->options->virtual_run != NULL)
+        server->options->virtual_run->roster = NULL;
     cli_say(stderr, "crashq: cannot start the command after '--': %s\n", error->message);
     return EXIT_USAGE;
 }

@@ -163,7 +163,7 @@ static int serve_judge(struct scenario *scenario, const struct server_options *s
 static int serve_scenario(struct scenario *scenario, const struct request *request, struct server_options *server,
                           struct virtual_run *run)
 {
-    if (!virtual_run_valid(run, server) || !server_options_valid(server, scenario))
+    if (!virtual_run_valid(run, scenario, server) || !server_options_valid(server, scenario))
         return EXIT_USAGE;
     g_autofree char *directory = server->watcher == NULL ? directory_choose(request, scenario) : NULL;
     if (directory != NULL && !result_directory_usable(directory))

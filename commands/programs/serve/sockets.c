@@ -80,11 +80,14 @@ static void hook_opened(void *host, void *context, const char *name)
     struct socket *socket = context;
     socket->wired = true;
     socket->patience_s = link_patience_s(socket->link);
-    if (socket->of_management)
+    if (socket->of_management) {
         stage_log_in_management(sockets->stage, socket->wire, socket->node);
-    else
-        stage_log_in(sockets->stage, socket->wire, socket->node, peers_process(sockets->peers, socket->descriptor),
-                     link_heartbeat_s(socket->link));
+        return;
+    }
+    int32_t process = peers_process(sockets->peers, socket->descriptor);
+    roster_identify(sockets->stage->roster, process, link_product(socket->link));
+    stage_log_in(sockets->stage, socket->wire, socket->node, roster_number(sockets->stage->roster, process),
+                 link_heartbeat_s(socket->link));
 }
 
 static void hook_send(void *host, void *socket, const struct frame *frame)

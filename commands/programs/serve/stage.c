@@ -25,6 +25,7 @@ struct stage *stage_new(struct scenario *scenario)
     stage->topology = host_reserve(TOPOLOGY_BYTES);
     arena_init(&stage->topology->arena, sizeof *stage->topology, TOPOLOGY_BYTES);
     stage->ids = message_ids_new(scenario->program.message_id);
+    stage->roster = roster_new(served_of(scenario)->processes);
     stage->routed_at = g_new0(uint64_t, stage->shape->actor_count);
     return stage;
 }
@@ -35,6 +36,7 @@ void stage_free(struct stage *stage)
     shape_free(stage->shape);
     host_release(stage->topology, TOPOLOGY_BYTES);
     message_ids_free(stage->ids);
+    roster_free(stage->roster);
     g_free(stage->routed_at);
     g_free(stage);
 }

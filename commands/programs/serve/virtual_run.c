@@ -17,7 +17,8 @@
 
 #define DAY_S (24 * 60 * 60)
 
-bool virtual_run_valid(const struct virtual_run *run, const struct server_options *options)
+bool virtual_run_valid(const struct virtual_run *run, const struct scenario *scenario,
+                       const struct server_options *options)
 {
     if (run->shares_network && !run->wanted)
         cli_say(stderr, "crashq: --share-network needs --virtual-time. Without that, the network is always shared\n");
@@ -27,9 +28,18 @@ bool virtual_run_valid(const struct virtual_run *run, const struct server_option
         cli_say(stderr, "crashq: --virtual-time needs a command after '--', because crashq must control its clock\n");
     else if (run->wanted && !run->shares_network && options->address != NULL)
         cli_say(stderr, "crashq: with --virtual-time, the run has its own network: add --share-network to --listen\n");
+    else if (!run->wanted && work_ledger_has_patterns(scenario))
+        cli_say(stderr, "crashq: the patterns of a ledger need --virtual-time, in which crashq reads the output\n");
     else
         return true;
     return false;
+}
+
+static void news_note(void *context, const struct news *news, const char *bytes)
+{
+    const struct virtual_run *run = context;
+    if (run->roster != NULL)
+        roster_hear(run->roster, news, bytes);
 }
 
 static void limit_note(void *context, const char *reason)
@@ -127,6 +137,7 @@ struct supervisor *virtual_run_supervise(struct virtual_run *run, char **command
                                                        .date_s = run->date_s,
                                                        .aside = aside,
                                                        .limited = limit_note,
+                                                       .heard = news_note,
                                                        .context = run});
 }
 
