@@ -29,7 +29,7 @@ char *broker_recipe_fill(const struct broker_recipe *recipe, const char *text, u
 
 /* The broker of a recipe, which it takes over. `name` is the value of broker.name. It lives as long as the process. */
 const struct live_broker *broker_of_recipe(struct broker_recipe *recipe, const char *name);
-/* As `find` of struct live_broker. */
+/* As `find` of struct live_broker. `server` becomes the directory or "on PATH", and `runtime` the PATH of the nodes. */
 bool broker_recipe_find(const struct live_broker *broker, const char *directory, struct installation *installation);
 
 #endif

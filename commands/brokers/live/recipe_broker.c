@@ -41,11 +41,13 @@ static char *search_path(const char *directory)
 }
 
 /* Unpacked packages of Debian do not find their own libraries. The caller frees the list. */
-static GStrv environment_of(const char *path, const char *directory, const char *home)
+static GStrv environment_of(const struct installation *installation, const char *home)
 {
-    GStrv environment = g_environ_setenv(g_strsplit("TZ=UTC LANG=C.UTF-8", " ", -1), "PATH", path, TRUE);
+    const char *directory = installation->server;
+    GStrv environment =
+        g_environ_setenv(g_strsplit("TZ=UTC LANG=C.UTF-8", " ", -1), "PATH", installation->runtime, TRUE);
     environment = g_environ_setenv(environment, "HOME", home, TRUE);
-    if (directory == NULL)
+    if (!g_path_is_absolute(directory))
         return environment;
     g_autofree char *libraries =
         g_strdup_printf("%s/usr/lib/x86_64-linux-gnu:%s/lib/x86_64-linux-gnu", directory, directory);
@@ -54,9 +56,9 @@ static GStrv environment_of(const char *path, const char *directory, const char 
 
 bool broker_recipe_find(const struct live_broker *broker, const char *directory, struct installation *installation)
 {
-    installation->server = g_strdup(broker->name);
+    installation->server = g_strdup(directory != NULL ? directory : "on PATH");
     installation->runtime = search_path(directory);
-    g_auto(GStrv) environment = environment_of(installation->runtime, directory, "/");
+    g_auto(GStrv) environment = environment_of(installation, "/");
     g_autoptr(GString) output = g_string_new(NULL);
     g_autoptr(GRegex) number = g_regex_new("[0-9]+(\\.[0-9]+)+", G_REGEX_RAW, 0, NULL);
     g_autoptr(GMatchInfo) match = NULL;
@@ -93,8 +95,7 @@ static int question_ask(const struct cluster *cluster, uint32_t node, const char
 {
     g_autofree char *home = cluster_home(node), *command = text_for(cluster, node, question);
     g_autofree char *log = g_strdup_printf(CLUSTER_LOG, node + 1), *printed = NULL;
-    g_auto(GStrv) environment =
-        environment_of(cluster->plan->installation.runtime, cluster->scenario->broker.dir, home);
+    g_auto(GStrv) environment = environment_of(&cluster->plan->installation, home);
     gsize length = 0;
     g_file_get_contents(log, &printed, &length, NULL);
     struct launch launch = {
@@ -196,7 +197,7 @@ static _Noreturn void warden_wait(const struct live_broker *broker, GArray *comm
 static _Noreturn void warden_run(const struct cluster *cluster, uint32_t node, const char *home, int output)
 {
     const struct live_broker *broker = cluster->plan->broker;
-    GStrv environment = environment_of(cluster->plan->installation.runtime, cluster->scenario->broker.dir, home);
+    GStrv environment = environment_of(&cluster->plan->installation, home);
     GArray *commands = g_array_new(FALSE, FALSE, sizeof(pid_t));
     sigset_t stop;
     sigemptyset(&stop);

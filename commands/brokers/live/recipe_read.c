@@ -4,10 +4,12 @@
 #include "commands/brokers/live/recipe.h"
 
 #include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define NAME_PATTERN "[A-Za-z][A-Za-z0-9_-]*"
+#define PLACEHOLDER "\\{\\{ *(" NAME_PATTERN ") *\\}\\}"
 
 /* ---- placeholders ---- */
 
@@ -85,7 +87,7 @@ static gboolean placeholder_append(const GMatchInfo *match, GString *text, gpoin
 
 static char *text_fill(const struct filling *filling, const char *text)
 {
-    g_autoptr(GRegex) placeholder = g_regex_new("\\{\\{ *(" NAME_PATTERN ") *\\}\\}", G_REGEX_RAW, 0, NULL);
+    g_autoptr(GRegex) placeholder = g_regex_new(PLACEHOLDER, G_REGEX_RAW, 0, NULL);
     return g_regex_replace_eval(placeholder, text, -1, 0, 0, placeholder_append, (void *)filling, NULL);
 }
 
@@ -118,7 +120,8 @@ static void placeholders_check(struct reading *reading, const struct tree_node *
 {
     static const char addresses[NODES_MAX][16];
     uint32_t count = scope == OF_NODE && reading->recipe->nodes != NULL ? reading->recipe->node_count : 1;
-    for (uint32_t node = 0; scope != OF_NOTHING && node < count; node++) {
+    guint known = reading->problems.items->len; /* the other nodes would repeat a problem */
+    for (uint32_t node = 0; scope != OF_NOTHING && node < count && reading->problems.items->len == known; node++) {
         struct filling filling = filling_of(reading->recipe, scope == OF_NODE ? node : LIVE_NO_NODE);
         filling.addresses = addresses;
         filling.data = "";
@@ -228,8 +231,13 @@ static void ports_read(struct reading *reading, const struct tree_node *ports)
 static void start_read(struct reading *reading, const struct tree_node *start)
 {
     const struct tree_node *item;
-    for (guint i = 0; (item = item_at(start, i)) != NULL; i++)
-        g_ptr_array_add(reading->recipe->start, (char *)words_read(reading, item, "start", OF_NODE));
+    for (guint i = 0; (item = item_at(start, i)) != NULL; i++) {
+        const char *command = words_read(reading, item, "start", OF_NODE);
+        g_ptr_array_add(reading->recipe->start, (char *)command);
+        if (command != NULL && *command == '-')
+            problem_add(&reading->problems, item->at,
+                        "each item of 'start' is a whole command: write a program and its options as one text");
+    }
 }
 
 static void keys_check(struct reading *reading, const struct tree_node *root)
@@ -267,6 +275,10 @@ static void keys_check(struct reading *reading, const struct tree_node *root)
 static void root_read(struct reading *reading, const struct tree_node *root)
 {
     struct broker_recipe *recipe = reading->recipe;
+    if (tree_get(root, "start") == NULL && (tree_get(root, "queues") != NULL || tree_get(root, "faults") != NULL)) {
+        problem_add(&reading->problems, root->at, "this is a scenario, and no recipe: give it without --broker");
+        return;
+    }
     keys_check(reading, root);
     nodes_read(reading, tree_get(root, "nodes"));
     ports_read(reading, tree_get(root, "ports"));
@@ -274,12 +286,34 @@ static void root_read(struct reading *reading, const struct tree_node *root)
     recipe->name = words_read(reading, tree_get(root, "name"), "name", OF_NOTHING);
     recipe->install = words_read(reading, tree_get(root, "install"), "install", OF_NOTHING);
     recipe->version = words_read(reading, tree_get(root, "version"), "version", OF_NOTHING);
+    if (recipe->version != NULL && g_regex_match_simple(PLACEHOLDER, recipe->version, G_REGEX_RAW, 0))
+        problem_add(&reading->problems, tree_get(root, "version")->at,
+                    "'version' runs before the nodes exist, so it has no placeholders");
     recipe->ready = words_read(reading, tree_get(root, "ready"), "ready", OF_NODE);
     recipe->leader = words_read(reading, tree_get(root, "leader"), "leader", OF_NODE);
     recipe->files = texts_read(reading, tree_get(root, "files"), "^(?!(.*/)?\\.\\.?(/|$))[^/\\n]+(/[^/\\n]+)*$",
                                "A file has a path inside the data folder, such as etc/broker.conf", OF_NODE);
     recipe->environment = texts_read(reading, tree_get(root, "environment"), "^[A-Za-z_][A-Za-z0-9_]*$",
                                      "A variable has letters, digits and '_', such as MQTT_URL", OF_CLUSTER);
+}
+
+/* The errors of YAML do not name these two causes. */
+static void causes_add(struct reading *reading, const char *text)
+{
+    struct place at = {0, 1, 1};
+    g_autofree char *repaired = pasted_repaired(text, strlen(text), &at);
+    if (repaired != NULL)
+        problem_add(&reading->problems, at, "the file has " PASTED_CHARACTERS ": replace them with plain ones");
+    g_autoptr(GRegex) unquoted = g_regex_new("(: +|^ *- +)\\K" PLACEHOLDER, G_REGEX_RAW, 0, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autoptr(GPtrArray) problems = problems_list(&reading->problems);
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    uint32_t line = ((const struct scenario_problem *)problems->pdata[0])->line;
+    int offset = 0;
+    if (reading->recipe->tree == NULL && line >= 1 && line <= g_strv_length(lines) &&
+        g_regex_match(unquoted, lines[line - 1], 0, &match) && g_match_info_fetch_pos(match, 0, &offset, NULL))
+        problem_add(&reading->problems, (struct place){0, line, (uint32_t)offset + 1},
+                    "put a value in quotes if it begins with a placeholder");
 }
 
 struct broker_recipe *broker_recipe_read(const char *file, const char *text, gsize length, GPtrArray **ret_problems)
@@ -301,8 +335,10 @@ struct broker_recipe *broker_recipe_read(const char *file, const char *text, gsi
     else if (!problems_any(&reading.problems))
         problem_add(&reading.problems, first,
                     "a recipe has the keys 'start', 'ports' and 'version'; 'crashq example mosquitto' prints one");
-    if (problems_any(&reading.problems))
+    if (problems_any(&reading.problems)) {
+        causes_add(&reading, recipe->text);
         g_clear_pointer(&recipe, broker_recipe_free);
+    }
     *ret_problems = problems_list(&reading.problems);
     problems_clear(&reading.problems);
     return recipe;
