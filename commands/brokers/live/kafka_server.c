@@ -7,6 +7,7 @@
 #define LOGGING SANDBOX_HOME "/log4j2.properties"
 #define OLD_LOGGING SANDBOX_HOME "/log4j.properties" /* of Kafka 3 */
 #define PATIENCE_MS 120000
+#define BOOT_DELAY_NS (4 * NS_PER_MS)
 #define LAG_NEVER_MS (24 * 3600 * 1000)
 
 /* "4.4.0" of the jar kafka_2.13-4.4.0.jar in this directory, or NULL. */
@@ -203,11 +204,23 @@ static bool data_create(const struct cluster *cluster, uint32_t node, const char
     return sandbox_write(cluster->log, path, identity);
 }
 
+/* Until their first election, the controllers ask each other for the leader without a pause. Without a delay, that is half
+ * of the cost of a boot in virtual time. The lanes of the scenario apply from the load on. */
+static void boot_lanes_set(struct cluster *cluster, uint32_t node)
+{
+    g_autofree struct lan_lanes *lanes = g_memdup2(&cluster->lan.lanes, sizeof *lanes);
+    for (uint32_t peer = 0; peer < cluster->scenario->node_count; peer++)
+        lanes->at[node][peer].delay_ns = peer != node ? BOOT_DELAY_NS : 0;
+    lan_change(&cluster->lan, lanes);
+}
+
 bool kafka_start(struct cluster *cluster, uint32_t node, const char *home)
 {
     g_autofree char *path = g_build_filename(home, "server.properties", NULL);
     g_autofree char *data = g_build_filename(home, "data", NULL);
     g_auto(GStrv) words = java_words(cluster->plan, (const char *[]){"kafka.Kafka", path, NULL});
+    if (cluster->plan->is_virtual && cluster->log->stage == STAGE_BOOT)
+        boot_lanes_set(cluster, node);
     return (g_file_test(data, G_FILE_TEST_EXISTS) || data_create(cluster, node, data)) &&
            properties_write(cluster, node, data, path) &&
            cluster_spawn(cluster, node, (const char *const *)words, (char *[]){NULL});
