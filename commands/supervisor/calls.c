@@ -164,11 +164,11 @@ static const struct {
 
 /* The tracer cannot see the operations of io_uring, and rseq() would show the real core. Runtimes fall back to epoll
  * and getcpu() if the kernel lacks them. An fcntl() stops only if it can wait. In a tree that is alone, so does an
- * epoll_wait(): the event loop of a server also reads the clock, and that ends its turn. */
+ * epoll_wait(): the event loop of a server also reads the clock, and that ends its turn. A shortcut passes there, too. */
 bool calls_trap(bool alone)
 {
-    enum { HEAD = 15, COUNT = G_N_ELEMENTS(calls), ALLOW = HEAD + COUNT, STOP };
-    struct sock_filter code[STOP + 1] = {
+    enum { HEAD = 15, COUNT = G_N_ELEMENTS(calls), ALLOW = HEAD + COUNT, STOP, LAST = STOP + 4 };
+    struct sock_filter code[LAST + 1] = {
         LOAD(arch),
         BRANCH(1, MACHINE_ARCHITECTURE, 2, ALLOW),
         LOAD(nr),
@@ -185,7 +185,11 @@ bool calls_trap(bool alone)
         LOAD(args[3]),
         BRANCH(14, 0, ALLOW, STOP),
         [ALLOW] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-        [STOP] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+        [STOP] = BPF_STMT(BPF_JMP | BPF_JA, alone ? 0 : LAST - STOP - 1),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args) + sizeof(uint32_t)),
+        BRANCH(STOP + 2, SHORTCUT_MARK, STOP + 3, LAST),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+        [LAST] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
     };
     for (uint32_t at = HEAD; at < ALLOW; at++)
         code[at] = (struct sock_filter)BRANCH(at, calls[at - HEAD].number, STOP, at + 1);

@@ -204,6 +204,7 @@ void program_prepare(struct tree *tree, struct thread *thread)
     uint64_t word = 0, entry[2];
     timers_forget(tree, thread->process, true);
     news_add_program(tree, thread);
+    thread->process->shortcuts = 0;
     if (!machine_call_read(thread->id, &start) || !memory_read(thread->id, start.stack, &word, sizeof word))
         return;
     if (start.foreign) {
@@ -211,12 +212,17 @@ void program_prepare(struct tree *tree, struct thread *thread)
         tree_limit(tree, LIMIT_PROCESSOR, thread, "is a program for a 32-bit processor");
         return;
     }
-    uint64_t at = start.stack + (word + 2) * sizeof word;
+    struct loading loading = {0};
+    uint64_t at = start.stack + (word + 2) * sizeof word, own_start = 0;
     while (memory_read(thread->id, at, &word, sizeof word) && word != 0)
         at += sizeof word;
     for (at += sizeof word; memory_read(thread->id, at, entry, sizeof entry) && entry[0] != AT_NULL; at += sizeof entry)
         if (entry[0] == AT_SYSINFO_EHDR)
-            vdso_offer(tree, thread, at, entry[1], start.code);
+            loading = (struct loading){.base = entry[1], .entry = at, .start = start.code};
+        else if (entry[0] == AT_ENTRY)
+            own_start = entry[1];
         else if (entry[0] == AT_RANDOM)
             random_write(tree, thread, entry[1], AT_RANDOM_BYTES);
+    if (loading.base != 0)
+        vdso_offer(tree, thread, loading, own_start);
 }

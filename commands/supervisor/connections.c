@@ -299,11 +299,12 @@ int connection_use(struct tree *tree, const struct thread *thread, int copy, boo
     return error_take(connection, copy);
 }
 
-static void connection_abort(struct connection *connection, int copy, int error)
+static void connection_abort(const struct tree *tree, struct connection *connection, int copy, int error)
 {
     socket_disconnect(copy);
     shutdown(copy, SHUT_RDWR);
     connection->error = error;
+    shortcuts_forget_file(tree, connection->device, connection->inode);
     connection->retry_ns = connection->unacknowledged_ns = NS_NEVER;
 }
 
@@ -370,7 +371,7 @@ static int64_t handshake_advance(struct tree *tree, struct connection *connectio
         syn_send(connection, copy);
         syn_await(tree, connection, copy);
     } else {
-        connection_abort(connection, copy, ETIMEDOUT);
+        connection_abort(tree, connection, copy, ETIMEDOUT);
     }
     return connection->retry_ns == NS_NEVER ? tree->now_ns : MIN(connection->retry_ns, end_ns);
 }
@@ -488,7 +489,7 @@ static int64_t keepalive_advance(const struct tree *tree, struct connection *con
         bool expired = patience_ns > 0 ? connection->probes > 0 && probe_ns - connection->heard_ns >= patience_ns
                                        : connection->probes >= option_get(copy, IPPROTO_TCP, TCP_KEEPCNT);
         if (expired || peer == PEER_RESETS) {
-            connection_abort(connection, copy, expired ? ETIMEDOUT : ECONNRESET);
+            connection_abort(tree, connection, copy, expired ? ETIMEDOUT : ECONNRESET);
             return tree->now_ns;
         }
     }
@@ -505,7 +506,7 @@ static int64_t silence_advance(const struct tree *tree, struct connection *conne
         return end_ns;
     if (connection->end != NULL) /* unlike keepalive, this timeout sends no reset */
         wire_end_forget(connection->end, false, tree->now_ns);
-    connection_abort(connection, copy, ETIMEDOUT);
+    connection_abort(tree, connection, copy, ETIMEDOUT);
     return tree->now_ns;
 }
 
@@ -574,6 +575,7 @@ int64_t connections_advance(struct tree *tree)
             int copy = connection_copy(tree, connection);
             if (copy < 0) {
                 end_hold(connection, NULL);
+                shortcuts_forget_file(tree, connection->device, connection->inode);
                 g_array_remove_index(open, i);
                 continue;
             }

@@ -39,16 +39,35 @@ void program_prepare(struct tree *tree, struct thread *thread);
 
 /* ---- vdso.c ---- */
 
+#define VDSO_CALLS_MAX 200 /* between two stops: readings of the clock, and as many shortcuts */
+
 handler call_shmat;
 
-/* NULL: this machine does not permit it. */
-struct vdso *vdso_new(void);
-/* For a program that has just been loaded; see struct loading. */
-void vdso_offer(const struct tree *tree, struct thread *thread, uint64_t entry, uint64_t base, uint64_t start);
+/* Sets the vDSO and the shortcuts of the tree, if this machine permits them. */
+void vdso_create(struct tree *tree);
+/* For a program that has just been loaded; see struct loading. `own_start` is that of the program without its loader. */
+void vdso_offer(const struct tree *tree, struct thread *thread, struct loading loading, uint64_t own_start);
 /* Before a thread continues: it may read the clock without a stop until that time. */
 void vdso_lend(const struct tree *tree, const struct thread *thread, int64_t until_ns);
-/* After it: returns the time that its readings took. */
-int64_t vdso_reclaim(const struct tree *tree);
+/* After it: returns the time that its readings and shortcuts took. */
+int64_t vdso_reclaim(const struct tree *tree, struct thread *thread);
+
+/* ---- shortcuts.c ---- */
+
+#define SHORTCUTS_BYTES 32768
+#define SHORTCUT_MARK                                                                                                  \
+    0x63726173 /* in the upper half of a descriptor, which the kernel ignores: the call does not stop */
+
+struct shortcuts *shortcuts_new(char *pages);
+/* The thread has stopped at a call that needs no stop. The second one is for a transfer with this file. */
+void shortcut_offer(const struct tree *tree, const struct thread *thread);
+void shortcut_offer_file(const struct tree *tree, const struct thread *thread, const struct stat *status);
+/* The next transfer with this file must stop. */
+void shortcuts_forget_file(const struct tree *tree, dev_t device, ino_t inode);
+/* Before a thread continues: it may take so many shortcuts. */
+void shortcuts_lend(const struct tree *tree, const struct thread *thread, int64_t calls);
+/* After it: performs its wake-ups, and returns the number of its shortcuts. */
+int64_t shortcuts_reclaim(const struct tree *tree, struct thread *thread);
 
 /* ---- processors.c ---- */
 
@@ -66,6 +85,8 @@ handler call_nanosleep, call_clock_nanosleep, call_futex, call_poll, call_ppoll,
 
 /* The virtual time of an absolute deadline in the thread's memory, for its wait; -1: it is invalid. */
 int64_t wait_deadline_ns(const struct tree *tree, struct thread *thread, uint64_t address, clockid_t clock);
+/* Returns how many threads it has woken: the longest waiters. -1 stands for all. */
+long futex_wake(const struct tree *tree, const struct thread *waker, uint64_t address, long most);
 /* Takes the copy of a descriptor. */
 void wait_add_file(struct wait *wait, int copy, short events);
 /* Adds its descriptors to an epoll set, until wait_clear(). False: the set cannot take them. */

@@ -22,6 +22,7 @@ static void child_adopt(struct tree *tree, struct thread *parent, bool vforked)
     if (child == NULL || child->state == THREAD_GONE || parent->state != THREAD_READY)
         return;
     child->process->read_signals = parent->process->read_signals;
+    child->process->shortcuts = parent->process->shortcuts;
     child->host = parent->host;
     if (child->process != parent->process) {
         child->process->host = parent->host;
@@ -83,7 +84,7 @@ static void thread_step(struct tree *tree, struct thread *thread, int64_t until_
 {
     vdso_lend(tree, thread, until_ns);
     thread_continue(tree, thread);
-    int64_t took_ns = vdso_reclaim(tree);
+    int64_t took_ns = vdso_reclaim(tree, thread);
     tree->now_ns += took_ns;
     tree->computed_ns += took_ns;
     tree->hosts[thread->process->host].computed_ns += took_ns;

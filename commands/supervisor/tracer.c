@@ -249,12 +249,12 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
                         .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
                         .threads = g_ptr_array_new(),
                         .news = g_byte_array_new(),
-                        .vdso = vdso_new(),
                         .polled = g_array_new(FALSE, FALSE, sizeof(struct pollfd)),
                         .timers = timers_new(),
                         .connections = connections_new()};
     struct heritage heritage;
     sigset_t all;
+    vdso_create(&tree);
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &heritage.blocked);
     sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);

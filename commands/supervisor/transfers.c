@@ -57,6 +57,23 @@ static void read_release(struct tree *tree, struct thread *thread, enum wake wak
         machine_call_answer(thread->id, -error);
 }
 
+/* Returns whether a transfer with this file needs no second stop: it cannot sleep, and waits for no ACK. The next one then
+ * needs no stop at all. The tracer forwards the standard streams, and must see each write to them. */
+static bool transfer_shortens(const struct tree *tree, const struct thread *thread, int copy, const struct stat *status)
+{
+    if (!tree->options->alone || copy < 0 || (int)thread->call.argument[0] <= STDERR_FILENO ||
+        (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0)
+        return false;
+    bool shortens = S_ISFIFO(status->st_mode) || (status->st_mode & S_IFMT) == 0;
+    if (S_ISSOCK(status->st_mode) && tree->links != NULL) {
+        union address peer = socket_peer(copy);
+        shortens = links_include(&peer);
+    }
+    if (shortens)
+        shortcut_offer_file(tree, thread, status);
+    return shortens;
+}
+
 static enum step read_begin(struct tree *tree, struct thread *thread, int copy, const struct stat *status)
 {
     const struct call *call = &thread->call;
@@ -69,6 +86,7 @@ static enum step read_begin(struct tree *tree, struct thread *thread, int copy, 
     int error = S_ISSOCK(status->st_mode) ? connection_use(tree, thread, copy, false) : 0, flags = fcntl(copy, F_GETFL);
     if (error != 0)
         return call_answer(thread, -error, STEP_WORKS);
+    transfer_shortens(tree, thread, copy, status);
     if ((flags & O_NONBLOCK) != 0 || (flags & O_ACCMODE) == O_WRONLY ||
         (receive_flags(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) != 0)
         return poll(&(struct pollfd){.fd = copy, .events = POLLIN}, 1, 0) > 0 ? STEP_WORKS : STEP_IDLES;
@@ -129,15 +147,6 @@ static void write_returned(struct tree *tree, struct thread *thread, long result
     timed_returned(tree, thread, result);
 }
 
-/* Such a write needs no second stop: it cannot sleep, and waits for no ACK. */
-static bool write_is_simple(const struct tree *tree, int copy)
-{
-    if (tree->links == NULL || (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0)
-        return false;
-    union address peer = socket_peer(copy);
-    return links_include(&peer);
-}
-
 enum step call_write(struct tree *tree, struct thread *thread)
 {
     struct stat status;
@@ -145,7 +154,7 @@ enum step call_write(struct tree *tree, struct thread *thread)
     tree->report.wrote = true;
     if (S_ISSOCK(status.st_mode)) {
         int error = datagram_leaves(tree, thread) ? ECONNREFUSED : connection_use(tree, thread, copy, true);
-        if (write_is_simple(tree, copy)) {
+        if (transfer_shortens(tree, thread, copy, &status)) {
             close(copy);
         } else {
             deadline_set(tree, &thread->wait, copy, SO_SNDTIMEO);
@@ -154,9 +163,8 @@ enum step call_write(struct tree *tree, struct thread *thread)
         }
         return error == 0 ? STEP_WORKS : call_answer(thread, -error, STEP_WORKS);
     }
-    bool is_heard = tree->options->heard != NULL && thread->call.argument[0] <= STDERR_FILENO;
     bool may_sleep =
-        S_ISFIFO(status.st_mode) && (!tree->options->alone || is_heard || (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0);
+        !S_ISREG(status.st_mode) && !transfer_shortens(tree, thread, copy, &status) && S_ISFIFO(status.st_mode);
     if (copy >= 0)
         close(copy);
     if (S_ISREG(status.st_mode))

@@ -80,6 +80,7 @@ struct process {
     int64_t stalled_until_ns; /* one of its threads waits for a disk */
     uint64_t read_signals;    /* through a signalfd */
     int64_t used_ns;          /* of processor time, at the last sample */
+    uint64_t shortcuts;       /* the address of their pages, or 0 */
 };
 
 /* Of a program that has not attached the clock yet: the addresses of its vDSO, of the entry for it in the auxiliary
@@ -153,8 +154,9 @@ struct tree {
     bool foreign;                  /* a program for another processor has run */
     struct effort effort;
     struct tree_host hosts[HOST_HUB + 1];
-    struct vdso *vdso; /* NULL: each reading of the clock is a system call */
-    GArray *polled;    /* struct pollfd, for waits_poll() */
+    struct vdso *vdso;           /* NULL: each reading of the clock is a system call */
+    struct shortcuts *shortcuts; /* or NULL */
+    GArray *polled;              /* struct pollfd, for waits_poll() */
     GArray *timers;
     struct connections *connections;
     struct links *links; /* or NULL; see links.h */

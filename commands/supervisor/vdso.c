@@ -19,10 +19,11 @@
 #include "commands/supervisor/handlers.h"
 
 #define PAGE_BYTES 4096
-#define SLOT_BYTES 128 /* of code, for each function */
-#define PATCH_BYTES 16 /* that replace the beginning of a function */
-#define READINGS_MAX 200
-#define IDLE_READINGS_MAX 20 /* for a thread in a loop, which should soon nap */
+#define SLOT_BYTES 128                       /* of code, for each function */
+#define PATCH_BYTES 16                       /* that replace the beginning of a function */
+#define CLOCK_BYTES ((size_t)2 * PAGE_BYTES) /* the pages of shortcuts.c follow */
+#define LOW_PLACE 0x100000                   /* below each program that has a fixed address */
+#define IDLE_READINGS_MAX 20                 /* for a thread in a loop, which should soon nap */
 #define TEXT G_STRINGIFY
 
 struct clock_page {
@@ -124,19 +125,20 @@ static void counter_renounce(const uint64_t *offsets)
 }
 
 /* A segment of System V needs no file that the program could reach. Linux keeps a removed one while it is attached. */
-struct vdso *vdso_new(void)
+void vdso_create(struct tree *tree)
 {
     struct vdso vdso = {0};
-    if (!offsets_find(vdso.offsets) || (vdso.segment = shmget(IPC_PRIVATE, (size_t)2 * PAGE_BYTES, S_IRWXU)) < 0)
-        return NULL;
+    if (!offsets_find(vdso.offsets) || (vdso.segment = shmget(IPC_PRIVATE, CLOCK_BYTES + SHORTCUTS_BYTES, S_IRWXU)) < 0)
+        return;
     vdso.code = shmat(vdso.segment, NULL, 0);
     shmctl(vdso.segment, IPC_RMID, NULL);
     if ((intptr_t)vdso.code == -1)
-        return NULL;
+        return;
     memcpy(vdso.code, vdso_code, sizeof vdso_code);
     vdso.clock = (struct clock_page *)(void *)(vdso.code + PAGE_BYTES);
     counter_renounce(vdso.offsets);
-    return g_memdup2(&vdso, sizeof vdso);
+    tree->vdso = g_memdup2(&vdso, sizeof vdso);
+    tree->shortcuts = tree->options->alone ? shortcuts_new(vdso.code + CLOCK_BYTES) : NULL;
 }
 
 /* ---- a new program ---- */
@@ -146,16 +148,19 @@ static void vdso_withhold(const struct thread *thread, uint64_t entry)
     memory_write(thread->id, entry, &(uint64_t){AT_IGNORE}, sizeof(uint64_t));
 }
 
-void vdso_offer(const struct tree *tree, struct thread *thread, uint64_t entry, uint64_t base, uint64_t start)
+/* A jump to a shortcut reaches 2 GiB. The kernel would put the pages next to the C library, but a program of Go makes
+ * its calls itself, at a low address. */
+void vdso_offer(const struct tree *tree, struct thread *thread, struct loading loading, uint64_t own_start)
 {
     static const uint8_t attach[PATCH_BYTES] = {0xb8, SYS_shmat, 0, 0, 0, 0x0f, 0x05}; /* mov $, %eax; syscall */
     const struct vdso *vdso = tree->vdso;
-    if (vdso == NULL || !machine_code_write(thread->id, base + vdso->offsets[0], attach, sizeof attach)) {
-        vdso_withhold(thread, entry);
+    if (vdso == NULL || !machine_code_write(thread->id, loading.base + vdso->offsets[0], attach, sizeof attach)) {
+        vdso_withhold(thread, loading.entry);
         return;
     }
-    thread->loading = (struct loading){.entry = entry, .base = base, .start = start};
-    machine_jump(thread->id, base + vdso->offsets[0], (uint64_t[]){(uint64_t)vdso->segment, 0, SHM_EXEC});
+    thread->loading = loading;
+    uint64_t place = tree->shortcuts != NULL && own_start < INT32_MAX ? LOW_PLACE : 0;
+    machine_jump(thread->id, loading.base + vdso->offsets[0], (uint64_t[]){(uint64_t)vdso->segment, place, SHM_EXEC});
 }
 
 /* In a namespace of the program's own, the id can name another segment. */
@@ -172,6 +177,8 @@ static void pages_attached(struct tree *tree, struct thread *thread, long addres
     }
     if (!works)
         vdso_withhold(thread, thread->loading.entry);
+    else if (tree->shortcuts != NULL)
+        thread->process->shortcuts = (uint64_t)address + CLOCK_BYTES;
     machine_jump(thread->id, thread->loading.start, (uint64_t[]){0, 0, 0});
     thread->loading = (struct loading){0};
 }
@@ -190,21 +197,22 @@ void vdso_lend(const struct tree *tree, const struct thread *thread, int64_t unt
     struct vdso *vdso = tree->vdso;
     if (vdso == NULL)
         return;
-    int64_t most = tree->options->alone && thread->idle_calls > 1 ? IDLE_READINGS_MAX : READINGS_MAX;
+    int64_t most = tree->options->alone && thread->idle_calls > 1 ? IDLE_READINGS_MAX : VDSO_CALLS_MAX;
     const struct node_clock *clock = &tree->hosts[thread->process->host].clock;
     vdso->clock->monotonic_ns = clock_read_ns(tree, thread->process->host, CLOCK_MONOTONIC);
     vdso->clock->wall_lead_ns =
         clock_origin_ns(tree, CLOCK_REALTIME) - clock_origin_ns(tree, CLOCK_MONOTONIC) + clock->wall_lead_ns;
     vdso->clock->step_ns = CALL_NS * (CLOCK_RIGHT_PPM + clock->gain_ppm) / CLOCK_RIGHT_PPM;
     vdso->clock->readings_left = vdso->readings = CLAMP((until_ns - tree->now_ns) / CALL_NS, 0, most);
+    shortcuts_lend(tree, thread, vdso->readings);
 }
 
-int64_t vdso_reclaim(const struct tree *tree)
+int64_t vdso_reclaim(const struct tree *tree, struct thread *thread)
 {
     struct vdso *vdso = tree->vdso;
     if (vdso == NULL)
         return 0;
     int64_t left = vdso->clock->readings_left; /* the program can write anything there */
     vdso->clock->readings_left = 0;
-    return (vdso->readings - CLAMP(left, 0, vdso->readings)) * CALL_NS;
+    return (vdso->readings - CLAMP(left, 0, vdso->readings) + shortcuts_reclaim(tree, thread)) * CALL_NS;
 }

@@ -293,8 +293,7 @@ static void futex_release(struct tree *tree, struct thread *thread, enum wake wa
         machine_call_answer(thread->id, wake == WAKE_SIGNAL ? -EINTR : -ETIMEDOUT);
 }
 
-/* Returns how many threads it has woken: the longest waiters. */
-static long futex_wake(const struct tree *tree, const struct thread *waker, uint64_t address, long most)
+long futex_wake(const struct tree *tree, const struct thread *waker, uint64_t address, long most)
 {
     for (long count = 0;; count++) {
         struct wait *first = NULL;
@@ -324,6 +323,8 @@ enum step call_futex(struct tree *tree, struct thread *thread)
     if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) {
         long count = futex_wake(tree, thread, argument[0], operation == FUTEX_WAKE ? MAX((int)argument[2], 1) : -1);
         tree->stirred |= shared;
+        if (operation == FUTEX_WAKE && !shared)
+            shortcut_offer(tree, thread);
         if (operation == FUTEX_WAKE_OP)
             futex_wake(tree, thread, argument[4], -1);
         return operation == FUTEX_WAKE && !shared && count > 0 ? call_answer(thread, count, STEP_WORKS) : STEP_WORKS;

@@ -140,6 +140,52 @@ static void subject_busy_loops(void)
     MUST(pthread_join(sleeper, NULL) == 0 && stops_count() < 5000);
 }
 
+static void *take_turns(void *semaphores)
+{
+    sem_t *turns = semaphores;
+    for (int i = 0; i < 100; i++)
+        MUST(sem_wait(&turns[0]) == 0 && sem_post(&turns[1]) == 0);
+    return NULL;
+}
+
+static void *write_late(void *file)
+{
+    MUST(sleep(5) == 0 && write(*(int *)file, "b", 1) == 1);
+    return NULL;
+}
+
+/* A descriptor loses its shortcut with O_NONBLOCK, and with its file. */
+static void subject_shortcuts(void)
+{
+    int ends[2];
+    char byte = 0;
+    MUST(pipe2(ends, O_NONBLOCK) == 0);
+    long before = stops_count();
+    for (int i = 0; i < 1000; i++) {
+        FAILS(read(ends[0], &byte, 1), EAGAIN);
+        MUST(write(ends[1], "a", 1) == 1 && read(ends[0], &byte, 1) == 1 && byte == 'a');
+    }
+    MUST(stops_count() - before < 100 && clock_s(CLOCK_MONOTONIC) - mark_s > 0.003);
+    TOOK(0);
+
+    MUST(fcntl(ends[0], F_SETFL, 0) == 0);
+    pthread_t writer = thread_start(write_late, &ends[1]);
+    MUST(read(ends[0], &byte, 1) == 1 && byte == 'b' && pthread_join(writer, NULL) == 0);
+    TOOK(5);
+
+    MUST(dup2(open("/proc/uptime", O_RDONLY | O_NONBLOCK), ends[0]) == ends[0]);
+    char uptime[6] = "";
+    MUST(read(ends[0], uptime, 5) == 5 && g_str_equal(uptime, "1005."));
+
+    sem_t turns[2];
+    MUST(sem_init(&turns[0], 0, 0) == 0 && sem_init(&turns[1], 0, 0) == 0);
+    pthread_t other = thread_start(take_turns, turns);
+    before = stops_count();
+    for (int i = 0; i < 100; i++)
+        MUST(sem_post(&turns[0]) == 0 && sem_wait(&turns[1]) == 0);
+    MUST(stops_count() - before < 130 && pthread_join(other, NULL) == 0);
+}
+
 static void subject_dozes(void)
 {
     for (int i = 0; i < 100; i++)

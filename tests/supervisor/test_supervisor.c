@@ -210,6 +210,11 @@ static void a_loop_of_faults_does_not_stop_the_clock_of_a_tree_that_is_alone(voi
     assert_false(host->state->exited);
 }
 
+static void a_call_that_cannot_wait_needs_no_stop_in_a_tree_that_is_alone(void **state)
+{
+    driver_passes(*state, "shortcuts");
+}
+
 static void only_a_sleep_below_the_timer_slack_dozes(void **state)
 {
     driver_passes(*state, "dozes");
@@ -236,15 +241,24 @@ static void the_seed_decides_random_bytes_and_the_order_of_threads(void **state)
         assert_string_not_equal(first[i], other[i]);
 }
 
-static void the_changing_files_of_proc_repeat(void **state)
+static void subject_repeats(struct host *host, const char *name)
 {
-    struct host *host = *state;
     g_autofree char *first = NULL, *again = NULL;
-    subject_passes(host, "changing_files");
+    subject_passes(host, name);
     assert_true(g_file_get_contents(host->notes, &first, NULL, NULL));
-    subject_passes(host, "changing_files");
+    subject_passes(host, name);
     assert_true(g_file_get_contents(host->notes, &again, NULL, NULL));
     assert_string_equal(first, again);
+}
+
+static void the_changing_files_of_proc_repeat(void **state)
+{
+    subject_repeats(*state, "changing_files");
+}
+
+static void the_order_of_threads_repeats_if_a_turn_ends_at_a_clone(void **state)
+{
+    subject_repeats(*state, "births");
 }
 
 static void the_program_sees_two_processors_on_each_core_of_the_host(void **state)
@@ -524,9 +538,11 @@ int main(int count, char **arguments)
         HOSTED(a_wrong_clock_moves_the_readings_and_deadlines_of_its_host),
         HOSTED(a_busy_loop_is_cheap_and_delays_no_other_thread),
         HOSTED(a_loop_of_faults_does_not_stop_the_clock_of_a_tree_that_is_alone),
+        HOSTED(a_call_that_cannot_wait_needs_no_stop_in_a_tree_that_is_alone),
         HOSTED(only_a_sleep_below_the_timer_slack_dozes),
         HOSTED(the_seed_decides_random_bytes_and_the_order_of_threads),
         HOSTED(the_changing_files_of_proc_repeat),
+        HOSTED(the_order_of_threads_repeats_if_a_turn_ends_at_a_clone),
         HOSTED(the_program_sees_two_processors_on_each_core_of_the_host),
         HOSTED(processes_and_signals_work_in_each_order),
         HOSTED(a_signal_ends_a_sleep_that_has_just_begun),
