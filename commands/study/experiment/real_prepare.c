@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "analysis/result/json.h"
+#include "commands/study/shards/door.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
@@ -48,30 +49,48 @@ static bool path_enters(const char *path, const char *folder)
            (!g_str_equal(parent, path) && path_enters(parent, folder));
 }
 
-bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored)
+/* A merge reads the scenario of its first shard, but each of the others can bring programs, too. */
+static bool path_enters_shards(const char *path, const GPtrArray *shards)
+{
+    for (guint i = 0; shards != NULL && i < shards->len; i++) {
+        g_autofree char *folder = realpath(((const struct shard *)shards->pdata[i])->directory, NULL);
+        if (folder != NULL && path_enters(path, folder))
+            return true;
+    }
+    return false;
+}
+
+/* `shards`: those of a merge, or NULL. */
+static bool directory_is_trusted(const struct scenario *scenario, bool is_stored, const GPtrArray *shards)
 {
     const char *path = scenario->broker.dir;
     const struct tree_node *dir = path != NULL ? tree_get(tree_get(scenario->tree, "broker"), "dir") : NULL;
     g_autofree char *folder = dir != NULL && dir->at.source == 0 ? result_around(scenario->file, is_stored) : NULL;
-    const char *flaw = folder == NULL                   ? NULL
-                       : !g_path_is_absolute(dir->text) ? "is relative"
-                       : path_enters(path, "/proc")     ? "passes through /proc"
-                       : path_enters(path, folder)      ? "lies inside the result's folder"
-                                                        : NULL;
+    const char *flaw = folder == NULL                     ? NULL
+                       : !g_path_is_absolute(dir->text)   ? "is relative"
+                       : path_enters(path, "/proc")       ? "passes through /proc"
+                       : path_enters_shards(path, shards) ? "lies inside a shard"
+                       : path_enters(path, folder)        ? "lies inside the result's folder"
+                                                          : NULL;
     if (flaw != NULL)
         cli_say(stderr,
-                "%s: the stored broker.dir '%s' %s, so its programs may have come with the result. Name your own "
+                "%s: the stored broker.dir '%s' %s, so its programs may have come with the result. %s your own "
                 "broker with --broker-dir DIR\n",
-                scenario->file, dir->text, flaw);
+                scenario->file, dir->text, flaw, shards != NULL ? "Run the shards again, and name" : "Name");
     return flaw == NULL;
 }
 
+bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored)
+{
+    return directory_is_trusted(scenario, is_stored, NULL);
+}
+
 /* A search starts the server, to ask for its version. */
-static int brokers_find(const struct scenario *scenario, bool is_stored)
+static int brokers_find(const struct scenario *scenario, bool is_stored, const GPtrArray *shards)
 {
     for (uint32_t i = 0; i < parts_count(scenario); i++) {
         const struct scenario *part = part_at(scenario, i);
-        if (scenario_is_real(part) && !real_directory_is_trusted(part, is_stored))
+        if (scenario_is_real(part) && !directory_is_trusted(part, is_stored, shards))
             return EXIT_USAGE;
         if (scenario_is_real(part) && &real_engine == NULL)
             cli_say(stderr, "crashq: this build has no real brokers\n");
@@ -240,7 +259,7 @@ static void supplied_remove(struct tree_node *map)
 int real_readmit(struct scenario **scenario, bool quiet)
 {
     const struct scenario *stored = *scenario;
-    int status = brokers_find(stored, true);
+    int status = brokers_find(stored, true, NULL);
     if (status != EXIT_HELD || !scenario_is_real(stored))
         return status;
     const struct real_broker *broker = real_engine.find(&stored->broker);
@@ -281,7 +300,7 @@ int real_prepare(const struct scenario *scenario, const struct tree_node *source
         cli_say(stderr, "crashq: --broker-dir needs --broker nats, kafka or rabbitmq\n");
         return EXIT_USAGE;
     }
-    int status = brokers_find(scenario, false);
+    int status = brokers_find(scenario, false, request->shards.merged);
     const struct profile *profile = status == EXIT_HELD ? profile_needed(scenario) : NULL;
     if (profile != NULL && (*ret_changed = scenario_profiled(scenario, source, &request->input, profile)) == NULL)
         return EXIT_USAGE;
