@@ -149,6 +149,17 @@ static const char *queue_ack_policy(const struct scenario *scenario, uint32_t qu
     return "explicit";
 }
 
+/* A second CREATE would make the cluster assign the stream or consumer again, which a user's cluster seldom does. */
+static void admin_create(struct admin *admin, const char *kind, const char *verb, uint32_t queue, const char *request)
+{
+    admin_ask(admin, kind, "INFO", queue, "");
+    int64_t error = admin_number(admin, "/error/err_code");
+    if (error != JSStreamNotFoundErr && error != JSConsumerNotFoundErr)
+        return;
+    g_clear_pointer(&admin->problem, g_free);
+    admin_ask(admin, kind, verb, queue, request);
+}
+
 static void queue_declare(struct admin *admin, const struct scenario *scenario, uint32_t index)
 {
     const struct scenario_queue *queue = &scenario->queues[index];
@@ -163,8 +174,8 @@ static void queue_declare(struct admin *admin, const struct scenario *scenario, 
         index + 1, queue_ack_policy(scenario, index), index + 1,
         queue->delivery_limit > 0 ? (int)queue->delivery_limit + 1 : -1, queue_prefetch(scenario, index),
         queue->rules.consumer_timeout_ns);
-    admin_ask(admin, "STREAM", "CREATE", index, stream);
-    admin_ask(admin, "CONSUMER", "DURABLE.CREATE", index, consumer);
+    admin_create(admin, "STREAM", "CREATE", index, stream);
+    admin_create(admin, "CONSUMER", "DURABLE.CREATE", index, consumer);
 }
 
 /* A leader cannot be chosen, only asked to step down. A stream and its consumer have one each. */
@@ -182,14 +193,18 @@ static bool leaders_place(struct admin *admin, const struct scenario *scenario)
     return placed;
 }
 
-/* A restarted server applies the last entry of the cluster's own log only when it hears from a leader. So the first
- * queue is declared once more, or the last consumer would start late, unlike in a cluster that has run for a while. */
+/* A restarted server applies the last entry of the cluster's own log only when it hears from a leader. So an unused
+ * stream comes last, or the last consumer would start late, unlike in a cluster that has run for a while. */
 static char *node_declare(const struct cluster *cluster, uint32_t node)
 {
+    const struct scenario *scenario = cluster->scenario;
+    g_autofree char *unused = g_strdup_printf("{\"name\": \"q%u\"}", scenario->queue_count + 1);
     struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
-    for (uint32_t queue = 0; queue <= cluster->scenario->queue_count; queue++)
-        queue_declare(&admin, cluster->scenario, queue % cluster->scenario->queue_count);
-    if (!live_is_active(cluster->scenario) && !leaders_place(&admin, cluster->scenario) && admin.problem == NULL)
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        queue_declare(&admin, scenario, queue);
+    if (scenario->node_count > 1 && !live_is_active(scenario))
+        admin_create(&admin, "STREAM", "CREATE", scenario->queue_count, unused);
+    if (!live_is_active(scenario) && !leaders_place(&admin, scenario) && admin.problem == NULL)
         admin.problem = g_strdup("the leaders are not on their first nodes");
     return admin_close(&admin);
 }
