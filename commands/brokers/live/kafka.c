@@ -199,6 +199,7 @@ const struct live_broker live_kafka = {
     .waited_ns = kafka_waited_ns,
     .declare = kafka_declare,
     .list = kafka_list,
+    .absent = KAFKA_ABSENT,
     .leader = kafka_leader,
     .in_sync = kafka_in_sync,
     .redelivers = kafka_redelivers,

@@ -281,8 +281,22 @@ static int64_t group_position(const struct scenario *scenario, uint32_t queue, i
     return 0;
 }
 
+/* Whether all brokers answer, and none knows the topic. A write would only meet its timeout. */
+static bool topic_is_absent(const struct cluster *cluster, uint32_t queue)
+{
+    for (uint32_t node = 0; node < scenario_brokers(cluster->scenario); node++) {
+        g_autoptr(rd_kafka_t) admin = NULL;
+        g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
+        if (metadata == NULL || topic_find(metadata, kafka_name_of(queue).text) != NULL)
+            return false;
+    }
+    return true;
+}
+
 char *kafka_list(const struct cluster *cluster, uint32_t queue)
 {
+    if (cluster->wiped != 0 && topic_is_absent(cluster, queue))
+        return g_strdup(KAFKA_ABSENT);
     g_autoptr(rd_kafka_topic_partition_list_t) ends = partitions_new(cluster, queue, RD_KAFKA_OFFSET_INVALID);
     g_autoptr(rd_kafka_topic_partition_list_t) committed = rd_kafka_topic_partition_list_copy(ends);
     g_autoptr(rd_kafka_topic_partition_list_t) beginnings = partitions_new(cluster, queue, RD_KAFKA_OFFSET_BEGINNING);

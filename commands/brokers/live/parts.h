@@ -75,6 +75,7 @@ bool live_is_promised(const struct world_shape *shape, const bool *unpromised, u
 
 #define KAFKA_PORT 9092 /* also of a node that is only a controller */
 #define KAFKA_ALL_BROKERS UINT32_MAX
+#define KAFKA_ABSENT "no broker knows its topic"
 
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_message_t, rd_kafka_message_destroy)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy)
