@@ -29,8 +29,9 @@ bool cli_simulates(const struct scenario *scenario, const char *reason)
             return false;
     if (scenario->broker.name == NULL)
         return true;
-    cli_say(stderr, "crashq: %s. Use 'crashq hunt' or 'compare' with --broker %s, or simulate with --set %snone\n",
-            reason, scenario->broker.name, SET_BROKER);
+    cli_say(stderr, "crashq: %s. Use 'crashq %s' with --broker %s, or simulate with --set %snone\n", reason,
+            broker_is_built_in(scenario->broker.name) ? "hunt' or 'compare" : "test", scenario->broker.name,
+            SET_BROKER);
     return false;
 }
 

@@ -5,6 +5,7 @@
 
 #include "analysis/result/json.h"
 #include "commands/study/shards/door.h"
+#include "sim/scenario/broker_names.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
@@ -60,24 +61,32 @@ static bool path_enters_shards(const char *path, const GPtrArray *shards)
     return false;
 }
 
-/* `shards`: those of a merge, or NULL. */
-static bool directory_is_trusted(const struct scenario *scenario, bool is_stored, const GPtrArray *shards)
+/* `path` is the value of this key of the section `broker`, or NULL. `shards`: those of a merge, or NULL. */
+static bool path_is_trusted(const struct scenario *scenario, const char *key, const char *path, bool is_stored,
+                            const GPtrArray *shards)
 {
-    const char *path = scenario->broker.dir;
-    const struct tree_node *dir = path != NULL ? tree_get(tree_get(scenario->tree, "broker"), "dir") : NULL;
-    g_autofree char *folder = dir != NULL && dir->at.source == 0 ? result_around(scenario->file, is_stored) : NULL;
+    const struct tree_node *value = path != NULL ? tree_get(tree_get(scenario->tree, "broker"), key) : NULL;
+    g_autofree char *folder = value != NULL && value->at.source == 0 ? result_around(scenario->file, is_stored) : NULL;
     const char *flaw = folder == NULL                     ? NULL
-                       : !g_path_is_absolute(dir->text)   ? "is relative"
+                       : !g_path_is_absolute(value->text) ? "is relative"
                        : path_enters(path, "/proc")       ? "passes through /proc"
                        : path_enters_shards(path, shards) ? "lies inside a shard"
                        : path_enters(path, folder)        ? "lies inside the result's folder"
                                                           : NULL;
     if (flaw != NULL)
         cli_say(stderr,
-                "%s: the stored broker.dir '%s' %s, so its programs may have come with the result. %s your own "
-                "broker with --broker-dir DIR\n",
-                scenario->file, dir->text, flaw, shards != NULL ? "Run the shards again, and name" : "Name");
+                "%s: the stored broker.%s '%s' %s, so its programs may have come with the result. %s your own %s\n",
+                scenario->file, key, value->text, flaw, shards != NULL ? "Run the shards again, and name" : "Name",
+                g_str_equal(key, "dir") ? "broker with --broker-dir DIR" : "recipe with --broker FILE");
     return flaw == NULL;
+}
+
+static bool directory_is_trusted(const struct scenario *scenario, bool is_stored, const GPtrArray *shards)
+{
+    const char *name = scenario->broker.name;
+    return path_is_trusted(scenario, "name", name != NULL && g_path_is_absolute(name) ? name : NULL, is_stored,
+                           shards) &&
+           path_is_trusted(scenario, "dir", scenario->broker.dir, is_stored, shards);
 }
 
 bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored)
@@ -90,6 +99,13 @@ static int brokers_find(const struct scenario *scenario, bool is_stored, const G
 {
     for (uint32_t i = 0; i < parts_count(scenario); i++) {
         const struct scenario *part = part_at(scenario, i);
+        if (scenario_is_real(part) && !broker_is_built_in(part->broker.name)) {
+            cli_say(stderr,
+                    "crashq: %s is a recipe, and crashq has no clients for its protocol. This command needs nats, "
+                    "kafka or rabbitmq. To test a program beside a recipe: crashq test --broker RECIPE -- COMMAND\n",
+                    part->broker.name);
+            return EXIT_USAGE;
+        }
         if (scenario_is_real(part) && !directory_is_trusted(part, is_stored, shards))
             return EXIT_USAGE;
         if (scenario_is_real(part) && &real_engine == NULL)
