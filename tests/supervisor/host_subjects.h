@@ -110,6 +110,29 @@ static void subject_wrong_clocks(void)
     ABOUT(date_lead_s(), 0);
 }
 
+/* Readings of the clock and shortcuts use up about a tenth of the turns just before the clone(). The kernel reports the
+ * child before or after its parent. If it joined the next draw at once, it could run before it has its host. */
+static void subject_births(void)
+{
+    atomic_uint *order = mmap(NULL, sizeof *order, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    int ends[2];
+    MUST(pipe2(ends, O_NONBLOCK) == 0);
+    host_clock_set(0, 30 * INT64_C(1000000000), 0);
+    host_enter(0);
+    for (int birth = 0; birth < 150; birth++) {
+        usleep(100);
+        for (int i = 0; i < 100; i++)
+            MUST(clock_s(CLOCK_MONOTONIC) > 0 && read(ends[0], &(char){0}, 1) < 0);
+        pid_t id = fork();
+        *order = *order * 31 + (id == 0);
+        if (id == 0)
+            _exit(clock_s(CLOCK_REALTIME) < 2000000030);
+        MUST(child_status(id, 0) == 0);
+    }
+    g_autofree char *text = g_strdup_printf("%u", *order);
+    MUST(g_file_set_contents_full(notes, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
+}
+
 static void *sleep_exactly(void *unused)
 {
     for (int i = 0; i < 100; i++) {

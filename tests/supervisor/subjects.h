@@ -98,31 +98,6 @@ static void *letters_append(void *text)
     return NULL;
 }
 
-static atomic_uint_fast64_t births;
-
-static void *birth_note(void *number)
-{
-    births = births * 31 + (uintptr_t)number;
-    return NULL;
-}
-
-/* The call before each clone() takes time, so some turns end between the clone() and its return. */
-static void subject_births(void)
-{
-    for (int round = 0; round < 40; round++) {
-        pthread_t threads[25];
-        for (uintptr_t i = 0; i < G_N_ELEMENTS(threads); i++) {
-            FAILS(write(-1, "", 1), EBADF);
-            threads[i] = thread_start(birth_note, (void *)i);
-            birth_note(NULL);
-        }
-        for (size_t i = 0; i < G_N_ELEMENTS(threads); i++)
-            MUST(pthread_join(threads[i], NULL) == 0);
-    }
-    g_autofree char *text = g_strdup_printf("%ju", (uintmax_t)births);
-    MUST(g_file_set_contents_full(notes, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
-}
-
 static void subject_draws(void)
 {
     uint64_t drawn = 0, device = 0;

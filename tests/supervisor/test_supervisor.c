@@ -258,7 +258,9 @@ static void the_changing_files_of_proc_repeat(void **state)
 
 static void the_order_of_threads_repeats_if_a_turn_ends_at_a_clone(void **state)
 {
-    subject_repeats(*state, "births");
+    struct host *host = *state;
+    host->alone = true;
+    subject_repeats(host, "births");
 }
 
 static void the_program_sees_two_processors_on_each_core_of_the_host(void **state)
