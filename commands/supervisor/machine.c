@@ -30,6 +30,18 @@ bool machine_code_write(pid_t thread, uint64_t address, const void *bytes, size_
     return true;
 }
 
+/* This request is cheaper than the one for all registers. */
+bool machine_call_enter(pid_t thread, struct call *ret_call)
+{
+    struct __ptrace_syscall_info info;
+    if (ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, &info) <= 0)
+        return false;
+    *ret_call =
+        (struct call){.number = (long)info.seccomp.nr, .stack = info.stack_pointer, .code = info.instruction_pointer};
+    memcpy(ret_call->argument, info.seccomp.args, sizeof ret_call->argument);
+    return true;
+}
+
 bool machine_counter_forbid(void)
 {
     return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0;

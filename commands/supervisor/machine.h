@@ -24,6 +24,8 @@ struct call {
 
 /* False: the thread is dying. */
 bool machine_call_read(pid_t thread, struct call *ret_call);
+/* The same, only for a thread that the filter has stopped. */
+bool machine_call_enter(pid_t thread, struct call *ret_call);
 /* Sets the result of the current call. If the kernel has not begun it yet, it skips it. */
 void machine_call_answer(pid_t thread, long result);
 /* The thread skips the call before which it has stopped, handles its signals, and then makes the call again. */

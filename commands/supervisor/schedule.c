@@ -55,7 +55,7 @@ static bool stop_serve(struct tree *tree, struct thread *thread)
         return true;
     thread->stop = 0;
     if (event == PTRACE_EVENT_SECCOMP)
-        return !machine_call_read(thread->id, &thread->call) || call_begin(tree, thread);
+        return !machine_call_enter(thread->id, &thread->call) || call_begin(tree, thread);
     if (event == PTRACE_EVENT_EXEC)
         program_prepare(tree, thread);
     else if (event != 0)

@@ -28,6 +28,7 @@ static natsOptions *options_new(const struct cluster *cluster, uint32_t node, in
     natsOptions_SetURL(options, url);
     natsOptions_SetTimeout(options, timeout_ms);
     natsOptions_SetAllowReconnect(options, false);
+    natsOptions_SetSendAsap(options, true); /* or each publish would wake a thread of the library */
     return options;
 }
 
@@ -45,7 +46,6 @@ static struct admin admin_open(const struct cluster *cluster, uint32_t node, int
     struct admin admin = {.patience_ms = patience_ms};
     nats_Open(0);
     g_autoptr(natsOptions) options = options_new(cluster, node, patience_ms);
-    natsOptions_SetSendAsap(options, true);
     if (natsConnection_Connect(&admin.connection, options) != NATS_OK)
         admin.problem = g_strdup_printf("%s accepts no connection", cluster->scenario->nodes[node].name);
     return admin;

@@ -136,7 +136,7 @@ static bool plugins_hide(const struct cluster *cluster)
 }
 
 /* Every path is set, so that the node reads no configuration of the host. RUNNING_UNDER_SYSTEMD makes the script exec
- * the virtual machine, which then gets the signals. The nodes share the cores, so they do not bind or spin. */
+ * the virtual machine, which then gets the signals. The nodes share the cores, so they do not bind or spin. ERL_ZFLAGS also reaches the short-lived nodes that discover the peers. */
 static char **node_environment(const struct cluster *cluster, uint32_t node, const char *home)
 {
     static const char *const paths[][2] = {{"HOME", ""},
@@ -146,13 +146,13 @@ static char **node_environment(const struct cluster *cluster, uint32_t node, con
                                            {"RABBITMQ_ADVANCED_CONFIG_FILE", "advanced.config"},
                                            {"RABBITMQ_CONF_ENV_FILE", "env.conf"},
                                            {"RABBITMQ_ENABLED_PLUGINS_FILE", "plugins"}};
-    g_autoptr(GString) text =
-        g_string_new("LANG=C.UTF-8\nRUNNING_UNDER_SYSTEMD=true\nERL_CRASH_DUMP_SECONDS=0\n"
-                     "RABBITMQ_LOGS=-\nRABBITMQ_SCHEDULER_BIND_TYPE=u\n"
-                     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none");
+    g_autoptr(GString) text = g_string_new("LANG=C.UTF-8\nRUNNING_UNDER_SYSTEMD=true\nERL_CRASH_DUMP_SECONDS=0\n"
+                                           "RABBITMQ_LOGS=-\nRABBITMQ_SCHEDULER_BIND_TYPE=u\n"
+                                           "ERL_ZFLAGS=+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none");
     if (cluster->plan->is_virtual) /* each thread and each search for a file costs the supervisor time */
-        g_string_append(text, " +SDcpu 1:1 +SDio 4 +IOs false -cache_boot_paths true");
-    g_string_append_printf(text, " -kernel net_ticktime %" G_GINT64_FORMAT "\n", ticktime_s(cluster->scenario));
+        g_string_append(text, " +SDcpu 1:1 +SDio 4 +IOs false +P 65536 -cache_boot_paths true");
+    g_string_append_printf(text, "\nRABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel net_ticktime %" G_GINT64_FORMAT "\n",
+                           ticktime_s(cluster->scenario));
     g_string_append_printf(text, "%sRABBITMQ_CONFIG_FILE=%s/rabbitmq.%s\n", cluster->plan->is_virtual ? "TZ=UTC\n" : "",
                            home, cluster->scenario->broker.config != NULL ? "conf" : "config");
     if (plugins_hide(cluster))
