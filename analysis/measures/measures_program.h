@@ -21,6 +21,8 @@
         FINDING("delivered_twice|without_identity", "messages that it received again; that it cannot tell apart"),     \
         FINDING("ended_early|never_ended",                                                                             \
                 "1 if the command ended before min-length; in spite of must-end, not at all"),                         \
+        FINDING("process_died", "its processes that ended with an error, and were not started again"),                 \
+        FINDING("removed_by_delivery_limit", "messages that it requeued during a fault until they were removed"),      \
         FINDING("untouched", "1 if faults struck, but none of them reached the program"),                              \
     {                                                                                                                  \
         "program.reconnect|resubscribe.max", MEASURE_SECONDS, BARE_AT_MOST,                                            \

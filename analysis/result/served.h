@@ -37,6 +37,7 @@ struct served_process {
     int64_t ended_ns; /* NS_NEVER: it ran until the end */
     uint32_t status;  /* after a signal, 128 + its number */
     bool dismissed;   /* a signal has asked or forced it to end */
+    bool restarted;   /* after its end, another process has begun with its arguments */
     bool buffers;     /* its lines for the ledger came late, and many at once */
 };
 

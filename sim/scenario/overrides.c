@@ -192,7 +192,8 @@ static void walk_into(struct walk *walk, const struct key *key, struct tree_node
         walk_faults(walk, tree_get(map, key->name));
         return;
     }
-    if (key->place == IN_FIGURES && g_str_equal(key->name, "labels")) {
+    if ((key->place == IN_FIGURES && g_str_equal(key->name, "labels")) ||
+        (key->place == IN_PROGRAM && g_str_equal(key->name, "ledger"))) {
         struct tree_node *labels = mapping_under(walk, map, key->name);
         walk->next++;
         if (labels) /* the name of a label can be a path itself */

@@ -25,6 +25,11 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
     struct conduct *conduct = g_new0(struct conduct, 1);
     struct follow *follow = conduct->follow = g_new0(struct follow, 1);
     conduct->shape = shape;
+    conduct->scenario = scenario;
+    conduct->end = &scenario->guest->end;
+    conduct->work = served_of(scenario)->work;
+    conduct->roster = served_of(scenario)->processes;
+    conduct->texts = g_ptr_array_new_with_free_func(g_free);
     follow->recorder = recorder;
     follow->end = &scenario->guest->end;
     recorder_waits_end_at(recorder, follow->end->time_ns);
@@ -60,14 +65,34 @@ void conduct_free(struct conduct *conduct)
         return;
     g_clear_pointer(&conduct->follow, follow_free);
     g_clear_pointer(&conduct->remarks, g_array_unref);
+    g_ptr_array_unref(conduct->texts);
     g_free(conduct);
+}
+
+const char *conduct_keep(const struct conduct *conduct, char *text)
+{
+    g_ptr_array_add(conduct->texts, text);
+    return text;
+}
+
+bool ledger_count(struct ledger_summary *ledger, uint32_t sign, uint64_t number)
+{
+    bool has_work = sign >= SIGN_WANT && sign <= SIGN_ONCE;
+    if (has_work) {
+        ledger->lines++;
+        ledger->by_word[sign]++;
+    } else if (sign == SIGN_BAD_LINE && ledger->bad_lines++ == 0) {
+        ledger->first_bad_line = number;
+    }
+    ledger->overflows |= sign == SIGN_OVERFLOW;
+    return has_work;
 }
 
 void deed_add(struct conduct *conduct, enum deed deed, struct instance instance)
 {
     CHECK(instance.weight != OUTCOME_SKIPPED);
     struct deed_count *count = &conduct->deeds[deed];
-    if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && conduct->detailed) {
+    if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && conduct->detailed && conduct->follow != NULL) {
         const struct process *process = &g_array_index(conduct->follow->processes, struct process, instance.process);
         instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
     }
@@ -106,6 +131,7 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
     conduct->detailed |= input->kind == GUEST_SIGN;
     follow->session = follow->by_wire[input->wire];
     follow->channel = input->frame.channel;
+    follow->acknowledges |= input->kind == GUEST_ACK;
     if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR && input->frame.count / 100 == 4) {
         conduct->refusals++;
         conduct->refusal = input->frame.count;
@@ -151,28 +177,28 @@ void conduct_recorded(struct conduct *conduct, const struct history_event *event
 }
 
 /* A program may rightly wait for a message that the broker has lost. */
-static void ending_judge(struct conduct *conduct)
+void conduct_end_judge(struct conduct *conduct, bool overdue)
 {
-    const struct follow *follow = conduct->follow;
-    const struct scenario *scenario = conduct->shape->scenario;
-    if (follow->end->how == GUEST_EXITED && follow->end->status == 0 &&
-        follow->end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
-        deed_add(conduct, DEED_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = follow->end->time_ns});
-    if (!scenario->program.must_end || follow->end->how != GUEST_OUTLASTED)
+    const struct scenario *scenario = conduct->scenario;
+    const struct guest_end *end = conduct->end;
+    if (end->how == GUEST_EXITED && end->status == 0 &&
+        end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
+        deed_add(conduct, DEED_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = end->time_ns});
+    if (!scenario->program.must_end || end->how != GUEST_OUTLASTED)
         return;
-    bool overdue = follow->due_ns <= follow->end->time_ns && !follow->program_down;
     bool excused = conduct->deeds[DEED_BROKER].count > 0;
     deed_add(conduct, DEED_UNFINISHED,
              (struct instance){.weight = excused   ? OUTCOME_HELD
                                          : overdue ? OUTCOME_FAILED
                                                    : OUTCOME_UNTESTED,
-                               .time_ns = follow->end->time_ns});
+                               .time_ns = end->time_ns});
 }
 
 void conduct_end(struct conduct *conduct, bool complete)
 {
     patience_settle(conduct);
     presence_match(conduct);
+    processes_judge(conduct);
     if (complete) {
         work_judge(conduct);
         messages_end(conduct);
@@ -181,8 +207,9 @@ void conduct_end(struct conduct *conduct, bool complete)
     if (progresses)
         workers_end(conduct);
     presence_end(conduct, progresses && senders_end(conduct));
-    ending_judge(conduct);
     const struct follow *follow = conduct->follow;
+    conduct_end_judge(conduct, follow->due_ns <= follow->end->time_ns && !follow->program_down);
+    causes_find(conduct);
     conduct->had_no_time = conduct->struck && program_content(follow) &&
                            (follow->active > 0 || follow->end->time_ns - follow->disturbed_ns <= MOMENT_NS);
     conduct->left_down = conduct->follow->program_down;

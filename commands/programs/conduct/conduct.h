@@ -6,10 +6,13 @@
 #ifndef CRASHQ_CONDUCT_H
 #define CRASHQ_CONDUCT_H
 
+#include "commands/programs/conduct/causes.h"
+#include "commands/programs/conduct/sighting.h"
 #include "commands/study/experiment/door.h"
 
 #define CODE_NOT_FOUND 404
 #define REMARK_OF_STATUS "command_failed"
+#define REMARK_OF_PATTERN "ledger_unusable" /* the lines of the output cannot serve as a ledger */
 
 enum deed {
     /* lost messages, by their last publish */
@@ -41,6 +44,8 @@ enum deed {
     DEED_ACKNOWLEDGED,
     DEED_DONE_TWICE,
     /* others */
+    DEED_EXHAUSTED, /* the delivery limit has removed it during a fault */
+    DEED_DIED,
     DEED_QUIT,
     DEED_UNFINISHED,
     DEED_TWICE,
@@ -56,9 +61,12 @@ struct instance {
     struct message message; /* `route` is its queue; sequence 0: none */
     uint32_t work, process; /* 0: none */
     uint32_t error;         /* the code of the last error that the process got since then; 0: none */
+    enum deed_cause cause;
+    const char *detail; /* from conduct_keep(), or NULL */
 };
 
 struct deed_count {
+    const char *mistake; /* after conduct_judge() */
     uint64_t count;
     uint64_t gravest;      /* the cases with the weight of `first` */
     struct instance first; /* of the gravest ones */
@@ -71,6 +79,8 @@ struct absence {
 
 struct ledger_summary {
     uint64_t lines, wanted, done;
+    uint64_t by_word[SIGN_ONCE + 1];
+    uint32_t buffered; /* a process whose output has brought its lines late; 0: none */
     uint64_t bad_lines, first_bad_line;
     uint64_t unjudged; /* acknowledged messages of queues whose ids the ledger does not use */
     uint64_t unlisted; /* the same for queues of which it reports too little work to tell */
@@ -79,7 +89,12 @@ struct ledger_summary {
 };
 
 struct conduct {
-    const struct world_shape *shape;
+    const struct world_shape *shape; /* NULL: the broker is a real one, and the numbers of messages count transfers */
+    const struct scenario *scenario;
+    const struct guest_end *end;
+    const GPtrArray *work; /* the ids of the ledger */
+    const GArray *roster;  /* struct served_process */
+    GPtrArray *texts;      /* that the remarks and instances borrow */
     uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
     uint64_t refusals; /* commands that got an error from 400 to 499 */
     uint32_t refusal;  /* the code of the last one */
@@ -100,7 +115,20 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
 void conduct_recorded(struct conduct *conduct, const struct history_event *event);
 /* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. */
 void conduct_end(struct conduct *conduct, bool complete);
+/* The whole verdict beside a real broker. */
+struct conduct *conduct_of_sightings(const struct sighted_run *run);
 void conduct_free(struct conduct *conduct);
+
+/* ---- conduct_ranks.c ---- */
+
+struct mistake {
+    const char *name; /* the same in all runs that show this mistake */
+    uint32_t rank;    /* the gravest one has the lowest */
+    bool follows;     /* a graver failure of this run explains it */
+};
+
+/* The mistake behind the remark with this key. Any other key is a mistake of its own. */
+struct mistake conduct_mistake(const struct conduct *conduct, const char *key);
 
 /* ---- conduct_text.c ---- */
 

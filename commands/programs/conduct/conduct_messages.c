@@ -203,6 +203,8 @@ static void discard_add(const struct conduct *conduct, const struct history_even
     const struct observation *seen = event->observation;
     struct discard discard = {{.time_ns = event->time_ns, .message = seen->message}, is_duplicate};
     discard.instance.message.route = seen->queue;
+    if ((copy_get(conduct, copy_key(conduct, &seen->message, false)) & COPY_TWICE) != 0)
+        discard.instance.cause = CAUSE_TAKES_FOR_POISON;
     if (seen->queue < scenario->queue_count && scenario->queues[seen->queue].rules.dead_letters == DEAD_LETTERS_NONE &&
         !queue_may_lose(scenario, seen->queue))
         g_array_append_val(conduct->follow->messages->discards, discard);
@@ -304,6 +306,15 @@ bool queue_may_lose(const struct scenario *scenario, uint32_t queue)
     return false;
 }
 
+static enum deed_cause loss_explain(const struct conduct *conduct, enum deed deed, const struct message *message)
+{
+    if (deed != DEED_TRANSIENT)
+        return deed == DEED_NO_CONFIRM ? CAUSE_NO_CONFIRMS : deed == DEED_AUTO_ACK ? CAUSE_AUTO_ACK : CAUSE_UNKNOWN;
+    if ((publish_at(conduct, message->sequence)->flags & IS_PERSISTENT) != 0)
+        return CAUSE_NOT_DURABLE;
+    return conduct->scenario->queues[message->route].durable ? CAUSE_NOT_PERSISTENT : CAUSE_UNKNOWN;
+}
+
 /* A program that still runs may yet send a message again. `publish` is NULL for a simulated message. */
 static void loss_add(struct conduct *conduct, enum deed cause, const struct message *message,
                      const struct publish *publish)
@@ -320,6 +331,9 @@ static void loss_add(struct conduct *conduct, enum deed cause, const struct mess
                patience_due_ns(conduct, publish->session, loss.time_ns) > conduct->follow->end->time_ns) {
         loss.weight = OUTCOME_UNTESTED;
     }
+    loss.cause = loss_explain(conduct, cause, message);
+    if (cause != DEED_AUTO_ACK && publish != NULL && publish->session != NULL)
+        loss.process = publish->session->process;
     deed_add(conduct, cause, loss);
 }
 

@@ -7,6 +7,8 @@
  *   conduct_senders.c   whether publishers and pollers go on
  *   conduct_workers.c   whether consumers acknowledge again, and messages are routed again
  *   conduct_work.c      the ledger
+ *   conduct_processes.c which processes have died
+ *   conduct_causes.c    the mistake behind each deed
  *
  * A silent connection is known to be lost only when it ends, so most files collect facts and judge them at the end. */
 #ifndef CRASHQ_EXPERIMENT_CONDUCT_STATE_H
@@ -77,6 +79,7 @@ struct follow {
     uint32_t active;
     int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;
+    bool acknowledges; /* the program has sent an acknowledgement */
     bool program_down; /* a fault has ended the program, and it has not been started again */
     int64_t due_ns;    /* at the end: the latest one of all processes */
 
@@ -109,6 +112,32 @@ static inline gpointer key_of(uint64_t one, uint64_t other)
 }
 
 void deed_add(struct conduct *conduct, enum deed deed, struct instance instance);
+/* Takes a text, which then lives as long as the conduct. */
+const char *conduct_keep(const struct conduct *conduct, char *text);
+/* Whether the command has ended too early, or not at all. `overdue`: it has had its time since the last fault. */
+void conduct_end_judge(struct conduct *conduct, bool overdue);
+/* Counts a sign of the ledger. Returns whether it is a line with work. */
+bool ledger_count(struct ledger_summary *ledger, uint32_t sign, uint64_t number);
+
+/* Whether the absence of a line proves anything. */
+static inline bool ledger_is_sound(const struct ledger_summary *ledger)
+{
+    return !ledger->overflows && ledger->bad_lines == 0 && ledger->buffered == 0;
+}
+
+/* conduct_processes.c */
+/* An unknown process has a record without texts, and has not ended. */
+const struct served_process *process_record(const struct conduct *conduct, uint32_t process);
+void processes_judge(struct conduct *conduct);
+
+/* conduct_causes.c */
+void causes_find(struct conduct *conduct);
+
+/* conduct_ranks.c: all deeds, the gravest first. */
+void deeds_order(enum deed ret_deeds[DEEDS]);
+
+/* conduct_text.c */
+const char *deed_key(enum deed deed);
 
 /* conduct_messages.c */
 struct messages_seen *messages_new(void);

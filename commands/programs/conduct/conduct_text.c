@@ -8,14 +8,12 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "analysis/story/door.h"
-#include "commands/programs/conduct/conduct.h"
+#include "commands/programs/conduct/conduct_state.h"
 #include "models/base/units.h"
+#include "sim/scenario/text_file.h"
 
 #define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
 #define LONGER_WORK "The command ended too soon after the fault. Let it work for a minute."
-#define NOT_FOUND                                                                                                      \
-    "Error 404 means that the queue is gone or its node is down. Open a new channel, declare the queue, and try "      \
-    "again."
 #define BEHIND_NS (100 * NS_PER_MS) /* a shorter delay is the jitter of any machine */
 
 static const struct deed_row {
@@ -23,20 +21,19 @@ static const struct deed_row {
     const char *one, *many, *remedy;
 } deed_rows[DEEDS] = {
     [DEED_NO_CONFIRM] = {"lost_without_confirms", "message was published without confirms and was lost",
-                         "messages were published without confirms and were lost",
-                         "Turn publisher confirms on, and send each message again until it is confirmed."},
+                         "messages were published without confirms and were lost", NULL},
     [DEED_NACKED] = {"nacked_not_sent_again", "message was nacked and never sent again",
                      "messages were nacked and never sent again",
                      "A nack means that the broker has not taken the message: send it again."},
     [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
                          "messages got no confirm, were never sent again and were lost",
-                         "Wait for each confirm. After a reconnection, send all unconfirmed messages again."},
+                         "Its confirm cannot come after its connection or channel has ended. Keep each message until "
+                         "its confirm, and send it again on the new channel."},
     [DEED_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
                         "confirmed messages were only in memory and were lost",
                         "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
     [DEED_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
-                       "messages were lost on their way to a consumer with auto-ack",
-                       "Turn automatic acknowledgements off, and acknowledge each message after its work."},
+                       "messages were lost on their way to a consumer with auto-ack", NULL},
     [DEED_BROKER] = {"lost_after_confirm", "message was lost after its confirm",
                      "messages were lost after their confirms",
                      "A publisher cannot prevent this. 'expect: {lost: 0}' makes it fail the run."},
@@ -95,6 +92,12 @@ static const struct deed_row {
     [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                          "pieces of work were promised once and done twice",
                          "Store the id of each message together with its effect, and skip known ids."},
+    [DEED_EXHAUSTED] = {"removed_by_delivery_limit",
+                        "message returned to its queue until the delivery limit removed it",
+                        "messages returned to their queue until the delivery limit removed them",
+                        "Each requeue during an outage uses up a delivery. Hold the message until the outage is over, "
+                        "or give the queue a dead-letter exchange."},
+    [DEED_DIED] = {"process_died", NULL, NULL, NULL},
     [DEED_QUIT] = {"ended_early", "command gave up, and ended with status 0", NULL,
                    "Go on after an error: connect again in a loop."},
     [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
@@ -115,6 +118,11 @@ static const char *const doubts[DEEDS] = {
     [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
 };
 
+const char *deed_key(enum deed deed)
+{
+    return deed_rows[deed].key;
+}
+
 /* ---- remarks ---- */
 
 static struct judgement *remark_add(struct conduct *conduct, enum outcome_kind weight, char *text)
@@ -125,7 +133,7 @@ static struct judgement *remark_add(struct conduct *conduct, enum outcome_kind w
 /* NULL: there is none. */
 static const struct scenario_expectation *deed_expectation(const struct conduct *conduct, enum deed deed)
 {
-    const struct scenario *scenario = conduct->shape->scenario;
+    const struct scenario *scenario = conduct->scenario;
     g_autofree char *path = g_strconcat("program.", deed_rows[deed].key, NULL);
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (g_str_equal(scenario->expectations[i].path, path))
@@ -141,10 +149,18 @@ static enum outcome_kind deed_weight(const struct conduct *conduct, enum deed de
     return conduct->deeds[deed].first.weight;
 }
 
+static bool names_differ(const struct conduct *conduct)
+{
+    for (uint32_t process = 2; process <= conduct->roster->len; process++)
+        if (g_strcmp0(process_record(conduct, process)->name, process_record(conduct, 1)->name) != 0)
+            return true;
+    return false;
+}
+
 static void instance_describe(const struct conduct *conduct, const struct instance *instance, GString *text)
 {
-    const struct scenario *scenario = conduct->shape->scenario;
-    const GPtrArray *work = served_of(scenario)->work;
+    const struct scenario *scenario = conduct->scenario;
+    const GPtrArray *work = conduct->work;
     const struct message *message = &instance->message;
     g_autofree char *name = message->sequence != 0 ? message_name(conduct->shape, message) : NULL;
     if (instance->work > work->len)
@@ -155,15 +171,88 @@ static void instance_describe(const struct conduct *conduct, const struct instan
         g_string_append_printf(text, "%s%s", instance->work != 0 ? ", " : "", name);
     else if (instance->work == 0)
         g_string_append_printf(text, "at " MOMENT " of " MOMENT, in_seconds(instance->time_ns),
-                               in_seconds(scenario->guest->end.time_ns));
+                               in_seconds(conduct->end->time_ns));
     if (message->route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
-    if (instance->process != 0 && conduct->processes > 1)
+    const char *process = process_record(conduct, instance->process)->name;
+    if (process != NULL && names_differ(conduct))
+        g_string_append_printf(text, ", in '%s'", process);
+    else if (process == NULL && instance->process != 0 && conduct->processes > 1)
         g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, conduct->processes);
     if (instance->error != 0)
         g_string_append_printf(text, ", last error %u", instance->error);
 }
 
+static void death_describe(const struct conduct *conduct, const struct deed_count *count, GString *text)
+{
+    const struct served_process *record = process_record(conduct, count->first.process);
+    if (conduct->end->status != 0)
+        g_string_append_printf(text, "the command ended with status %u: ", conduct->end->status);
+    g_string_append_printf(text, "'%s' died at " MOMENT, record->name != NULL ? record->name : "a process",
+                           in_seconds(record->ended_ns));
+    if (record->status != conduct->end->status)
+        g_string_append_printf(text, " with status %u", record->status);
+    if (record->error != NULL)
+        g_string_append_printf(text, ", after the error '%s'", record->error);
+    if (count->gravest > 1)
+        g_string_append_printf(text, ", and so did %" G_GUINT64_FORMAT " more", count->gravest - 1);
+}
+
+static void deed_describe(const struct conduct *conduct, enum deed deed, GString *text)
+{
+    const struct deed_count *count = &conduct->deeds[deed];
+    const struct instance *first = &count->first;
+    const struct cause_row *cause = &cause_rows[first->cause];
+    const struct served_process *record = process_record(conduct, first->process);
+    const char *one = cause->one != NULL ? cause->one : deed_rows[deed].one;
+    const char *many = cause->many != NULL ? cause->many : deed_rows[deed].many;
+    if (deed == DEED_DIED) {
+        death_describe(conduct, count, text);
+    } else if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
+        g_string_printf(text, "the %s after " MOMENT, one, in_seconds(first->time_ns));
+    } else {
+        g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? one : many,
+                        count->gravest == 1 ? "" : "first: ");
+        instance_describe(conduct, first, text);
+        g_string_append_c(text, ')');
+    }
+    if (first->detail != NULL)
+        g_string_append_printf(text, "; %s", first->detail);
+    bool has_stopped = deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && first->weight != OUTCOME_HELD;
+    if (has_stopped && record->error != NULL && record->error_ns >= first->time_ns)
+        g_string_append_printf(text, "; its last error was '%s'", record->error);
+}
+
+/* A deed without a process can still have a library, if all processes use the same one. */
+static const char *client_of(const struct conduct *conduct, uint32_t process)
+{
+    const char *client = process_record(conduct, MAX(process, 1))->client;
+    for (uint32_t other = 2; process == 0 && other <= conduct->roster->len; other++)
+        if (g_strcmp0(process_record(conduct, other)->client, client) != 0)
+            return NULL;
+    return client;
+}
+
+static const char *remedy_find(const struct conduct *conduct, enum deed deed)
+{
+    const struct instance *first = &conduct->deeds[deed].first;
+    const struct cause_row *cause = &cause_rows[first->cause];
+    g_autofree char *advice = client_advice(client_of(conduct, first->process), cause->setting);
+    if (advice != NULL)
+        return conduct_keep(conduct, g_strjoin(" ", cause->remedy, advice, NULL));
+    return cause->remedy != NULL ? cause->remedy : deed_rows[deed].remedy;
+}
+
+static const char *mistake_name(const struct conduct *conduct, enum deed deed)
+{
+    const struct instance *first = &conduct->deeds[deed].first;
+    const char *mistake = cause_rows[first->cause].mistake;
+    if (deed == DEED_DIED)
+        return conduct_keep(conduct, g_strconcat("death of ", process_record(conduct, first->process)->name, NULL));
+    return mistake != NULL ? mistake : deed_rows[deed].key;
+}
+
+/* The death that ends the command is the failure of that command. */
 static void deed_tell(struct conduct *conduct, enum deed deed)
 {
     const struct deed_count *count = &conduct->deeds[deed];
@@ -175,28 +264,23 @@ static void deed_tell(struct conduct *conduct, enum deed deed)
         return;
     }
     bool open = (count->first.weight == OUTCOME_UNTESTED && conduct->struck) || weight == OUTCOME_UNTESTED;
-    const char *remedy = count->first.error == CODE_NOT_FOUND ? NOT_FOUND : row->remedy;
+    const char *remedy = remedy_find(conduct, deed);
+    const char *key = deed == DEED_DIED && conduct->end->status != 0 ? REMARK_OF_STATUS : row->key;
     GString *text = g_string_new(NULL);
-    if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
-        g_string_printf(text, "the %s after " MOMENT, row->one, in_seconds(count->first.time_ns));
-    } else {
-        g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest,
-                        count->gravest == 1 ? row->one : row->many, count->gravest == 1 ? "" : "first: ");
-        instance_describe(conduct, &count->first, text);
-        g_string_append_c(text, ')');
-    }
+    deed_describe(conduct, deed, text);
+    conduct->deeds[deed].mistake = mistake_name(conduct, deed);
     if (open && doubts[deed] != NULL) {
         g_string_append_printf(text, ", and %s", doubts[deed]);
     } else if (open) {
         g_string_append(text, ", but the run cannot show that this is final");
-        remedy = conduct->shape->scenario->guest->end.how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
+        remedy = conduct->end->how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
     } else if (deed == DEED_WANTED && conduct->deeds[DEED_REPEATED].count > 0) {
         g_string_append(text, ", while the program repeats a confirmed message");
         remedy = deed_rows[DEED_REPEATED].remedy;
     }
-    if (weight == OUTCOME_FAILED && judgements_first(conduct->remarks, OUTCOME_FAILED) == NULL)
+    if (weight == OUTCOME_FAILED && conduct->example.sequence == 0)
         conduct->example = count->first.message;
-    struct judgement *remark = judgement_add(conduct->remarks, weight, row->key, g_string_free(text, FALSE));
+    struct judgement *remark = judgement_add(conduct->remarks, weight, key, g_string_free(text, FALSE));
     remark->too_soon = open && doubts[deed] == NULL;
     remark->remedy = remedy;
 }
@@ -212,7 +296,11 @@ static void ledger_tell(struct conduct *conduct)
     if (ledger->overflows)
         remark_add(conduct, OUTCOME_UNTESTED, g_strdup("there was no room for all lines of the ledger and all ids"))
             ->remedy = "Shorten the run, or lower the load.";
-    if (ledger->unmatched)
+    if (ledger->unmatched && conduct->shape == NULL)
+        judgement_add(conduct->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup("no id of the ledger has both a line 'want' and a line 'done'"))
+            ->remedy = "Let the sender and the consumer write the same id.";
+    else if (ledger->unmatched)
         remark_add(conduct, deed_expectation(conduct, DEED_WANTED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
                    g_strdup("no message has an id of the ledger, so crashq cannot tell which work the queues hold"))
             ->remedy = name_id;
@@ -229,11 +317,43 @@ static void ledger_tell(struct conduct *conduct)
                                    "%" G_GUINT64_FORMAT " acknowledged messages",
                                    ledger->unlisted))
             ->remedy = "Write done or refused for each message, or name the queue in program.may-lose.";
-    if (conduct->detailed && conduct->struck && ledger->lines == 0 && conduct->messages + conduct->deliveries > 0)
+    if (conduct->shape == NULL && (ledger->wanted == 0 || ledger->done == 0))
+        remark_add(conduct, OUTCOME_HELD,
+                   g_strdup("losses were not tested, because the ledger lacks 'want' or 'done'"));
+    else if (conduct->detailed && conduct->struck && ledger->lines == 0 && conduct->messages + conduct->deliveries > 0)
         remark_add(conduct, OUTCOME_HELD,
                    g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
                             "early, or done twice"))
             ->remedy = "Append 'want ID' and 'done ID' to the file $CRASHQ_LEDGER.";
+}
+
+/* A failure can explain why a pattern has matched nothing. */
+static void patterns_tell(struct conduct *conduct)
+{
+    const struct ledger_summary *ledger = &conduct->ledger;
+    const char *flush = "Let it flush each line: start it with 'stdbuf -oL' for C, or set $stdout.sync in Ruby.";
+    if (ledger->buffered != 0) {
+        const char *name = process_record(conduct, ledger->buffered)->name;
+        judgement_add(conduct->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup_printf("'%s' buffers its output, so its lines come late, and a kill loses them",
+                                      name != NULL ? name : "a process"))
+            ->remedy = flush;
+        return;
+    }
+    for (enum guest_sign sign = SIGN_WANT; sign <= SIGN_ONCE; sign++) {
+        const char *pattern = served_ledger_pattern(conduct->scenario, sign);
+        if (pattern == NULL || sign == SIGN_REFUSED || ledger->by_word[sign] > 0 ||
+            (conduct->struck && judgements_first(conduct->remarks, OUTCOME_FAILED) != NULL))
+            continue;
+        g_autofree char *shown = text_escaped(pattern, "");
+        judgement_add(conduct->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup_printf("no line of the output matches '%s', the pattern of '%s'", shown,
+                                      served_ledger_words[sign]))
+            ->remedy = conduct_keep(
+            conduct,
+            g_strconcat("Compare it with the output. If such lines are missing there, the program may buffer them. ",
+                        flush, NULL));
+    }
 }
 
 static void absence_tell(struct conduct *conduct, const struct absence *absence, const char *verb)
@@ -249,11 +369,7 @@ static void absence_tell(struct conduct *conduct, const struct absence *absence,
 
 static void end_tell(struct conduct *conduct)
 {
-    const struct scenario *scenario = conduct->shape->scenario;
-    const struct guest_end *end = &scenario->guest->end;
-    if (end->status != 0)
-        judgement_add(conduct->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
-                      g_strdup_printf("the command ended with status %u", end->status));
+    const struct guest_end *end = conduct->end;
     if (end->how == GUEST_OUTLASTED)
         remark_add(conduct, OUTCOME_HELD,
                    g_strdup_printf("the scenario ended the run at " MOMENT, in_seconds(end->time_ns)));
@@ -281,7 +397,7 @@ static void refusals_tell(struct conduct *conduct)
 /* The things that this run has not shown. With simulated producers, it may be a test of the monitoring. */
 static void gaps_tell(struct conduct *conduct)
 {
-    const struct scenario *scenario = conduct->shape->scenario;
+    const struct scenario *scenario = conduct->scenario;
     if (conduct->struck && conduct->without_confirms > 0 && conduct->deeds[DEED_NO_CONFIRM].count == 0 &&
         conduct->ledger.wanted == 0 && scenario->program.may_lose == NULL)
         remark_add(conduct, OUTCOME_HELD,
@@ -293,7 +409,8 @@ static void gaps_tell(struct conduct *conduct)
         remark_add(conduct, OUTCOME_UNTESTED,
                    g_strdup("a fault ended the program, and it was not started again, so its recovery was not tested"))
             ->remedy = "Give the fault a 'restart' that comes before the end of the run.";
-    if (conduct->connections == 0 && (scenario->producer_count == 1 || scenario->consumer_count == 0))
+    if (conduct->shape != NULL && conduct->connections == 0 &&
+        (scenario->producer_count == 1 || scenario->consumer_count == 0))
         remark_add(conduct, scenario->guest->own_faults > 0 ? OUTCOME_UNTESTED : OUTCOME_HELD,
                    g_strdup("no program logged in"));
 }
@@ -301,11 +418,21 @@ static void gaps_tell(struct conduct *conduct)
 void conduct_judge(struct conduct *conduct)
 {
     conduct->remarks = judgements_new();
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        if (conduct->deeds[deed].count > 0 && (deed != DEED_UNNAMED || conduct->connection.losses > 0))
-            deed_tell(conduct, deed);
+    enum deed order[DEEDS];
+    deeds_order(order);
+    if (conduct->end->status != 0 &&
+        (conduct->deeds[DEED_DIED].count == 0 || deed_weight(conduct, DEED_DIED) != OUTCOME_FAILED))
+        judgement_add(conduct->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
+                      g_strdup_printf("the command ended with status %u", conduct->end->status))
+            ->remedy = conduct->struck ? "Catch the error, and connect again. If a supervisor restarts your program, "
+                                         "put that loop into the command."
+                                       : NULL;
+    for (const enum deed *deed = order; deed < order + DEEDS; deed++)
+        if (conduct->deeds[*deed].count > 0 && (*deed != DEED_UNNAMED || conduct->connection.losses > 0))
+            deed_tell(conduct, *deed);
     absence_tell(conduct, &conduct->connection, "reconnected");
     absence_tell(conduct, &conduct->consumer, "subscribed again");
+    patterns_tell(conduct);
     ledger_tell(conduct);
     refusals_tell(conduct);
     gaps_tell(conduct);
@@ -387,7 +514,7 @@ static void remarks_json(struct json *json, const char *key, const struct conduc
 
 void conduct_json(struct json *json, const struct conduct *conduct)
 {
-    const struct guest_end *end = &conduct->shape->scenario->guest->end;
+    const struct guest_end *end = conduct->end;
     g_autofree char *example = conduct->example.sequence != 0 ? message_name(conduct->shape, &conduct->example) : NULL;
     json_open(json, "program", '{');
     remarks_json(json, "failures", conduct, OUTCOME_FAILED);
@@ -415,6 +542,6 @@ void conduct_json(struct json *json, const struct conduct *conduct)
     json_unsigned(json, "wanted", conduct->ledger.wanted);
     json_unsigned(json, "done", conduct->ledger.done);
     json_close(json, '}');
-    served_virtual_time_json(json, conduct->shape->scenario);
+    served_virtual_time_json(json, conduct->scenario);
     json_close(json, '}');
 }

@@ -105,7 +105,6 @@ static void line_add(struct conduct *conduct, const struct guest_input *input, i
 {
     struct work_book *book = conduct->follow->book;
     struct work_item *work = work_at(book, input->alike);
-    conduct->ledger.lines++;
     work->listed = true;
     if (input->value == SIGN_WANT || input->value == SIGN_REFUSED) {
         work->refused = input->value == SIGN_REFUSED;
@@ -132,13 +131,10 @@ void work_input(struct conduct *conduct, int64_t now_ns)
     struct work_book *book = conduct->follow->book;
     if (input->kind != GUEST_SIGN)
         return;
-    if (input->value >= SIGN_WANT && input->value <= SIGN_ONCE)
+    if (ledger_count(&conduct->ledger, input->value, input->frame.tag))
         line_add(conduct, input, now_ns);
     else if (input->value == SIGN_CARRIES)
         fate_of(book, &input->frame.message)->work = (uint32_t)input->alike;
-    else if (input->value == SIGN_BAD_LINE && conduct->ledger.bad_lines++ == 0)
-        conduct->ledger.first_bad_line = input->frame.tag;
-    conduct->ledger.overflows |= input->value == SIGN_OVERFLOW;
 }
 
 static void guest_observed(const struct work_book *book, const struct history_event *event, bool struck)
@@ -281,7 +277,7 @@ static void open_add(struct conduct *conduct, enum deed deed, struct instance op
         if (due_ns > follow->end->time_ns)
             open.weight = OUTCOME_UNTESTED;
     }
-    if (conduct->ledger.overflows || conduct->ledger.bad_lines > 0)
+    if (!ledger_is_sound(&conduct->ledger))
         open.weight = OUTCOME_UNTESTED;
     deed_add(conduct, deed, open);
 }
@@ -376,8 +372,7 @@ bool work_excuses(const struct conduct *conduct, const struct message *message)
 bool work_is_reported(const struct conduct *conduct, uint16_t queue)
 {
     const struct work_book *book = conduct->follow->book;
-    return book->coverage != NULL && book->coverage[queue] == COVERS_ALL && !conduct->ledger.overflows &&
-           conduct->ledger.bad_lines == 0;
+    return book->coverage != NULL && book->coverage[queue] == COVERS_ALL && ledger_is_sound(&conduct->ledger);
 }
 
 bool work_is_settled(const struct conduct *conduct, const struct message *message)

@@ -37,7 +37,7 @@ struct worker {              /* all consumers of a queue */
     int64_t acknowledged_ns; /* 0: never */
     uint64_t fruitless;      /* deliveries since then */
     int64_t fruitless_ns;    /* the first of them after the last fault, or 0 */
-    int64_t delivered_ns;
+    int64_t delivered_ns, requeued_ns;
     const struct session *session; /* of the last delivery */
     bool stalled;
 };
@@ -62,6 +62,8 @@ struct workers {
     GPtrArray *holders, *sources;
     GHashTable *by_channel, *by_source;
     GHashTable *reached; /* source and queue */
+    GArray *removals;    /* struct instance: by the delivery limit, during a fault */
+    bool has_poison;     /* the limit also removes messages without a fault */
     struct worker *queues;
     int64_t *first_fed_ns; /* by queue; 0: never */
 };
@@ -86,6 +88,7 @@ struct workers *workers_new(uint32_t queues)
                                 .by_channel = g_hash_table_new(NULL, NULL),
                                 .by_source = g_hash_table_new(NULL, NULL),
                                 .reached = g_hash_table_new(NULL, NULL),
+                                .removals = g_array_new(FALSE, FALSE, sizeof(struct instance)),
                                 .queues = g_new0(struct worker, queues),
                                 .first_fed_ns = g_new0(int64_t, queues)};
     return workers;
@@ -98,6 +101,7 @@ void workers_free(struct workers *workers)
     g_hash_table_unref(workers->by_channel);
     g_hash_table_unref(workers->by_source);
     g_hash_table_unref(workers->reached);
+    g_array_unref(workers->removals);
     g_free(workers->queues);
     g_free(workers->first_fed_ns);
     g_free(workers);
@@ -161,6 +165,8 @@ static void delivery_answer(const struct follow *follow, const struct observatio
         worker->acknowledged_ns = now_ns;
         worker->fruitless = 0;
         worker->fruitless_ns = 0;
+    } else if ((seen->flags & FRAME_REQUEUE) != 0) {
+        worker->requeued_ns = now_ns;
     }
     holder->answered_ns = now_ns;
     holder->answered_tag = MAX(holder->answered_tag, seen->tag);
@@ -234,6 +240,22 @@ void workers_input(struct conduct *conduct, int64_t now_ns)
     }
 }
 
+static void removal_add(const struct conduct *conduct, const struct history_event *event)
+{
+    const struct follow *follow = conduct->follow;
+    const struct observation *seen = event->observation;
+    const struct session *consumer = follow->workers->queues[seen->queue].session;
+    if (consumer == NULL || conduct->scenario->queues[seen->queue].rules.dead_letters != DEAD_LETTERS_NONE ||
+        queue_may_lose(conduct->scenario, seen->queue))
+        return;
+    struct instance removal = {.time_ns = event->time_ns, .message = seen->message, .process = consumer->process};
+    removal.message.route = seen->queue;
+    if (conduct->struck && (follow->active > 0 || event->time_ns - follow->disturbed_ns <= patience_ns(conduct)))
+        g_array_append_val(follow->workers->removals, removal);
+    else
+        follow->workers->has_poison = true;
+}
+
 void workers_observed(struct conduct *conduct, const struct history_event *event)
 {
     const struct follow *follow = conduct->follow;
@@ -241,7 +263,9 @@ void workers_observed(struct conduct *conduct, const struct history_event *event
     uint32_t guest = conduct->shape->guest, producer = seen->message.producer;
     if (event->time_ns > follow->end->time_ns)
         return;
-    if (seen->actor != guest) {
+    if (seen->kind == OBSERVE_EXHAUSTED) {
+        removal_add(conduct, event);
+    } else if (seen->actor != guest) {
         if (seen->kind == OBSERVE_ATTEMPTED)
             source_send(source_find(follow->workers, producer, 0), event->time_ns);
     } else if (follow->session == NULL || follow->session->ended_ns != NS_NEVER) {
@@ -271,12 +295,15 @@ static void stall_add(struct conduct *conduct, const struct session *session, ui
     bool overdue = MAX(due_ns, process_of(follow, session)->due_ns) <= follow->end->time_ns;
     if (!overdue && (follow->end->how == GUEST_DISMISSED || work_is_finished(conduct)))
         return;
-    follow->workers->queues[queue].stalled = true;
+    struct worker *worker = &follow->workers->queues[queue];
+    bool requeues = worker->requeued_ns > MAX(worker->acknowledged_ns, follow->disturbed_ns);
+    worker->stalled = true;
     deed_add(conduct, DEED_CONSUMER_STALLED,
              (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
                                .time_ns = since_ns,
                                .message.route = queue,
-                               .process = session->process});
+                               .process = session->process,
+                               .cause = requeues ? CAUSE_REQUEUES : CAUSE_UNKNOWN});
 }
 
 /* Since the fault, its consumers have rejected each message, or have lost their channel with it. */
@@ -284,6 +311,7 @@ static bool worker_is_fruitless(const struct conduct *conduct, const struct work
 {
     return worker->acknowledged_ns != 0 && worker->fruitless > worker->batch &&
            worker->acknowledged_ns <= conduct->follow->disturbed_ns + MOMENT_NS && worker->fruitless_ns != 0 &&
+           worker->fruitless_ns >= conduct->follow->disturbed_ns &&
            worker->delivered_ns - worker->fruitless_ns >= delay_allowed_ns(conduct, &worker->wait);
 }
 
@@ -320,8 +348,19 @@ static void holder_judge(struct conduct *conduct, const struct holder *holder)
 static void worker_judge(struct conduct *conduct, uint16_t queue)
 {
     const struct worker *worker = &conduct->follow->workers->queues[queue];
-    if (!worker->stalled && worker_is_fruitless(conduct, worker))
+    if (!worker->stalled && !conduct->follow->queues[queue].deleted && worker_is_fruitless(conduct, worker))
         stall_add(conduct, worker->session, queue, worker->fruitless_ns, delay_allowed_ns(conduct, &worker->wait));
+}
+
+static void removals_judge(struct conduct *conduct)
+{
+    const struct workers *workers = conduct->follow->workers;
+    for (guint i = 0; i < workers->removals->len; i++) {
+        struct instance removal = g_array_index(workers->removals, struct instance, i);
+        removal.weight = workers->has_poison ? OUTCOME_HELD : OUTCOME_FAILED;
+        if (!work_is_settled(conduct, &removal.message))
+            deed_add(conduct, DEED_EXHAUSTED, removal);
+    }
 }
 
 /* ---- routes ---- */
@@ -412,4 +451,5 @@ void workers_end(struct conduct *conduct)
     for (guint i = 0; i < workers->sources->len; i++)
         source_judge(conduct, workers->sources->pdata[i]);
     search_judge(conduct);
+    removals_judge(conduct);
 }

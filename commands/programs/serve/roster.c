@@ -40,6 +40,7 @@ struct roster {
     GArray *records;
     struct work_ledger *ledger;
     GPtrArray *members; /* the living and the numbered ones, the oldest first */
+    GPtrArray *dead;    /* those with an error that nothing has started again */
     GHashTable *by_id;
     uint32_t count;
     GRegex *names_error, *introduces, *place;
@@ -65,6 +66,7 @@ struct roster *roster_new(GArray *records)
     struct roster *roster = g_new(struct roster, 1);
     *roster = (struct roster){.records = records,
                               .members = g_ptr_array_new_with_free_func(member_free),
+                              .dead = g_ptr_array_new(),
                               .by_id = g_hash_table_new(NULL, NULL),
                               .names_error = g_regex_new(NAMES_ERROR, G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL),
                               .introduces = g_regex_new(INTRODUCES, G_REGEX_RAW, 0, NULL),
@@ -75,6 +77,7 @@ struct roster *roster_new(GArray *records)
 void roster_free(struct roster *roster)
 {
     g_ptr_array_unref(roster->members);
+    g_ptr_array_unref(roster->dead);
     g_hash_table_unref(roster->by_id);
     g_regex_unref(roster->names_error);
     g_regex_unref(roster->introduces);
@@ -220,6 +223,8 @@ static void member_end(struct roster *roster, struct member *member, const struc
     g_hash_table_remove(roster->by_id, GINT_TO_POINTER(news->process));
     if (member->number == 0 && !member->is_command && !record->buffers)
         g_ptr_array_remove(roster->members, member);
+    else if (record->status != 0 && !record->dismissed && member->arguments != NULL)
+        g_ptr_array_add(roster->dead, member);
 }
 
 static void arguments_set(struct member *member, const char *bytes, uint32_t count)
@@ -233,6 +238,28 @@ static void arguments_set(struct member *member, const char *bytes, uint32_t cou
     member->arguments = (char **)g_ptr_array_free(arguments, FALSE);
 }
 
+/* Arguments with digits can count pieces of work, and then differ in each start. */
+static bool arguments_continue(char *const *dead, char *const *born)
+{
+    for (; *dead != NULL && *born != NULL; dead++, born++)
+        if (!g_str_equal(*dead, *born) &&
+            (strpbrk(*dead, G_CSET_DIGITS) == NULL || strpbrk(*born, G_CSET_DIGITS) == NULL))
+            return false;
+    return *dead == NULL && *born == NULL;
+}
+
+static void restart_note(const struct roster *roster, const struct member *born)
+{
+    for (guint i = 0; i < roster->dead->len && born->arguments != NULL; i++) {
+        struct member *dead = roster->dead->pdata[i];
+        if (!arguments_continue(dead->arguments, born->arguments))
+            continue;
+        dead->record.restarted = true;
+        g_ptr_array_remove_index(roster->dead, i);
+        return;
+    }
+}
+
 void roster_hear(struct roster *roster, const struct news *news, const char *bytes)
 {
     if (news->kind > NEWS_ENDED)
@@ -243,8 +270,10 @@ void roster_hear(struct roster *roster, const struct news *news, const char *byt
         g_strfreev(member->arguments);
         member->arguments = parent != NULL ? g_strdupv(parent->arguments) : NULL;
         member->is_command = parent != NULL && parent->joins;
+        restart_note(roster, member);
     } else if (news->kind == NEWS_EXECUTED) {
         arguments_set(member, bytes, news->bytes);
+        restart_note(roster, member);
     } else if (news->kind == NEWS_OUTPUT) {
         output_hear(roster, member, news, bytes);
     } else if (news->kind == NEWS_SIGNALLED) {

@@ -1,6 +1,5 @@
 /* crashq trial: runs a command as `serve --virtual-time` does, and answers `crashq test` (door.h). */
 #include <fcntl.h>
-#include <math.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -11,11 +10,6 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
-#define AFTER_FAILURE                                                                                                  \
-    "Catch the error, and connect again. If a supervisor restarts your program, put that loop into the command."
-#define AFTER_NO_LOGIN                                                                                                 \
-    "Read its output in the story. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
-    "the command does not start, need --share-network."
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."
 #define AFTER_BREACH "This is a bug of crashq, and not of the program. Please report it with the folder of this run."
 
@@ -68,24 +62,6 @@ static bool trial_turned(void *context, const struct stage *stage, struct gatewa
 
 /* ---- problems ---- */
 
-static void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text,
-                         const char *remedy)
-{
-    judgement_add(problems, outcome, key, g_strdup(text))->remedy = remedy;
-}
-
-static void remarks_take(GArray *problems, const struct conduct *conduct, enum outcome_kind outcome)
-{
-    for (guint i = 0; i < conduct->remarks->len; i++) {
-        const struct judgement *remark = &g_array_index(conduct->remarks, struct judgement, i);
-        g_autofree char *beginning = g_strndup(remark->text, strcspn(remark->text, G_CSET_DIGITS));
-        const char *key = remark->key != NULL ? remark->key : beginning;
-        if (remark->outcome == outcome && !g_str_equal(key, REMARK_OF_STATUS) && !g_str_equal(key, "untouched") &&
-            !(outcome == OUTCOME_UNTESTED && remark->too_soon && conduct->had_no_time))
-            problems_add(problems, outcome, key, remark->text, remark->remedy);
-    }
-}
-
 /* A finding of the verdict has better words than its expectation. */
 static void expectation_take(GArray *problems, const struct conduct *conduct, const struct expectation_result *result)
 {
@@ -100,23 +76,12 @@ static void expectation_take(GArray *problems, const struct conduct *conduct, co
         problems_add(problems, OUTCOME_FAILED, path, text, AFTER_EXPECTATION);
 }
 
-/* The gravest ones come first. The end of the command causes the other findings of its run, so it precedes them. */
 static GArray *problems_find(const struct trial *trial, const struct experiment *experiment)
 {
     const struct run_result *result = experiment->results->pdata[0];
-    const struct guest_end *end = &experiment->scenario->guest->end;
-    const struct judgement *ending = judgements_find(result->conduct->remarks, REMARK_OF_STATUS);
-    GArray *list = judgements_new();
-    if (result->conduct->connections == 0) {
-        g_autofree char *text =
-            end->status != 0 ? g_strdup_printf("the command ended with status %u, and did not log in", end->status)
-                             : g_strdup("the program did not log in");
-        problems_add(list, OUTCOME_UNTESTED, TRIAL_NO_LOGIN, text, AFTER_NO_LOGIN);
+    GArray *list = problems_of_conduct(result->conduct);
+    if (result->conduct->connections == 0)
         return list;
-    }
-    if (ending != NULL)
-        problems_add(list, OUTCOME_FAILED, ending->key, ending->text, result->conduct->struck ? AFTER_FAILURE : NULL);
-    remarks_take(list, result->conduct, OUTCOME_FAILED);
     for (guint i = 0; i < experiment->expectations->len; i++)
         if (g_array_index(experiment->expectations, struct expectation_result, i).verdict == OUTCOME_FAILED)
             expectation_take(list, result->conduct,
@@ -127,29 +92,10 @@ static GArray *problems_find(const struct trial *trial, const struct experiment 
         problems_add(list, OUTCOME_FAILED, property, text, AFTER_BREACH);
     }
     if (trial->too_busy)
-        problems_add(list, OUTCOME_UNTESTED, TRIAL_TOO_BUSY,
-                     "the program handles too many messages for a run through a failure",
-                     "Computation takes no virtual time. Let it pause between messages, or end after some thousand.");
+        problems_add_too_busy(list);
     if (result->failure != NULL)
         problems_add(list, OUTCOME_UNTESTED, "stopped", result->failure, result->broken ? AFTER_BREACH : NULL);
-    remarks_take(list, result->conduct, OUTCOME_UNTESTED);
     return list;
-}
-
-static void problems_json(struct json *json, const GArray *problems)
-{
-    json_string(json, "key", g_array_index(problems, struct judgement, 0).key);
-    json_open(json, "problems", '[');
-    for (guint i = 0; i < problems->len; i++) {
-        const struct judgement *problem = &g_array_index(problems, struct judgement, i);
-        json_open(json, NULL, '{');
-        json_string(json, "outcome", trial_word(problem->outcome));
-        json_string(json, "key", problem->key);
-        json_string(json, "text", problem->text);
-        json_string(json, "remedy", problem->remedy);
-        json_close(json, '}');
-    }
-    json_close(json, ']');
 }
 
 /* ---- the answer ---- */
@@ -199,23 +145,11 @@ static void numbers_json(struct json *json, const struct experiment *experiment)
 {
     const struct run_result *result = experiment->results->pdata[0];
     const struct conduct *conduct = result->conduct;
-    const struct guest_end *end = &experiment->scenario->guest->end;
-    bool returned = conduct->connection.returns + conduct->consumer.returns > 0;
-    json_bool(json, "exited", end->how == GUEST_EXITED);
-    json_bool(json, "drained", end->time_ns >= experiment->scenario->duration_ns);
-    json_decimal(json, "ended", end->time_ns, 9);
-    json_unsigned(json, "connections", conduct->connections);
+    conduct_numbers_json(json, conduct);
+    json_bool(json, "drained", conduct->end->time_ns >= experiment->scenario->duration_ns);
     json_unsigned(json, "published", conduct->messages);
     json_unsigned(json, "deliveries", conduct->deliveries);
-    json_unsigned(json, "ledger", conduct->ledger.lines);
-    json_unsigned(json, "unroutable", conduct->deeds[DEED_UNROUTABLE].count);
-    json_unsigned(json, "permitted", conduct->deeds[DEED_PERMITTED].count);
-    json_unsigned(json, "discarded", conduct->deeds[DEED_DISCARDED].count);
-    json_unsigned(json, "wanted", conduct->ledger.wanted);
-    json_unsigned(json, "twice", conduct->deeds[DEED_TWICE].count);
     json_number(json, "lost", result_value(result, "messages.lost"));
-    json_number(json, "back",
-                returned ? (double)MAX(conduct->connection.longest_ns, conduct->consumer.longest_ns) / 1e9 : NAN);
 }
 
 static void expectations_json(struct json *json, const char *key, const struct experiment *experiment, bool held)
@@ -255,17 +189,13 @@ static int trial_judged(void *context, const struct experiment *experiment, int 
     const struct scenario *scenario = experiment->scenario;
     const struct conduct *conduct = ((const struct run_result *)experiment->results->pdata[0])->conduct;
     g_autoptr(GArray) problems = problems_find(trial, experiment);
-    bool missed = scenario->guest->own_faults > 0 && (!conduct->struck || conduct->deeds[DEED_UNTOUCHED].count > 0);
-    const char *outcome = problems->len > 0 ? trial_word(judgements_rank(problems)->outcome)
-                          : missed          ? TRIAL_UNTOUCHED
-                          : judgements_first(conduct->remarks, OUTCOME_UNTESTED) != NULL ? TRIAL_ENDED_FIRST
-                                                                                         : trial_word(OUTCOME_HELD);
+    const char *outcome = problems_outcome(problems, conduct, scenario->guest->own_faults > 0);
     trial->json = (struct json){.text = g_string_new(NULL), .one_line = TRUE};
     json_open(&trial->json, NULL, '{');
     json_string(&trial->json, "outcome", outcome);
     run_json(&trial->json, experiment);
     if (problems->len > 0)
-        problems_json(&trial->json, problems);
+        problems_json(&trial->json, problems, conduct);
     if (trial->learns)
         survey_json(&trial->json, trial->survey, scenario);
     if (problems->len > 0 || trial->learns)

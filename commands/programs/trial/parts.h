@@ -3,7 +3,22 @@
 #define CRASHQ_TRIAL_PARTS_H
 
 #include "analysis/result/json.h"
+#include "commands/programs/conduct/door.h"
 #include "commands/programs/serve/door.h"
+
+/* ---- problems.c ----
+ * Problems are a list of struct judgement. They borrow their remedies from the conduct. */
+
+/* The caller frees the list. */
+GArray *problems_of_conduct(const struct conduct *conduct);
+void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text, const char *remedy);
+void problems_add_too_busy(GArray *problems);
+/* A word of trial_rows. */
+const char *problems_outcome(const GArray *problems, const struct conduct *conduct, bool has_faults);
+/* Writes `key` and `problems`, of which there must be one. */
+void problems_json(struct json *json, const GArray *problems, const struct conduct *conduct);
+/* The numbers of an answer that do not depend on the broker. Beside a real one, also `lost`. */
+void conduct_numbers_json(struct json *json, const struct conduct *conduct);
 
 /* ---- run_story.c ---- */
 

@@ -1,0 +1,140 @@
+/* The words of the causes, and the settings of client libraries. */
+#include "commands/programs/conduct/causes.h"
+
+#include <glib.h>
+
+#define RECONNECT "reconnect"
+#define ACKNOWLEDGES_EARLY "acknowledges early"
+#define AWAITS_NO_ANSWER "awaits no answer"
+#define SUPERVISED " If a supervisor restarts your program, put that loop into the command."
+#define UNANSWERED_ONE "message was reported as sent without an answer of the broker, and the program lost it"
+#define UNANSWERED_MANY "messages were reported as sent without an answer of the broker, and the program lost them"
+
+const struct cause_row cause_rows[CAUSES] = {
+    [CAUSE_UNCAUGHT] = {NULL, "Catch this error, and repeat the step when the connection is back. Connect again "
+                              "unless the client library does." SUPERVISED},
+    [CAUSE_DIES_OF_OUTAGE] = {NULL, "It outlives the loss of its connection, but gives up during the outage. Remove "
+                                    "the limit on its attempts or on their time." SUPERVISED},
+    [CAUSE_QUITS] = {RECONNECT, "It takes the loss of its connection for the end of its work. Connect again in a "
+                                "loop, without a limit on the attempts."},
+    [CAUSE_NEVER_DIALS] = {RECONNECT, "It does not connect again after it has lost its connection. Do so in a loop, "
+                                      "and then subscribe and send again."},
+    [CAUSE_SECOND_LOSS] = {RECONNECT,
+                           "It reconnected after an earlier loss, but not after this one. Watch each new connection "
+                           "for errors, also while it is set up, and reset the count of attempts after a success."},
+    [CAUSE_GIVES_UP] = {RECONNECT, "It does not return after an outage of this length. Remove the limit on its "
+                                   "attempts or on their time, and go on after an attempt that fails."},
+    [CAUSE_ONE_NODE] = {"one node", "It dials only a node that is down. Give it the addresses of all nodes."},
+    [CAUSE_DEAF] = {"no heartbeats", "It still waits on a connection that the broker has forgotten. Turn on "
+                                     "heartbeats, pings or a timeout for reading, and connect again when they fail."},
+    [CAUSE_NOT_SUBSCRIBED] = {"resubscribe", "It connects again, but does not subscribe again. Declare and subscribe "
+                                             "on each new connection, and not only at the start."},
+    [CAUSE_CANCELLED] = {"cancel", "Its connection stayed open, and the broker sent basic.cancel. Handle that, and "
+                                   "subscribe again until it succeeds."},
+    [CAUSE_CHANNEL_CLOSED] = {"closed channel", "Its connection stayed open, and an error closed its channel. Open a "
+                                                "new channel, and repeat its declarations and subscriptions."},
+    [CAUSE_NOT_FOUND] = {"not found", "Error 404 means that the queue is gone or its node is down. Open a new "
+                                      "channel, declare the queue, and try again."},
+    [CAUSE_LOCKED] = {"locked", "Error 405 means that the old connection still owns the exclusive queue. Let the "
+                                "broker name the queue, or try again until it has noticed the loss."},
+    [CAUSE_REQUEUES] = {"requeues", "It gets deliveries, but each one returns to the queue. Repair the cause of the "
+                                    "error, such as a closed channel for its output, before you requeue."},
+    [CAUSE_STOPS_WORKING] =
+        {NULL,
+         "It keeps its connection, but does no more work. Go on after an error or a timeout in the "
+         "loop that fetches messages, and subscribe again if the broker has ended the subscription.",
+         "consumer has stopped working", "consumers have stopped working"},
+    [CAUSE_TAKES_FOR_POISON] = {NULL,
+                                "A redelivery only means that an earlier attempt did not finish. Process it again, and "
+                                "leave real poison to a delivery limit with a dead-letter exchange.",
+                                "unfinished message was delivered again, rejected without requeue, and is gone",
+                                "unfinished messages were delivered again, rejected without requeue, and are gone"},
+    [CAUSE_WAITS_ON_OLD] = {NULL, "It connects again, but its publisher stays with the old connection. Fail each wait "
+                                  "for an answer when its connection ends, and publish on the new one."},
+    [CAUSE_WAITS_FOR_ANSWER] = {NULL, "It keeps its connection, but sends no more. Put a timeout on each wait for an "
+                                      "answer, and go on after an error."},
+    [CAUSE_NO_CONFIRMS] = {NULL, "Turn publisher confirms on, and send each message again until it is confirmed.",
+                           .setting = SETTING_CONFIRMS},
+    [CAUSE_RESENDS_SOME] = {NULL, "It sends some messages again, but not all. Keep each one until its own confirm has "
+                                  "come, and send all others again after a reconnection."},
+    [CAUSE_NOT_PERSISTENT] = {"not persistent",
+                              "Its queue is durable, but its messages are not: publish them with "
+                              "delivery-mode 2.",
+                              .setting = SETTING_PERSISTENT},
+    [CAUSE_NOT_DURABLE] = {"not durable",
+                           "Its messages are persistent, but their queue is not: declare it as durable."},
+    [CAUSE_SHARED_CHANNEL] = {"shared channel", "Several threads use one channel at the same time. Give each thread "
+                                                "its own connection or channel, or hold a lock for each call."},
+    [CAUSE_AUTO_ACK] = {ACKNOWLEDGES_EARLY,
+                        "Turn automatic acknowledgements off, and acknowledge each message after its work.",
+                        .setting = SETTING_MANUAL_ACK},
+    [CAUSE_EARLY_ACK] = {ACKNOWLEDGES_EARLY, "Acknowledge a message only when its work is done: not before it, and "
+                                             "not after an error."},
+    [CAUSE_NO_ANSWER_AWAITED] = {AWAITS_NO_ANSWER,
+                                 "A call that returns has only filled a buffer. Publish in a mode that the broker "
+                                 "acknowledges, wait for that answer, and send the message again after an error.",
+                                 UNANSWERED_ONE, UNANSWERED_MANY},
+    [CAUSE_ERROR_IGNORED] = {NULL,
+                             "It usually waits for the answer, but goes on after an error or a timeout. Send the "
+                             "message again until the broker acknowledges it.",
+                             UNANSWERED_ONE, UNANSWERED_MANY},
+    [CAUSE_KEPT_IN_MEMORY] = {AWAITS_NO_ANSWER,
+                              "The message was still in its memory when it ended. Report a message as sent only after "
+                              "the answer of the broker, and flush the client before the exit.",
+                              UNANSWERED_ONE, UNANSWERED_MANY},
+    [CAUSE_SUBSCRIBER_AWAY] = {"not durable",
+                               "Its subscription does not outlast its connection. Use a durable one, such as a queue, "
+                               "a stream with a named consumer or a persistent session, and resume where it stopped.",
+                               "message arrived while its consumer was away, and the program never got it",
+                               "messages arrived while their consumer was away, and the program never got them"},
+    [CAUSE_ON_ITS_WAY] =
+        {ACKNOWLEDGES_EARLY,
+         "The broker took the delivery for done, or the program never asks for its unacknowledged "
+         "messages. Acknowledge each message after its work, and claim pending ones after a reconnection.",
+         "message was on its way to the consumer when the connection ended, and the program lost it",
+         "messages were on their way to the consumer when the connection ended, and the program lost them"},
+    [CAUSE_KILLED_AT_WORK] = {ACKNOWLEDGES_EARLY,
+                              "It acknowledges, commits or removes a message before the work, or never claims its "
+                              "pending messages after a restart. Acknowledge after the work, and not automatically.",
+                              "message vanished when the program was ended, and its work was never done",
+                              "messages vanished when the program was ended, and their work was never done"},
+    [CAUSE_NOT_STORED] = {"not stored",
+                          "Ask the broker to keep them: replicated and durable storage, persistent messages, and an "
+                          "acknowledgement by all replicas. Check that the answer is no error.",
+                          "message had an answer of the broker, and was lost in the failure of a node",
+                          "messages had an answer of the broker, and were lost in the failure of a node"},
+    [CAUSE_BROKER] = {NULL, "Its replication or persistence permits this, unless the program can ask for more.",
+                      "message had an answer of the broker, and the broker lost it",
+                      "messages had an answer of the broker, and the broker lost them"},
+    [CAUSE_EITHER] = {NULL, "Write 'want' only after the answer of the broker, and crashq can tell.",
+                      "message was lost in the failure of a node, by the program or by the broker",
+                      "messages were lost in the failure of a node, by the program or by the broker"},
+    [CAUSE_DROPPED] = {NULL,
+                       "No fault was active, so the program drops such messages itself. Write 'refused ID' for work "
+                       "that it declines.",
+                       "piece of wanted work was never done", "pieces of wanted work were never done"},
+};
+
+/* Each row was read in the source of this version, and tests/clients/check_settings runs it. */
+static const struct {
+    const char *product, *library;
+    const char *settings[SETTINGS];
+} clients[] = {
+    {"Pika Python Client Library",
+     "pika 1.5",
+     {NULL, "channel.confirm_delivery()", "pika.BasicProperties(delivery_mode=2)", "auto_ack=False"}},
+    {"py-amqp", "kombu 5.7", {NULL, "transport_options={'confirm_publish': True}", "delivery_mode=2", "no_ack=False"}},
+    {"aiormq",
+     "aio-pika 10.2",
+     {NULL, "publisher_confirms=True", "delivery_mode=aio_pika.DeliveryMode.PERSISTENT", "no_ack=False"}},
+    {"amqplib", "amqplib 2.4", {NULL, "connection.createConfirmChannel()", "{persistent: true}", "{noAck: false}"}},
+    {"Bunny", "Bunny 2.19", {NULL, "channel.confirm_select", "persistent: true", "manual_ack: true"}},
+};
+
+char *client_advice(const char *product, enum client_setting setting)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(clients) && setting != SETTING_NONE; i++)
+        if (g_strcmp0(product, clients[i].product) == 0)
+            return g_strdup_printf("In %s, that is %s.", clients[i].library, clients[i].settings[setting]);
+    return NULL;
+}

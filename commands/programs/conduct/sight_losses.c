@@ -1,0 +1,184 @@
+/* Judges wanted work that was never done, without the protocol.
+ *
+ * Such work is lost if the consumer has passed it: it has done later work. Otherwise it waits, and the consumer has
+ * stopped or is behind. The faults tell who has lost it. A broker whose nodes have all kept running loses nothing, so
+ * the transfers around the line `want` then choose between the sender and the consumer. After the failure of a node, a
+ * message that had an answer can also be the broker's loss. */
+#include "commands/programs/conduct/sight.h"
+
+#define UNDER_WAY_NS (2 * NS_PER_S)   /* younger work is still in progress */
+#define AFTERMATH_NS (30 * NS_PER_S)  /* a fault can lose work that is wanted so long after its end */
+#define REDELIVERY_NS (60 * NS_PER_S) /* brokers wait up to this long before they deliver unacknowledged work again */
+#define SUBSCRIBING_NS (3 * NS_PER_S) /* a consumer can miss messages for so long after it has connected */
+
+struct blame {
+    enum deed deed;
+    enum deed_cause cause;
+};
+
+/* The course of a message after its line `want`, or just before it. */
+struct passage {
+    bool sent, answered;
+    bool cut; /* its connection was lost within a moment, and before an answer */
+};
+
+static struct passage passage_of(const struct sight *sight, const struct errand *errand)
+{
+    struct passage passage = {0};
+    guint first = errand->line;
+    while (first > 0 && sighting_at(sight, first - 1)->time_ns >= errand->wanted_ns - ADJACENT_NS)
+        first--;
+    for (guint i = first; i < sight->sightings->len && !passage.answered && !passage.cut; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->time_ns > errand->wanted_ns + MOMENT_NS)
+            break;
+        if (seen->process != errand->sender)
+            continue;
+        passage.answered = passage.sent && seen->kind == SEEN_RECEIVED;
+        passage.cut = seen->kind == SEEN_BROKEN || seen->kind == SEEN_CLOSED || seen->kind == SEEN_DIALLED;
+        passage.sent |= seen->kind == SEEN_SENT;
+    }
+    return passage;
+}
+
+static bool message_has_arrived(const struct sight *sight, const struct errand *errand, const struct passage *passage)
+{
+    if (sight->habit == AFTER_ANSWER)
+        return errand->answered;
+    return sight->habit == BEFORE_ANSWER ? passage->answered : passage->sent && !passage->cut;
+}
+
+/* Whether the worker, or the process that it has replaced, could get a message at this time. */
+static bool worker_was_present(const struct sight *sight, int64_t time_ns)
+{
+    const char *name = process_record(sight->conduct, sight->worker)->name;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct call *call = call_at(sight, i);
+        bool is_settled = call->opened_ns < sight->struck_ns || call->opened_ns <= time_ns - SUBSCRIBING_NS;
+        if (is_settled && call->opened_ns <= time_ns && call->ended_ns > time_ns &&
+            g_strcmp0(process_record(sight->conduct, call->process)->name, name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The kinds of faults that can have met work of this time. */
+enum reach_of_fault { BY_NODE = 1, BY_END = 2, BY_CUT = 4 };
+
+static uint32_t faults_reaching(const struct sight *sight, int64_t time_ns)
+{
+    uint32_t kinds = 0;
+    for (guint i = 0; i < sight->outages->len; i++) {
+        const struct seen_fault *outage = &g_array_index(sight->outages, struct seen_fault, i);
+        if (time_ns - AFTERMATH_NS <= outage->ended_ns)
+            kinds |= (outage->flags & STRIKES_PROGRAM) == 0 ? BY_NODE
+                     : (outage->flags & STRIKES_DEAD) != 0  ? BY_END
+                                                            : BY_CUT;
+    }
+    return kinds;
+}
+
+/* NATS, Kafka and RabbitMQ keep each message that the program asks them to keep. The broker of a recipe may not. */
+static bool broker_is_safe(const struct sight *sight)
+{
+    g_auto(GStrv) names = g_strsplit(SCENARIO_BROKERS, "|", -1);
+    const char *name = sight->conduct->scenario->broker.name;
+    return name != NULL && g_strv_contains((const char *const *)names, name);
+}
+
+static struct blame blame_find(const struct sight *sight, const struct errand *errand)
+{
+    uint32_t faults = faults_reaching(sight, errand->wanted_ns);
+    struct passage passage = passage_of(sight, errand);
+    bool arrived = message_has_arrived(sight, errand, &passage);
+    if (faults == 0)
+        return (struct blame){DEED_WANTED, CAUSE_DROPPED};
+    if (!arrived && sight->habit == AFTER_ANSWER)
+        return (struct blame){DEED_UNANSWERED, CAUSE_ERROR_IGNORED};
+    if ((faults & BY_NODE) != 0 && sight->habit != WITHOUT_ANSWER && !broker_is_safe(sight))
+        return (struct blame){DEED_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER};
+    if (!arrived || ((faults & BY_NODE) != 0 && sight->habit == WITHOUT_ANSWER))
+        return (struct blame){DEED_NO_CONFIRM,
+                              faults == BY_END && !passage.sent ? CAUSE_KEPT_IN_MEMORY : CAUSE_NO_ANSWER_AWAITED};
+    if ((faults & BY_NODE) != 0)
+        return (struct blame){DEED_TRANSIENT, CAUSE_NOT_STORED};
+    if (!worker_was_present(sight, errand->wanted_ns))
+        return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
+    if ((faults & BY_END) != 0)
+        return (struct blame){DEED_ACKNOWLEDGED, CAUSE_KILLED_AT_WORK};
+    return (struct blame){DEED_AUTO_ACK, CAUSE_ON_ITS_WAY};
+}
+
+/* The times at which the finished work was wanted. */
+struct frontier {
+    int64_t first_ns, last_ns;
+    int64_t oldest_ns; /* of the work that was done lately; NS_NEVER: none was */
+};
+
+static struct frontier frontier_find(const struct sight *sight)
+{
+    struct frontier frontier = {NS_NEVER, 0, NS_NEVER};
+    int64_t lately_ns = sight->conduct->end->time_ns - patience_short_ns(sight->conduct);
+    for (guint number = 1; number < sight->errands->len; number++) {
+        const struct errand *errand = errand_at(sight, number);
+        sight->conduct->ledger.wanted += errand->wanted_ns != NS_NEVER;
+        sight->conduct->ledger.done += errand->done_ns != NS_NEVER;
+        if (errand->wanted_ns == NS_NEVER || errand->done_ns == NS_NEVER)
+            continue;
+        frontier.first_ns = MIN(frontier.first_ns, errand->wanted_ns);
+        frontier.last_ns = MAX(frontier.last_ns, errand->wanted_ns);
+        if (errand->done_ns > lately_ns)
+            frontier.oldest_ns = MIN(frontier.oldest_ns, errand->wanted_ns);
+    }
+    return frontier;
+}
+
+/* The broker may still deliver a message again that has reached it, if the run has ended soon after the fault. */
+static void loss_add(const struct sight *sight, guint number, bool is_passed)
+{
+    struct conduct *conduct = sight->conduct;
+    const struct errand *errand = errand_at(sight, number);
+    struct blame blame = blame_find(sight, errand);
+    bool of_sender = blame.deed == DEED_NO_CONFIRM || blame.deed == DEED_UNANSWERED;
+    bool exited = conduct->end->how == GUEST_EXITED;
+    bool is_final = sight->outages->len == 0 || (exited && of_sender && is_passed && sight->habit != BEFORE_ANSWER) ||
+                    (sight->due_ns != NS_NEVER && conduct->end->time_ns - sight->disturbed_ns >= REDELIVERY_NS);
+    if (!is_passed && !of_sender)
+        return;
+    deed_add(conduct, blame.deed,
+             (struct instance){.weight = blame.deed == DEED_BROKER                       ? OUTCOME_HELD
+                                         : is_final && ledger_is_sound(&conduct->ledger) ? OUTCOME_FAILED
+                                                                                         : OUTCOME_UNTESTED,
+                               .time_ns = errand->wanted_ns,
+                               .message.route = UINT16_MAX,
+                               .work = number,
+                               .process = of_sender ? errand->sender : sight->worker,
+                               .cause = blame.cause});
+}
+
+/* Work that was wanted before the first finished one may have preceded the subscription. */
+void losses_judge(const struct sight *sight)
+{
+    struct conduct *conduct = sight->conduct;
+    struct frontier frontier = frontier_find(sight);
+    int64_t end_ns = conduct->end->time_ns, waits_ns = NS_NEVER;
+    bool exited = conduct->end->how == GUEST_EXITED, is_busy = !exited && frontier.oldest_ns != NS_NEVER;
+    conduct->ledger.unmatched = conduct->ledger.wanted > 0 && conduct->ledger.done > 0 && frontier.first_ns == NS_NEVER;
+    for (guint number = 1; number < sight->errands->len && frontier.first_ns != NS_NEVER; number++) {
+        const struct errand *errand = errand_at(sight, number);
+        if (errand->wanted_ns == NS_NEVER || errand->done_ns != NS_NEVER || errand->wanted_ns < frontier.first_ns ||
+            (is_busy && errand->wanted_ns >= frontier.oldest_ns - UNDER_WAY_NS) ||
+            (!exited && errand->wanted_ns > end_ns - UNDER_WAY_NS))
+            continue;
+        bool is_passed = errand->wanted_ns <= frontier.last_ns;
+        struct passage passage = passage_of(sight, errand);
+        if (!is_passed && message_has_arrived(sight, errand, &passage))
+            waits_ns = MIN(waits_ns, errand->wanted_ns);
+        loss_add(sight, number, is_passed);
+    }
+    if (waits_ns == NS_NEVER || sight->outages->len == 0)
+        return;
+    bool overdue = MAX(sight->due_ns, waits_ns + patience_ns(conduct)) <= end_ns;
+    progress_worker_stopped(sight, overdue && !exited && ledger_is_sound(&conduct->ledger) ? OUTCOME_FAILED
+                                                                                           : OUTCOME_UNTESTED);
+}
