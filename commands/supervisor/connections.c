@@ -573,6 +573,7 @@ int64_t connections_advance(struct tree *tree)
         struct connection *connection = &g_array_index(open, struct connection, i);
         if (sweeps || connection_needs_look(tree, connection)) {
             int copy = connection_copy(tree, connection);
+            tree->changes++;
             if (copy < 0) {
                 end_hold(connection, NULL);
                 shortcuts_forget_file(tree, connection->device, connection->inode);

@@ -91,25 +91,31 @@ static struct target target_of_path(const struct tree *tree, const char *path)
     return target_of_place(&place, AT_FDCWD, path);
 }
 
-/* Most calls concern a known file on the thread's own disk. */
-static struct target target_of_descriptor(const struct tree *tree, const struct thread *thread, int argument)
+/* Most calls concern a known file on the thread's own disk. `status` is that of the descriptor in the argument. */
+static struct target target_of_status(const struct tree *tree, const struct thread *thread, int argument,
+                                      const struct stat *status)
 {
     char path[sizeof((struct disk_file *)NULL)->writer];
-    struct stat status;
-    g_snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)thread->call.argument[argument]);
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode))
+    if (!S_ISREG(status->st_mode))
         return (struct target){0};
+    g_snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->process->id, (int)thread->call.argument[argument]);
     struct target target = {.disk = tree->hosts[thread->process->host].disk};
     if (target.disk != NULL) {
         disk_advance(tree, target.disk);
-        target.file = disk_file_find(target.disk, status.st_ino);
+        target.file = disk_file_find(target.disk, status->st_ino);
     }
-    if (target.file == NULL || target.file->status.st_dev != status.st_dev)
+    if (target.file == NULL || target.file->status.st_dev != status->st_dev)
         target = target_of_path(tree, path);
     if (target.file != NULL)
-        g_snprintf(target.file->writer, sizeof path, "/proc/%d/fd/%d", thread->process->id,
-                   (int)thread->call.argument[argument]);
+        memcpy(target.file->writer, path, sizeof path);
     return target;
+}
+
+static struct target target_of_descriptor(const struct tree *tree, const struct thread *thread, int argument)
+{
+    struct stat status;
+    close(descriptor_copy(thread->process, thread->call.argument[argument], &status));
+    return target_of_status(tree, thread, argument, &status);
 }
 
 static bool is_visitor(const struct thread *thread, const struct disk *disk)
@@ -160,9 +166,13 @@ static struct writing writing_read(const struct tree *tree, const struct thread 
     long number = thread->call.number;
     bool copies = number == SYS_splice || number == SYS_copy_file_range;
     bool placed = number == SYS_pwrite64 || number == SYS_pwritev || number == SYS_pwritev2;
-    struct writing writing = {.target = target_of_descriptor(tree, thread, copies ? 2 : 0)};
-    if (writing.target.file == NULL)
+    struct stat status;
+    int copy = descriptor_copy(thread->process, argument[copies ? 2 : 0], &status);
+    struct writing writing = {.target = target_of_status(tree, thread, copies ? 2 : 0, &status)};
+    if (writing.target.file == NULL) {
+        close(copy);
         return writing;
+    }
     int64_t from = placed ? (int64_t)argument[3] : -1;
     if (copies && argument[3] != 0)
         memory_read(thread->id, argument[3], &from, sizeof from);
@@ -170,7 +180,7 @@ static struct writing writing_read(const struct tree *tree, const struct thread 
                     : number == SYS_sendfile                        ? copied_bytes(thread, 1, 3)
                     : number == SYS_write || number == SYS_pwrite64 ? (int64_t)MIN(argument[2], TRANSFER_BYTES_MAX)
                                                                     : vector_bytes(thread);
-    int copy = descriptor_copy(thread->process, argument[copies ? 2 : 0], NULL), flags = fcntl(copy, F_GETFL);
+    int flags = fcntl(copy, F_GETFL);
     uint64_t options = number == SYS_pwritev2 ? argument[5] : 0;
     if ((flags & O_APPEND) != 0 || (options & RWF_APPEND) != 0)
         from = lseek(writing.target.file->descriptor, 0, SEEK_END);

@@ -29,6 +29,7 @@ struct links {
     uint32_t ports[HOST_HUB + 1]; /* how many each host has tried */
     GPtrArray *wires;             /* the oldest first */
     int listener, poller;
+    uint64_t polled_changes; /* those of the tree at the last look at the poller */
 };
 
 /* ---- addresses ---- */
@@ -213,15 +214,20 @@ int64_t links_advance(struct tree *tree)
     struct links *links = tree->links;
     struct epoll_event events[EVENTS_MAX];
     int64_t next_ns = NS_NEVER;
-    for (int count = EVENTS_MAX; links != NULL && count == EVENTS_MAX;) {
+    if (links == NULL)
+        return next_ns;
+    bool has_news = links->polled_changes != tree->changes;
+    links->polled_changes = tree->changes;
+    for (int count = EVENTS_MAX; has_news && count == EVENTS_MAX;) {
         count = (int)TEMP_FAILURE_RETRY(epoll_wait(links->poller, events, EVENTS_MAX, 0));
         for (int i = 0; i < count; i++)
             ((struct wire_end *)events[i].data.ptr)->events |= events[i].events;
     }
-    for (guint i = 0; links != NULL && i < links->wires->len;) {
+    for (guint i = 0; i < links->wires->len;) {
         struct wire *wire = links->wires->pdata[i];
         int64_t due_ns = wire_advance(wire, tree->now_ns);
         next_ns = MIN(next_ns, due_ns);
+        tree->changes += due_ns <= tree->now_ns || wire_is_over(wire);
         if (wire_is_over(wire))
             wire_free(g_ptr_array_steal_index(links->wires, i));
         else

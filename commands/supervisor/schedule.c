@@ -108,6 +108,7 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
 {
     uint64_t most_ns = tree->options->alone ? LONE_SHARE_MAX_NS : SHARE_MAX_NS;
     int64_t until_ns = tree->now_ns + 1 + (int64_t)draw_below(stream_next(&tree->order), most_ns);
+    tree->changes++;
     if (thread->state == THREAD_PARKED)
         thread_release(tree, thread, wake);
     while (thread->state == THREAD_READY && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {

@@ -152,6 +152,7 @@ static bool report_collect(struct tree *tree, pid_t from)
     pid_t id = waitpid(from, &status, __WALL | WNOHANG);
     if (id <= 0)
         return false;
+    tree->changes++;
     struct thread *thread = thread_find(tree, id);
     if (WIFSTOPPED(status)) {
         thread = thread == NULL ? thread_add(tree, id) : thread;
@@ -276,6 +277,7 @@ void thread_continue(struct tree *tree, struct thread *thread)
     thread->signal = thread->stop = 0;
     thread->signalled = false;
     thread->state = THREAD_RUNNING;
+    tree->changes++;
     thread_await(tree, thread, watched || listens);
 }
 

@@ -181,6 +181,7 @@ static void timer_fire(struct tree *tree, struct timer *timer)
     int64_t late_ns = clock_read_ns(tree, timer->host, timer->due_clock) - timer->due_ns;
     if (late_ns < 0)
         return;
+    tree->changes++;
     int64_t missed = timer->period_ns == 0 ? 0 : late_ns / timer->period_ns;
     timer->due_ns =
         timer->period_ns == 0 ? NS_NEVER : ns_later(timer->due_ns + missed * timer->period_ns, timer->period_ns);

@@ -208,6 +208,7 @@ static void tree_signal(struct tree *tree, int number)
 static void order_obey(struct tree *tree, const struct heritage *heritage, const struct order *order)
 {
     tree->report.due_ns = tree->now_ns = order->now_ns;
+    tree->changes++;
     if (order->kind == ORDER_START)
         tree->report.error = command_start(tree, heritage);
     else if (order->kind == ORDER_SIGNAL)

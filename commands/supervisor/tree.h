@@ -146,6 +146,8 @@ struct tree {
     GPtrArray *threads; /* the oldest first */
     struct stream order, entropy;
     uint64_t tickets, timer_files; /* given so far */
+    uint64_t changes;              /* grows with each deed that can make a descriptor ready */
+    uint64_t polled_changes;       /* its value at the last waits_poll() */
     bool signalled;                /* a signal may be pending for a parked thread */
     bool killed;                   /* a stopped thread may be dying */
     bool stirred;                  /* a shared futex may have been woken */

@@ -95,6 +95,9 @@ void waits_poll(struct tree *tree)
     for (guint i = 0; (tree->stirred || !tree->options->alone) && i < tree->threads->len; i++)
         threads[i]->wait.woken |= threads[i]->wait.futex_shared && futex_changed(threads[i]);
     tree->stirred = false;
+    if (tree->options->alone && tree->polled_changes == tree->changes)
+        return;
+    tree->polled_changes = tree->changes;
     files_poll(tree, threads, tree->threads->len, true);
     if (g_array_index(tree->polled, struct pollfd, tree->polled->len - 1).revents != 0)
         files_poll(tree, threads, tree->threads->len, false);
