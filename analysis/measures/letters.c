@@ -302,6 +302,21 @@ static gint journey_compare(gconstpointer a, gconstpointer b)
     return (one->sequence > other->sequence) - (one->sequence < other->sequence);
 }
 
+void letters_foreach_lost(const struct recorder *recorder,
+                          void (*visit)(void *context, const struct message *message, bool entered), void *context)
+{
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        const struct producer_record *producer = &recorder->producers[i];
+        g_autoptr(GList) journeys = g_list_sort(journeys_of(producer), journey_compare);
+        for (const GList *at = journeys; at != NULL; at = at->next) {
+            const struct journey *journey = at->data;
+            struct message message = {.producer = recorder->nodes + producer->client, .sequence = journey->sequence};
+            if (letter_end(recorder, producer, journey->sequence) == LETTER_LOST)
+                visit(context, &message, journey->fate == LETTER_ENTERED);
+        }
+    }
+}
+
 void letters_close(struct recorder *recorder, GArray *lost)
 {
     for (uint32_t i = 0; i < recorder->records; i++) {

@@ -51,4 +51,8 @@ bool letter_stood_in(const struct recorder *recorder, const struct producer_reco
 /* Whether one of its dead letters has long been waiting for a delivery. */
 bool letters_wait(const struct recorder *recorder, const struct producer_record *producer, int64_t now_ns);
 
+/* Visits each message whose dead letter is gone. `entered`: the next queue had taken it. */
+void letters_foreach_lost(const struct recorder *recorder,
+                          void (*visit)(void *context, const struct message *message, bool entered), void *context);
+
 #endif

@@ -23,6 +23,10 @@
                 "1 if the command ended before min-length; in spite of must-end, not at all"),                         \
         FINDING("process_died", "its processes that ended with an error, and were not started again"),                 \
         FINDING("removed_by_delivery_limit", "messages that it requeued during a fault until they were removed"),      \
+        FINDING("returned_not_sent_again|lost_dead_letters", "returned messages and dead letters that are lost"),      \
+        FINDING("lost_calls", "lost calls and replies, after which the caller went on"),                               \
+        FINDING("slower_after_fault", "consumers that stay less than half as fast as before the faults"),              \
+        FINDING("endless_waits", "waits of 4 minutes for a confirm, on connections without heartbeats"),               \
         FINDING("untouched", "1 if faults struck, but none of them reached the program"),                              \
     {                                                                                                                  \
         "program.reconnect|resubscribe.max", MEASURE_SECONDS, BARE_AT_MOST,                                            \

@@ -268,7 +268,10 @@ void recorder_supersede(struct recorder *recorder, const struct message *message
 {
     const struct producer_record *record = recorder_record(recorder, message);
     struct ledger_entry *entry = ledger_find(record->ledger, message->sequence);
+    if ((entry->flags & LEDGER_SUPERSEDED) != 0)
+        return;
     entry->flags |= LEDGER_SUPERSEDED;
+    record->traffic->counts.acknowledged -= (entry->flags & LEDGER_ACKNOWLEDGED) != 0;
     record->traffic->counts.attempted--;
     record->traffic->counts.asked -= (entry->flags & LEDGER_NO_CONFIRM) == 0;
     record->traffic->counts.rejected -= (entry->flags & LEDGER_REJECTED) != 0;

@@ -74,6 +74,9 @@ enum publish_trait {
     PUBLISH_SIMILAR =
         4,              /* `alike` has another message-id or body, but the same body or a field that looks like an id */
     PUBLISH_DIRECT = 8, /* to the default exchange */
+    PUBLISH_GUARDED = 16, /* it is mandatory, and that is not the default of its library */
+    PUBLISH_CALL = 32,    /* its connection waits for a reply to it */
+    PUBLISH_REPLY = 64,   /* it answers a call */
 };
 
 struct guest_input {

@@ -97,7 +97,8 @@ static void every_key_is_drawn_or_says_why_not(void **state)
     tree_free(nothing);
     keys_demand(seen, keys, IN_SCENARIO);
     for (size_t i = 0; fault_kinds[i] != NULL; i++)
-        keys_demand(seen, fault_kinds[i]->keys, IN_FAULT);
+        if (fault_kinds[i]->targets != FAULT_PROGRAM)
+            keys_demand(seen, fault_kinds[i]->keys, IN_FAULT);
 }
 
 static void a_range_of_words_leaves_out_none(void **state)

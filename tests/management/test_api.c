@@ -161,6 +161,23 @@ static void an_alarm_fails_the_health_check(void **state G_GNUC_UNUSED)
     assert_api("GET health/checks/protocol-listener/mqtt", "", "503 *");
 }
 
+/* RabbitMQ 4.2.5 gave these statuses. */
+static void rare_requests_get_the_statuses_of_rabbitmq(void **state G_GNUC_UNUSED)
+{
+    assert_api("PUT queues/%2F/q", "{'durable':true,'arguments':{'x-queue-type':'quorum'}}", "201");
+    assert_api("DELETE queues/%2F/q?if-empty=true", "", "400 *if-empty flag*");
+    assert_api("DELETE queues/%2F/q?if-unused=true", "", "400 *if-unused flag*");
+    assert_api("PUT users/m", "{'password':'p','tags':'monitoring'}", "201");
+    assert_as("m:p", "GET queues/%2F/q", "", "401 *");
+    assert_as("m:p", "GET aliveness-test/%2F", "", "401 *");
+    assert_as("m:p", "GET consumers/%2F", "", "200 *");
+    assert_api("GET health/checks/protocol-listener/amqp091", "", "200 *");
+    assert_api("GET health/checks/protocol-listener/AMQP,amqp0-9-1", "", "200 *");
+    assert_api("GET health/checks/protocol-listener/amqp,mqtt", "", "503 *");
+    assert_api("GET health/checks/port-listener/1x", "", "400 *Invalid port*");
+    assert_api("GET health/checks/port-listener/70000", "", "503 *");
+}
+
 /* These are the limits of crashq. */
 static void bad_requests_are_refused(void **state G_GNUC_UNUSED)
 {
@@ -189,6 +206,7 @@ int main(void)
         TALK(a_deleted_virtual_host_leaves_nothing_behind),
         TALK(a_virtual_host_has_a_default_type_of_queues),
         TALK(an_alarm_fails_the_health_check),
+        TALK(rare_requests_get_the_statuses_of_rabbitmq),
         TALK(bad_requests_are_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
  *   worker       consumes the queue `orders`, which it expects to exist
  *   subscriber   binds a temporary queue to the exchange `news`, which it expects to exist
  *   sender       publishes 30 messages to the exchange `shop`, which it declares, and ends
+ *   caller       sends calls to `orders`, and gives each reply 2 s. A worker answers them
  *
  * All are correct without a habit:
  *
@@ -15,7 +16,14 @@
  *   quits        ends with status 0 after its first connection
  *   skips        takes a redelivered message for done     drops     rejects a message after its first reconnect
  *   marks        counts a message as sent, in a file, before its confirm
- *   once         fails if the file `seen` exists, and creates it */
+ *   once         fails if the file `seen` exists, and creates it
+ *   tires        gives up after 250 attempts in a row     weary     gives up at its second loss
+ *   sluggish     works ten times more slowly after a reconnect
+ *   poisons      rejects a redelivered message              heartless has no heartbeats
+ *   remembers    does work once, with the ids in memory     stores    ... in files, which is correct
+ *   retries      rejects each message once, into a queue that returns it after 2 s, which is correct
+ *   volatile     ... and that queue is not durable
+ *   mandatory    sends a returned message again, which is correct    ignores   ... does not */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
 #include <fcntl.h>
@@ -51,7 +59,7 @@ static bool log_in(int port)
     return amqp_socket_open_noblock(amqp_tcp_socket_new(connection), "127.0.0.1", port,
                                     &(struct timeval){.tv_sec = 3}) == 0 &&
            amqp_login_with_properties(
-               connection, host != NULL ? host : "/", 0, has("old") ? 4096 : 131072, 10,
+               connection, host != NULL ? host : "/", 0, has("old") ? 4096 : 131072, has("heartless") ? 0 : 10,
                &(amqp_table_t){
                    1,
                    &(amqp_table_entry_t){
@@ -64,6 +72,34 @@ static bool log_in(int port)
            amqp_channel_open(connection, 1) != NULL;
 }
 
+static bool is_new(const amqp_message_t *message)
+{
+    char path[200];
+    amqp_bytes_t id = message->properties.message_id;
+    const char *slash = memchr(id.bytes, '/', id.len);
+    snprintf(path, sizeof path, "%s/%d-%.*s", getenv("TMPDIR"), has("stores") ? 0 : getpid(),
+             (int)((char *)id.bytes + id.len - slash - 1), slash + 1);
+    return close(open(path, O_WRONLY | O_CREAT | O_EXCL, 0600)) == 0;
+}
+
+static amqp_table_entry_t text_entry(const char *key, const char *text)
+{
+    return (amqp_table_entry_t){amqp_cstring_bytes(key),
+                                {AMQP_FIELD_KIND_UTF8, .value.bytes = amqp_cstring_bytes(text)}};
+}
+
+static bool retries_declare(void)
+{
+    amqp_table_entry_t entries[] = {text_entry("x-dead-letter-exchange", ""),
+                                    text_entry("x-dead-letter-routing-key", "waiting"),
+                                    {amqp_cstring_bytes("x-message-ttl"), {AMQP_FIELD_KIND_I32, .value.i32 = 2000}}};
+    if (amqp_queue_declare(connection, 1, amqp_cstring_bytes("orders"), 0, 1, 0, 0, (amqp_table_t){2, entries}) == NULL)
+        return false;
+    entries[1] = text_entry("x-dead-letter-routing-key", "orders");
+    return amqp_queue_declare(connection, 1, amqp_cstring_bytes("waiting"), 0, !has("volatile"), 0, 0,
+                              (amqp_table_t){3, entries}) != NULL;
+}
+
 static void work(const amqp_message_t *message)
 {
     const char *path = getenv("CRASHQ_LEDGER");
@@ -71,11 +107,12 @@ static void work(const amqp_message_t *message)
         fputs("\033[31mthis is <no> order\033[0m\n", stderr);
         exit(1);
     }
-    usleep(50000);
-    FILE *ledger = has("ledger") && path != NULL ? fopen(path, "a") : NULL;
+    usleep(has("sluggish") && logins > 1 ? 500000 : 50000);
+    bool once = has("remembers") || has("stores");
+    FILE *ledger = (once ? is_new(message) : has("ledger")) && path != NULL ? fopen(path, "a") : NULL;
     if (ledger == NULL)
         return;
-    fprintf(ledger, "done %.*s\n", (int)message->properties.message_id.len,
+    fprintf(ledger, "%s %.*s\n", once ? "once" : "done", (int)message->properties.message_id.len,
             (char *)message->properties.message_id.bytes);
     fclose(ledger);
 }
@@ -100,7 +137,14 @@ static void consume(amqp_bytes_t queue)
             return;
         if (!has("hasty") && !(has("skips") && redelivered))
             work(&message);
-        if (has("refuses") || (has("drops") && logins == 2 && tag == 3))
+        if ((message.properties._flags & AMQP_BASIC_REPLY_TO_FLAG) != 0)
+            amqp_basic_publish(
+                connection, 1, amqp_empty_bytes, message.properties.reply_to, 0, 0,
+                &(amqp_basic_properties_t){._flags = AMQP_BASIC_CORRELATION_ID_FLAG, .correlation_id = message.body},
+                message.body);
+        bool is_first = (message.properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0;
+        if (has("refuses") || (has("poisons") && redelivered) || (has("retries") && is_first) ||
+            (has("drops") && logins == 2 && tag == 3))
             amqp_basic_reject(connection, 1, tag, 0);
         else
             amqp_basic_ack(connection, 1, tag, 0);
@@ -142,6 +186,36 @@ static void sent_load(void)
         fclose(ledger);
 }
 
+static void call_all(void)
+{
+    amqp_basic_properties_t properties = {._flags = AMQP_BASIC_REPLY_TO_FLAG,
+                                          .reply_to = amqp_cstring_bytes("amq.rabbitmq.reply-to")};
+    amqp_basic_consume(connection, 1, properties.reply_to, amqp_empty_bytes, 0, 1, 0, amqp_empty_table);
+    while (replied() && usleep(300000) == 0) {
+        char body[20];
+        amqp_envelope_t envelope;
+        snprintf(body, sizeof body, "order %d", sent++);
+        amqp_basic_publish(connection, 1, amqp_empty_bytes, amqp_cstring_bytes("orders"), 0, 0, &properties,
+                           amqp_cstring_bytes(body));
+        if (amqp_consume_message(connection, &envelope, &(struct timeval){.tv_sec = 2}, 0).reply_type !=
+            AMQP_RESPONSE_NORMAL)
+            return;
+        amqp_destroy_envelope(&envelope);
+    }
+}
+
+/* Whether the answer to a publish is a confirm. */
+static bool confirmed(void)
+{
+    amqp_frame_t frame;
+    while (amqp_simple_wait_frame(connection, &frame) == AMQP_STATUS_OK) {
+        bool is_method = frame.frame_type == AMQP_FRAME_METHOD;
+        if (is_method && (frame.payload.method.id != AMQP_BASIC_RETURN_METHOD || !has("ignores")))
+            return frame.payload.method.id == AMQP_BASIC_ACK_METHOD;
+    }
+    return false;
+}
+
 static void send_all(void)
 {
     amqp_bytes_t shop = amqp_cstring_bytes("shop");
@@ -150,16 +224,15 @@ static void send_all(void)
         return;
     for (; sent < MESSAGES; sent++, usleep(100000)) {
         char id[20];
-        amqp_frame_t frame;
         snprintf(id, sizeof id, "%d", sent);
         amqp_basic_properties_t properties = {._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG,
                                               .message_id = amqp_cstring_bytes(id),
                                               .delivery_mode = 2};
         if (has("marks"))
             sent_store(sent + 1);
-        if (amqp_basic_publish(connection, 1, shop, amqp_cstring_bytes("new"), 0, 0, &properties, shop) == 0 &&
-            amqp_simple_wait_frame(connection, &frame) == AMQP_STATUS_OK &&
-            frame.payload.method.id == AMQP_BASIC_ACK_METHOD)
+        if (amqp_basic_publish(connection, 1, shop, amqp_cstring_bytes("new"), has("mandatory"), 0, &properties,
+                               shop) == 0 &&
+            confirmed())
             continue;
         if (has("hangs"))
             pause();
@@ -177,18 +250,23 @@ int main(int count, char **arguments)
         return 2;
     if (has("marks"))
         sent_load();
-    for (int attempt = 0;; attempt++) {
+    for (int attempt = 0, in_vain = 0;; attempt++, in_vain++) {
         if (log_in(5672 + attempt % 3)) {
             logins++;
-            if (has("worker"))
+            in_vain = 0;
+            if (has("worker") && (!has("retries") || retries_declare()))
                 consume(amqp_cstring_bytes("orders"));
+            else if (has("caller"))
+                call_all();
             else if (has("subscriber"))
                 subscribe();
-            else
+            else if (has("sender"))
                 send_all();
         }
         if (has("quits") && logins > 0)
             return 0;
+        if ((has("tires") && in_vain == 250) || (has("weary") && logins == 2))
+            pause();
         fprintf(stderr, "attempt %d is over\n", attempt);
         amqp_destroy_connection(connection);
         sleep(has("slow") ? 100 : 1);

@@ -169,6 +169,44 @@ static void only_a_program_that_has_ended_by_itself_must_end(void **state)
     }
 }
 
+static guint feeds_for(const char *supplied, const char *starved)
+{
+    g_autofree char *answer =
+        g_strdup_printf("{\"ended\": 9, \"survey\": {\"node\": 0, \"heartbeat\": 0, \"events\": 1, \"worked\": 1, "
+                        "\"supplied\": [%s], \"starved\": [{\"queue\": \"%s\"}]}}",
+                        supplied, starved);
+    struct setting *setting = setting_new(NULL, answer);
+    guint count = setting->traits.feeds->len;
+    setting_free(setting);
+    return count;
+}
+
+static void only_a_queue_for_work_that_nobody_sends_is_fed(void **state)
+{
+    (void)state;
+    assert_int_equal(feeds_for("", "default"), 1);
+    assert_int_equal(feeds_for("\"celeryev.7\"", "celery"), 1);
+    assert_int_equal(feeds_for("\"maths\"", "maths.one"), 0);
+    assert_int_equal(feeds_for("", "default.DQ"), 0);
+    assert_int_equal(feeds_for("", "prod:maths_fanout_0123456789abcdef0123456789abcdef"), 0);
+    assert_int_equal(feeds_for("", "reply_requests"), 1);
+}
+
+static void some_runs_of_the_search_have_slow_links(void **state)
+{
+    (void)state;
+    struct setting *setting = setting_new(NULL, WORKER);
+    guint slow = 0;
+    for (uint64_t seed = 0; seed < SEEDS / 5; seed++) {
+        struct plan plan = plan_draw(&setting->rig, &setting->traits, seed);
+        struct scenario *scenario = plan_loaded(setting, &plan);
+        slow += variate_mean(&scenario->latency) >= 10 * NS_PER_MS;
+        scenario_free(scenario);
+    }
+    assert_in_range(slow, SEEDS / 25, SEEDS / 8);
+    setting_free(setting);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -177,6 +215,8 @@ int main(void)
         cmocka_unit_test(the_search_has_second_faults_and_silences_around_the_heartbeat),
         cmocka_unit_test(all_simplifications_leave_one_short_fault),
         cmocka_unit_test(only_a_program_that_has_ended_by_itself_must_end),
+        cmocka_unit_test(only_a_queue_for_work_that_nobody_sends_is_fed),
+        cmocka_unit_test(some_runs_of_the_search_have_slow_links),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -43,7 +43,8 @@ struct publication {
     size_t label_count;
     const struct message *dead; /* a dead letter: the message that has left the queue `dead->route`; otherwise NULL */
     uint16_t node;
-    bool confirms; /* the client will learn the answer, by a confirm or a commit */
+    bool confirms;                   /* the client will learn the answer, by a confirm or a commit */
+    bool guarded, is_call, is_reply; /* see enum publish_trait */
 };
 
 /* `host` and `socket` are the arguments of gateway_new() and link_new(). */

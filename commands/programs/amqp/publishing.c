@@ -76,6 +76,37 @@ static const char *expiration_read(amqp_pool_t *pool, amqp_bytes_t expiration, i
     return NULL;
 }
 
+/* The queue with this name, if it lasts only as long as its consumer. */
+static const struct named_queue *temporary_queue(const struct link *link, const char *name)
+{
+    const struct named_queue *queue = directory_queue(link->host, name);
+    return queue != NULL && (queue->owner != NULL || queue->auto_delete) ? queue : NULL;
+}
+
+static bool link_consumes(const struct link *link, const struct named_queue *queue)
+{
+    for (const GList *at = queue != NULL ? queue->consumers.head : NULL; at != NULL; at = at->next)
+        if (((const struct reader *)at->data)->channel->link == link)
+            return true;
+    return false;
+}
+
+/* aiormq, the library below aio-pika, sets `mandatory` unless the program turns it off. */
+static struct publication publication_of(struct channel *channel, const struct payload *payload,
+                                         const amqp_basic_properties_t *properties)
+{
+    const struct link *link = channel->link;
+    bool asks = (properties->_flags & AMQP_BASIC_REPLY_TO_FLAG) != 0;
+    return (struct publication){
+        .virtual_host = link->host->name,
+        .node = link->node,
+        .guarded = (payload->message.flags & MESSAGE_MANDATORY) != 0 && g_strcmp0(link_product(link), "aiormq") != 0,
+        .is_call =
+            asks && link_consumes(link, temporary_queue(link, codec_text(pool_of(channel), properties->reply_to))),
+        .is_reply = !asks && (properties->_flags & AMQP_BASIC_CORRELATION_ID_FLAG) != 0 && *payload->exchange == '\0' &&
+                    temporary_queue(link, payload->routing_key) != NULL};
+}
+
 void publishing_send(struct channel *channel, struct payload *payload, uint8_t flags)
 {
     struct link *link = channel->link;
@@ -96,8 +127,7 @@ void publishing_send(struct channel *channel, struct payload *payload, uint8_t f
     channel->frames_sent = ++link->frames_sent;
     if (flags == 0)
         letter_address(link->gateway, link->host, payload, &properties->headers);
-    letter_post(link->gateway, link->socket, payload, properties, &frame,
-                (struct publication){.virtual_host = link->host->name, .node = link->node});
+    letter_post(link->gateway, link->socket, payload, properties, &frame, publication_of(channel, payload, properties));
 }
 
 /* ---- from the client ---- */

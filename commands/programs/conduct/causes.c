@@ -49,6 +49,8 @@ const struct cause_row cause_rows[CAUSES] = {
                                 "leave real poison to a delivery limit with a dead-letter exchange.",
                                 "unfinished message was delivered again, rejected without requeue, and is gone",
                                 "unfinished messages were delivered again, rejected without requeue, and are gone"},
+    [CAUSE_LETTER_UNROUTED] = {NULL, "Its dead-letter exchange leads to no queue. Declare both, and bind the queue "
+                                     "with the routing key of the dead letters."},
     [CAUSE_WAITS_ON_OLD] = {NULL, "It connects again, but its publisher stays with the old connection. Fail each wait "
                                   "for an answer when its connection ends, and publish on the new one."},
     [CAUSE_WAITS_FOR_ANSWER] = {NULL, "It keeps its connection, but sends no more. Put a timeout on each wait for an "

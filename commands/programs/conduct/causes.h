@@ -24,6 +24,7 @@ enum deed_cause {
     CAUSE_REQUEUES,
     CAUSE_STOPS_WORKING,
     CAUSE_TAKES_FOR_POISON,
+    CAUSE_LETTER_UNROUTED,
     /* publishers */
     CAUSE_WAITS_ON_OLD,
     CAUSE_WAITS_FOR_ANSWER,

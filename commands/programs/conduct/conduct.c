@@ -39,6 +39,8 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         follow->queues[queue].leader = scenario->queues[queue].first;
     follow->messages = messages_new();
+    follow->letters = letters_seen_new();
+    follow->paces = paces_new(scenario_queue_room(scenario));
     follow->presence = presence_new();
     follow->senders = senders_new();
     follow->workers = workers_new(scenario_queue_room(scenario));
@@ -49,6 +51,8 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
 static void follow_free(struct follow *follow)
 {
     messages_free(follow->messages);
+    letters_seen_free(follow->letters);
+    paces_free(follow->paces);
     presence_free(follow->presence);
     senders_free(follow->senders);
     workers_free(follow->workers);
@@ -138,6 +142,7 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
     }
     presence_input(conduct, event->time_ns);
     work_input(conduct, event->time_ns);
+    letters_input(conduct, event->time_ns);
     if (input->kind == GUEST_DECLARE)
         workers_declared(follow->workers);
     if (follow->session == NULL)
@@ -166,11 +171,13 @@ void conduct_recorded(struct conduct *conduct, const struct history_event *event
             follow->session->told_ns = event->time_ns;
     } else if (event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS) {
         presence_fault(conduct, event);
+        paces_fault(follow->paces, event->time_ns);
     } else if (event->kind == HISTORY_OBSERVED) {
         messages_observed(conduct, event);
         presence_observed(conduct, event);
         work_observed(conduct, event);
         workers_observed(conduct, event);
+        paces_observed(conduct, event);
         if (event->observation->actor == conduct->shape->guest && follow->session != NULL)
             senders_observed(conduct, event);
     }
@@ -202,10 +209,13 @@ void conduct_end(struct conduct *conduct, bool complete)
     if (complete) {
         work_judge(conduct);
         messages_end(conduct);
+        letters_end(conduct);
     }
     bool progresses = complete && conduct->detailed && conduct->struck;
-    if (progresses)
+    if (progresses) {
         workers_end(conduct);
+        paces_end(conduct);
+    }
     presence_end(conduct, progresses && senders_end(conduct));
     const struct follow *follow = conduct->follow;
     conduct_end_judge(conduct, follow->due_ns <= follow->end->time_ns && !follow->program_down);

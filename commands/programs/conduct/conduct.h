@@ -21,16 +21,20 @@ enum deed {
     DEED_UNANSWERED,
     DEED_TRANSIENT,
     DEED_AUTO_ACK,
+    DEED_RETURNED,
+    DEED_LETTER_LOST,
     DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
     DEED_UNROUTABLE,
     DEED_DISCARDED, /* rejected without requeue, and without a dead letter */
     DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
+    DEED_CALL_LOST, /* a call or its reply, and the caller went on */
     /* progress */
     DEED_CONSUMER_AWAY,
     DEED_CONNECTION_AWAY,
     DEED_CONSUMER_STALLED,
     DEED_PUBLISHER_STALLED,
     DEED_POLLER_STALLED,
+    DEED_SLOWED,
     DEED_NOT_ROUTED,
     DEED_QUEUE_MISSING,
     DEED_ARRIVED,  /* without a confirm, and was never sent again */
@@ -50,6 +54,7 @@ enum deed {
     DEED_UNFINISHED,
     DEED_TWICE,
     DEED_UNNAMED, /* different messages with the same body and no message-id */
+    DEED_ENDLESS_WAIT,
     DEED_UNTOUCHED,
     DEEDS,
 };

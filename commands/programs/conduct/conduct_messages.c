@@ -9,8 +9,9 @@
 
 #include "commands/programs/conduct/conduct_state.h"
 
-#define RETRY_NS (100 * NS_PER_MS) /* no program waits less for a reply */
-#define LOOP_COUNT 10              /* so many repetitions of a confirmed message are a loop */
+#define RETRY_NS (100 * NS_PER_MS)  /* no program waits less for a reply */
+#define LOOP_COUNT 10               /* so many repetitions of a confirmed message are a loop */
+#define ENDLESS_NS (240 * NS_PER_S) /* no timeout of a confirm is so long */
 
 enum publish_flag {
     IS_ASKED = 1, /* for a confirm */
@@ -19,9 +20,11 @@ enum publish_flag {
     IS_PERSISTENT = 8,
     IS_MANDATORY = 16,
     IS_DOUBTED = 32,
-    IS_COMMON = 64,   /* the first publish of a body that several messages have */
-    IS_COUNTED = 128, /* the first publish of a lost message */
-    IS_SETTLED = 256, /* the first publish of a message that has a confirm */
+    IS_COMMON = 64,    /* the first publish of a body that several messages have */
+    IS_COUNTED = 128,  /* the first publish of a lost message */
+    IS_SETTLED = 256,  /* the first publish of a message that has a confirm */
+    IS_RETURNED = 512, /* it asked for that, and earlier ones with its address have reached a queue */
+    IS_OF_CALL = 1024, /* a call or a reply */
 };
 
 struct publish {
@@ -33,6 +36,7 @@ struct publish {
     uint32_t needless; /* ... those with its id after a confirm */
     uint32_t doubted;  /* of the first alike one: the last one in doubt */
     uint32_t next_doubted;
+    uint32_t address;
     uint32_t losses; /* of connections, before it */
     uint32_t flags;  /* enum publish_flag */
     uint16_t queue;  /* its first one */
@@ -46,7 +50,8 @@ enum copy_flag {
     COPY_ANY_COMPLETED = 4,
     COPY_COMPLETED = 8,   /* this very publish */
     COPY_DISPATCHED = 16, /* ... was sent to the guest, and needs no acknowledgement */
-    COPY_GONE = 32,
+    COPY_UNFINISHED = 32, /* a process was killed while it held the message */
+    COPY_GONE = 64,
 };
 
 struct discard {
@@ -55,10 +60,13 @@ struct discard {
 };
 
 struct messages_seen {
-    GArray *publishes;  /* struct publish, by sequence */
-    GHashTable *copies; /* copy_key() -> enum copy_flag */
+    GArray *publishes;   /* struct publish, by sequence */
+    GHashTable *copies;  /* copy_key() -> enum copy_flag */
+    GHashTable *holders; /* copy_key() -> the session of a delivery without an answer */
+    GHashTable *routed;  /* the addresses whose messages have reached a queue */
     GArray *discards;
-    bool repeats; /* confirmed messages, even without a fault */
+    int64_t called_ns; /* the last call */
+    bool repeats;      /* confirmed messages, even without a fault */
 };
 
 struct messages_seen *messages_new(void)
@@ -67,6 +75,8 @@ struct messages_seen *messages_new(void)
     messages->publishes = g_array_set_size(g_array_new(FALSE, TRUE, sizeof(struct publish)), 1);
     messages->discards = g_array_new(FALSE, FALSE, sizeof(struct discard));
     messages->copies = g_hash_table_new(NULL, NULL);
+    messages->holders = g_hash_table_new(NULL, NULL);
+    messages->routed = g_hash_table_new(NULL, NULL);
     return messages;
 }
 
@@ -75,6 +85,8 @@ void messages_free(struct messages_seen *messages)
     g_array_unref(messages->publishes);
     g_array_unref(messages->discards);
     g_hash_table_unref(messages->copies);
+    g_hash_table_unref(messages->holders);
+    g_hash_table_unref(messages->routed);
     g_free(messages);
 }
 
@@ -107,6 +119,10 @@ static uint32_t original_find(struct conduct *conduct, const struct history_even
         first->doubted = doubted->next_doubted;
         return doubted->original;
     }
+    bool waits_apart = first->alike != seen->position; /* in the list of an earlier message with its body */
+    if (!similar && waits_apart &&
+        (publish_at(conduct, publish_at(conduct, first->original)->last)->flags & IS_DOUBTED) != 0)
+        return first->original;
     const struct follow *follow = conduct->follow;
     bool may_be_call = follow->session != NULL && process_of(follow, follow->session)->subscribes &&
                        (follow->active > 0 || follow->session->silent_ns != NS_NEVER) &&
@@ -123,6 +139,33 @@ static uint32_t original_find(struct conduct *conduct, const struct history_even
     return (uint32_t)seen->message.sequence;
 }
 
+static void publish_doubt(const struct conduct *conduct, uint32_t sequence)
+{
+    struct publish *publish = publish_at(conduct, sequence), *first = publish_at(conduct, publish->alike);
+    publish->flags |= IS_DOUBTED;
+    publish->next_doubted = first->doubted;
+    first->doubted = sequence;
+}
+
+static void purpose_note(const struct conduct *conduct, const struct history_event *event)
+{
+    const struct follow *follow = conduct->follow;
+    const struct observation *seen = event->observation;
+    struct publish *publish = publish_at(conduct, seen->message.sequence);
+    gpointer address = GUINT_TO_POINTER(publish->address);
+    if (follow->session != NULL)
+        process_of(follow, follow->session)->last_published_ns = event->time_ns;
+    if ((seen->value & PUBLISH_CALL) != 0)
+        follow->messages->called_ns = event->time_ns;
+    publish->flags |= (seen->value & (PUBLISH_CALL | PUBLISH_REPLY)) != 0 ? IS_OF_CALL : 0U;
+    if (seen->queue != UINT16_MAX) {
+        g_hash_table_add(follow->messages->routed, address);
+    } else if ((seen->value & PUBLISH_GUARDED) != 0 && g_hash_table_contains(follow->messages->routed, address)) {
+        publish->flags |= IS_RETURNED;
+        publish_doubt(conduct, (uint32_t)seen->message.sequence);
+    }
+}
+
 static void publish_add(struct conduct *conduct, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
@@ -133,6 +176,7 @@ static void publish_add(struct conduct *conduct, const struct history_event *eve
         .time_ns = event->time_ns,
         .original = seen->position == 0 ? sequence : original_find(conduct, event),
         .alike = seen->position == 0 ? sequence : (uint32_t)seen->position,
+        .address = conduct->follow->input.address,
         .queue = seen->queue,
         .session = conduct->follow->session,
         .losses = (uint32_t)conduct->connection.losses,
@@ -140,6 +184,7 @@ static void publish_add(struct conduct *conduct, const struct history_event *eve
                  (seen->message.flags & MESSAGE_MANDATORY ? IS_MANDATORY : 0U),
     };
     g_array_append_val(conduct->follow->messages->publishes, publish);
+    purpose_note(conduct, event);
     struct publish *original = publish_at(conduct, publish.original);
     uint32_t sends = ++original->sends;
     original->last = sequence;
@@ -151,10 +196,27 @@ static void publish_add(struct conduct *conduct, const struct history_event *eve
     conduct->without_confirms += sends == 1 && seen->tag == 0;
 }
 
+/* Only the end of the fault has ended such a wait. A process that has published since has not waited. */
+static void wait_judge(struct conduct *conduct, const struct publish *publish, const struct history_event *event)
+{
+    const struct session *session = publish->session;
+    if (session == NULL || session->heartbeat_s != 0 || (publish->flags & (IS_CONFIRMED | IS_DOUBTED)) != 0 ||
+        event->time_ns - publish->time_ns < ENDLESS_NS ||
+        process_of(conduct->follow, session)->last_published_ns != publish->time_ns)
+        return;
+    struct instance wait = {.weight = OUTCOME_HELD,
+                            .time_ns = publish->time_ns,
+                            .message = event->observation->message,
+                            .process = session->process};
+    wait.message.route = publish->queue;
+    deed_add(conduct, DEED_ENDLESS_WAIT, wait);
+}
+
 static void publish_answered(struct conduct *conduct, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
-    struct publish *publish = publish_at(conduct, seen->message.sequence), *first = publish_at(conduct, publish->alike);
+    struct publish *publish = publish_at(conduct, seen->message.sequence);
+    wait_judge(conduct, publish, event);
     if (seen->kind == OBSERVE_ANSWERED) {
         publish->flags |= (seen->flags & FRAME_NEGATIVE) != 0 ? IS_NACKED : IS_CONFIRMED;
         publish->time_ns = event->time_ns;
@@ -163,9 +225,7 @@ static void publish_answered(struct conduct *conduct, const struct history_event
     if ((publish->flags & (IS_CONFIRMED | IS_DOUBTED)) != 0)
         return;
     conduct->nacks += (publish->flags & IS_NACKED) != 0 && seen->queue != UINT16_MAX;
-    publish->flags |= IS_DOUBTED;
-    publish->next_doubted = first->doubted;
-    first->doubted = (uint32_t)seen->message.sequence;
+    publish_doubt(conduct, (uint32_t)seen->message.sequence);
 }
 
 /* ---- deliveries ---- */
@@ -223,18 +283,25 @@ static void discards_judge(struct conduct *conduct)
     }
 }
 
-/* A program that rejects a message expects to see it again. */
+/* A program that rejects a message expects to see it again. A redelivery is no duplicate if a kill has cut its work. */
 static void delivery_follow(struct conduct *conduct, const struct history_event *event)
 {
     const struct observation *seen = event->observation;
     gpointer key = copy_key(conduct, &seen->message, false);
+    GHashTable *holders = conduct->follow->messages->holders;
+    const struct session *holder = g_hash_table_lookup(holders, key);
+    g_hash_table_remove(holders, key);
     if (seen->kind == OBSERVE_DELIVERED) {
         conduct->deliveries++;
+        if (holder != NULL && holder->killed)
+            copy_mark(conduct, key, COPY_UNFINISHED);
+        if (holder != NULL || (copy_get(conduct, key) & COPY_RECEIVED) == 0)
+            g_hash_table_insert(holders, key, conduct->follow->session);
         if (copy_mark(conduct, key, COPY_RECEIVED) && !copy_mark(conduct, key, COPY_TWICE))
             note_add(conduct, DEED_TWICE, event);
     } else if ((seen->flags & FRAME_NEGATIVE) != 0) {
         if ((seen->flags & FRAME_REQUEUE) == 0)
-            discard_add(conduct, event, (copy_get(conduct, key) & COPY_TWICE) != 0);
+            discard_add(conduct, event, (copy_get(conduct, key) & (COPY_TWICE | COPY_UNFINISHED)) == COPY_TWICE);
         copy_set(conduct, key, copy_get(conduct, key) & ~(guint)COPY_RECEIVED);
     }
 }
@@ -280,7 +347,7 @@ enum deed messages_loss_cause(const struct conduct *conduct, const struct messag
         return was_dispatched(conduct, message) ? DEED_AUTO_ACK : DEEDS;
     uint32_t flags = publish_at(conduct, message->sequence)->flags;
     if (message->route >= scenario->queue_count)
-        return DEED_UNROUTABLE;
+        return (flags & IS_RETURNED) != 0 ? DEED_RETURNED : DEED_UNROUTABLE;
     const struct scenario_queue *queue = &scenario->queues[message->route];
     if (was_dispatched(conduct, message))
         return DEED_AUTO_ACK;
@@ -315,6 +382,21 @@ static enum deed_cause loss_explain(const struct conduct *conduct, enum deed dee
     return conduct->scenario->queues[message->route].durable ? CAUSE_NOT_PERSISTENT : CAUSE_UNKNOWN;
 }
 
+/* A caller that goes on has got an error or a timeout in place of its reply. Lines `want` tell this exactly. */
+static bool loss_is_reported(const struct conduct *conduct, const struct publish *publish)
+{
+    return publish != NULL && (publish->flags & IS_OF_CALL) != 0 && conduct->ledger.wanted == 0 &&
+           (conduct->follow->messages->called_ns > publish->time_ns || program_content(conduct->follow));
+}
+
+/* A transient message for an address that never had a queue, beside the real work: an event without a listener. */
+static bool publish_is_unheard(const struct conduct *conduct, const struct publish *publish)
+{
+    GHashTable *routed = conduct->follow->messages->routed;
+    return (publish->flags & IS_PERSISTENT) == 0 && g_hash_table_size(routed) > 0 &&
+           !g_hash_table_contains(routed, GUINT_TO_POINTER(publish->address));
+}
+
 /* A program that still runs may yet send a message again. `publish` is NULL for a simulated message. */
 static void loss_add(struct conduct *conduct, enum deed cause, const struct message *message,
                      const struct publish *publish)
@@ -323,10 +405,16 @@ static void loss_add(struct conduct *conduct, enum deed cause, const struct mess
         .weight = OUTCOME_FAILED, .time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
     if (cause == DEED_BROKER || cause == DEED_UNROUTABLE) {
         loss.weight = OUTCOME_HELD;
+        if (cause == DEED_UNROUTABLE && publish != NULL && publish_is_unheard(conduct, publish))
+            recorder_supersede(conduct->follow->recorder, message);
+    } else if (loss_is_reported(conduct, publish)) {
+        loss.weight = OUTCOME_HELD;
+        cause = DEED_CALL_LOST;
+        recorder_supersede(conduct->follow->recorder, message);
     } else if (queue_may_lose(conduct->shape->scenario, message->route) || work_excuses(conduct, message)) {
         loss.weight = OUTCOME_HELD;
         cause = DEED_PERMITTED;
-    } else if (publish != NULL && (cause == DEED_NACKED || cause == DEED_UNANSWERED) &&
+    } else if (publish != NULL && (cause == DEED_NACKED || cause == DEED_UNANSWERED || cause == DEED_RETURNED) &&
                !program_finished(conduct->follow) &&
                patience_due_ns(conduct, publish->session, loss.time_ns) > conduct->follow->end->time_ns) {
         loss.weight = OUTCOME_UNTESTED;
@@ -353,7 +441,7 @@ static void publish_is_gone(void *context, const struct message *message)
     guint state = copy_get(conduct, key) + COPY_GONE;
     copy_set(conduct, key, state);
     bool other = state / COPY_GONE < original->sends;
-    if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != DEED_UNROUTABLE)
+    if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != DEED_UNROUTABLE && cause != DEED_RETURNED)
         recorder_supersede(conduct->follow->recorder, message);
     if (other || (original->flags & IS_COUNTED) != 0 ||
         (cause == DEED_UNROUTABLE && (publish->flags & IS_MANDATORY) != 0))

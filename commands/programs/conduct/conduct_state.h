@@ -2,10 +2,12 @@
  *
  *   conduct.c           the inputs, and the end
  *   conduct_messages.c  publishes and deliveries: which messages are lost, and why
+ *   conduct_letters.c   lost dead letters
  *   conduct_presence.c  whether faults hit the program, and whether it replaced lost connections and consumers
  *   conduct_patience.c  when the program is overdue
  *   conduct_senders.c   whether publishers and pollers go on
  *   conduct_workers.c   whether consumers acknowledge again, and messages are routed again
+ *   conduct_pace.c      whether consumers are as fast as before
  *   conduct_work.c      the ledger
  *   conduct_processes.c which processes have died
  *   conduct_causes.c    the mistake behind each deed
@@ -40,7 +42,7 @@ struct session {
 struct process {
     int64_t first_ns;    /* its first login */
     int64_t received_ns; /* its first delivery */
-    int64_t last_received_ns;
+    int64_t last_received_ns, last_published_ns;
     int64_t refused_ns; /* its last error, other than the end of a connection by its node or an operator */
     uint32_t refusal;   /* ... and the code of this error */
     bool subscribes;
@@ -84,6 +86,8 @@ struct follow {
     int64_t due_ns;    /* at the end: the latest one of all processes */
 
     struct messages_seen *messages;
+    struct letters_seen *letters;
+    struct paces *paces;
     struct presence *presence;
     struct senders *senders;
     struct workers *workers;
@@ -147,6 +151,22 @@ void messages_observed(struct conduct *conduct, const struct history_event *even
 enum deed messages_loss_cause(const struct conduct *conduct, const struct message *message);
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct conduct *conduct);
+
+/* conduct_letters.c */
+struct letters_seen *letters_seen_new(void);
+void letters_seen_free(struct letters_seen *letters);
+void letters_input(struct conduct *conduct, int64_t now_ns);
+void letters_end(struct conduct *conduct);
+
+/* conduct_pace.c */
+struct paces *paces_new(uint32_t queues);
+void paces_free(struct paces *paces);
+void paces_fault(struct paces *paces, int64_t now_ns);
+void paces_observed(struct conduct *conduct, const struct history_event *event);
+void paces_end(struct conduct *conduct);
+/* Adds `slow`, whose time is that of the first fault, if work was finished much more slowly from `from_ns` on than
+ * before that fault. Work must have waited from `from_ns` to the end. `finished_ns` ascends. */
+void pace_judge(struct conduct *conduct, const GArray *finished_ns, int64_t from_ns, struct instance slow);
 
 /* conduct_presence.c */
 struct presence *presence_new(void);

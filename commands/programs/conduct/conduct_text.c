@@ -34,6 +34,24 @@ static const struct deed_row {
                         "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
     [DEED_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
                        "messages were lost on their way to a consumer with auto-ack", NULL},
+    [DEED_RETURNED] = {"returned_not_sent_again", "message was returned and never sent again",
+                       "messages were returned and never sent again",
+                       "A returned message has reached no queue, although it gets a confirm. Handle basic.return, and "
+                       "send the message again. If you report it to your caller, write 'refused ID' to the ledger."},
+    [DEED_LETTER_LOST] = {"lost_dead_letters", "dead letter was lost", "dead letters were lost",
+                          "Its queue passes dead letters on without a confirm. Declare it with x-dead-letter-strategy "
+                          "at-least-once and x-overflow reject-publish."},
+    [DEED_CALL_LOST] = {"lost_calls", "call or reply was lost, and its caller went on",
+                        "calls or replies were lost, and their callers went on",
+                        "To test that the caller learns of it, write 'want ID' and 'refused ID' to the ledger."},
+    [DEED_SLOWED] = {"slower_after_fault", "consumer stays slower after the fault",
+                     "consumers stay slower after the fault",
+                     "After a reconnection, restore the prefetch count and all workers, and reset each back-off."},
+    [DEED_ENDLESS_WAIT] =
+        {"endless_waits", "publisher waited for a confirm for minutes, without heartbeats",
+         "publishers waited for a confirm for minutes, without heartbeats",
+         "TCP does not notice a frozen node. Turn heartbeats on, or limit each wait for a confirm and "
+         "then drop the connection."},
     [DEED_BROKER] = {"lost_after_confirm", "message was lost after its confirm",
                      "messages were lost after their confirms",
                      "A publisher cannot prevent this. 'expect: {lost: 0}' makes it fail the run."},
@@ -444,8 +462,8 @@ bool conduct_may_mend(const char *key)
     for (enum deed deed = 0; deed < DEEDS; deed++)
         if (g_str_equal(key, deed_rows[deed].key))
             return (deed >= DEED_CONSUMER_AWAY && deed <= DEED_REPEATED) || deed == DEED_NACKED ||
-                   deed == DEED_UNANSWERED || deed == DEED_WANTED || deed == DEED_ACKNOWLEDGED ||
-                   deed == DEED_UNFINISHED;
+                   deed == DEED_UNANSWERED || deed == DEED_RETURNED || deed == DEED_WANTED ||
+                   deed == DEED_ACKNOWLEDGED || deed == DEED_UNFINISHED;
     return false;
 }
 

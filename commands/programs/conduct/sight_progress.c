@@ -290,12 +290,39 @@ static void end_explain(const struct sight *sight, struct instance *end, uint32_
     end->detail = dials_words(sight, &standing);
 }
 
+/* Work waits while more of it is open than at any time before the first fault. */
+static void lines_pace_judge(const struct sight *sight)
+{
+    struct conduct *conduct = sight->conduct;
+    g_autoptr(GArray) finished_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    int64_t open = 0, calm_open = 0, calm_ns = 0;
+    for (guint i = 0; i < sight->sightings->len; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->kind != SEEN_LINE || seen->flags < SIGN_WANT || seen->flags > SIGN_ONCE)
+            continue;
+        if (seen->flags >= SIGN_DONE)
+            g_array_append_val(finished_ns, seen->time_ns);
+        const struct errand *errand = errand_at(sight, (guint)seen->value);
+        if (errand->wanted_ns != NS_NEVER)
+            open += seen->flags == SIGN_WANT                                       ? errand->line == i
+                    : seen->flags >= SIGN_DONE && errand->done_ns == seen->time_ns ? -1
+                                                                                   : 0;
+        calm_open = seen->time_ns < sight->struck_ns ? MAX(calm_open, open) : calm_open;
+        calm_ns = open <= calm_open ? seen->time_ns : calm_ns;
+    }
+    if (open > calm_open && sight->due_ns != NS_NEVER && conduct->deeds[DEED_CONSUMER_AWAY].count == 0)
+        pace_judge(
+            conduct, finished_ns, MAX(calm_ns, sight->disturbed_ns + patience_short_ns(conduct)),
+            (struct instance){.time_ns = sight->struck_ns, .message.route = UINT16_MAX, .process = sight->worker});
+}
+
 void progress_judge(const struct sight *sight)
 {
     struct conduct *conduct = sight->conduct;
     for (uint32_t process = 1; process <= conduct->roster->len; process++)
         if (process_record(conduct, process)->ended_ns == NS_NEVER)
             process_judge(sight, process);
+    lines_pace_judge(sight);
     if (conduct->deeds[DEED_DIED].count > 0)
         end_explain(sight, &conduct->deeds[DEED_DIED].first, conduct->deeds[DEED_DIED].first.process);
     if (conduct->deeds[DEED_QUIT].count > 0 && sight->calls->len > 0)

@@ -173,16 +173,35 @@ enum status api_health_quorum_get(struct call *call)
                         "queues", list);
 }
 
+/* RabbitMQ knows each protocol by several names. */
+static const char *protocol_named(const char *name)
+{
+    static const char *const names[][9] = {
+        {"amqp", "amqp091", "amqp0.9.1", "amqp0-9-1", "amqp0_9_1", "amqp10", "amqp1.0", "amqp1-0", "amqp1_0"},
+        {"amqp/ssl", "amqps"},
+        {"http", "http1", "http1.1", "http_api", "management", "management_ui", "ui"},
+        {"https"}};
+    for (size_t row = 0; row < G_N_ELEMENTS(names); row++)
+        for (size_t i = 0; i < G_N_ELEMENTS(names[row]) && names[row][i] != NULL; i++)
+            if (g_ascii_strcasecmp(name, names[row][i]) == 0)
+                return names[row][0];
+    return name;
+}
+
+/* The node must have all listeners of a list with commas. */
 static enum status listeners_check(struct call *call, bool by_port)
 {
-    const char *wanted = g_str_equal(call->names[0], "amqps") ? "amqp/ssl" : call->names[0];
+    g_auto(GStrv) wanted = g_strsplit(call->names[0], ",", -1);
     json_object *list = json_object_new_array();
     const struct listener *listener, *found = NULL;
+    guint missing = g_strv_length(wanted);
     for (guint i = 0; (listener = listener_at(call, i)) != NULL; i++) {
         if (listener->node != call->request->node)
             continue;
         json_object *value = by_port ? json_object_new_int(listener->port) : json_of_text(listener->protocol);
-        found = g_str_equal(json_object_get_string(value), wanted) ? listener : found;
+        for (char **name = wanted; *name != NULL; name++)
+            if (g_str_equal(json_object_get_string(value), protocol_named(*name)) && --missing == 0)
+                found = listener;
         json_object_array_add(list, value);
     }
     enum status status = health_judge(call, found == NULL, "No active listener", by_port ? "ports" : "protocols", list);
@@ -193,6 +212,8 @@ static enum status listeners_check(struct call *call, bool by_port)
 
 enum status api_health_port_get(struct call *call)
 {
+    if (!g_ascii_string_to_signed(call->names[0], 10, G_MININT64, G_MAXINT64, NULL, NULL))
+        return call_fail(call, STATUS_BAD_REQUEST, "Invalid port");
     return listeners_check(call, true);
 }
 

@@ -134,6 +134,11 @@ enum status api_queue_delete(struct call *call)
     const struct named_queue *queue = directory_queue(call->host, call->names[0]);
     if (queue == NULL)
         return call_not_found(call);
+    if (queue->wish.quorum && (call_asks(call, "if-empty") || call_asks(call, "if-unused")))
+        return call_fail(call, STATUS_BAD_REQUEST,
+                         "cannot delete queue '%s' in vhost '%s'. queue.delete operations with %s flag set are not "
+                         "supported by quorum queues",
+                         call->names[0], call->host->name, call_asks(call, "if-unused") ? "if-unused" : "if-empty");
     struct queue_state state = queue_state_of(call, queue);
     const char *obstacle = NULL;
     if (call_asks(call, "if-empty") && (!state.led || state.view.ready > 0))

@@ -182,7 +182,8 @@ static enum status route_follow(struct call *call, const struct route *route, co
     call->host = host == NULL ? NULL : directory_host(call->directory, host);
     if (host != NULL && call->host == NULL)
         return *route->method == 'P' ? call_fail(call, STATUS_NOT_FOUND, "vhost_not_found") : call_not_found(call);
-    bool oversees = route->rank == RANK_ADMINISTRATOR || (reads && call->rank >= RANK_MONITORING);
+    enum rank overseer = route->answer == api_consumers_get ? RANK_MONITORING : RANK_ADMINISTRATOR;
+    bool oversees = route->rank == RANK_ADMINISTRATOR || (reads && call->rank >= overseer);
     if (host != NULL && !oversees && user_permission(accounts_user(call->accounts, call->user), host) == NULL)
         return call_fail(call, STATUS_UNAUTHORIZED, "User not authorised to access virtual host");
     enum status status = body_answer(call, route);

@@ -331,6 +331,7 @@ struct stage {
     struct message_ids *ids;
     struct roster *roster;
     uint64_t changes;        /* of the topology */
+    int unbinds;             /* active faults `unbind` */
     uint64_t *routed_at;     /* by actor: `changes` when the producer's last message was routed */
     const GPtrArray *bodies; /* borrowed; see bodies_load(). NULL: none */
     struct guest_input input;

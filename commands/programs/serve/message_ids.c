@@ -292,16 +292,22 @@ struct likeness message_ids_publish(struct message_ids *ids, const struct messag
     uint64_t address = digest_bytes(publication->virtual_host, strlen(publication->virtual_host), 0).low;
     address = digest_bytes(publication->exchange, strlen(publication->exchange), address).low;
     address = digest_bytes(publication->routing_key, strlen(publication->routing_key), address).low;
-    struct likeness likeness = {.address = address_number(ids, address),
-                                .traits = (own != NULL ? PUBLISH_NAMED : 0U) |
-                                          (*publication->exchange == '\0' ? PUBLISH_DIRECT : 0U)};
+    struct likeness likeness = {
+        .address = address_number(ids, address),
+        .traits = (own != NULL ? PUBLISH_NAMED : 0U) | (*publication->exchange == '\0' ? PUBLISH_DIRECT : 0U) |
+                  (publication->guarded ? PUBLISH_GUARDED : 0U) | (publication->is_call ? PUBLISH_CALL : 0U) |
+                  (publication->is_reply ? PUBLISH_REPLY : 0U)};
     if (own != NULL)
         likeness.alike = first_find(ids, digest_u64(own->value, address), message);
     if (likeness.alike != 0 || (own != NULL && own->rank == RANK_CONFIGURED))
         return likeness;
     const char *body = publication->body_bytes > 0 ? publication->body : "";
-    likeness.alike = first_find(ids, digest_bytes(body, publication->body_bytes, address).low, message);
-    bool exact = own == NULL && likeness.alike != 0;
+    uint64_t content = digest_bytes(body, publication->body_bytes, address).low;
+    if (own == NULL) /* equal bodies can have different ids in a header */
+        likeness.alike = first_find(ids, digest_u64(content, guess != NULL ? guess->value : 0), message);
+    bool exact = likeness.alike != 0;
+    if (!exact)
+        likeness.alike = first_find(ids, content, message);
     if (likeness.alike == 0 && guess != NULL)
         likeness.alike = first_find(ids, digest_u64(guess->value ^ guess->place, address), message);
     likeness.traits |= likeness.alike != 0 && !exact ? PUBLISH_SIMILAR : 0U;

@@ -52,7 +52,9 @@ static void program_strike(struct strikes *strikes, const struct history_event *
     bool begins = event->kind == HISTORY_FAULT_BEGINS;
     if (!fault_signals_program(fault))
         return;
-    if (fault->kind == &fault_pause) {
+    if (fault->kind == &fault_unbind) {
+        strikes->stage->unbinds += begins ? 1 : -1;
+    } else if (fault->kind == &fault_pause) {
         strikes->pauses = begins ? strikes->pauses + 1 : strikes->pauses - 1;
         if (strikes->pauses == begins && !strikes->ending)
             child_signal(strikes->child, begins ? SIGSTOP : SIGCONT);

@@ -31,11 +31,16 @@ static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
     return field_is(answer, "outcome", trial_word(outcome));
 }
 
+/* Any problem of the run can be one that only needs time. A command that has failed gains nothing from it. */
 static bool more_time_may_help(struct json_object *answer)
 {
+    struct json_object *problem;
     if (outcome_is(answer, OUTCOME_UNTESTED))
         return !field_is(answer, "key", TRIAL_TOO_BUSY);
-    return outcome_is(answer, OUTCOME_FAILED) && conduct_may_mend(field_text(answer, "key"));
+    for (guint i = 0; (problem = field_item(answer, "problems", i)) != NULL; i++)
+        if (conduct_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
+            return true;
+    return false;
 }
 
 /* ---- reduction ---- */

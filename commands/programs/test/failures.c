@@ -4,10 +4,25 @@
 #include "commands/brokers/audit/door.h"
 #include "models/base/units.h"
 
-/* The moment of the program from which the delay of a fault counts. */
-enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED };
+#define STREAM_NS (40 * NS_PER_S)
+#define WATCHED_NS (15 * NS_PER_S)
 
-enum need { NEEDS_NOTHING, NEEDS_NODES, NEEDS_WORK, NEEDS_WANTS, NEEDS_FAULTS, NEEDS_ALARMS };
+/* The moment of the program from which the delay of a fault counts. */
+enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_REJECTED, AT_RETURN };
+
+enum need {
+    NEEDS_NOTHING,
+    NEEDS_NODES,
+    NEEDS_WORK,
+    NEEDS_WANTS,
+    NEEDS_FAULTS,
+    NEEDS_ALARMS,
+    NEEDS_ACKS,
+    NEEDS_STREAM,
+    NEEDS_REJECTS,
+    NEEDS_MANDATORY,
+    NEEDS_SILENCE
+};
 
 struct fault_row {
     const char *action;
@@ -22,15 +37,30 @@ static const struct failure_row {
     const char *name, *description;
     enum need need;
     struct fault_row faults[PLAN_FAULTS_MAX];
+    bool one_type; /* the type of the queues does not matter, so they are quorum queues */
+    bool under_load;
+    const char *forbids;
 } rows[] = {
     {.name = "none"},
     {"disconnect", "its connections are reset", .faults = {{.action = "disconnect"}}},
+    {"second-reset", "the same, and again 3 s after it has reconnected",
+     .faults = {{.action = "disconnect"}, {"disconnect", .cue = AT_RETURN, .after_ms = 3000}}, .one_type = true},
+    {"busy-reset", "its connections are reset after 10 s of work, with a faster feed", NEEDS_STREAM,
+     .faults = {{"disconnect", .after_ms = 10000}}, .one_type = true, .under_load = true},
     {.name = "process-dies"},
     {.name = "machine-dies"},
     {.name = "pause"},
     {"partition", .need = NEEDS_NODES},
     {.name = "rolling-restart"},
     {.name = "power-loss"},
+    {"after-reject", "all nodes are killed for 5 s, soon after it has rejected a message", NEEDS_REJECTS,
+     .faults = {{"kill", AIM_ALL, 5, AT_REJECTED, 100}}},
+    {"long-outage", "all nodes are stopped for 5 minutes", .faults = {{"stop", AIM_ALL, .length_s = 300}},
+     .one_type = true},
+    {"no-confirm", "its node freezes for 5 minutes while it owes a confirm", NEEDS_SILENCE,
+     .faults = {{"pause", AIM_NODE, .length_s = 300}}, .one_type = true, .forbids = "program.endless_waits"},
+    {"unbound", "its messages reach no queue for 3 s, and are returned", NEEDS_MANDATORY,
+     .faults = {{"unbind", AIM_PROGRAM, .length_s = 3}}, .one_type = true},
     {"program-hangs", "the program freezes for 60 s", .faults = {{"pause", AIM_PROGRAM, 60, .cue = AT_ACKNOWLEDGED}}},
     {"alarm", .need = NEEDS_ALARMS},
     {"queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one", NEEDS_NODES,
@@ -39,6 +69,9 @@ static const struct failure_row {
      .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}}},
     {"dies-at-work", "the same, between a delivery and its acknowledgement", NEEDS_WORK,
      .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
+    {"dies-before-ack", "the same, after the work and before its acknowledgement arrives", NEEDS_ACKS,
+     .faults = {{"disconnect", .cue = AT_ACKNOWLEDGED}, {"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}},
+     .one_type = true},
     {"program-stops", "the program gets SIGTERM, and restarts after 1 s",
      .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
     /* The program starts again when its node is back. */
@@ -81,6 +114,22 @@ static const char *need_unmet(enum need need, const struct rig *rig, const struc
         return standard_failure_applies(&(struct standard_failure){.nature = NATURE_ALARM}, rig->scenario)
                    ? NULL
                    : "a broker with alarms";
+    case NEEDS_ACKS:
+        return g_str_equal(traits->acknowledged.event, "acknowledged") ? NULL : "a consumer that acknowledges";
+    case NEEDS_STREAM:
+        return g_str_equal(traits->acknowledged.event, "acknowledged") &&
+                       (traits->length_ns == 0 || traits->length_ns >= STREAM_NS)
+                   ? NULL
+                   : "a consumer that works for 40 s";
+    case NEEDS_REJECTS:
+        return traits->rejected.event != NULL ? NULL : "a consumer that rejects messages";
+    case NEEDS_MANDATORY:
+        return field_is(traits->answer, "survey.guarded", "true") ? NULL
+                                                                  : "a publisher that chooses the flag 'mandatory'";
+    case NEEDS_SILENCE:
+        return field_is(traits->answer, "survey.unwatched", "true")
+                   ? NULL
+                   : "a publisher with confirms and without heartbeats";
     case NEEDS_NOTHING:
         break;
     }
@@ -92,7 +141,9 @@ static struct moment cue_moment(enum cue cue, const struct traits *traits)
     const struct moment moments[] = {[AT_USUAL] = traits->usual,
                                      [AT_ANSWERED] = traits->answered,
                                      [AT_WORKING] = traits->works ? traits->working : traits->acknowledged,
-                                     [AT_ACKNOWLEDGED] = traits->acknowledged};
+                                     [AT_ACKNOWLEDGED] = traits->acknowledged,
+                                     [AT_REJECTED] = traits->rejected,
+                                     [AT_RETURN] = {.event = "reconnected", .nth = 1}};
     return moments[cue];
 }
 
@@ -121,6 +172,9 @@ static struct plan plan_of(const struct failure_row *row, const struct rig *rig,
     struct plan plan = {.name = row->name,
                         .description = row->description,
                         .seed = rig->seed,
+                        .fast = row->under_load && plan_may_be_fast(traits),
+                        .watched_ns = row->under_load ? WATCHED_NS : 0,
+                        .forbids = row->forbids,
                         .of_file = row->need == NEEDS_FAULTS,
                         .apart = row->faults[0].aim == AIM_HOME};
     for (; plan.count < PLAN_FAULTS_MAX && row->faults[plan.count].action != NULL; plan.count++) {
@@ -163,7 +217,8 @@ GArray *plans_standard(const struct rig *rig, const struct traits *traits)
         if (!row_is_chosen(row, rig) || need_unmet(row->need, rig, traits) != NULL)
             continue;
         struct plan plan = plan_of(row, rig, traits);
-        g_array_append_val(plans, plan);
+        if (!row->one_type || !plans_vary_queues(rig, traits))
+            g_array_append_val(plans, plan);
         plan.quorum = true;
         if (plans_vary_queues(rig, traits))
             g_array_append_val(plans, plan);

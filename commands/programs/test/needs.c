@@ -24,6 +24,26 @@ static bool name_add(GPtrArray *list, const char *name)
     return true;
 }
 
+bool name_is_internal(const char *name)
+{
+    /* Celery; Dramatiq; oslo.messaging; Nameko */
+    static const char *const patterns[] = {"*.pidbox",
+                                           "celeryev",
+                                           "celeryev.*",
+                                           "celery_delayed_*",
+                                           "*.DQ",
+                                           "*.XQ",
+                                           "*_fanout_????????????????????????????????*",
+                                           "reply_????????????????????????????????*",
+                                           "rpc.reply-*"};
+    const char *colon = strchr(name, ':'); /* after a virtual host */
+    for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
+        if (g_pattern_match_simple(patterns[i], name) ||
+            (colon != NULL && g_pattern_match_simple(patterns[i], colon + 1)))
+            return true;
+    return false;
+}
+
 static void queue_put(struct tree_node *scenario, const char *name, bool quorum)
 {
     tree_put(edit_map(edit_map(scenario, "queues"), name), "replication", edit_value(quorum ? "quorum" : "none"));
@@ -68,7 +88,7 @@ static bool sink_add(struct traits *traits, struct rig *rig, struct json_object 
 {
     const char *exchange = field_text(unbound, "exchange"), *type = field_text(unbound, "type");
     g_autofree char *queue = g_strconcat(exchange, ".sink", NULL);
-    if (!queue_add(traits, rig, queue))
+    if (name_is_internal(exchange) || !queue_add(traits, rig, queue))
         return false;
     exchange_put(rig, exchange, type);
     if (!g_str_equal(type, "direct"))
@@ -110,10 +130,14 @@ static void bodies_put(const struct rig *rig, struct tree_node *feed)
         text_put(feed, "content-type", JSON);
 }
 
-/* Celery's workers take commands and events from such queues, and not work. */
-static bool queue_controls(const char *name)
+/* Its other queues are then those that it rarely needs, and made-up messages would only disturb it. */
+static bool program_feeds_itself(const struct traits *traits, const struct rig *rig)
 {
-    return g_str_has_suffix(name, ".pidbox") || strstr(name, "celeryev.") != NULL;
+    struct json_object *queue;
+    for (guint i = 0; (queue = field_item(traits->answer, "survey.supplied", i)) != NULL; i++)
+        if (!name_is_internal(field_text(queue, "")))
+            return traits->feeds->len == 0 && rig->bodies == NULL;
+    return false;
 }
 
 /* A temporary queue without a binding takes replies. So may any temporary queue of a program that has other work. */
@@ -123,7 +147,7 @@ static bool feed_add(struct traits *traits, struct rig *rig, struct json_object 
     bool is_pure = field_number(traits->answer, "deliveries") == 0;
     bool takes_replies =
         exchange == NULL && (strstr(queue, "amq.") != NULL || field_number(traits->answer, "published") > 0);
-    if (queue_controls(queue) || (field_is(starved, "temporary", "true") && (takes_replies || !is_pure)))
+    if (name_is_internal(queue) || (field_is(starved, "temporary", "true") && (takes_replies || !is_pure)))
         return false;
     g_autofree char *key =
         exchange != NULL ? key_matching(field_text(starved, "key"), field_text(starved, "type")) : NULL;
@@ -191,7 +215,8 @@ bool needs_meet(struct traits *traits, struct rig *rig)
         return true;
     for (guint i = 0; (item = field_item(survey, "unbound", i)) != NULL; i++)
         added |= sink_add(traits, rig, item);
-    for (guint i = 0; (item = field_item(survey, "starved", i)) != NULL; i++)
+    bool feeds = !program_feeds_itself(traits, rig);
+    for (guint i = 0; feeds && (item = field_item(survey, "starved", i)) != NULL; i++)
         added |= feed_add(traits, rig, item);
     return added;
 }

@@ -35,6 +35,7 @@ struct traits {
     GArray *moments;
     struct moment usual, answered;       /* with a message on its way; soon after a confirm */
     struct moment working, acknowledged; /* in the middle of a piece of work; after it */
+    struct moment rejected;              /* it rejects a message without requeue; `event` can be NULL */
     bool works, wants, discards; /* it has such a middle; its ledger has lines `want`; it rejects messages for good */
 };
 
@@ -72,15 +73,20 @@ struct planned_fault {
 struct plan {
     const char *name, *description; /* of a standard failure; otherwise NULL */
     uint64_t seed;
-    bool of_file; /* it has the faults and the length of the file */
-    bool quorum;  /* the type of the added queues, if both are tried */
-    bool apart;   /* the queues are not on the node of the program */
-    bool fast;    /* the feeds */
-    bool patient; /* the run goes on for minutes after the faults */
+    bool of_file;        /* it has the faults and the length of the file */
+    bool quorum;         /* the type of the added queues, if both are tried */
+    bool apart;          /* the queues are not on the node of the program */
+    bool fast;           /* the feeds */
+    int64_t latency_ns;  /* of slow links; 0: the links are those of the rig */
+    int64_t watched_ns;  /* the run goes on so much longer, to show the pace of the work */
+    const char *forbids; /* NULL, or a note of the verdict that fails this run */
+    bool patient;        /* the run goes on for minutes after the faults */
     uint32_t count;
     struct planned_fault faults[PLAN_FAULTS_MAX];
 };
 
+/* Whether a run can afford `fast`. */
+bool plan_may_be_fast(const struct traits *traits);
 bool fault_ends_program(const struct planned_fault *fault);
 
 /* The plan of the search with this seed. */
@@ -119,6 +125,8 @@ struct json_object *attempt_perform(struct rig *rig, const struct traits *traits
 
 /* Reads the survey of traits->answer, changes the rig, and lists the additions in the traits. False: none. */
 bool needs_meet(struct traits *traits, struct rig *rig);
+/* Whether a framework keeps this queue or exchange for its commands, events, delays or replies. */
+bool name_is_internal(const char *name);
 /* Makes the added queues quorum queues. */
 void needs_replicate(const struct traits *traits, struct tree_node *scenario);
 

@@ -12,6 +12,7 @@
 #define PATIENT_MIN_NS SECONDS(40) /* for a busy program, and at the real pace */
 #define DRAIN_NS SECONDS(3)
 #define PATIENT_DRAIN_NS SECONDS(30)
+#define START_UP_TRIPS 40 /* round trips of a start-up and a recovery */
 #define PATIENT_EVENTS 20000.0
 
 /* ---- simpler plans ---- */
@@ -29,7 +30,8 @@ static bool fault_equal(const struct planned_fault *one, const struct planned_fa
 
 bool plan_equal(const struct plan *one, const struct plan *other)
 {
-    bool equal = one->count == other->count && one->apart == other->apart && one->fast == other->fast;
+    bool equal = one->count == other->count && one->apart == other->apart && one->fast == other->fast &&
+                 one->latency_ns == other->latency_ns;
     for (uint32_t i = 0; i < one->count && equal; i++)
         equal = fault_equal(&one->faults[i], &other->faults[i]);
     return equal;
@@ -55,7 +57,7 @@ static void fault_simplify(struct planned_fault *fault, enum fault_step step)
  * before its node. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan)
 {
-    enum { ONE_FAULT, TWO_FAULTS, TOGETHER, CALM, USUAL_MOMENT, PLAN_STEPS };
+    enum { ONE_FAULT, TWO_FAULTS, TOGETHER, CALM, QUICK_LINKS, USUAL_MOMENT, PLAN_STEPS };
     struct plan simpler = *plan;
     bool needs_home = false;
     for (uint32_t i = 0; i < plan->count; i++)
@@ -68,6 +70,8 @@ bool plan_simplify(const struct traits *traits, const struct plan *plan, guint s
         simpler.apart = needs_home;
     else if (step == CALM)
         simpler.fast = false;
+    else if (step == QUICK_LINKS)
+        simpler.latency_ns = 0;
     else if (step == USUAL_MOMENT && plan->name == NULL && plan->faults[0].moment.nth > traits->usual.nth)
         simpler.faults[0].moment = traits->usual;
     else if (step >= PLAN_STEPS && (plan->count == 1 || !fault_ends_program(&plan->faults[1])))
@@ -127,6 +131,8 @@ static struct tree_node *fault_new(const struct rig *rig, const struct traits *t
 static int64_t plan_length_ns(const struct traits *traits, const struct plan *plan)
 {
     int64_t length_ns = MAX(2 * traits->length_ns, plan->faults[0].moment.time_ns) + RECOVERY_NS;
+    double trips = START_UP_TRIPS + traits->rate * in_seconds(MAX(traits->length_ns, plan->faults[0].moment.time_ns));
+    length_ns += plan->watched_ns + (int64_t)trips * 2 * plan->latency_ns;
     bool any_silent = false;
     for (const struct planned_fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
         bool silent = g_str_equal(fault->action, "power-off") || g_str_equal(fault->action, "isolate");
@@ -137,8 +143,9 @@ static int64_t plan_length_ns(const struct traits *traits, const struct plan *pl
     }
     double rate = traits->length_ns > 0 ? 0 : traits->rate * (plan->fast ? FEED_FAST_FACTOR : 1);
     int64_t affordable_ns = traits->is_real ? 0 : (int64_t)(PATIENT_EVENTS / MAX(rate, 1)) * NS_PER_S;
-    if (plan->patient)
-        length_ns += CLAMP(affordable_ns, PATIENT_MIN_NS, PATIENT_NS) + (any_silent ? 3 * traits->heartbeat_ns : 0);
+    if (plan->patient) /* a back-off without a limit can be as long as the outage was */
+        length_ns += (plan->faults[0].length_ns > PATIENT_NS && !traits->is_real ? plan->faults[0].length_ns / 2 : 0) +
+                     CLAMP(affordable_ns, PATIENT_MIN_NS, PATIENT_NS) + (any_silent ? 3 * traits->heartbeat_ns : 0);
     return (length_ns / NS_PER_S + 1) * NS_PER_S;
 }
 
@@ -151,6 +158,12 @@ static void expectations_fit(struct tree_node *tree)
         if (g_str_has_prefix(path, "faults"))
             tree_remove(expect, path);
     }
+}
+
+static void note_forbid(struct tree_node *tree, const char *path)
+{
+    if (tree_get(edit_map(tree, "expect"), path) == NULL)
+        tree_put(edit_map(tree, "expect"), path, edit_value("0"));
 }
 
 struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan)
@@ -166,8 +179,12 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
     edit_remove(tree, "faults warm-up");
     expectations_fit(tree);
     bool is_blind = field_number(traits->answer, "deliveries") > 0 && field_number(traits->answer, "ledger") == 0;
-    if (is_blind && !traits->discards && tree_get(edit_map(tree, "expect"), "program.discarded") == NULL)
-        tree_put(edit_map(tree, "expect"), "program.discarded", edit_value("0"));
+    if (is_blind && !traits->discards)
+        note_forbid(tree, "program.discarded");
+    if (plan->forbids != NULL)
+        note_forbid(tree, plan->forbids);
+    if (plan->latency_ns > 0)
+        duration_put(edit_map(tree, "network"), "latency", plan->latency_ns);
     for (guint i = 0; i < traits->feeds->len && plan->fast; i++)
         tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every", edit_value(FEED_FAST));
     if (plan->apart)

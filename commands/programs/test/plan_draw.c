@@ -10,6 +10,7 @@
 
 #define RUN_EVENTS 10000.0 /* a run of the search should have no more */
 #define USUAL_RUN_S 40.0
+#define SLOWED_MAX_S 120.0           /* slow links make a command at most so much longer */
 #define HEARTBEAT_NS (60 * NS_PER_S) /* for the silences of a program without heartbeats */
 
 enum length { NO_LENGTH, SHORT, SILENT };
@@ -96,13 +97,28 @@ static struct moment recovery_draw(struct stream *dice, const struct traits *tra
     return moment;
 }
 
+bool plan_may_be_fast(const struct traits *traits)
+{
+    return traits->feeds->len > 0 && traits->length_ns == 0 &&
+           traits->rate * FEED_FAST_FACTOR * USUAL_RUN_S < RUN_EVENTS;
+}
+
+/* Each step of a recovery takes a round trip, so slow links leave more time for a second fault, and for the program's
+ * own timers and threads. A command that must end may wait for a round trip with each message. */
+static int64_t latency_draw(struct stream *dice, const struct rig *rig, const struct traits *traits)
+{
+    static const int64_t latencies_ms[] = {0, 0, 0, 0, 0, 10, 25, 50};
+    int64_t latency_ns = latencies_ms[below(dice, G_N_ELEMENTS(latencies_ms))] * NS_PER_MS;
+    double added_s = traits->rate * in_seconds(traits->length_ns) * 2 * in_seconds(latency_ns);
+    return latency_ns > (int64_t)variate_mean(&rig->scenario->latency) && added_s < SLOWED_MAX_S ? latency_ns : 0;
+}
+
 struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64_t seed)
 {
     struct stream dice;
     stream_seed(&dice, seed, DRAW_PICK, 0);
     struct plan plan = {.seed = seed, .quorum = plans_vary_queues(rig, traits) && below(&dice, 2) == 0};
-    plan.fast = traits->feeds->len > 0 && traits->length_ns == 0 && below(&dice, 4) == 0 &&
-                traits->rate * FEED_FAST_FACTOR * USUAL_RUN_S < RUN_EVENTS;
+    plan.fast = plan_may_be_fast(traits) && below(&dice, 4) == 0;
     plan.apart = rig->scenario->node_count > 1 && below(&dice, 4) == 0;
     struct planned_fault *first = plan.faults;
     *first = fault_draw(&dice, rig, traits, &plan);
@@ -118,6 +134,7 @@ struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64
     }
     for (uint32_t i = 0; i < plan.count; i++)
         plan.apart |= plan.faults[i].aim == AIM_HOME;
+    plan.latency_ns = latency_draw(&dice, rig, traits);
     return plan;
 }
 

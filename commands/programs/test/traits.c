@@ -113,6 +113,12 @@ static void moments_find(struct traits *traits, struct json_object *survey)
     traits->answered = moment_find(traits, "answered", from_ns, traits->usual);
     traits->answered.after_ns += CLAMP(last_ns - traits->answered.time_ns, 0, RHYTHM_NS) / 2 / NS_PER_MS * NS_PER_MS;
     middles_add(traits, times, from_ns);
+    for (guint i = field_count(survey, "rejected"); i-- > 0;) {
+        uint32_t nth = (uint32_t)field_number(field_item(survey, "rejected", i), "");
+        int64_t time_ns = field_ns(field_item(times, "acknowledged", nth - 1), "");
+        if (traits->rejected.event == NULL || time_ns >= from_ns)
+            traits->rejected = (struct moment){.event = "acknowledged", .nth = nth, .time_ns = time_ns};
+    }
 }
 
 /* A program that ends only when its feed does is endless. */
@@ -179,7 +185,8 @@ bool traits_learn(struct traits *traits, struct rig *rig)
     }
     struct json_object *starved;
     for (guint i = 0; (starved = field_item(traits->answer, "survey.starved", i)) != NULL; i++)
-        g_ptr_array_add(traits->unfed, g_strdup(field_text(starved, "queue")));
+        if (!name_is_internal(field_text(starved, "queue")))
+            g_ptr_array_add(traits->unfed, g_strdup(field_text(starved, "queue")));
     traits_measure(traits);
     problem_weigh(traits, rig);
     return true;

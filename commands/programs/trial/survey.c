@@ -8,6 +8,10 @@
  *     hosts              all virtual hosts, if it has logged in to a new one
  *     missing_queues     that it has used, and that never existed; missing_exchanges are the same
  *     unbound            exchanges without bindings to which it has published, with `type` and `keys`
+ *     rejected           the numbers, among its acknowledgements, of those that reject without requeue
+ *     supplied           queues from which it got messages that it has published itself
+ *     unwatched          it waits for confirms on a connection without heartbeats
+ *     guarded            it has chosen the flag `mandatory`
  *     starved            queues from which it got no message, with `temporary`, and `exchange`, `type` and `key` of a
  *                        binding if a scenario can name one */
 #include "commands/programs/trial/parts.h"
@@ -38,14 +42,17 @@ struct lack {
 struct source {
     uint16_t queue;
     char *label; /* NULL: the queue was gone before the end of the turn */
-    bool fed, temporary;
+    bool fed, supplied, temporary;
     char *exchange, *key;
     const char *type;
 };
 
 struct survey {
     GArray *times[G_N_ELEMENTS(timed)];
+    GArray *rejected; /* guint */
     uint64_t events, completed;
+    bool unwatched, guarded;
+    bool beats[GUEST_WIRES];            /* the connection has heartbeats */
     int64_t now_ns, worked_ns, read_ns; /* the last two: the last event; the first subscription or basic.get */
     uint32_t heartbeat_s;
     int node;                      /* -1: no login yet */
@@ -80,6 +87,7 @@ struct survey *survey_new(void)
     struct survey *survey = g_new0(struct survey, 1);
     for (size_t i = 0; i < G_N_ELEMENTS(timed); i++)
         survey->times[i] = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    survey->rejected = g_array_new(FALSE, FALSE, sizeof(guint));
     survey->node = -1;
     survey->queues = g_ptr_array_new_with_free_func(lack_free);
     survey->exchanges = g_ptr_array_new_with_free_func(lack_free);
@@ -93,6 +101,7 @@ void survey_free(struct survey *survey)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(timed); i++)
         g_array_unref(survey->times[i]);
+    g_array_unref(survey->rejected);
     g_ptr_array_unref(survey->queues);
     g_ptr_array_unref(survey->exchanges);
     g_array_unref(survey->sources);
@@ -131,12 +140,17 @@ static void input_follow(struct survey *survey, const struct guest *guest, uint3
 {
     struct guest_input *input = &survey->input;
     CHECK(guest_input_read(guest->inputs + offset, guest->input_bytes - offset, input) > 0);
-    if (input->kind == GUEST_SIGN && input->value == SIGN_LOGIN)
+    if (input->kind == GUEST_SIGN && input->value == SIGN_LOGIN) {
         survey->heartbeat_s = MAX(survey->heartbeat_s, input->frame.count);
-    else if (input->kind == GUEST_OPEN && survey->node < 0)
+        survey->beats[input->wire] = input->frame.count > 0;
+    } else if (input->kind == GUEST_OPEN && survey->node < 0) {
         survey->node = input->node;
-    else if (input->kind == GUEST_CONSUME || input->kind == GUEST_GET)
+    } else if (input->kind == GUEST_CONSUME || input->kind == GUEST_GET) {
         source_of(survey, input->frame.queue);
+    } else if (input->kind == GUEST_PUBLISH) {
+        survey->unwatched |= (input->value & PUBLISH_CONFIRMS) != 0 && !survey->beats[input->wire];
+        survey->guarded |= (input->value & PUBLISH_GUARDED) != 0 && input->queue_count > 0;
+    }
 }
 
 void survey_recorded(struct survey *survey, const struct stage *stage, const struct history_event *event)
@@ -151,12 +165,18 @@ void survey_recorded(struct survey *survey, const struct stage *stage, const str
     const struct observation *seen = event->observation;
     struct source *source = seen->kind == OBSERVE_DELIVERED ? source_of(survey, seen->queue) : NULL;
     enum event_kind kind = event_kind_of_observation(seen);
-    if (source != NULL)
+    if (source != NULL) {
         source->fed = true;
+        source->supplied |= seen->message.producer == stage->shape->guest;
+    }
     if (seen->kind == OBSERVE_OPENED && seen->value == 0)
         time_add(survey, EVENT_CONNECTED);
     else if (kind == EVENT_PUBLISHED || kind == EVENT_ANSWERED || kind == EVENT_DELIVERED || kind == EVENT_ACKNOWLEDGED)
         time_add(survey, kind);
+    guint answers = survey->times[G_N_ELEMENTS(timed) - 1]->len;
+    if (seen->kind == OBSERVE_ACKED && (seen->flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) == FRAME_NEGATIVE &&
+        answers < SURVEY_TIMES_MAX)
+        g_array_append_val(survey->rejected, answers);
     survey->completed += seen->kind == OBSERVE_COMPLETED;
 }
 
@@ -229,7 +249,7 @@ static void lack_look(struct lack *lack, const struct directory *directory, bool
 static void source_look(struct source *source, const struct directory *directory)
 {
     const struct named_queue *queue = directory_queue_at(directory, source->queue);
-    if (queue == NULL || source->fed || source->exchange != NULL)
+    if (queue == NULL || source->exchange != NULL)
         return;
     if (source->label == NULL)
         source->label = label_of(directory, queue->target.host->name, queue->target.name);
@@ -341,6 +361,17 @@ static void starved_json(struct json *json, const struct survey *survey)
     json_close(json, ']');
 }
 
+static void supplied_json(struct json *json, const struct survey *survey)
+{
+    json_open(json, "supplied", '[');
+    for (guint i = 0; i < survey->sources->len; i++) {
+        const struct source *source = &g_array_index(survey->sources, struct source, i);
+        if (source->supplied && source->label != NULL)
+            json_string(json, NULL, source->label);
+    }
+    json_close(json, ']');
+}
+
 void survey_json(struct json *json, const struct survey *survey, const struct scenario *scenario)
 {
     json_open(json, "survey", '{');
@@ -357,6 +388,13 @@ void survey_json(struct json *json, const struct survey *survey, const struct sc
         json_close(json, ']');
     }
     json_close(json, '}');
+    json_open(json, "rejected", '[');
+    for (guint i = 0; i < survey->rejected->len; i++)
+        json_unsigned(json, NULL, g_array_index(survey->rejected, guint, i));
+    json_close(json, ']');
+    json_bool(json, "unwatched", survey->unwatched);
+    json_bool(json, "guarded", survey->guarded);
+    supplied_json(json, survey);
     json_texts(json, "hosts", survey->hosts);
     missing_json(json, "missing_queues", survey->queues, scenario);
     missing_json(json, "missing_exchanges", survey->exchanges, scenario);

@@ -28,6 +28,7 @@
     KIND(full_disk)                                                                                                    \
     KIND(corrupt)                                                                                                      \
     KIND(disk_error)                                                                                                   \
+    KIND(unbind)                                                                                                       \
     KIND(overload)                                                                                                     \
     KIND(failures)                                                                                                     \
     KIND(chaos)

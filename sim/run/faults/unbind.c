@@ -1,0 +1,28 @@
+/* unbind: the messages of the real program reach no queue, as when the owner of a queue deletes it and declares it
+ * again. The host of the program routes its messages, so the simulator has nothing to do. */
+#include "sim/run/faults/kinds.h"
+#include "sim/scenario/keys.h"
+
+static const struct key unbind_keys[] = {
+    {IN_FAULT, "unbind", KEY_OWN, .line = "the messages that the program publishes reach no queue"},
+    {.name = NULL},
+};
+
+static bool unbind_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    (void)sim, (void)fault, (void)actor;
+    return true;
+}
+
+static void unbind_end(struct simulator *sim, uint32_t fault, uint32_t actor)
+{
+    (void)sim, (void)fault, (void)actor;
+}
+
+const struct fault_kind fault_unbind = {
+    .keys = unbind_keys,
+    .targets = FAULT_PROGRAM,
+    .ends_with = "for",
+    .begin = unbind_begin,
+    .end = unbind_end,
+};
