@@ -24,7 +24,7 @@ static enum severity finding_severity(struct json_object *finding)
 {
     const char *key = field_text(finding, "key");
     if (g_str_has_prefix(key, "lost_") || g_str_has_suffix(key, "_not_sent_again") ||
-        g_str_has_suffix(key, "_not_done"))
+        g_str_has_suffix(key, "_not_done") || g_str_has_prefix(key, "removed_"))
         return SEVERITY_LOST;
     return g_str_equal(key, "done_twice") ? SEVERITY_DUPLICATED : SEVERITY_STUCK;
 }
@@ -54,10 +54,13 @@ static void findings_answer(const struct subject *subject, struct json_object *t
 {
     struct json_object *finding;
     guint count = field_count(test, "findings");
+    enum severity severity = SEVERITY_NONE;
     for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
         g_autofree char *number = count > 1 ? g_strdup_printf(" (finding %u)", i + 1) : g_strdup("");
-        chapter_harm(subject->chapter, finding_severity(finding), "The program FAILED%s%s: %s",
+        severity =
+            i == 0 ? finding_severity(finding) : severity; /* a chapter sorts by it, and these have their order */
+        chapter_harm(subject->chapter, severity, "The program FAILED%s%s: %s",
                      field(finding, "faults") != NULL && field_count(finding, "faults") == 0 ? " without any fault"
                                                                                              : "",
                      number, sentence);
@@ -65,7 +68,8 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     }
     for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(finding);
-        chapter_add(subject->chapter, BLOCK_ANSWER, "In some of these runs, also: %s", sentence);
+        if (field(finding, "follows") == NULL)
+            chapter_add(subject->chapter, BLOCK_ANSWER, "In some of these runs, also: %s", sentence);
     }
     guess_answer(subject, test);
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++) {
@@ -94,7 +98,18 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
     bool ranks = field_count(test, "findings") == 0;
     double lost = field_number(test, "runs_with.lost"), twice = field_number(test, "runs_with.twice");
     double permitted = field_number(test, "runs_with.permitted_loss");
-    if (lost > 0)
+    double unexplained = field_number(test, "runs_with.unexplained_loss");
+    if (unexplained > 0)
+        chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+                     "Messages were lost with a node in %.0f run%s, by the program or by the broker. If the program "
+                     "writes 'want' only after the answer of the broker, crashq can tell which.",
+                     unexplained, plural_ending(unexplained));
+    if (lost > 0 && field(test, "broker") != NULL)
+        chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+                     "The broker lost messages in %.0f run%s, after it had answered them. Its replication or its "
+                     "persistence permits that, unless the program can ask for more.",
+                     lost, plural_ending(lost));
+    else if (lost > 0)
         chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
                      "The broker lost confirmed messages in %.0f run%s, as a classic or temporary queue may. A durable "
                      "quorum queue prevents that, and --set expect.lost=0 makes it a finding.",
@@ -151,10 +166,15 @@ static void setting_answer(const struct subject *subject, struct json_object *te
             chapter, BLOCK_ANSWER,
             "Not tested: the recovery in %.0f run%s, in which the command ended first. Let it work for some minutes.",
             ended, plural_ending(ended));
-    if (!field_is(test, "ledger", "true") && !test_halted(test))
+    if (field_is(test, "losses_tested", "false"))
+        chapter_add(
+            chapter, BLOCK_ANSWER,
+            "Losses were not tested, because crashq does not see the messages of a real broker. Let the program print "
+            "the id of each one, and add --ledger 'want=sent (\\S+)' --ledger 'done=got (\\S+)'.");
+    else if (!field_is(test, "ledger", "true") && !test_halted(test))
         chapter_add(chapter, BLOCK_ANSWER,
                     "Not tested: work that is never published, acknowledged too early or done twice. For that, append "
-                    "'want ID' and 'done ID' to the file $CRASHQ_LEDGER.");
+                    "'want ID' and 'done ID' to the file $CRASHQ_LEDGER, or match lines of the output with --ledger.");
     if (field_is(test, "kept_writes", "true"))
         chapter_add(chapter, BLOCK_ANSWER,
                     "Note: the machine permitted no overlay, so each run saw the files of the earlier ones, except in "
@@ -284,9 +304,11 @@ static void finding_add(const struct subject *subject, struct json_object *findi
                 field_text(field_item(finding, "problems", 0), "text"));
     for (guint i = 1; (item = field_item(finding, "problems", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(item);
-        if (!field_is(finding, "key", "command_failed"))
-            chapter_add(chapter, BLOCK_TEXT, "%s: %s",
-                        trial_row_of(item)->outcome == OUTCOME_FAILED ? "Also" : "Also undecided", sentence);
+        bool has_failed = trial_row_of(item)->outcome == OUTCOME_FAILED;
+        if (field_is(item, "follows", "true") && has_failed)
+            chapter_add(chapter, BLOCK_TEXT, "As a result, %s.", field_text(item, "text"));
+        else if (field(item, "follows") != NULL ? !fails : !field_is(finding, "key", "command_failed"))
+            chapter_add(chapter, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also undecided", sentence);
     }
     faults_add(chapter, finding, fails);
     struct page_table *table = chapter_table(chapter, "The story of this run:", "n:time|k:source|t:event");

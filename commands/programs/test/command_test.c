@@ -1,4 +1,5 @@
 /* crashq test: runs an unchanged program in virtual time under the standard failures, and searches for more. */
+#include "commands/programs/serve/door.h"
 #include "commands/programs/test/door.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/shards/door.h"
@@ -57,7 +58,7 @@ static int test_main(const void *parsed)
 {
     const struct test_options *options = parsed;
     struct request request = options->request;
-    if (!options_valid(options) || !result_directory_available(&request))
+    if (!options_valid(options) || !command_is_valid(options->command) || !result_directory_available(&request))
         return EXIT_USAGE;
     if ((options->shares_network || options->keeps_writes) && request.jobs == 0)
         request.jobs = 1;
@@ -84,6 +85,7 @@ static const char about[] =
     "the standard failures, and then searches: faults at protocol events, during a recovery, and of many lengths.\n"
     "\n"
     "  crashq test -- python3 worker.py\n"
+    "  crashq test --ledger 'want=sent (\\S+)' --ledger 'done=got (\\S+)' -- node worker.js --and node sender.js\n"
     "\n"
     "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
     "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
@@ -99,6 +101,7 @@ static const struct option_row rows[] = {
      STRING(queues)},
     {"bodies", "FILE", "feed consumers with the lines of this file, in which {{id}} and {{n}} identify a message",
      STRING(bodies)},
+    OPTION_LEDGER(request.input.sets),
     {"share-network", NULL, "let COMMAND reach the network of this machine, and make one run at a time",
      FLAG(shares_network)},
     {"keep-writes", NULL, "keep the files that COMMAND writes in this directory, and make one run at a time",

@@ -24,16 +24,6 @@
 
 /* ---- the scenario ---- */
 
-/* An interpreter or a wrapper says less than the first file that it gets. */
-static char *program_name(char *const *command)
-{
-    const char *word = command[0];
-    for (char *const *at = command + 1; *at != NULL && word == command[0] && strchr(word, '/') != word + 1; at++)
-        word = g_file_test(*at, G_FILE_TEST_IS_REGULAR) ? *at : word;
-    g_autofree char *name = g_path_get_basename(word);
-    return text_escaped(name, "");
-}
-
 /* The loader reports one that is no mapping. */
 static struct tree_node *section_of(struct tree_node *root, const char *key)
 {
@@ -140,7 +130,7 @@ int rig_load(struct rig *rig)
     cli_problems_print(problems);
     if (rig->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
-    g_autofree char *name = program_name(rig->command), *count = g_strdup_printf("%u", nodes);
+    g_autofree char *name = command_name(rig->command), *count = g_strdup_printf("%u", nodes);
     default_put(rig->tree, "name", name);
     rig->guesses_profile = rig->definitions->len == 0 && tree_get(rig->tree, "profile") == NULL;
     if (rig->guesses_profile)

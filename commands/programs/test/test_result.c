@@ -11,13 +11,13 @@
 
 #define RECORD_DEPTH_MAX 16
 
-/* The runs with one outcome and key. */
+/* The runs with one outcome and mistake. */
 struct finding {
     char *key, *folder;
     struct json_object *reduced;
     enum outcome_kind outcome;
     guint number; /* among those with its outcome, from 1 */
-    guint first, runs;
+    guint first, last, runs;
     bool only_classic; /* all these runs had classic queues, and the reduced one holds with quorum queues */
 };
 
@@ -67,6 +67,9 @@ struct json_object *program_described(const struct rig *rig, const struct traits
     json_bool(&json, "receives", field_number(answer, "deliveries") > 0);
     json_bool(&json, "kept_writes", field_is(answer, "kept_writes", "true"));
     json_bool(&json, "ledger", field_number(answer, "ledger") > 0);
+    json_bool(&json, "losses_tested",
+              rig->scenario->broker.name == NULL ||
+                  (field_number(answer, "wanted") > 0 && field_number(answer, "done") > 0));
     json_number(&json, "heartbeat", field_number(answer, "survey.heartbeat"));
     json_number(&json, "ends_after", traits->length_ns > 0 ? field_number(answer, "ended") : NAN);
     texts_json(&json, "serve_options", rig->serving, rig->definitions);
@@ -96,15 +99,22 @@ struct json_object *record_parse(const char *text)
     return valid ? g_steal_pointer(&record) : NULL;
 }
 
-char *record_key(struct json_object *record)
+/* The records of older releases name no mistake. */
+static char *problem_key(struct json_object *problem)
 {
-    return g_strconcat(field_text(record, "outcome"), " ", field_text(record, "key"), NULL);
+    return g_strconcat(field_text(problem, "outcome"), " ",
+                       field_text(problem, field(problem, "mistake") != NULL ? "mistake" : "key"), NULL);
 }
 
-/* NULL: it has none, or that is not listed yet. */
-static struct finding *finding_of(const struct summary *summary, struct json_object *record)
+char *record_key(struct json_object *record)
 {
-    g_autofree char *key = record_key(record);
+    return problem_key(field_count(record, "problems") > 0 ? field_item(record, "problems", 0) : record);
+}
+
+/* Takes the key. NULL: there is none, or it is not listed yet. */
+static struct finding *finding_find(const struct summary *summary, char *taken)
+{
+    g_autofree char *key = taken;
     for (guint i = 0; i < summary->findings->len; i++)
         if (g_str_equal(g_array_index(summary->findings, struct finding, i).key, key))
             return &g_array_index(summary->findings, struct finding, i);
@@ -117,28 +127,73 @@ static void finding_clear(gpointer finding)
     g_free(((struct finding *)finding)->folder);
 }
 
-/* After an interrupt, the run that was being reduced is missing. A later one then stands for it, without a story. */
-static void finding_count(struct summary *summary, struct json_object *record, guint run)
+/* The answer of the record that has this mistake as its first problem. NULL: there is none. */
+static struct json_object *answer_find(struct json_object *record, const char *key)
 {
-    struct finding *known = finding_of(summary, record);
+    guint count = field_count(record, "further");
+    for (guint i = 0; i < count + 2; i++) {
+        struct json_object *answer = i < count    ? field_item(record, "further", i)
+                                     : i == count ? field(record, "reduced")
+                                                  : record;
+        g_autofree char *own = answer != NULL ? record_key(answer) : NULL;
+        if (g_strcmp0(own, key) == 0)
+            return answer;
+    }
+    return NULL;
+}
+
+/* After an interrupt, the run that was being reduced is missing. A later one then stands for it, without a story. */
+static void finding_count(struct summary *summary, struct json_object *record, guint run, struct json_object *problem)
+{
+    struct finding *known = finding_find(summary, problem_key(problem));
     if (known != NULL) {
-        known->runs++;
+        known->runs += known->last != run;
+        known->last = run;
         known->only_classic &= field_is(record, "queues", "classic");
         return;
     }
-    struct finding finding = {.key = record_key(record),
-                              .reduced = field(record, "reduced") != NULL ? field(record, "reduced") : record,
+    g_autofree char *key = problem_key(problem);
+    struct json_object *reduced = answer_find(record, key);
+    if (reduced == NULL)
+        return;
+    struct finding finding = {.key = g_steal_pointer(&key),
+                              .reduced = reduced,
                               .outcome = trial_row_of(record)->outcome,
-                              .number = 1,
                               .first = run,
+                              .last = run,
                               .runs = 1,
-                              .only_classic = field_is(record, "reduced.with_quorum", trial_word(OUTCOME_HELD))};
-    for (guint i = 0; i < summary->findings->len; i++)
-        finding.number += g_array_index(summary->findings, struct finding, i).outcome == finding.outcome;
-    if (field(finding.reduced, "files") != NULL)
-        finding.folder =
-            g_strdup_printf("%s-%u", finding.outcome == OUTCOME_FAILED ? "finding" : "undecided", finding.number);
+                              .only_classic = field_is(reduced, "with_quorum", trial_word(OUTCOME_HELD))};
     g_array_append_val(summary->findings, finding);
+}
+
+static void findings_count(struct summary *summary, struct json_object *record, guint run)
+{
+    struct json_object *problem = field_item(record, "problems", 0);
+    finding_count(summary, record, run, problem != NULL ? problem : record);
+    for (guint i = 1; (problem = field_item(record, "problems", i)) != NULL; i++)
+        if (trial_row_of(problem)->outcome == OUTCOME_FAILED && field_is(problem, "follows", "false"))
+            finding_count(summary, record, run, problem);
+}
+
+static gint finding_compare(gconstpointer one, gconstpointer other)
+{
+    double a = field_number(field_item(((const struct finding *)one)->reduced, "problems", 0), "rank");
+    double b = field_number(field_item(((const struct finding *)other)->reduced, "problems", 0), "rank");
+    return (a > b) - (a < b);
+}
+
+/* The gravest one comes first. */
+static void findings_number(GArray *findings)
+{
+    guint counts[OUTCOME_KINDS] = {0};
+    g_array_sort(findings, finding_compare); /* it is stable */
+    for (guint i = 0; i < findings->len; i++) {
+        struct finding *finding = &g_array_index(findings, struct finding, i);
+        finding->number = ++counts[finding->outcome];
+        if (field(finding->reduced, "files") != NULL)
+            finding->folder =
+                g_strdup_printf("%s-%u", finding->outcome == OUTCOME_FAILED ? "finding" : "undecided", finding->number);
+    }
 }
 
 static struct summary summary_new(const GPtrArray *records)
@@ -157,8 +212,9 @@ static struct summary summary_new(const GPtrArray *records)
         summary.outcomes[row - trial_rows] += field(record, "name") == NULL;
         summary.touched += row->outcome != OUTCOME_SKIPPED && field_count(record, "struck") > 0;
         if (row->outcome > OUTCOME_HELD)
-            finding_count(&summary, record, run);
+            findings_count(&summary, record, run);
     }
+    findings_number(summary.findings);
     return summary;
 }
 
@@ -211,7 +267,7 @@ static void rows_json(struct json *json, const struct summary *summary)
         struct json_object *record = summary->records->pdata[run];
         if (field(record, "name") == NULL)
             continue;
-        const struct finding *finding = finding_of(summary, record);
+        const struct finding *finding = finding_find(summary, record_key(record));
         json_open(json, NULL, '{');
         members_copy(json, record, "name description queues outcome");
         json_number(json, "finding", finding != NULL ? (double)finding->number : NAN);
@@ -240,7 +296,7 @@ static void findings_json(struct json *json, const char *key, const struct summa
     json_close(json, ']');
 }
 
-/* The mistakes that only ever followed another one. Those of a command that has ended are mostly its consequences. */
+/* The failures that only ever followed another one, without those after the end of the command. */
 static void others_json(struct json *json, const struct summary *summary)
 {
     g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
@@ -263,17 +319,20 @@ static void others_json(struct json *json, const struct summary *summary)
 /* The runs in which the program did not fail, and the harm still occurred. */
 static void runs_with_json(struct json *json, const struct summary *summary)
 {
-    guint lost = 0, permitted = 0, twice = 0;
+    guint lost = 0, unexplained = 0, permitted = 0, twice = 0;
     for (guint run = 0; run < summary->records->len; run++) {
         struct json_object *record = summary->records->pdata[run];
         if (record == NULL || trial_row_of(record)->outcome == OUTCOME_FAILED)
             continue;
-        lost += field_number(record, "lost") > 0;
+        bool is_open = field_is(record, "blame_open", "true");
+        lost += field_number(record, "lost") > 0 && !is_open;
+        unexplained += is_open;
         permitted += field_number(record, "permitted") > 0;
         twice += field_number(record, "twice") > 0;
     }
     json_open(json, "runs_with", '{');
     json_unsigned(json, "lost", lost);
+    json_unsigned(json, "unexplained_loss", unexplained);
     json_unsigned(json, "permitted_loss", permitted);
     json_unsigned(json, "twice", twice);
     json_close(json, '}');
@@ -307,7 +366,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     texts_json(&json, "limits", limits, NULL);
     members_copy(&json, summary->program,
                  "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
-                 "receives ledger "
+                 "receives ledger losses_tested "
                  "heartbeat "
                  "ends_after only kept_writes serve_options");
     json_close(&json, '}');
