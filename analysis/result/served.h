@@ -38,6 +38,7 @@ struct served_process {
     uint32_t status;  /* after a signal, 128 + its number */
     bool dismissed;   /* a signal has asked or forced it to end */
     bool restarted;   /* after its end, another process has begun with its arguments */
+    bool shares;      /* its threads have taken turns to write to one socket */
     bool buffers;     /* its lines for the ledger came late, and many at once */
 };
 

@@ -120,6 +120,7 @@ static void process_write(struct json *json, const struct served_process *proces
     json_unsigned(json, "status", process->status);
     json_bool(json, "dismissed", process->dismissed);
     json_bool(json, "restarted", process->restarted);
+    json_bool(json, "shares", process->shares);
     json_bool(json, "buffers", process->buffers);
     json_close(json, '}');
 }
@@ -244,6 +245,7 @@ static void process_read(struct reading *reading, guint index)
                                      .error = text_read(reading, "error"),
                                      .dismissed = field_is(reading->entry, "dismissed", "true"),
                                      .restarted = field_is(reading->entry, "restarted", "true"),
+                                     .shares = field_is(reading->entry, "shares", "true"),
                                      .buffers = field_is(reading->entry, "buffers", "true")};
     process.started_ns = (int64_t)number_read(reading, "started_ns", most_ns);
     process.error_ns = (int64_t)number_read(reading, "error_ns", most_ns);

@@ -9,6 +9,7 @@ enum news_kind {
     NEWS_FORKED,    /* value: its parent */
     NEWS_EXECUTED,  /* bytes: its first arguments, with a NUL after each */
     NEWS_OUTPUT,    /* bytes for the pipes that the command has inherited; value: 1 or 2. Process 0: an unknown one */
+    NEWS_WRITER,    /* another thread of the process than last time writes to a TCP socket; value: its inode */
     NEWS_SIGNALLED, /* it gets SIGTERM, SIGINT or SIGHUP */
     NEWS_ENDED,     /* value: its status, or 128 + the number of a signal */
 };

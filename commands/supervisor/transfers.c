@@ -147,12 +147,22 @@ static void write_returned(struct tree *tree, struct thread *thread, long result
     timed_returned(tree, thread, result);
 }
 
+/* Threads wake an event loop through a Unix socket, which says nothing about their connections. */
+static void writer_note(const struct tree *tree, const struct thread *thread, int copy, const struct stat *status)
+{
+    if (tree->options->alone || thread->process->writer == thread->id || socket_peer(copy).any.sa_family == AF_UNIX)
+        return;
+    thread->process->writer = thread->id;
+    news_add(tree, thread, (struct news){.kind = NEWS_WRITER, .value = (uint32_t)status->st_ino}, NULL);
+}
+
 enum step call_write(struct tree *tree, struct thread *thread)
 {
     struct stat status;
     int copy = descriptor_copy(thread->process, thread->call.argument[0], &status);
     tree->report.wrote = true;
     if (S_ISSOCK(status.st_mode)) {
+        writer_note(tree, thread, copy, &status);
         int error = datagram_leaves(tree, thread) ? ECONNREFUSED : connection_use(tree, thread, copy, true);
         if (transfer_shortens(tree, thread, copy, &status)) {
             close(copy);

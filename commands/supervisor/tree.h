@@ -77,6 +77,7 @@ struct process {
     uint32_t threads;
     uint32_t host; /* whose clock and faults it has */
     bool paused;
+    pid_t writer;             /* the last thread that wrote to a socket */
     int64_t stalled_until_ns; /* one of its threads waits for a disk */
     uint64_t read_signals;    /* through a signalfd */
     int64_t used_ns;          /* of processor time, at the last sample */

@@ -6,6 +6,24 @@
 #include "commands/programs/serve/door.h"
 #include "sim/scenario/load.h"
 
+/* The same bytes are the arguments and the output of a process that dies. */
+static void output_hear(struct work_ledger *ledger, const uint8_t *data, size_t size)
+{
+    static const enum news_kind kinds[] = {NEWS_EXECUTED, NEWS_OUTPUT, NEWS_ENDED};
+    g_autoptr(GArray) records = served_processes_new();
+    struct roster *roster = roster_new(records);
+    roster_use_ledger(roster, ledger);
+    roster_number(roster, 1);
+    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++)
+        roster_hear(roster, &(struct news){.kind = kinds[i], .process = 1, .value = 2, .bytes = (uint32_t)size},
+                    size > 0 ? (const char *)data : "");
+    roster_end(roster);
+    roster_free(roster);
+    const struct served_process *record = &g_array_index(records, struct served_process, 0);
+    CHECK(record->name == NULL || g_utf8_validate(record->name, -1, NULL));
+    CHECK(record->error == NULL || g_utf8_validate(record->error, -1, NULL));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* A scenario and its shape take some milliseconds to make, so all inputs share them. */
@@ -54,6 +72,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                       .label_count = 1};
     stage_publish(stage, 0, &(struct frame){.kind = FRAME_PUBLISH}, &publication);
     work_ledger_take(ledger, (const char *)data, size);
+    output_hear(ledger, data, size);
     work_ledger_end(ledger, size % 2 == 0);
     CHECK(guest_inputs_valid(scenario) == scenario->guest->input_bytes);
     for (guint i = 0; i < served_of(scenario)->work->len; i++)

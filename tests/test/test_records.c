@@ -55,6 +55,28 @@ static void runs_that_show_nothing_do_not_hold(void **state)
         result_of(EXIT_HELD, WORKS, ROW("held", ", 'untested': ['x']"), SEARCHED("held", ", 'held': ['x']"), NULL));
 }
 
+#define PROBLEM(mistake, rank, follows)                                                                                \
+    "{'outcome': 'failed', 'key': 'k', 'mistake': '" mistake "', 'rank': " #rank ", 'follows': " #follows "}"
+
+static void each_mistake_is_one_finding_and_the_gravest_is_first(void **state)
+{
+    (void)state;
+    g_autoptr(json_object) result = result_of(
+        EXIT_VIOLATED, WORKS, ROW("failed", ", 'problems': [" PROBLEM("loss", 16, false) "]"),
+        SEARCHED("failed",
+                 ", 'problems': [" PROBLEM("death", 0, false) ", " PROBLEM("stall", 8, true) ", " PROBLEM(
+                     "transient", 14,
+                     false) ", " PROBLEM("loss", 16, false) "], 'further': [{'problems': [" PROBLEM("transient", 14,
+                                                                                                    false) "]}]"),
+        NULL);
+    const char *const order[] = {"death", "transient", "loss"};
+    assert_int_equal(field_count(result, "test.findings"), G_N_ELEMENTS(order));
+    for (guint i = 0; i < G_N_ELEMENTS(order); i++)
+        assert_true(field_is(field_item(field_item(result, "test.findings", i), "problems", 0), "mistake", order[i]));
+    assert_true(field_is(field_item(result, "test.findings", 2), "runs", "2"));
+    assert_true(field_is(field_item(result, "test.failures", 1), "finding", "3"));
+}
+
 static void one_run_of_the_search_decides_the_verdict(void **state)
 {
     (void)state;
@@ -145,6 +167,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(runs_that_show_nothing_do_not_hold),
+        cmocka_unit_test(each_mistake_is_one_finding_and_the_gravest_is_first),
         cmocka_unit_test(one_run_of_the_search_decides_the_verdict),
         cmocka_unit_test(a_finding_is_classic_only_if_no_run_with_quorum_queues_has_it),
         cmocka_unit_test(a_mistake_behind_another_one_is_named),

@@ -95,6 +95,17 @@ static enum deed_cause disorder_cause(const struct follow *follow, const struct 
     return CAUSE_SHARED_CHANNEL;
 }
 
+/* pika's BlockingConnection permits one thread, and the other adapters write from one. */
+static bool threads_collide(const struct conduct *conduct, enum deed deed)
+{
+    uint32_t process = conduct->deeds[deed].first.process;
+    const struct served_process *record = process_record(conduct, conduct->processes == 1 ? 1 : process);
+    bool can_follow = deed == DEED_UNANSWERED || deed == DEED_NACKED || deed == DEED_PUBLISHER_STALLED ||
+                      deed == DEED_CLOSED_CHANNEL || deed == DEED_FRAME_ORDER || deed == DEED_UNFINISHED ||
+                      deed == DEED_WANTED || deed == DEED_ARRIVED;
+    return can_follow && record->shares && record->client != NULL && g_str_has_prefix(record->client, "Pika ");
+}
+
 void causes_find(struct conduct *conduct)
 {
     const struct follow *follow = conduct->follow;
@@ -106,6 +117,8 @@ void causes_find(struct conduct *conduct)
             death_explain(conduct, first);
         else if (deed == DEED_QUIT)
             quit_explain(conduct, first);
+        else if (threads_collide(conduct, deed))
+            first->cause = CAUSE_SHARED_CHANNEL;
         else if (first->cause != CAUSE_UNKNOWN)
             continue;
         else if (deed == DEED_CONSUMER_AWAY || deed == DEED_CONNECTION_AWAY || deed == DEED_PUBLISHER_STALLED)

@@ -12,8 +12,9 @@
 #include "sim/scenario/text_file.h"
 
 #define LINE_BYTES_MAX 8192
-#define ERROR_LETTERS_MAX 160
+#define ERROR_LETTERS_MAX 130
 #define FULL_BUFFER_BYTES 4096 /* the smallest usual buffer of an output that is no terminal */
+#define SHARED_TURNS 4         /* fewer can be threads that hand a connection over */
 #define LAST_WORDS_NS NS_PER_S
 #define AT_EXIT_NS (20 * NS_PER_MS)
 
@@ -34,6 +35,7 @@ struct member {
     uint32_t writes;     /* that had lines of the ledger */
     uint32_t last_count; /* ... and their number in the last one */
     int64_t wrote_ns;
+    uint32_t socket, turns; /* of its last NEWS_WRITER, and their number in a row */
 };
 
 struct roster {
@@ -276,6 +278,10 @@ void roster_hear(struct roster *roster, const struct news *news, const char *byt
         restart_note(roster, member);
     } else if (news->kind == NEWS_OUTPUT) {
         output_hear(roster, member, news, bytes);
+    } else if (news->kind == NEWS_WRITER) {
+        member->turns = member->socket == news->value ? member->turns + 1 : 1;
+        member->socket = news->value;
+        member->record.shares |= member->turns >= SHARED_TURNS;
     } else if (news->kind == NEWS_SIGNALLED) {
         member->record.dismissed = true;
     } else {
