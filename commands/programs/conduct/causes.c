@@ -65,8 +65,8 @@ const struct cause_row cause_rows[CAUSES] = {
                               .setting = SETTING_PERSISTENT},
     [CAUSE_NOT_DURABLE] = {"not durable",
                            "Its messages are persistent, but their queue is not: declare it as durable."},
-    [CAUSE_SHARED_CHANNEL] = {"shared channel", "Several threads use one channel at the same time. Give each thread "
-                                                "its own connection or channel, or hold a lock for each call."},
+    [CAUSE_SHARED_CHANNEL] = {"shared channel", "Its threads share a channel, so their frames and confirms get mixed. "
+                                                "Give each thread its own connection and channel."},
     [CAUSE_AUTO_ACK] = {ACKNOWLEDGES_EARLY,
                         "Turn automatic acknowledgements off, and acknowledge each message after its work.",
                         .setting = SETTING_MANUAL_ACK},
@@ -117,7 +117,7 @@ const struct cause_row cause_rows[CAUSES] = {
                        "piece of wanted work was never done", "pieces of wanted work were never done"},
 };
 
-/* Each row was read in the source of this version, and tests/clients/check_settings runs it. */
+/* Each row was read in the source of this version, and tests/clients/findings runs it. */
 static const struct {
     const char *product, *library;
     const char *settings[SETTINGS];
