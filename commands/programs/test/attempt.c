@@ -3,8 +3,9 @@
  * A record is the answer of a run (commands/programs/trial/door.h) without story and files, and with these members:
  *
  *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
- *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same key,
+ *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same mistake,
  *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
+ *     further                     the same for other mistakes of the run, each as the first problem of its answer
  *
  * Later releases merge these records, so their members keep their meanings. */
 #include "commands/programs/conduct/door.h"
@@ -45,6 +46,30 @@ static bool more_time_may_help(struct json_object *answer)
 
 /* ---- reduction ---- */
 
+static void text_add(struct json_object *object, const char *key, const char *text)
+{
+    json_object_object_add(object, key, text != NULL ? json_object_new_string(text) : NULL);
+}
+
+/* Makes the failure with this mistake the first problem of an answer. False: it has none, or only as a consequence. */
+static bool answer_focus(struct json_object *answer, const char *mistake)
+{
+    struct json_object *problems = field(answer, "problems"), *problem;
+    for (guint i = 0; (problem = field_item(problems, "", i)) != NULL; i++) {
+        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "mistake", mistake) ||
+            field_is(problem, "follows", "true"))
+            continue;
+        if (i > 0) { /* the consequences belong to a graver one */
+            struct json_object *alone = json_object_new_array();
+            json_object_array_add(alone, json_object_get(problem));
+            text_add(answer, "key", field_text(problem, "key"));
+            json_object_object_add(answer, "problems", alone);
+        }
+        return true;
+    }
+    return false;
+}
+
 /* Changes the plan, and takes the answer. NULL: see rig_run(). */
 static struct json_object *plan_reduce(struct rig *rig, const struct traits *traits, struct plan *plan,
                                        struct json_object *answer)
@@ -59,18 +84,13 @@ static struct json_object *plan_reduce(struct rig *rig, const struct traits *tra
             json_object_put(answer);
             return NULL;
         }
-        if (!outcome_is(other, OUTCOME_FAILED) || !field_is(other, "key", field_text(answer, "key")))
+        if (!answer_focus(other, field_text(field_item(answer, "problems", 0), "mistake")))
             continue;
         json_object_put(answer);
         answer = g_steal_pointer(&other);
         *plan = simpler;
     }
     return answer;
-}
-
-static void text_add(struct json_object *object, const char *key, const char *text)
-{
-    json_object_object_add(object, key, text != NULL ? json_object_new_string(text) : NULL);
 }
 
 static const char *queues_word(const struct rig *rig, const struct traits *traits, const struct plan *plan)
@@ -152,6 +172,30 @@ static struct json_object *halt_answer(const struct rig *rig, const struct trait
     return answer;
 }
 
+/* Adds the member `further`. False: see rig_run(). */
+static bool others_explain(struct rig *rig, const struct traits *traits, const struct plan *plan,
+                           struct json_object *answer, attempt_is_new *is_new, void *context)
+{
+    g_autoptr(json_object) further = json_object_new_array();
+    struct json_object *problem;
+    for (guint i = 1; (problem = field_item(answer, "problems", i)) != NULL; i++) {
+        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "follows", "false"))
+            continue;
+        g_autoptr(json_object) focused = answer_copy(answer);
+        const char *mistake = field_text(problem, "mistake");
+        if (field_is(field_item(answer, "problems", 0), "mistake", mistake) || !answer_focus(focused, mistake) ||
+            !is_new(context, focused))
+            continue;
+        struct json_object *reduced = answer_explain(rig, traits, *plan, g_steal_pointer(&focused));
+        if (reduced == NULL)
+            return false;
+        json_object_array_add(further, reduced);
+    }
+    if (field_count(further, "") > 0)
+        json_object_object_add(answer, "further", g_steal_pointer(&further));
+    return true;
+}
+
 struct json_object *attempt_perform(struct rig *rig, const struct traits *traits, struct plan plan,
                                     attempt_is_new *is_new, void *context)
 {
@@ -168,6 +212,10 @@ struct json_object *attempt_perform(struct rig *rig, const struct traits *traits
     if (field(answer, "key") != NULL && is_new(context, answer) &&
         (reduced = answer_explain(rig, traits, plan, answer_copy(answer))) == NULL)
         return NULL;
+    if (!others_explain(rig, traits, &plan, answer, is_new, context)) {
+        json_object_put(reduced);
+        return NULL;
+    }
     json_object_object_del(answer, "story");
     json_object_object_del(answer, "files");
     json_object_object_add(answer, "reduced", reduced);
