@@ -38,7 +38,8 @@ static void shared_free(void)
 
 static struct stage *stage_emptied(const char *field)
 {
-    static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}}}";
+    static const char yaml[] = "{queues: {orders: {}}, producers: {program: {queue: orders, rate: 1/s}},"
+                               " program: {ledger: {want: 'w(.*)', done: 'd(x)?(.+)'}}}";
     if (shared_stage == NULL) {
         g_autoptr(GPtrArray) notes = NULL;
         shared_scenario = scenario_load_bytes("fuzz.yaml", yaml, strlen(yaml), NULL, &notes);
