@@ -237,10 +237,10 @@ static void failures_add(const struct subject *subject, struct json_object *test
     if (test_halted(test))
         return;
     chapter_add(subject->chapter, BLOCK_SECTION, "Failures");
+    const char *broker = field_text(test, field(test, "broker") != NULL ? "broker" : "profile");
     g_autofree char *caption =
         g_strdup_printf("On %s node%s%s%s; a fault of one node hits that of the program:", field_text(test, "nodes"),
-                        plural_ending(field_number(test, "nodes")), field(test, "profile") != NULL ? " of " : "",
-                        field_text(test, "profile"));
+                        plural_ending(field_number(test, "nodes")), *broker != '\0' ? " of " : "", broker);
     struct page_table *table =
         chapter_table(subject->chapter, caption,
                       both ? "k:failure|t:classic queue|t:quorum queue|t:fault" : "k:failure|t:outcome|t:fault");
@@ -261,13 +261,26 @@ static void failures_add(const struct subject *subject, struct json_object *test
 
 /* ---- findings ---- */
 
+/* Its own folder keeps the result with the scenario. */
+static void real_repeat_add(GString *line, struct json_object *test, struct json_object *finding, const char *directory)
+{
+    g_autofree char *again =
+        g_strconcat(*directory != '\0' ? directory : "again", *directory != '\0' ? "-again" : NULL, NULL);
+    g_string_printf(line, "crashq test --only %s%s --force", field_count(finding, "faults") > 0 ? "scenario" : "none",
+                    field_count(test, "serve_options") > 0 ? "" : " --keep-writes");
+    command_add(line, "--out", again);
+}
+
 static char *repeat_line(const struct subject *subject, struct json_object *finding)
 {
     const char *directory = subject->wishes.directory != NULL ? subject->wishes.directory : "";
     g_autofree char *path =
         g_build_filename(*directory == '-' ? "." : "", directory, field_text(finding, "folder"), "scenario.yaml", NULL);
     GString *line = g_string_new("crashq serve --virtual-time");
-    for (guint i = 0; i < field_count(subject->result, "test.serve_options"); i++)
+    bool is_real = field(subject->result, "test.broker") != NULL;
+    if (is_real)
+        real_repeat_add(line, field(subject->result, "test"), finding, directory);
+    for (guint i = 0; !is_real && i < field_count(subject->result, "test.serve_options"); i++)
         command_add(line, "", field_text(field_item(subject->result, "test.serve_options", i), ""));
     command_add(line, "", path);
     g_string_append_printf(line, " --%s", subject->wishes.program != NULL ? subject->wishes.program : " COMMAND");

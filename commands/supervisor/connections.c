@@ -397,8 +397,10 @@ static enum step tcp_connect(struct tree *tree, struct thread *thread, int copy,
     struct connection *connection = connection_need(tree, thread, copy);
     int error = error_take(connection, copy);
     bool hosted = address_is_hosted(tree, thread, copy, to);
-    if (hosted)
+    if (hosted) {
+        traffic_forward(tree, thread->host, to);
         links_bind_source(tree->links, thread->host, copy, to);
+    }
     connection->host = hosted ? thread->host : HOST_ANY;
     connection->crosses = hosted && links_host_at(to) != HOST_ANY && links_host_at(to) != thread->host;
     connection->due_ns = 0;
@@ -406,6 +408,8 @@ static enum step tcp_connect(struct tree *tree, struct thread *thread, int copy,
     connection->to_bytes = (socklen_t)thread->call.argument[2];
     delays_remove(copy);
     error = error != 0 ? error : syn_send(connection, copy);
+    if (error == EINPROGRESS || error == ENETUNREACH)
+        traffic_dialled(tree, thread, copy, to);
     if (error == EINPROGRESS) {
         struct pollfd refusal = {.fd = copy};
         connection->began_ns = tree->now_ns;

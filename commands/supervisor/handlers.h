@@ -151,6 +151,23 @@ void timers_forget(struct tree *tree, const struct process *process, bool execut
 handler call_getpeername;
 obeyer order_lane_set, order_reset;
 
+/* ---- traffic.c ---- */
+
+struct wire;
+struct wire_end;
+
+obeyer order_watch, order_forward, order_tell;
+
+/* Replaces a translated address if host_forward() has named its port. */
+void traffic_forward(const struct tree *tree, uint32_t host, union address *to);
+void traffic_dialled(struct tree *tree, const struct thread *thread, int copy, const union address *to);
+/* The handshake between the caller and the server has ended. */
+void traffic_answered(struct tree *tree, const struct wire_end *ends, bool opened);
+/* After each advance of the wire. */
+void traffic_follow(struct tree *tree, struct wire *wire);
+/* Before a write to a regular file or a pipe. */
+void traffic_wrote(struct tree *tree, const struct thread *thread, bool to_file);
+
 /* ---- connections.c ---- */
 
 handler call_connect, call_bind, call_listen, call_getsockopt, call_setsockopt;

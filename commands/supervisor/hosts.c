@@ -43,6 +43,11 @@ void host_power(uint32_t host, bool on)
     host_order_give(HOST_POWER, host, on, 0, 0);
 }
 
+bool host_signal(uint32_t host, int number)
+{
+    return host_order_give(HOST_SIGNAL, host, number, 0, 0) > 0;
+}
+
 void host_clock_set(uint32_t host, int64_t jump_ns, int64_t gain_ppm)
 {
     host_order_give(HOST_CLOCK_SET, host, jump_ns, gain_ppm, 0);
@@ -61,6 +66,21 @@ void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_n
 bool host_reset(uint32_t host, uint16_t port)
 {
     return host_order_give(HOST_RESET, host, port, 0, 0) > 0;
+}
+
+void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic)
+{
+    host_order_give(HOST_WATCH, host, wakers, (int64_t)(uintptr_t)ret_traffic, 0);
+}
+
+bool host_forward(uint32_t host, uint16_t port, uint32_t to, uint16_t to_port)
+{
+    return host_order_give(HOST_FORWARD, host, port, to, to_port) > 0;
+}
+
+void host_tell(const void *bytes, size_t count)
+{
+    host_order_give(HOST_TELL, HOST_HUB, (int64_t)(uintptr_t)bytes, (int64_t)count, 0);
 }
 
 void host_disk_set(uint32_t host, const struct host_disk *disk)

@@ -6,7 +6,9 @@
 #ifndef CRASHQ_SUPERVISOR_HOSTS_H
 #define CRASHQ_SUPERVISOR_HOSTS_H
 
+#include <signal.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "models/base/variate.h"
@@ -26,6 +28,8 @@ void host_enter(uint32_t host);
 void host_pause(uint32_t host, bool paused);
 /* Switching off kills all processes of the host, and returns when they are dead. Switching on starts none. */
 void host_power(uint32_t host, bool on);
+/* Sends a signal, or none with 0, to all processes of the host. Returns whether it has any. */
+bool host_signal(uint32_t host, int number);
 /* The wall clock is `jump_ns` ahead. From now on, both clocks and all timers count `gain_ppm` too much. A gain of 0
  * takes from the wall clock what it has gained; the monotonic clock keeps that. The rules are those of the
  * simulator. */
@@ -39,6 +43,49 @@ int64_t host_computed_ns(uint32_t host);
 void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_ns);
 /* Resets the connections between a host and the others, or only those at its `port`. False: there was none. */
 bool host_reset(uint32_t host, uint16_t port);
+
+/* ---- traffic: the connections that a watched host makes to other hosts ---- */
+
+#define HOST_WATCH_SIGNAL SIGUSR1
+#define HOST_TOLD_BYTES_MAX 4096
+
+enum traffic_kind {
+    TRAFFIC_DIALLED, /* any address. A tree that is not alone tells only this kind */
+    TRAFFIC_REFUSED,
+    TRAFFIC_OPENED,
+    TRAFFIC_SENT,
+    TRAFFIC_RECEIVED,
+    TRAFFIC_CLOSED, /* by the watched host */
+    TRAFFIC_BROKEN, /* by a reset, a timeout or the peer */
+    /* These two are only counted. */
+    TRAFFIC_FILED, /* a write to a regular file */
+    TRAFFIC_WROTE, /* a write() to a file or a pipe. If it wakes the driver, it also pauses the host */
+    TRAFFIC_KINDS,
+};
+
+struct traffic_news { /* the bytes of NEWS_TRAFFIC. Only TRAFFIC_DIALLED names its process */
+    enum traffic_kind kind;
+    uint32_t peer; /* HOST_HUB: the address is that of no host */
+    uint32_t bytes;
+    uint16_t own_port, port;
+};
+
+struct host_traffic {
+    uint64_t counts[TRAFFIC_KINDS];
+    int32_t open[HOSTS_MAX]; /* connections, by their peer */
+    uint32_t last_peer;      /* of the connection that was used last */
+    int32_t last_writer;     /* the process of the last TRAFFIC_FILED */
+    bool paused;             /* by a write since the last look */
+    char written[1024];      /* ... and the beginning of its bytes */
+};
+
+/* Watches the host from now on, and copies its counts. The kinds with a bit in `wakers` send HOST_WATCH_SIGNAL to the
+ * command. */
+void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic);
+/* The host reaches `to_port` of the host `to` at this port of its localhost. False: it has too many such ports. */
+bool host_forward(uint32_t host, uint16_t port, uint32_t to, uint16_t to_port);
+/* The caller of the supervisor gets these bytes as NEWS_TOLD, in their order with all other news. */
+void host_tell(const void *bytes, size_t count);
 
 /* ---- disks: disks.h has the rules of a power loss ---- */
 

@@ -170,6 +170,8 @@ bool links_open(struct tree *tree, uint32_t from, int copy, const union address 
         wire_add(tree, ends);
     else
         close(ends[1].socket);
+    if (opened || error == ECONNREFUSED)
+        traffic_answered(tree, ends, opened);
     return opened || error == ECONNREFUSED;
 }
 
@@ -228,6 +230,7 @@ int64_t links_advance(struct tree *tree)
         int64_t due_ns = wire_advance(wire, tree->now_ns);
         next_ns = MIN(next_ns, due_ns);
         tree->changes += due_ns <= tree->now_ns || wire_is_over(wire);
+        traffic_follow(tree, wire);
         if (wire_is_over(wire))
             wire_free(g_ptr_array_steal_index(links->wires, i));
         else

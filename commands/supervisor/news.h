@@ -12,6 +12,8 @@ enum news_kind {
     NEWS_WRITER,    /* another thread of the process than last time writes to a TCP socket; value: its inode */
     NEWS_SIGNALLED, /* it gets SIGTERM, SIGINT or SIGHUP */
     NEWS_ENDED,     /* value: its status, or 128 + the number of a signal */
+    NEWS_TRAFFIC,   /* bytes: a struct traffic_news (hosts.h) */
+    NEWS_TOLD,      /* bytes: those of host_tell() */
 };
 
 struct news {

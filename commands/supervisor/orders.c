@@ -43,6 +43,23 @@ static long order_power(struct tree *tree, struct thread *thread, uint32_t host,
     return 0;
 }
 
+static long order_signal(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
+{
+    (void)thread;
+    if (host == HOST_HUB)
+        return -EINVAL;
+    if (values[0] != 0) {
+        processes_signal(tree, host, (int)values[0]);
+        threads_settle(tree);
+    }
+    for (guint i = 0; i < tree->threads->len; i++) {
+        const struct thread *other = tree->threads->pdata[i];
+        if (other->state != THREAD_GONE && other->process->host == host)
+            return 1;
+    }
+    return 0;
+}
+
 static long order_computed(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
 {
     (void)thread, (void)values;
@@ -53,7 +70,8 @@ static obeyer *const obeyers[HOST_ORDERS] = {
     [HOST_ENTER] = order_enter,         [HOST_PAUSE] = order_pause,           [HOST_POWER] = order_power,
     [HOST_LANE_SET] = order_lane_set,   [HOST_RESET] = order_reset,           [HOST_CLOCK_SET] = order_clock_set,
     [HOST_COMPUTED] = order_computed,   [HOST_DISK_SET] = order_disk_set,     [HOST_DISK_SYNC] = order_disk_sync,
-    [HOST_DISK_SLOW] = order_disk_slow, [HOST_DISK_WATCH] = order_disk_watch,
+    [HOST_DISK_SLOW] = order_disk_slow, [HOST_DISK_WATCH] = order_disk_watch, [HOST_SIGNAL] = order_signal,
+    [HOST_WATCH] = order_watch,         [HOST_FORWARD] = order_forward,       [HOST_TELL] = order_tell,
 };
 
 enum step call_order(struct tree *tree, struct thread *thread)

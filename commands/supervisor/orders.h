@@ -17,6 +17,10 @@ enum host_order {
     HOST_DISK_SYNC,
     HOST_DISK_SLOW,
     HOST_DISK_WATCH,
+    HOST_SIGNAL,
+    HOST_WATCH,
+    HOST_FORWARD,
+    HOST_TELL,
     HOST_ORDERS,
 };
 

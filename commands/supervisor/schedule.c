@@ -104,6 +104,12 @@ static bool wait_is_over(const struct tree *tree, struct thread *thread)
     return wait_test(tree, thread) == WAKE_READY;
 }
 
+/* A thread that has paused its own host (traffic.c) ends its call, but begins no other one. */
+static bool thread_may_go_on(const struct thread *thread)
+{
+    return thread->state == THREAD_READY && !(thread->process->paused && thread->stop >> 16 == PTRACE_EVENT_SECCOMP);
+}
+
 static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
 {
     uint64_t most_ns = tree->options->alone ? LONE_SHARE_MAX_NS : SHARE_MAX_NS;
@@ -111,7 +117,7 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
     tree->changes++;
     if (thread->state == THREAD_PARKED)
         thread_release(tree, thread, wake);
-    while (thread->state == THREAD_READY && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
+    while (thread_may_go_on(thread) && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
         bool goes_on = stop_serve(tree, thread);
         tree->signalled |= thread->signalled && thread->state == THREAD_PARKED;
         if (wait_is_over(tree, thread))

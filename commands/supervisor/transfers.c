@@ -179,6 +179,8 @@ enum step call_write(struct tree *tree, struct thread *thread)
         close(copy);
     if (S_ISREG(status.st_mode))
         file_date_renew(tree, &status);
+    if (S_ISREG(status.st_mode) || S_ISFIFO(status.st_mode))
+        traffic_wrote(tree, thread, S_ISREG(status.st_mode));
     if (may_sleep)
         thread->wait.returned = write_returned;
     return S_ISREG(status.st_mode) ? call_file_write(tree, thread) : STEP_WORKS;

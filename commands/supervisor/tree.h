@@ -127,6 +127,7 @@ struct tree_host {
     int64_t jump_ns;
     int64_t computed_ns; /* the virtual time that its threads have taken */
     struct disk *disk;   /* or NULL */
+    struct watch *watch; /* or NULL; see traffic.c */
 };
 
 struct holder {

@@ -155,6 +155,7 @@ static void segment_add(struct wire_end *end, const char *bytes, size_t count, i
     memcpy(segment->bytes, bytes, count);
     g_ptr_array_add(end->segments, segment);
     end->queued_bytes += count;
+    end->untold_taken += (uint32_t)count;
     end->finished = count == 0;
     segment_send(end, segments_end(end) - 1, now_ns);
     timer_set(end, now_ns);
@@ -199,6 +200,7 @@ static bool bytes_deliver(struct wire_end *end)
         any = true;
         to->events |= count < 0 && errno != EAGAIN ? EPOLLERR : 0;
         end->offset += (size_t)MAX(count, 0);
+        end->untold_delivered += (uint32_t)MAX(count, 0);
         if (count < 0 || end->offset < segment->count) {
             to->events &= ~(uint32_t)EPOLLOUT;
         } else {
@@ -274,7 +276,7 @@ static void packet_receive(struct wire_end *end, const struct packet *packet, in
 
 struct wire *wire_new(const struct wire_end ends[2], int64_t now_ns)
 {
-    struct wire *wire = g_new(struct wire, 1);
+    struct wire *wire = g_new0(struct wire, 1);
     for (int i = 0; i < 2; i++) {
         struct wire_end *end = &wire->ends[i];
         *end = ends[i];

@@ -43,11 +43,13 @@ struct wire_end {
     int64_t round_trip_ns, timer_ns, heard_ns;
     int64_t timed_out_ns; /* the first of the present timeouts; NS_NEVER: there is none */
     int timeouts;
-    bool probed; /* it has sent a tail loss probe */
+    bool probed;                             /* it has sent a tail loss probe */
+    uint32_t untold_taken, untold_delivered; /* bytes since the last look of traffic.c */
 };
 
 struct wire {
     struct wire_end ends[2]; /* the caller first */
+    bool has_ended;          /* traffic.c has told that */
 };
 
 bool lane_is_cut(const struct lane *lane);

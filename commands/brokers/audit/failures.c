@@ -38,8 +38,8 @@ const struct standard_failure standard_failures[] = {
 
 bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario)
 {
-    return failure->nature != NATURE_ALARM || scenario->profile == NULL ||
-           (scenario->profile->rules & RULE_ALARMS) != 0;
+    return failure->nature != NATURE_ALARM ||
+           (scenario->profile == NULL ? scenario->broker.name == NULL : (scenario->profile->rules & RULE_ALARMS) != 0);
 }
 
 static unsigned boot_s_of(const struct standard_failure *failure, const struct scenario *scenario)

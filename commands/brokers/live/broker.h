@@ -26,6 +26,12 @@ struct installation { /* owns its texts */
     char *runtime_version; /* such as "Java 17.0.9", or NULL */
 };
 
+struct live_census {   /* of the things that a program has stored */
+    uint32_t leader;   /* of the queue, stream or partition with the most messages; or LIVE_NO_NODE */
+    bool counted;      /* all its messages pass through these, so that the next member counts */
+    uint64_t messages; /* that they have ever taken */
+};
+
 struct session { /* a connection of a client; the first member of the broker's own struct */
     const struct cluster *cluster;
     const struct scenario_producer *producer; /* NULL: a consumer */
@@ -75,6 +81,8 @@ struct live_broker {
     bool (*leads)(const struct cluster *cluster, uint32_t node);
     /* The words NAME=VALUE that tell a program where the broker is. The caller frees the list. */
     char **(*variables)(const struct cluster *cluster);
+    /* Asks a node about a program's messages. False: it does not answer. */
+    bool (*census)(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
     /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
     /* Declares the exchanges, queues and bindings, with each leader on its first node. */
     char *(*declare)(const struct cluster *cluster);

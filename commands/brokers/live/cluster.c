@@ -103,7 +103,7 @@ static void member_start(struct cluster *cluster, uint32_t actor)
     if (cluster->plan->shape->actors[actor].lane > 0)
         return; /* the process of the first lane has all partitions */
     if (actor >= cluster->scenario->node_count) {
-        member->wanted = client_start(cluster, actor);
+        member->wanted = cluster->beside != NULL ? beside_start(cluster->beside) : client_start(cluster, actor);
         return;
     }
     if (!reboots) {
@@ -141,6 +141,10 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     struct member *member = &cluster->members[actor];
     g_autofree char *home = cluster_home(actor);
     bool client = actor >= cluster->scenario->node_count;
+    if (client && cluster->beside != NULL) {
+        beside_reaped(cluster->beside, status);
+        return;
+    }
     if (!client && member->ended_ns == 0)
         kill(-member->pid, SIGKILL); /* the rest of a node that has ended by itself */
     member->pid = 0;
@@ -187,6 +191,10 @@ static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
         cluster->boot_work_ns[node] = host_computed_ns(node) - member->computed_ns;
     if (!member->serves || cluster->log->stage < STAGE_LOAD)
         return;
+    if (cluster->beside != NULL) {
+        beside_serves_tell(node);
+        return;
+    }
     int64_t boot_ns = now_ns - member->started_ns;
     if (cluster->plan->broker->waited_ns != NULL)
         boot_ns = MAX(boot_ns - cluster->plan->broker->waited_ns(node), 1);
@@ -212,7 +220,9 @@ static void node_alarm(struct cluster *cluster, uint32_t node)
 static void member_signal(const struct cluster *cluster, uint32_t actor, int number)
 {
     pid_t pid = cluster->members[actor].pid;
-    if (pid != 0)
+    if (cluster->beside != NULL && actor >= cluster->scenario->node_count)
+        host_signal(actor, number);
+    else if (pid != 0)
         kill(actor < cluster->scenario->node_count ? -pid : pid, number);
 }
 
@@ -265,8 +275,11 @@ void cluster_end(struct cluster *cluster, uint32_t actor, int number)
     member_signal(cluster, actor, number);
 }
 
+/* The test of a program is about the program, so its broker loses no data that it has written. */
 void cluster_power_off(struct cluster *cluster, uint32_t node)
 {
+    if (cluster->beside != NULL)
+        host_disk_sync(node);
     if (cluster->plan->is_virtual) {
         host_power(node, false);
     } else { /* or the kernel would send the rest after the restart */

@@ -32,6 +32,7 @@ struct cluster {
     const struct scenario *scenario;
     struct live_log *log;
     struct lan lan;
+    struct beside *beside;           /* from the first start of a real program on; otherwise NULL */
     struct stream boots;             /* their lengths */
     int64_t boot_work_ns[NODES_MAX]; /* the virtual time that each node has computed in its last boot */
     uint32_t wiped;                  /* bit per node that has lost its data */

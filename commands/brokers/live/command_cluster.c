@@ -41,20 +41,31 @@ static const struct live_broker *errand_broker(const struct live_errand *errand)
 
 /* ---- the driver ---- */
 
+/* NULL: the run has failed. */
+static const struct world_shape *shape_read(struct live_log *log)
+{
+    const char *text = live_log_scenario(log);
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *scenario = scenario_load_bytes(log->errand.file, text, strlen(text), NULL, &problems);
+    if (scenario != NULL)
+        return shape_new(scenario, SHAPE_RUN);
+    const struct scenario_problem *first = problems->pdata[0];
+    live_fail(log, "the scenario cannot be read inside the run: %s", first->message);
+    return NULL;
+}
+
 static void driver_run(struct live_log *log)
 {
     struct live_errand *errand = &log->errand;
-    const char *text = live_log_scenario(log);
-    g_autoptr(GPtrArray) problems = NULL;
-    struct scenario *scenario = scenario_load_bytes(errand->file, text, strlen(text), NULL, &problems);
-    if (scenario == NULL) {
-        const struct scenario_problem *first = problems->pdata[0];
-        live_fail(log, "the scenario cannot be read inside the run: %s", first->message);
+    struct live_program program =
+        errand->has_program ? live_program_read(live_log_scenario(log)) : (struct live_program){0};
+    const struct world_shape *shape =
+        errand->has_program ? live_program_shape(errand->file, program.scenarios[0]) : shape_read(log);
+    if (shape == NULL || chdir(SANDBOX_HOME) != 0)
         return;
-    }
     const struct live_broker *broker = errand_broker(errand);
     static char place[] = SERVER_PLACE;
-    struct live_plan plan = {.shape = shape_new(scenario, SHAPE_RUN),
+    struct live_plan plan = {.shape = shape,
                              .broker = broker,
                              .installation = {.server = broker->movable ? place : errand->server,
                                               .version = errand->version,
@@ -62,7 +73,8 @@ static void driver_run(struct live_log *log)
                              .seed = errand->seed,
                              .delays = true,
                              .resets = true,
-                             .is_virtual = true};
+                             .is_virtual = true,
+                             .program = errand->has_program ? &program : NULL};
     setrlimit(RLIMIT_NOFILE, &(struct rlimit){OPEN_FILES, OPEN_FILES});
     live_run(&plan, log);
 }
@@ -78,7 +90,7 @@ static bool server_place(int server)
            mount(path, SERVER_PLACE, NULL, MS_BIND | MS_REC, NULL) == 0;
 }
 
-/* The files of the run are in memory, so they end with its last process. */
+/* The files of the run are in memory, so they end with its last process. A program keeps the caller's directory. */
 static bool home_create(struct live_log *log)
 {
     if (unshare(CLONE_NEWNS) != 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0)
@@ -86,7 +98,7 @@ static bool home_create(struct live_log *log)
     const struct live_broker *built_in = live_broker_named(log->errand.broker);
     int server = built_in != NULL && built_in->movable ? open(log->errand.server, O_PATH | O_CLOEXEC) : -1;
     return mount("tmpfs", SANDBOX_HOME, "tmpfs", MS_NOSUID | MS_NODEV, "size=" G_STRINGIFY(LIVE_DISK_GIB) "g") == 0 &&
-           chdir(SANDBOX_HOME) == 0 && mkdir(KEEPER_FILES, 0700) == 0 &&
+           (log->errand.has_program || chdir(SANDBOX_HOME) == 0) && mkdir(KEEPER_FILES, 0700) == 0 &&
            mount("/proc/self/fd", KEEPER_FILES, NULL, MS_BIND, NULL) == 0 && (server < 0 || server_place(server)) &&
            sethostname("localhost", strlen("localhost")) == 0;
 }
@@ -102,8 +114,11 @@ static bool keeper_isolate(struct live_log *log, struct isolation *isolation)
     if (!home_create(log))
         return sandbox_forbidden(log, "mount in a namespace");
     bool entered = isolation_enter(isolation, false);
-    if (entered && isolation->own_network)
+    if (entered && isolation->own_network) {
+        log->keeps_writes = isolation->discards_writes && !isolation->own_files;
+        g_strlcpy(log->temporary, isolation->temporary, sizeof log->temporary);
         return true;
+    }
     if (entered) {
         errno = isolation->refusal;
         isolation_end(isolation);
@@ -117,6 +132,21 @@ static void limit_note(void *context, const char *reason)
     if (log->limit[0] == '\0')
         g_strlcpy(log->limit, reason, sizeof log->limit);
     live_doubt(log, "the run may not repeat: its clock fell back to the real pace, because %s", reason);
+}
+
+/* The caller reads the news of the program while the run goes on. */
+static void news_keep(void *context, const struct news *news, const char *bytes)
+{
+    struct live_log *log = context;
+    size_t at = log->news_bytes, count = sizeof *news + news->bytes;
+    if (news->kind < NEWS_TRAFFIC && news->kind != NEWS_OUTPUT && news->host != log->errand.program_host)
+        return;
+    log->news_overflow |= count > sizeof log->news - at;
+    if (log->news_overflow)
+        return;
+    memcpy(log->news + at, news, sizeof *news);
+    memcpy(log->news + at + sizeof *news, bytes, news->bytes);
+    log->news_bytes = at + count;
 }
 
 /* Nodes fail in many ways on a full disk, and none of them is a finding about the scenario. */
@@ -145,6 +175,7 @@ static void driver_supervise(struct live_log *log, const struct isolation *isola
         .aside = true,
         .alone = true,
         .limited = limit_note,
+        .heard = log->errand.has_program ? news_keep : NULL,
         .context = log,
     });
     int error = supervisor == NULL ? errno : supervisor_start(supervisor);
@@ -168,9 +199,11 @@ static void driver_supervise(struct live_log *log, const struct isolation *isola
 /* The kernel derives the layout of memory from the limit of the stack. */
 static void keeper_run(struct live_log *log)
 {
-    struct isolation isolation = {0};
+    struct isolation isolation = {.discards_writes = log->errand.discards_writes};
     struct rlimit stack;
     umask(022);
+    if (log->errand.has_program) /* its output reaches the caller as news */
+        dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
     if (getrlimit(RLIMIT_STACK, &stack) == 0)
         setrlimit(RLIMIT_STACK, &(struct rlimit){MIN(STACK_BYTES, stack.rlim_max), stack.rlim_max});
     if (!keeper_isolate(log, &isolation))

@@ -51,13 +51,43 @@ bool sandbox_write(struct live_log *log, const char *path, const char *text);
  * starts the nodes and clients (cluster.h) and applies the faults (schedule.c). All of them write one history (log.h),
  * from which the caller computes measures and verdicts (judge.c). */
 
+#define LIVE_LEDGER_VARIABLE "CRASHQ_LEDGER"
+
+/* A real program in place of the clients, in virtual time. It starts once, and lives through each scenario in turn. */
+struct live_program {
+    char **command, **environment;
+    char **scenarios; /* their texts, after served_prepare(). They differ only in their faults and lengths */
+    bool discards_writes;
+    char *directory; /* only inside the run */
+};
+
+enum live_note_kind {
+    NOTE_BEGINS,  /* the next scenario */
+    NOTE_ENDS,    /* with a `census` */
+    NOTE_FAULT,   /* the members of a struct history_event */
+    NOTE_SERVES,  /* the node `actor` has restarted */
+    NOTE_STARTED, /* the command */
+    NOTE_KILLED,  /* ... has outlasted its grace */
+    NOTE_EXITED,  /* ... has ended by itself, with the status `value` */
+    NOTE_LEDGER,  /* `text` has `value` bytes of it, which the process `actor` has written */
+};
+
+struct live_note { /* the bytes of NEWS_TOLD, without the unused part of `text` */
+    enum live_note_kind kind;
+    enum history_kind history;
+    uint32_t fault, actor, value;
+    struct live_census census;
+    char text[1024];
+};
+
 struct live_plan {
     const struct world_shape *shape;
     const struct live_broker *broker;
     struct installation installation;
     uint64_t seed;
-    bool delays, resets; /* abilities of the kernel */
-    bool is_virtual;     /* it runs in virtual time, so a seed repeats it */
+    bool delays, resets;                /* abilities of the kernel */
+    bool is_virtual;                    /* it runs in virtual time, so a seed repeats it */
+    const struct live_program *program; /* or NULL. `shape` is that of its first scenario */
 };
 
 /* Tries a sandbox without a broker, and sets the abilities. Returns NULL, or a problem that the caller frees. */
@@ -186,6 +216,8 @@ bool live_variants_tell(struct live_variants *variants, const struct request *re
 
 /* Faults and kinds of queues without which the run would answer another question. It must not begin. */
 GPtrArray *live_obstacles(const struct live_plan *plan);
+/* The same for a run with a program. */
+GPtrArray *live_program_obstacles(const struct live_plan *plan);
 /* Settings of the file that are not applied, and faults that differ from their simulation. */
 GPtrArray *live_notes(const struct live_plan *plan);
 /* Whether a run on the broker with this title follows a key, such as "queues.*.election.timeout". */

@@ -111,6 +111,11 @@ static void kafka_check(const struct live_plan *plan, GPtrArray *lines)
         consumer_check(scenario, &scenario->consumers[i], lines);
 }
 
+static char **kafka_variables(const struct cluster *cluster)
+{
+    return beside_variables(cluster, NULL, "KAFKA_BOOTSTRAP_SERVERS", "", "");
+}
+
 const struct live_broker live_kafka = {
     .name = "kafka",
     .title = "Kafka",
@@ -188,6 +193,7 @@ const struct live_broker live_kafka = {
     .reserved_virtual = (const char *const[]){"log\\.flush\\.(scheduler\\.)?interval", "'fsync' of the queue",
                                               "broker\\.(heartbeat\\.interval|session\\.timeout)", "cluster.detector",
                                               "replica\\.socket\\.timeout", "cluster.replica-timeout", NULL},
+    .ports = (const uint16_t[]){KAFKA_PORT, 0},
     .port = KAFKA_PORT,
     .stop_signal = SIGTERM,
     .movable = true,
@@ -197,6 +203,8 @@ const struct live_broker live_kafka = {
     .check = kafka_check,
     .start = kafka_start,
     .waited_ns = kafka_waited_ns,
+    .variables = kafka_variables,
+    .census = kafka_census,
     .declare = kafka_declare,
     .list = kafka_list,
     .absent = KAFKA_ABSENT,

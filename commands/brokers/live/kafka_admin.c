@@ -74,6 +74,31 @@ bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queu
            topic_is_in_sync(topic_find(metadata, OFFSETS_TOPIC), false);
 }
 
+/* The names of Kafka's own topics begin with two underscores. */
+bool kafka_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census)
+{
+    g_autoptr(rd_kafka_t) admin = NULL;
+    g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
+    if (metadata == NULL)
+        return false;
+    struct live_census census = {.leader = LIVE_NO_NODE, .counted = true};
+    int64_t most = -1;
+    for (const rd_kafka_metadata_topic_t *topic = metadata->topics; topic < metadata->topics + metadata->topic_cnt;
+         topic++)
+        for (int i = 0; i < topic->partition_cnt && !g_str_has_prefix(topic->topic, "__"); i++) {
+            int64_t first = 0, end = 0;
+            census.counted =
+                census.counted && rd_kafka_query_watermark_offsets(admin, topic->topic, topic->partitions[i].id, &first,
+                                                                   &end, GLANCE_MS) == 0;
+            if (end > most && topic->partitions[i].leader >= 1)
+                census.leader = (uint32_t)topic->partitions[i].leader - 1;
+            census.messages += (uint64_t)MAX(end, 0);
+            most = MAX(most, end);
+        }
+    *ret_census = census;
+    return true;
+}
+
 /* ---- new topics ---- */
 
 /* Each further partition has its replicas one broker further. */

@@ -119,6 +119,17 @@ static void settings_add(GString *text, const struct scenario *scenario)
         time_add(text, "log.flush.scheduler.interval.ms", flush_ns / 4);
 }
 
+/* The topics of a program appear at their first use, and survive the loss of a node. */
+static void program_settings_add(GString *text, const struct scenario *scenario)
+{
+    uint32_t replicas = MIN(scenario_brokers(scenario), 3U), in_sync = MAX(replicas - 1, 1U);
+    g_string_append_printf(text,
+                           "auto.create.topics.enable=true\ndefault.replication.factor=%u\nmin.insync.replicas=%u\n"
+                           "transaction.state.log.num.partitions=1\ntransaction.state.log.replication.factor=%u\n"
+                           "transaction.state.log.min.isr=%u\n",
+                           replicas, in_sync, replicas, in_sync);
+}
+
 static bool properties_write(const struct cluster *cluster, uint32_t node, const char *data, const char *path)
 {
     const struct scenario *scenario = cluster->scenario;
@@ -145,6 +156,8 @@ static bool properties_write(const struct cluster *cluster, uint32_t node, const
                                replicated->lag_timeout_ns > 0 ? replicated->lag_timeout_ns / NS_PER_MS : LAG_NEVER_MS);
     if (cluster->plan->is_virtual)
         settings_add(text, scenario);
+    if (cluster->plan->program != NULL)
+        program_settings_add(text, scenario);
     g_autofree char *own = live_config_text(scenario);
     return sandbox_write(cluster->log, path, g_string_append(text, own)->str);
 }

@@ -28,6 +28,11 @@ static bool run_failed(const struct run *run)
     return run->cluster.log->failure[0] != '\0';
 }
 
+static bool run_is_over(const struct run *run)
+{
+    return run_failed(run) || (run->cluster.beside != NULL && beside_has_exited(run->cluster.beside));
+}
+
 static bool run_has_patience(struct run *run, int64_t since_ns)
 {
     g_usleep(RETRY_US);
@@ -171,9 +176,17 @@ static void virtually_rest(const struct run *run, int64_t until_ns)
 static void run_tick(struct run *run, int64_t until_ns)
 {
     struct live_log *log = run->cluster.log;
+    struct beside *beside = run->cluster.beside;
+    if (beside != NULL)
+        beside_look(beside);
     schedule_advance(run->schedule);
     cluster_tend(&run->cluster);
-    run_read(run, false);
+    if (beside != NULL) {
+        int64_t due_ns = beside_release(beside) - log->began_ns;
+        until_ns = MIN(until_ns, due_ns);
+    } else {
+        run_read(run, false);
+    }
     if (log->is_virtual)
         virtually_rest(run, until_ns);
     else
@@ -200,7 +213,7 @@ static void run_load(struct run *run)
     cluster->log->began_date_ns = g_get_real_time() * NS_PER_US;
     run_phase(run, PHASE_LOAD, STAGE_LOAD);
     cluster_tend(cluster);
-    while (!run_failed(run) && live_now_ns(cluster->log) < cluster->scenario->duration_ns)
+    while (!run_is_over(run) && live_now_ns(cluster->log) < cluster->scenario->duration_ns)
         run_tick(run, cluster->scenario->duration_ns);
     schedule_advance(run->schedule);
     struct processor_time after = machine_processor_time();
@@ -330,8 +343,6 @@ static void run_stages(struct run *run)
     struct live_log *log = run->cluster.log;
     run->tally = tally_new(run->cluster.plan->shape);
     run->schedule = schedule_new(&run->cluster);
-    for (uint32_t node = 0; log->is_virtual && node < run->cluster.scenario->node_count; node++)
-        host_disk_sync(node); /* as in a cluster that has run for a while */
     run_load(run);
     run_drain(run);
     if (run->cluster.plan->broker != &live_nats && !log->is_virtual)
@@ -340,6 +351,34 @@ static void run_stages(struct run *run)
     damage_doubt(&run->cluster);
     if (log->count > log->capacity)
         live_doubt(log, "the queues have kept too many messages to list them");
+}
+
+/* A later scenario needs a cluster that is whole again. */
+static void run_program(struct run *run)
+{
+    struct cluster *cluster = &run->cluster;
+    struct live_log *log = cluster->log;
+    const struct live_plan *first = cluster->plan;
+    struct live_plan plan = *first;
+    cluster->beside = beside_new(cluster);
+    cluster->plan = &plan;
+    for (char **text = plan.program->scenarios;
+         *text != NULL && !run_is_over(run) && cluster_serves(cluster) && log->death.node == 0; text++) {
+        plan.shape = live_program_shape(log->errand.file, *text);
+        cluster->scenario = plan.shape->scenario;
+        int64_t end_ns = ns_later(cluster->scenario->duration_ns, cluster->scenario->drain_ns);
+        log->count = 0;
+        beside_begin(cluster->beside);
+        run->schedule = schedule_new(cluster);
+        run_load(run);
+        if (cluster->scenario->heal && !run_is_over(run))
+            schedule_heal(run->schedule);
+        while (!run_is_over(run) && live_now_ns(log) < end_ns)
+            run_tick(run, end_ns);
+        if (!run_failed(run))
+            beside_finish(cluster->beside);
+    }
+    cluster->plan = first;
 }
 
 void live_run(const struct live_plan *plan, struct live_log *log)
@@ -351,10 +390,13 @@ void live_run(const struct live_plan *plan, struct live_log *log)
     run->cluster.scenario = plan->shape->scenario;
     run->cluster.log = log;
     stream_seed(&run->cluster.boots, plan->seed, DRAW_BOOT, 0);
-    log->by_library = plan->broker->client_run != NULL;
+    log->by_library = plan->broker->client_run != NULL && plan->program == NULL;
     log->is_virtual = plan->is_virtual;
-    if (run_boot(run))
-        run_stages(run);
+    if (!run_boot(run))
+        return;
+    for (uint32_t node = 0; log->is_virtual && node < run->cluster.scenario->node_count; node++)
+        host_disk_sync(node); /* as in a cluster that has run for a while */
+    (plan->program != NULL ? run_program : run_stages)(run);
     if (!run_failed(run))
         log->stage = STAGE_DONE;
 }

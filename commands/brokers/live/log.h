@@ -15,6 +15,7 @@
 #define LIVE_CLIENTS_MAX 100
 #define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
 #define LIVE_RECIPE_BYTES (64 << 10)
+#define LIVE_NEWS_BYTES (256U << 20)
 #define LIVE_PPM 1000000
 #define LIVE_WAKE_SIGNAL SIGUSR1 /* to the driver: an event has happened for which a fault waits */
 
@@ -44,7 +45,9 @@ struct live_machine {
 
 struct live_errand { /* of a run in virtual time: its plan, for the processes of command_cluster.c */
     uint64_t seed;
-    bool probes; /* only try whether this machine permits a run */
+    bool probes;                       /* only try whether this machine permits a run */
+    bool has_program, discards_writes; /* see struct live_program, whose text replaces that of the scenario */
+    uint32_t program_host;
     char file[PATH_MAX], broker[PATH_MAX], server[PATH_MAX], runtime[PATH_MAX], version[64];
     char recipe[LIVE_RECIPE_BYTES]; /* its text; empty: the broker is built in */
 };
@@ -80,6 +83,13 @@ struct live_log {
     struct live_order orders[LIVE_ACTORS_MAX];
     _Atomic bool attempts[LIVE_ACTORS_MAX]; /* it will still publish, process or subscribe */
     _Atomic bool ready[LIVE_ACTORS_MAX];    /* by_library: the load can begin */
+    /* Of a run with a program. */
+    bool unstarted;     /* `failure` says that its command cannot start */
+    bool keeps_writes;  /* `discards_writes` has not worked */
+    char temporary[64]; /* the program's TMPDIR */
+    _Atomic size_t news_bytes;
+    _Atomic bool news_overflow;
+    char news[LIVE_NEWS_BYTES]; /* of the supervisor about the program: each struct news, and then its bytes */
     struct live_record records[];
 };
 

@@ -14,6 +14,7 @@
 #define SUBJECT_BYTES 96
 #define ADMIN_PATIENCE_MS 2000
 #define LEADER_PATIENCE_MS 500 /* only a leader answers */
+#define REPLICAS_MAX 5U        /* of a stream */
 #define SPENT_MAX 256
 
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsOptions, natsOptions_Destroy)
@@ -71,11 +72,8 @@ static int64_t admin_number(const struct admin *admin, const char *pointer)
     return json_object_get_int64(admin_value(admin, pointer));
 }
 
-/* `kind` is STREAM or CONSUMER. */
-static bool admin_ask(struct admin *admin, const char *kind, const char *verb, uint32_t queue, const char *request)
+static bool admin_request(struct admin *admin, const char *subject, const char *request)
 {
-    g_autofree char *subject = g_strdup_printf("$JS.API.%s.%s.q%u%s", kind, verb, queue + 1,
-                                               g_str_equal(kind, "CONSUMER") ? "." CONSUMER : "");
     g_autoptr(natsMsg) reply = NULL;
     g_clear_pointer(&admin->answer, json_object_put);
     if (admin->problem != NULL)
@@ -89,13 +87,26 @@ static bool admin_ask(struct admin *admin, const char *kind, const char *verb, u
     return admin->problem == NULL;
 }
 
-static uint32_t admin_leader(struct admin *admin, const char *kind, uint32_t queue)
+/* `kind` is STREAM or CONSUMER. */
+static bool admin_ask(struct admin *admin, const char *kind, const char *verb, uint32_t queue, const char *request)
 {
-    admin_ask(admin, kind, "INFO", queue, "");
-    const char *name = json_object_get_string(admin_value(admin, "/cluster/leader"));
+    g_autofree char *subject = g_strdup_printf("$JS.API.%s.%s.q%u%s", kind, verb, queue + 1,
+                                               g_str_equal(kind, "CONSUMER") ? "." CONSUMER : "");
+    return admin_request(admin, subject, request);
+}
+
+static uint32_t admin_node(const struct admin *admin, const char *pointer)
+{
+    const char *name = json_object_get_string(admin_value(admin, pointer));
     return name != NULL && g_str_has_prefix(name, "host")
                ? (uint32_t)g_ascii_strtoull(name + strlen("host"), NULL, 10) - 1
                : LIVE_NO_NODE;
+}
+
+static uint32_t admin_leader(struct admin *admin, const char *kind, uint32_t queue)
+{
+    admin_ask(admin, kind, "INFO", queue, "");
+    return admin_node(admin, "/cluster/leader");
 }
 
 static uint32_t nats_leader(const struct cluster *cluster, uint32_t node, uint32_t queue)
@@ -104,6 +115,31 @@ static uint32_t nats_leader(const struct cluster *cluster, uint32_t node, uint32
     uint32_t leader = admin_leader(&admin, "STREAM", queue);
     g_free(admin_close(&admin));
     return leader;
+}
+
+/* Without a stream, the program uses only subjects, whose messages nothing counts. */
+static bool nats_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census)
+{
+    struct admin admin = admin_open(cluster, node, LEADER_PATIENCE_MS);
+    struct live_census census = {.leader = LIVE_NO_NODE};
+    bool answered = admin_request(&admin, "$JS.API.STREAM.LIST", "");
+    for (int64_t i = 0, most = -1; i < admin_number(&admin, "/total"); i++) {
+        g_autofree char *last = g_strdup_printf("/streams/%" G_GINT64_FORMAT "/state/last_seq", i);
+        g_autofree char *leader = g_strdup_printf("/streams/%" G_GINT64_FORMAT "/cluster/leader", i);
+        int64_t messages = admin_number(&admin, last);
+        census = (struct live_census){messages > most ? admin_node(&admin, leader) : census.leader, true,
+                                      census.messages + (uint64_t)messages};
+        most = MAX(most, messages);
+    }
+    g_free(admin_close(&admin));
+    if (answered)
+        *ret_census = census;
+    return answered;
+}
+
+static char **nats_variables(const struct cluster *cluster)
+{
+    return beside_variables(cluster, "NATS_URL", "NATS_URLS", "nats://", "");
 }
 
 static bool admin_is_current(struct admin *admin, const char *kind, uint32_t queue, uint32_t followers)
@@ -209,8 +245,21 @@ static char *node_declare(const struct cluster *cluster, uint32_t node)
     return admin_close(&admin);
 }
 
+/* A new cluster refuses streams for some seconds, which a program need not expect. */
+static char *stream_try(const struct cluster *cluster)
+{
+    struct admin admin = admin_open(cluster, 0, ADMIN_PATIENCE_MS);
+    g_autofree char *stream =
+        g_strdup_printf("{\"name\": \"q1\", \"num_replicas\": %u}", MIN(cluster->scenario->node_count, REPLICAS_MAX));
+    admin_ask(&admin, "STREAM", "CREATE", 0, stream);
+    admin_ask(&admin, "STREAM", "DELETE", 0, "");
+    return admin_close(&admin);
+}
+
 static char *nats_declare(const struct cluster *cluster)
 {
+    if (cluster->plan->program != NULL)
+        return stream_try(cluster);
     uint32_t nodes = live_is_active(cluster->scenario) ? cluster->scenario->node_count : 1;
     char *problem = NULL;
     for (uint32_t node = 0; node < nodes && problem == NULL; node++)
@@ -507,6 +556,7 @@ const struct live_broker live_nats = {
         (const char *const[]){"server_name|server_tags|listen|host|port|routes|store_?dir|store|include", NULL,
                               "jetstream\\s*[:= ]\\s*\"?[a-z]+", "a block such as 'jetstream {max_file: 1G}'", NULL},
     .reserved_virtual = (const char *const[]){"([^#]*\\s)?sync(_interval)?", "'fsync' of the queues", NULL},
+    .ports = (const uint16_t[]){NATS_PORT, 0},
     .port = NATS_PORT,
     .stop_signal = SIGINT,
     .movable = true,
@@ -518,6 +568,8 @@ const struct live_broker live_nats = {
     .find = nats_find,
     .settings_check = nats_settings_check,
     .start = nats_start,
+    .variables = nats_variables,
+    .census = nats_census,
     .declare = nats_declare,
     .list = nats_list,
     .absent = "stream not found",

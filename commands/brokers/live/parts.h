@@ -19,6 +19,44 @@
 #include "sim/world/event.h"
 #include "sim/world/shape.h"
 
+/* ---- beside.c ---- */
+
+/* The caller frees the text. The results of the next two live as long as the driver. */
+char *live_program_text(const struct live_program *program);
+struct live_program live_program_read(const char *text);
+const struct world_shape *live_program_shape(const char *file, const char *text);
+
+/* Whether a fault can wait for this enum event_kind. */
+bool beside_sees(uint32_t event);
+/* For struct live_broker: `one` (or NULL) has the URL of the first node, and `all` has those of all nodes. */
+char **beside_variables(const struct cluster *cluster, const char *one, const char *all, const char *scheme,
+                        const char *path);
+
+/* It lives as long as its process. */
+struct beside *beside_new(struct cluster *cluster);
+/* Around each scenario. */
+void beside_begin(struct beside *beside);
+void beside_finish(struct beside *beside);
+/* Around the faults of each tick. The second one returns when the next tick is due, of live_clock_ns(). */
+void beside_look(struct beside *beside);
+int64_t beside_release(struct beside *beside);
+
+bool beside_start(struct beside *beside);
+void beside_end(struct beside *beside, const struct scenario_fault *fault);
+/* The first process of the command has ended. */
+void beside_reaped(struct beside *beside, int status);
+bool beside_has_exited(const struct beside *beside);
+
+/* As triggers_await() and triggers_read(). */
+void beside_await(struct beside *beside, uint64_t events);
+void beside_happenings_take(struct beside *beside, GArray *happenings);
+/* Bit per node to which the program has a connection. Unless `all`, only the one that it has used last. */
+uint32_t beside_nodes(const struct beside *beside, bool all);
+uint32_t beside_leader(const struct beside *beside);
+
+void beside_fault_tell(struct beside *beside, const struct history_event *event);
+void beside_serves_tell(uint32_t node);
+
 /* ---- cases.c ---- */
 
 /* Writes the member `cases`. */
@@ -104,6 +142,7 @@ char *kafka_declare(const struct cluster *cluster);
 char *kafka_list(const struct cluster *cluster, uint32_t queue);
 uint32_t kafka_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
 bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
+bool kafka_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
 bool kafka_redelivers(const struct cluster *cluster, uint32_t queue);
 
 /* ---- kafka_settings.c ---- */
@@ -202,7 +241,7 @@ struct triggers {
 };
 
 /* Why a fault cannot wait for this event, or NULL. The caller frees it. */
-char *trigger_obstacle(const struct live_broker *broker, const struct scenario_trigger *when);
+char *trigger_obstacle(const struct live_plan *plan, const struct scenario_trigger *when);
 /* They live as long as their process. */
 void triggers_init(struct triggers *triggers, const struct cluster *cluster);
 /* From now on, only these events wake the driver: a bit for each enum event_kind. */
@@ -229,6 +268,7 @@ void rabbitmq_settings_check(const struct live_plan *plan, GPtrArray *lines);
 bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home);
 uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
 bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
+bool rabbitmq_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
 char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms);
 
 /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */

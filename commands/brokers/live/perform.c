@@ -37,6 +37,9 @@ static void errand_write(struct live_errand *errand, const struct live_plan *pla
     const struct installation *installation = &plan->installation;
     g_autofree char *file = g_canonicalize_filename(plan->shape->scenario->file, NULL);
     *errand = (struct live_errand){.seed = plan->seed, .probes = probes};
+    errand->has_program = plan->program != NULL;
+    errand->program_host = plan->shape->node_count;
+    errand->discards_writes = plan->program != NULL && plan->program->discards_writes;
     g_strlcpy(errand->broker, plan->broker->name, sizeof errand->broker);
     g_strlcpy(errand->recipe, plan->broker->recipe != NULL ? plan->broker->recipe->text : "", sizeof errand->recipe);
     g_strlcpy(errand->file, file, sizeof errand->file);
@@ -52,7 +55,8 @@ static bool sandbox_begin(const struct live_plan *plan, bool probes, struct sand
         *ret_log = live_log_new();
         return sandbox_open(sandbox, *ret_log, probes ? probe_inside : run_inside, &(struct inside){plan, *ret_log});
     }
-    g_autofree char *text = scenario_explain(plan->shape->scenario, plan->seed);
+    g_autofree char *text =
+        plan->program != NULL ? live_program_text(plan->program) : scenario_explain(plan->shape->scenario, plan->seed);
     int file = live_log_create(text);
     struct live_log *log = *ret_log = file < 0 ? NULL : live_log_map(file);
     bool begun = false;

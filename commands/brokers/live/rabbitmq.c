@@ -326,6 +326,11 @@ static char *rabbitmq_list(const struct cluster *cluster, uint32_t queue)
     return problem;
 }
 
+static char **rabbitmq_variables(const struct cluster *cluster)
+{
+    return beside_variables(cluster, "AMQP_URL", "AMQP_URLS", "amqp://guest:guest@", "/%2F");
+}
+
 const struct live_broker live_rabbitmq = {
     .name = "rabbitmq",
     .title = "RabbitMQ",
@@ -347,6 +352,7 @@ const struct live_broker live_rabbitmq = {
                                       "cluster.detector", "consumer_timeout", "'consumer-timeout' of the queue",
                                       "channel_tick_interval", "'timeout-check' of the queue", NULL},
     .reserved_virtual = (const char *const[]){"raft\\.adaptive_failure_detector", "cluster.detector", NULL},
+    .ports = (const uint16_t[]){RABBITMQ_PORT, 0},
     .port = RABBITMQ_PORT,
     .stop_signal = SIGTERM,
     .exchanges = true,
@@ -356,6 +362,8 @@ const struct live_broker live_rabbitmq = {
     .find = rabbitmq_find,
     .settings_check = rabbitmq_settings_check,
     .start = rabbitmq_start,
+    .variables = rabbitmq_variables,
+    .census = rabbitmq_census,
     .declare = rabbitmq_declare,
     .list = rabbitmq_list,
     .absent = "NOT_FOUND - no queue",

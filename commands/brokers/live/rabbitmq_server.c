@@ -216,15 +216,31 @@ static char *queue_evaluate(const struct cluster *cluster, uint32_t node, uint32
     return node_evaluate(cluster, node, text);
 }
 
-uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue)
+static uint32_t node_named(const char *value)
 {
     static const char named[] = "{ok, " NODE_NAME;
+    return g_str_has_prefix(value, named) ? (uint32_t)g_ascii_strtoull(value + strlen(named), NULL, 10) - 1
+                                          : LIVE_NO_NODE;
+}
+
+uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue)
+{
     static const char of_quorum[] = LOOKUP "element(2, ra_leaderboard:lookup_leader(element(1, amqqueue:get_pid(Q))))";
     static const char of_mirrors[] = LOOKUP "node(amqqueue:get_pid(Q))";
     g_autofree char *value =
         queue_evaluate(cluster, node, queue, cluster->scenario->queues[queue].quorum ? of_quorum : of_mirrors);
-    return g_str_has_prefix(value, named) ? (uint32_t)g_ascii_strtoull(value + strlen(named), NULL, 10) - 1
-                                          : LIVE_NO_NODE;
+    return node_named(value);
+}
+
+/* A queue does not count the messages that have left it, so the first durable one stands for all. */
+bool rabbitmq_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census)
+{
+    g_autofree char *value = node_evaluate(
+        cluster, node,
+        "All = rabbit_amqqueue:list(), case [Q || Q <- All, amqqueue:is_durable(Q)] ++ All of [] -> none; "
+        "[First | _] -> case amqqueue:get_pid(First) of {_, Node} -> Node; Pid -> node(Pid) end end.\n");
+    *ret_census = (struct live_census){.leader = node_named(value)};
+    return g_str_has_prefix(value, "{ok, ");
 }
 
 /* A follower of a quorum queue has caught up if it soon applies what the leader has applied now. */

@@ -26,10 +26,11 @@ struct course { /* of one fault */
     int64_t due_ns;
     int64_t rested_ns; /* the end of its last hit, plus its gap */
     uint32_t hits;
-    uint32_t turns;   /* bit per node that a rolling restart has yet to hit */
-    uint64_t awaited; /* `when`: the events that must still happen */
-    uint32_t leader;  /* `when`: of the queue in its `of`, when it was last asked for */
-    int64_t asks_ns;  /* `when`: from then on, that answer is too old */
+    uint32_t turns;    /* bit per node that a rolling restart has yet to hit */
+    uint64_t awaited;  /* `when`: the events that must still happen */
+    uint32_t triggers; /* `when`: so far */
+    uint32_t leader;   /* `when`: of the queue in its `of`, when it was last asked for */
+    int64_t asks_ns;   /* `when`: from then on, that answer is too old */
 };
 
 struct schedule {
@@ -54,11 +55,11 @@ static int64_t schedule_now(const struct schedule *schedule)
 
 static void schedule_log(const struct schedule *schedule, enum history_kind kind, const struct hit *hit)
 {
-    live_log_add(schedule->cluster->log, &(struct history_event){.time_ns = schedule_now(schedule),
-                                                                 .kind = kind,
-                                                                 .fault = hit->fault,
-                                                                 .actor = hit->actor,
-                                                                 .value = hit->other});
+    struct history_event event = {
+        .time_ns = schedule_now(schedule), .kind = kind, .fault = hit->fault, .actor = hit->actor, .value = hit->other};
+    live_log_add(schedule->cluster->log, &event);
+    if (schedule->cluster->beside != NULL)
+        beside_fault_tell(schedule->cluster->beside, &event);
 }
 
 static void course_plan(struct schedule *schedule, uint32_t index, int64_t after_ns)
@@ -176,6 +177,8 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
     cluster->members[hit->actor].wipes |= fault->wipe;
     if (fault_applied(fault) == &fault_power_off)
         cluster_power_off(cluster, hit->actor);
+    else if (fault->target.program)
+        beside_end(cluster->beside, fault);
     else
         cluster_end(cluster, hit->actor, graceful ? cluster->plan->broker->stop_signal : SIGKILL);
     for (guint i = 0; i < schedule->hits->len; i++) {
@@ -207,8 +210,9 @@ struct choice { /* of one occurrence */
 
 static uint32_t choice_leader(struct choice *choice, uint32_t queue)
 {
+    const struct cluster *cluster = choice->schedule->cluster;
     if (choice->queue != queue)
-        choice->leader = cluster_leader(choice->schedule->cluster, queue);
+        choice->leader = cluster->beside != NULL ? beside_leader(cluster->beside) : cluster_leader(cluster, queue);
     choice->queue = queue;
     choice->leaderless |= choice->leader == LIVE_NO_NODE;
     return choice->leader == LIVE_NO_NODE ? 0 : 1u << choice->leader;
@@ -242,6 +246,9 @@ static uint32_t choice_nodes(struct choice *choice, const struct scenario_select
                            selector);
     case SELECT_REPLICAS:
         return choice_some(choice, scenario->queues[selector->queue].replicas, selector);
+    case SELECT_PROGRAM_NODE:
+    case SELECT_PROGRAM_NODES:
+        return beside_nodes(choice->schedule->cluster->beside, selector->kind == SELECT_PROGRAM_NODES);
     default:
         return 0;
     }
@@ -329,6 +336,8 @@ static void courses_trigger(struct schedule *schedule)
                 !happening_is_awaited(schedule, index, &g_array_index(happenings, struct happening, i)) ||
                 --course->awaited > 0)
                 continue;
+            const struct scenario_trigger *when = &schedule->scenario->faults[index].when;
+            course->awaited = ++course->triggers < when->times ? when->nth : 0;
             schedule_log(schedule, HISTORY_FAULT_TRIGGERED, &(struct hit){.fault = index});
             course_plan(schedule, index, schedule_now(schedule));
         }

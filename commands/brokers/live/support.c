@@ -144,8 +144,7 @@ static const char *fault_obstacle(const struct live_plan *plan, const struct sce
 static void fault_check(const struct live_plan *plan, const struct scenario_fault *fault, GPtrArray *lines)
 {
     const char *obstacle = fault_obstacle(plan, fault);
-    g_autofree char *of_event =
-        obstacle == NULL && fault->when.given ? trigger_obstacle(plan->broker, &fault->when) : NULL;
+    g_autofree char *of_event = obstacle == NULL && fault->when.given ? trigger_obstacle(plan, &fault->when) : NULL;
     const struct scenario *scenario = plan->shape->scenario;
     const struct tree_node *list = plan->is_virtual ? tree_get(scenario->tree, "faults") : NULL;
     g_autofree char *place = live_line_place(scenario, list != NULL ? list->items->pdata[fault->entry] : NULL);
@@ -309,6 +308,34 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
     if (plan->is_virtual)
         settings_check(plan, lines);
     live_config_check(plan, lines);
+    return lines;
+}
+
+static bool selector_needs_queue(const struct scenario_selector *selector)
+{
+    return selector->kind == SELECT_BACKUPS || selector->kind == SELECT_REPLICAS;
+}
+
+GPtrArray *live_program_obstacles(const struct live_plan *plan)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    GPtrArray *lines = g_ptr_array_new_with_free_func(g_free);
+    if (scenario->has_alarms && plan->broker->alarm == NULL)
+        live_line_add(lines, "%s has no alarms. Remove 'alarm' and 'full-disk'", plan->broker->title);
+    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
+         fault++)
+        if (fault->kind == &fault_corrupt || fault->kind == &fault_stall ||
+            (fault->kind->slows != FAULT_SLOWS_NOTHING && fault->kind != &fault_slow_disk))
+            live_line_add(lines, "fault '%s' needs the clients of crashq. Remove it, or use 'pause'", fault->name);
+        else if (selector_needs_queue(&fault->target) || selector_needs_queue(&fault->other))
+            live_line_add(lines, "fault '%s': crashq knows no replicas of a program. Name 'leader' or nodes",
+                          fault->name);
+        else
+            fault_check(plan, fault, lines);
+    struct live_plan real_time = *plan; /* crashq adds none of its own settings for virtual time */
+    real_time.is_virtual = false;
+    if (plan->broker->recipe == NULL)
+        live_config_check(&real_time, lines);
     return lines;
 }
 

@@ -32,24 +32,26 @@ static uint8_t event_source(const struct live_broker *broker, uint32_t event)
     return OBSERVE_NONE;
 }
 
-static bool event_is_seen(const struct live_broker *broker, uint32_t event)
+static bool event_is_seen(const struct live_plan *plan, uint32_t event)
 {
+    if (plan->program != NULL)
+        return beside_sees(event);
     return event == EVENT_KILLED || event == EVENT_LOST_POWER || event == EVENT_ELECTED ||
-           event == EVENT_FSYNC_STARTED || event_source(broker, event) != OBSERVE_NONE;
+           event == EVENT_FSYNC_STARTED || event_source(plan->broker, event) != OBSERVE_NONE;
 }
 
-char *trigger_obstacle(const struct live_broker *broker, const struct scenario_trigger *when)
+char *trigger_obstacle(const struct live_plan *plan, const struct scenario_trigger *when)
 {
     bool of_nodes = !when->anywhere && when->of.kind < SELECT_PRODUCER;
     if (of_nodes && (when->event == EVENT_CONNECTED || when->event == EVENT_DISCONNECTED))
         return g_strdup("a real node does not tell its connections. Name a producer or a consumer in 'of'");
-    if (event_is_seen(broker, when->event))
+    if (event_is_seen(plan, when->event))
         return NULL;
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "%s does not tell the event '%s'. Use 'at', or one of", broker->title,
+    g_string_printf(text, "%s does not tell the event '%s'. Use 'at', or one of", plan->broker->title,
                     event_rows[when->event].name);
     for (uint32_t event = 0, count = 0; event < EVENT_KINDS; event++)
-        if (event_is_seen(broker, event))
+        if (event_is_seen(plan, event))
             g_string_append_printf(text, "%s %s", count++ > 0 ? "," : "", event_rows[event].name);
     return g_string_free(text, FALSE);
 }
@@ -118,6 +120,8 @@ void triggers_await(struct triggers *triggers, uint64_t events)
         if ((events >> sources[i].event & 1) != 0)
             observations |= UINT64_C(1) << event_source(triggers->cluster->plan->broker, sources[i].event);
     log->awaited = observations;
+    if (triggers->cluster->beside != NULL)
+        beside_await(triggers->cluster->beside, events);
     bool of_fsyncs = (events >> EVENT_FSYNC_STARTED & 1) != 0;
     for (uint32_t node = 0; of_fsyncs && !triggers->of_fsyncs && node < triggers->cluster->scenario->node_count; node++)
         host_disk_watch(node, LIVE_WAKE_SIGNAL); /* those of the boot do not count */
@@ -155,6 +159,8 @@ void triggers_read(struct triggers *triggers, GArray *happenings)
         else if (event.kind == HISTORY_OBSERVED)
             observation_read(triggers, event.observation, happenings);
     }
+    if (cluster->beside != NULL)
+        beside_happenings_take(cluster->beside, happenings);
     for (uint32_t node = 0; triggers->of_fsyncs && node < cluster->scenario->node_count; node++)
         for (uint64_t count = host_disk_watch(node, LIVE_WAKE_SIGNAL); count > 0; count--)
             g_array_append_vals(happenings, &(struct happening){EVENT_FSYNC_STARTED, node, EVENT_NO_QUEUE}, 1);

@@ -24,6 +24,22 @@ static amqp_table_t server_properties(amqp_pool_t *pool, const char *version)
     return properties;
 }
 
+/* The first 8 bytes of a client tell some other protocols. That of NATS waits for the server. */
+static const char *other_protocol(const uint8_t *bytes)
+{
+    if (memcmp(bytes, "AMQP", 4) == 0 && memcmp(bytes + 5, "\1\0", 3) == 0)
+        return "the client speaks AMQP 1.0, and not AMQP 0-9-1";
+    if (bytes[0] == 0x10 && memmem(bytes + 2, 6, "MQ", 2) != NULL)
+        return "the client speaks MQTT, and not AMQP 0-9-1";
+    if (memcmp(bytes, "CONNECT", 7) == 0 ? bytes[7] != ' ' : memcmp(bytes, "STOMP", 5) == 0)
+        return "the client speaks STOMP, and not AMQP 0-9-1";
+    if (bytes[0] == '*' && g_ascii_isdigit(bytes[1]))
+        return "the client speaks Redis, and not AMQP 0-9-1";
+    if (memcmp(bytes, "\0", 2) == 0 && memcmp(bytes + 4, "\0\x12", 3) == 0) /* a length, and ApiVersions */
+        return "the client speaks Kafka, and not AMQP 0-9-1";
+    return "the client does not speak AMQP 0-9-1 without TLS";
+}
+
 size_t handshake_begin(struct link *link, const uint8_t *bytes, size_t count)
 {
     static const uint8_t header[] = {'A', 'M', 'Q', 'P', 0, 0, 9, 1}, of_0_9[] = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
@@ -31,7 +47,7 @@ size_t handshake_begin(struct link *link, const uint8_t *bytes, size_t count)
         return 0;
     if (memcmp(bytes, header, sizeof header) != 0 && memcmp(bytes, of_0_9, sizeof of_0_9) != 0) {
         g_byte_array_append(link->output.bytes, header, sizeof header);
-        link_hang_up(link, LINK_REFUSED, "the client does not speak AMQP 0-9-1 without TLS");
+        link_hang_up(link, LINK_REFUSED, other_protocol(bytes));
         return count;
     }
     recycle_amqp_pool(&link->gateway->pool);

@@ -25,7 +25,7 @@ struct comeback {
 
 int64_t patience_ns(const struct conduct *conduct)
 {
-    int64_t set_ns = conduct->shape->scenario->program.patience_ns;
+    int64_t set_ns = conduct->scenario->program.patience_ns;
     return set_ns != 0 ? set_ns : PATIENCE_NS;
 }
 

@@ -233,6 +233,7 @@ struct watcher {
     void (*published)(void *context, const struct publication *publication, uint32_t queues);
     void (*missed)(void *context, const char *virtual_host, const char *name, bool is_exchange);
     void (*noted)(void *context, int64_t time_ns, const char *text, bool of_fault);
+    void (*dialled)(void *context, uint16_t port); /* in virtual time: the program connects to any address */
     /* Between two turns of the program. False: the scenario ends now. */
     bool (*turned)(void *context, const struct stage *stage, struct gateway *gateway);
     /* Returns the exit status. */
@@ -271,7 +272,8 @@ int server_run(struct scenario *scenario, const struct server_options *options);
 
 struct virtual_run {
     bool wanted, shares_network; /* the options */
-    bool watched;                /* it prints no limits, makes no second run, and insists on its own network */
+    /* With one, it prints no limits, makes no second run, and insists on its own network */
+    const struct watcher *watcher;
     struct scenario *scenario;
     struct roster *roster; /* hears the supervisor; NULL: nothing does */
     struct isolation isolation;

@@ -38,6 +38,11 @@ bool virtual_run_valid(const struct virtual_run *run, const struct scenario *sce
 static void news_note(void *context, const struct news *news, const char *bytes)
 {
     const struct virtual_run *run = context;
+    struct traffic_news traffic;
+    if (news->kind == NEWS_TRAFFIC && run->watcher != NULL) {
+        memcpy(&traffic, bytes, sizeof traffic);
+        run->watcher->dialled(run->watcher->context, traffic.port);
+    }
     if (run->roster != NULL)
         roster_hear(run->roster, news, bytes);
 }
@@ -46,7 +51,7 @@ static void limit_note(void *context, const char *reason)
 {
     const struct virtual_run *run = context;
     g_ptr_array_add(served_of(run->scenario)->virtual_time.limits, g_strdup(reason));
-    if (!run->watched)
+    if (run->watcher == NULL)
         cli_say(stderr, "crashq: the clock falls back to the real pace, because %s\n", reason);
 }
 
@@ -58,18 +63,18 @@ static bool run_isolate(struct virtual_run *run, struct server_options *options)
         cli_say(stderr, "crashq: cannot isolate the run: %s\n", g_strerror(errno));
         return false;
     }
-    if (run->isolation.refusal != 0 && run->watched && !run->shares_network) {
+    if (run->isolation.refusal != 0 && run->watcher != NULL && !run->shares_network) {
         cli_say(stderr,
                 "crashq: this machine refuses namespaces (%s), so the command could reach a real broker. Permit user "
                 "namespaces, or accept this with --share-network\n",
                 g_strerror(run->isolation.refusal));
         return false;
     }
-    if (run->isolation.refusal != 0 && !run->watched)
+    if (run->isolation.refusal != 0 && run->watcher == NULL)
         cli_say(stderr, "crashq: this machine refuses namespaces (%s), so the command can reach its whole network\n",
                 g_strerror(run->isolation.refusal));
     record->keeps_writes = run->isolation.discards_writes && !run->isolation.own_files;
-    if (record->keeps_writes && !run->watched)
+    if (record->keeps_writes && run->watcher == NULL)
         cli_say(
             stderr,
             "crashq: this machine permits no overlay on /tmp or this directory, so the writes of the command stay\n");
@@ -112,8 +117,8 @@ bool virtual_run_begin(struct virtual_run *run, struct scenario *scenario, struc
     run->scenario = scenario;
     run->seed = options->seed;
     run->date_s = (g_get_real_time() / G_USEC_PER_SEC / DAY_S + 1) * DAY_S;
-    run->watched = options->watcher != NULL;
-    if (run->watched)
+    run->watcher = options->watcher;
+    if (run->watcher != NULL)
         return run_isolate(run, options);
     pid_t second = socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) == 0 ? fork() : -1;
     if (second < 0) {

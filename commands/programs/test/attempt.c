@@ -21,8 +21,11 @@
 
 static struct json_object *plan_run(struct rig *rig, const struct traits *traits, const struct plan *plan)
 {
+    struct json_object *answer = share_answer(rig, traits, plan);
+    if (answer != NULL || cli_interrupted() || g_atomic_int_get(&rig->status) != EXIT_HELD)
+        return answer;
     struct tree_node *scenario = plan_scenario(rig, traits, plan);
-    struct json_object *answer = rig_run(rig, scenario, false);
+    answer = rig_run(rig, scenario, false);
     tree_free(scenario);
     return answer;
 }
@@ -110,7 +113,7 @@ static void plan_describe(struct json_object *answer, const struct rig *rig, con
     }
     tree_free(scenario);
     json_object_object_add(answer, "faults", texts);
-    json_object_object_add(answer, "apart", json_object_new_boolean(plan->apart));
+    json_object_object_add(answer, "apart", json_object_new_boolean(plan->apart && rig->broker == NULL));
     text_add(answer, "queues", queues_word(rig, traits, plan));
 }
 

@@ -197,6 +197,8 @@ static struct tree_node *study_source(const struct campaign *campaign)
         word_digest(checksum, files->pdata[i]);
     for (const char **set = campaign->request->input.sets; *set != NULL; set++)
         word_digest(checksum, *set);
+    if (rig->broker != NULL)
+        word_digest(checksum, rig->broker);
     for (char **word = rig->command; *word != NULL; word++)
         word_digest(checksum, *word);
     g_autofree char *description =
@@ -287,6 +289,7 @@ int campaign_run(struct rig *rig, int64_t budget_ns)
                     "crashq: the clock has the real pace, because %s. The standard failures can take 20 minutes\n",
                     field_text(field_item(campaign.traits.answer, "limits", 0), ""));
         campaign.standard = plans_standard(rig, &campaign.traits);
+        plans_share(rig, &campaign.traits, campaign.standard);
         status = campaign_begin(&campaign, options);
     } else if (!cli_interrupted()) {
         status = rig->status;

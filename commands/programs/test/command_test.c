@@ -6,6 +6,7 @@
 #include "models/base/units.h"
 
 #define BUDGET_NS (60 * NS_PER_S)
+#define REAL_BUDGET_NS (180 * NS_PER_S)
 
 /* The last ones go to `serve` as they are, which also checks them. */
 struct test_options {
@@ -73,7 +74,9 @@ static int test_main(const void *parsed)
         request.seeds.runs = 1;
     }
     if (status == EXIT_HELD)
-        status = campaign_run(&rig, options->for_ns > 0 || request.seeds.runs_given ? options->for_ns : BUDGET_NS);
+        status = campaign_run(&rig, options->for_ns > 0 || request.seeds.runs_given ? options->for_ns
+                                    : rig.broker != NULL                            ? REAL_BUDGET_NS
+                                                                                    : BUDGET_NS);
     rig_clear(&rig);
     return status;
 }
@@ -87,6 +90,10 @@ static const char about[] =
     "  crashq test -- python3 worker.py\n"
     "  crashq test --ledger 'want=sent (\\S+)' --ledger 'done=got (\\S+)' -- node worker.js --and node sender.js\n"
     "\n"
+    "With --broker, COMMAND runs beside the real servers of that broker, which start empty. It finds them on the "
+    "usual\n"
+    "ports of localhost, and in NATS_URL, KAFKA_BOOTSTRAP_SERVERS or AMQP_URL.\n"
+    "\n"
     "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
     "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
     "something stays undecided.";
@@ -95,8 +102,10 @@ static const char about[] =
 static const struct option_row rows[] = {
     {ARGUMENTS("[FILE...] -- COMMAND...", request.input.files)},
     {REST(command)},
-    {"for", "DURATION", "end the search after this time (default: 60s, unless --runs is given)", DURATION(for_ns)},
+    {"for", "DURATION", "end the search after this time (default without --runs: 60s, or 3m with --broker)",
+     DURATION(for_ns)},
     OPTIONS_SEEDS(request.seeds, "end after N runs. The standard failures always run, so 1 leaves out the search"),
+    OPTIONS_BROKER(request.input.sets),
     {"queues", "TYPE", "create the queues that the program expects as classic or quorum (default: try both)",
      STRING(queues)},
     {"bodies", "FILE", "feed consumers with the lines of this file, in which {{id}} and {{n}} identify a message",

@@ -23,6 +23,8 @@ struct rig {
     const char *file;       /* the scenario among the files of the request, or NULL */
     GPtrArray *definitions; /* char*: the other files, as options of `serve` */
     GPtrArray *only;        /* char*: the failures that --only has chosen; empty: all */
+    char *broker;           /* a real one, such as "NATS 2.10.23"; NULL: crashq's own */
+    GPtrArray *shares;      /* see shares.c; can be NULL */
     bool guesses_profile;
     GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
     struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */

@@ -13,6 +13,7 @@ enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_REJECTED, AT_R
 enum need {
     NEEDS_NOTHING,
     NEEDS_NODES,
+    NEEDS_LEADER,
     NEEDS_WORK,
     NEEDS_WANTS,
     NEEDS_FAULTS,
@@ -63,7 +64,7 @@ static const struct failure_row {
      .faults = {{"unbind", AIM_PROGRAM, .length_s = 3}}, .one_type = true},
     {"program-hangs", "the program freezes for 60 s", .faults = {{"pause", AIM_PROGRAM, 60, .cue = AT_ACKNOWLEDGED}}},
     {"alarm", .need = NEEDS_ALARMS},
-    {"queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one", NEEDS_NODES,
+    {"queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one", NEEDS_LEADER,
      .faults = {{"kill", AIM_HOME, .length_s = 30}}},
     {"program-dies", "the program is killed, and restarts after 1 s",
      .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}}},
@@ -102,6 +103,9 @@ static const char *need_unmet(enum need need, const struct rig *rig, const struc
     switch (need) {
     case NEEDS_NODES:
         return rig->scenario->node_count > 1 ? NULL : "several nodes";
+    case NEEDS_LEADER:
+        return field_is(traits->answer, "survey.leader", "false") ? "a queue or a cluster with a leader"
+                                                                  : need_unmet(NEEDS_NODES, rig, traits);
     case NEEDS_WORK:
         return traits->works ? NULL : "a consumer that takes time for a message";
     case NEEDS_WANTS:
@@ -185,6 +189,8 @@ static struct plan plan_of(const struct failure_row *row, const struct rig *rig,
                                                          .moment = cue_moment(fault->cue, traits)};
         plan.faults[plan.count].moment.after_ns += fault->after_ms * NS_PER_MS;
     }
+    if (row->need == NEEDS_LEADER && rig->broker != NULL)
+        plan.description = "the leader of its messages is killed for 30 s";
     if (row->description == NULL)
         audit_take(&plan, traits, rig->scenario->node_count);
     return plan;

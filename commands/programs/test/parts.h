@@ -81,6 +81,8 @@ struct plan {
     int64_t watched_ns;  /* the run goes on so much longer, to show the pace of the work */
     const char *forbids; /* NULL, or a note of the verdict that fails this run */
     bool patient;        /* the run goes on for minutes after the faults */
+    struct share *share; /* the boot that it can share, or NULL */
+    guint turn;          /* ... and its place there */
     uint32_t count;
     struct planned_fault faults[PLAN_FAULTS_MAX];
 };
@@ -111,6 +113,18 @@ char *failures_problem(const struct rig *rig, const struct traits *traits);
 bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
 /* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
 GArray *plans_standard(const struct rig *rig, const struct traits *traits);
+
+/* ---- real.c ---- */
+
+/* The end of rig_load() if the tree names a real broker. `has_nodes`: the user has given their number. */
+int real_load(struct rig *rig, bool has_nodes);
+
+/* ---- shares.c ---- */
+
+/* Lets the standard `plans` share the boots of a real broker, if the program works steadily. */
+void plans_share(struct rig *rig, const struct traits *traits, GArray *plans);
+/* The answer of a plan that has held in a shared run, which the caller frees. NULL: it must run alone. */
+struct json_object *share_answer(struct rig *rig, const struct traits *traits, const struct plan *plan);
 
 /* ---- attempt.c ---- */
 

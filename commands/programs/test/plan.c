@@ -90,6 +90,8 @@ static uint32_t home_node(const struct rig *rig, const struct traits *traits)
 static struct tree_node *target_new(const struct rig *rig, const struct traits *traits, enum aim aim)
 {
     const struct scenario *scenario = rig->scenario;
+    if (rig->broker != NULL && (aim == AIM_HOME || aim == AIM_SPLIT)) /* a real client chooses its node anew */
+        return edit_value(aim == AIM_HOME ? "leader" : "[[node of program], [all]]");
     if (aim == AIM_HOME)
         return tree_text(scenario->nodes[home_node(rig, traits)].name, (struct place){0});
     if (aim != AIM_SPLIT)
@@ -187,7 +189,7 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
         duration_put(edit_map(tree, "network"), "latency", plan->latency_ns);
     for (guint i = 0; i < traits->feeds->len && plan->fast; i++)
         tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every", edit_value(FEED_FAST));
-    if (plan->apart)
+    if (plan->apart && rig->broker == NULL)
         tree_put(edit_map(tree, "cluster"), "placement", target_new(rig, traits, AIM_HOME));
     if (traits->length_ns > 0 && tree_get(edit_map(tree, "program"), "must-end") == NULL)
         tree_put(edit_map(tree, "program"), "must-end", edit_value("true"));

@@ -135,8 +135,12 @@ int rig_load(struct rig *rig)
     rig->guesses_profile = rig->definitions->len == 0 && tree_get(rig->tree, "profile") == NULL;
     if (rig->guesses_profile)
         default_put(rig->tree, "profile", RIG_PROFILE);
+    const struct tree_node *cluster = section_of(rig->tree, "cluster");
+    bool has_nodes = cluster->kind != TREE_MAP || tree_get(cluster, "nodes") != NULL;
     default_put(section_of(rig->tree, "cluster"), "nodes", count);
     default_put(section_of(rig->tree, "network"), "latency", LATENCY);
+    if (beside_is_wanted(rig->tree))
+        return real_load(rig, has_nodes);
     const char *none[] = {NULL};
     struct serve_options options = {.request = {.input = *input, .output.quiet = rig->request->output.quiet},
                                     .server.command = rig->command,
@@ -160,6 +164,8 @@ void rig_clear(struct rig *rig)
     g_clear_pointer(&rig->tree, tree_free);
     g_clear_pointer(&rig->scenario, scenario_free);
     g_clear_pointer(&rig->only, g_ptr_array_unref);
+    g_clear_pointer(&rig->broker, g_free);
+    g_clear_pointer(&rig->shares, g_ptr_array_unref);
     g_clear_pointer(&rig->serving, g_ptr_array_unref);
     g_clear_pointer(&rig->definitions, g_ptr_array_unref);
 }

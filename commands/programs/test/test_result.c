@@ -55,6 +55,7 @@ struct json_object *program_described(const struct rig *rig, const struct traits
                 : rig->scenario->profile != NULL ? rig->scenario->profile->name
                                                  : NULL);
     texts_json(&json, "only", traits->halts ? NULL : rig->only, NULL);
+    json_string(&json, "broker", rig->broker);
     json_bool(&json, "older_profile", traits->is_old);
     texts_json(&json, "created", traits->queues, NULL);
     json_string(&json, "created_as", rig->queues);
@@ -367,7 +368,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     members_copy(&json, summary->program,
                  "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
                  "receives ledger losses_tested "
-                 "heartbeat "
+                 "broker heartbeat "
                  "ends_after only kept_writes serve_options");
     json_close(&json, '}');
     return json_finish(&json);

@@ -11,6 +11,7 @@
 
 #define ROUNDS_MAX 25
 #define LEARNING "240s"            /* longer than three usual heartbeat timeouts */
+#define REAL_LEARNING "60s"        /* beside a real broker, where time costs more */
 #define STARTING_NS (5 * NS_PER_S) /* a login or subscription so long after its first message belongs to the start-up */
 #define STARTING_COUNT 32          /* a program with more logins opens one for each piece of work */
 #define RHYTHM_NS NS_PER_S         /* a standard failure lets it work so long */
@@ -74,6 +75,23 @@ static void middles_add(struct traits *traits, struct json_object *times, int64_
     }
 }
 
+/* Beside a real broker, an acknowledgement is a line of the ledger. The work on a message ends with that line. */
+static void ends_add(struct traits *traits, struct json_object *times, int64_t from_ns)
+{
+    guint count = traits->moments->len;
+    for (guint i = 0; i < count; i++) {
+        struct moment moment = g_array_index(traits->moments, struct moment, i);
+        struct json_object *next = field_item(times, "acknowledged", moment.nth);
+        moment.after_ns = (field_ns(next, "") - moment.time_ns) / NS_PER_MS * NS_PER_MS - 2 * NS_PER_MS;
+        if (!g_str_equal(moment.event, "acknowledged") || next == NULL || moment.after_ns <= 0)
+            continue;
+        g_array_append_val(traits->moments, moment);
+        if (!traits->works || traits->working.time_ns < from_ns)
+            traits->working = moment;
+        traits->works = true;
+    }
+}
+
 /* The first one of this event from a time on, or else its last one. `otherwise` if there is none. */
 static struct moment moment_find(const struct traits *traits, const char *event, int64_t from_ns,
                                  struct moment otherwise)
@@ -96,7 +114,8 @@ static void moments_find(struct traits *traits, struct json_object *survey)
         if (field_count(times, events[i]) > 0)
             first_ns = MIN(first_ns, field_ns(field_item(times, events[i], 0), ""));
     first_ns = MIN(first_ns, last_ns);
-    int64_t from_ns = start_up_end_ns(times, first_ns, last_ns);
+    bool is_real = field(survey, "settled") != NULL;
+    int64_t from_ns = is_real ? field_ns(survey, "settled") : start_up_end_ns(times, first_ns, last_ns);
     for (size_t i = 0; i < G_N_ELEMENTS(events); i++)
         moments_add(traits, times, events[i], from_ns);
     if (traits->moments->len == 0) {
@@ -112,7 +131,7 @@ static void moments_find(struct traits *traits, struct json_object *survey)
     traits->acknowledged = moment_find(traits, "acknowledged", from_ns, traits->usual);
     traits->answered = moment_find(traits, "answered", from_ns, traits->usual);
     traits->answered.after_ns += CLAMP(last_ns - traits->answered.time_ns, 0, RHYTHM_NS) / 2 / NS_PER_MS * NS_PER_MS;
-    middles_add(traits, times, from_ns);
+    (is_real ? ends_add : middles_add)(traits, times, from_ns);
     for (guint i = field_count(survey, "rejected"); i-- > 0;) {
         uint32_t nth = (uint32_t)field_number(field_item(survey, "rejected", i), "");
         int64_t time_ns = field_ns(field_item(times, "acknowledged", nth - 1), "");
@@ -150,7 +169,7 @@ struct json_object *traits_survey(struct rig *rig)
     tree_put(tree, "seed", edit_value("%" G_GUINT64_FORMAT, rig->seed));
     tree_put(tree, "drain", edit_value("{for: 3s}"));
     if (tree_get(tree, "duration") == NULL || tree_get(rig->tree, "faults") != NULL)
-        tree_put(tree, "duration", edit_value(LEARNING));
+        tree_put(tree, "duration", edit_value(rig->broker != NULL ? REAL_LEARNING : LEARNING));
     struct json_object *answer = rig_run(rig, tree, true);
     tree_free(tree);
     return answer;
@@ -164,7 +183,8 @@ static void problem_weigh(struct traits *traits, const struct rig *rig)
                            (crashed || (field_number(answer, "survey.completed") == 0 &&
                                         !field_is(answer, "outcome", trial_word(OUTCOME_FAILED))));
     traits->halts = traits->rejects_feed || field_is(answer, "outcome", trial_word(OUTCOME_FAILED)) ||
-                    field_is(answer, "key", TRIAL_NO_LOGIN) || field_is(answer, "key", TRIAL_TOO_BUSY);
+                    field_is(answer, "key", TRIAL_NO_LOGIN) || field_is(answer, "key", TRIAL_IDLE) ||
+                    field_is(answer, "key", TRIAL_TOO_BUSY);
 }
 
 void traits_init(struct traits *traits)

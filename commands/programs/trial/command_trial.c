@@ -23,7 +23,8 @@ struct trial {
     struct tree_node *tree;
     struct survey *survey;
     struct run_story *story;
-    struct json json; /* the answer; without a text until the run is judged */
+    const struct protocol *protocol; /* another one that the program has tried, or NULL */
+    struct json json;                /* the answer; without a text until the run is judged */
 };
 
 /* ---- during the run ---- */
@@ -47,7 +48,15 @@ static void trial_missed(void *context, const char *virtual_host, const char *na
 
 static void trial_noted(void *context, int64_t time_ns, const char *text, bool of_fault)
 {
-    run_story_noted(((struct trial *)context)->story, time_ns, text, of_fault);
+    struct trial *trial = context;
+    run_story_noted(trial->story, time_ns, text, of_fault);
+    protocol_noted(&trial->protocol, text);
+}
+
+static void trial_dialled(void *context, uint16_t port)
+{
+    if (port != SERVER_PORT)
+        protocol_dialled(&((struct trial *)context)->protocol, port);
 }
 
 static bool trial_turned(void *context, const struct stage *stage, struct gateway *gateway)
@@ -189,6 +198,7 @@ static int trial_judged(void *context, const struct experiment *experiment, int 
     const struct scenario *scenario = experiment->scenario;
     const struct conduct *conduct = ((const struct run_result *)experiment->results->pdata[0])->conduct;
     g_autoptr(GArray) problems = problems_find(trial, experiment);
+    protocol_advise(trial->protocol, problems);
     const char *outcome = problems_outcome(problems, conduct, scenario->guest->own_faults > 0);
     trial->json = (struct json){.text = g_string_new(NULL), .one_line = TRUE};
     json_open(&trial->json, NULL, '{');
@@ -218,7 +228,7 @@ static int trial_main(const void *parsed)
                           .survey = survey_new(),
                           .story = run_story_new(STDERR_FILENO)};
     struct watcher watcher = {trial_recorded, trial_published, trial_missed, trial_noted,
-                              trial_turned,   trial_judged,    &trial};
+                              trial_dialled,  trial_turned,    trial_judged, &trial};
     struct serve_options serve = options->serve;
     serve.tree = trial.tree;
     serve.server.watcher = &watcher;
@@ -226,7 +236,9 @@ static int trial_main(const void *parsed)
     prctl(PR_SET_NAME, "crashq-trial"); /* instead of "exe" */
     g_unsetenv(WORK_LEDGER_VARIABLE);   /* parallel runs cannot share a ledger */
     cli_problems_print(problems);
-    int status = trial.tree != NULL ? serve_perform(&serve) : EXIT_USAGE;
+    int status = trial.tree == NULL             ? EXIT_USAGE
+                 : beside_is_wanted(trial.tree) ? beside_perform(&serve, trial.tree, trial.learns, answer)
+                                                : serve_perform(&serve);
     if (trial.json.text != NULL) {
         fputs(trial.json.text->str, answer);
         g_string_free(trial.json.text, TRUE);

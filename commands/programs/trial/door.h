@@ -21,10 +21,23 @@
  *     survey         with --learn: see survey.c
  *     and the numbers of numbers_json() in command_trial.c */
 
+#include "commands/programs/serve/door.h"
+
 #define TRIAL_DESCRIPTOR 3
 #define TRIAL_SCENARIO_FILE "scenario.yaml"
 #define TRIAL_TOO_BUSY "too_busy" /* a key */
 #define TRIAL_NO_LOGIN "no_login" /* another one */
-#define TRIAL_EVENTS_MAX 400000U  /* publishes, confirms, deliveries and acknowledgements in one run */
+#define TRIAL_IDLE "idle"         /* another one */
+#define TRIAL_TURNS "turns"
+#define TRIAL_EVENTS_MAX 400000U /* publishes, confirms, deliveries and acknowledgements in one run */
+
+/* ---- beside.c ----
+ * If the scenario names a real broker, the command runs beside its servers. Standard input can then have a list of
+ * scenarios in the member TRIAL_TURNS, which share one run. The same member of the answer has the answers of the first
+ * ones that have held. */
+
+bool beside_is_wanted(const struct tree_node *tree);
+/* The scenario of such a run. `file` can be NULL. NULL: its problems were printed. */
+struct scenario *beside_scenario_load(const char *file, const struct tree_node *tree, const char *const *sets);
 
 #endif

@@ -3,8 +3,42 @@
 #define CRASHQ_TRIAL_PARTS_H
 
 #include "analysis/result/json.h"
+#include "commands/brokers/live/door.h"
 #include "commands/programs/conduct/door.h"
 #include "commands/programs/serve/door.h"
+
+/* ---- beside.c ---- */
+
+/* Makes the run, and writes its answer. Returns the exit status. */
+int beside_perform(const struct serve_options *options, struct tree_node *tree, bool learns, FILE *answer);
+
+/* ---- protocols.c ---- */
+
+struct protocol;
+
+/* Both set *protocol if the port, or a note of crashq's own broker, tells it. */
+void protocol_dialled(const struct protocol **protocol, uint16_t port);
+void protocol_noted(const struct protocol **protocol, const char *text);
+/* Rewords the problem of a program that has not logged in. `protocol` can be NULL. */
+void protocol_advise(const struct protocol *protocol, GArray *problems);
+
+/* ---- sights.c ---- */
+
+struct sights { /* see struct sighted_run */
+    GArray *sightings, *processes;
+    GPtrArray *work;
+    struct guest_end end;
+    struct run_story *story;
+    bool *struck;                    /* by fault */
+    const struct protocol *protocol; /* of a port that no node has, or NULL */
+};
+
+/* Copies the news at this offset, and the note of NEWS_TOLD. Returns the offset of the next one. */
+size_t news_at(const struct live_log *log, size_t at, struct news *ret_news, struct live_note *ret_note);
+/* `from` is the offset of the scenario's NOTE_BEGINS. */
+struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to);
+void sights_clear(struct sights *sights);
+struct digest sights_fingerprint(const struct sights *sights);
 
 /* ---- problems.c ----
  * Problems are a list of struct judgement. They borrow their remedies from the conduct. */
@@ -30,6 +64,9 @@ void run_story_free(struct run_story *story);
 
 void run_story_recorded(struct run_story *story, const struct stage *stage, const struct history_event *event);
 void run_story_noted(struct run_story *story, int64_t time_ns, const char *text, bool of_fault);
+/* A fault begins; the ledger gets a line. run_story_recorded() needs neither. */
+void run_story_struck(struct run_story *story, int64_t time_ns);
+void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign);
 /* Reads the new output, which gets this time. */
 void run_story_listen(struct run_story *story, int64_t now_ns);
 /* Takes bytes in place of the file. */

@@ -23,7 +23,7 @@
 #define BROKER_REPEATS 2 /* such a line is shown so often; the second one may be the recovery */
 
 enum source { OF_FAULT, OF_BROKER, OF_OUTPUT, SOURCES };
-enum count { SENT, CONFIRMS, NACKS, RECEIVED, ACKNOWLEDGED, REJECTED, TRAFFIC_KINDS };
+enum count { SENT, CONFIRMS, NACKS, RECEIVED, ACKNOWLEDGED, REJECTED, WANTED, DONE, COUNTS };
 
 /* How many lines of a source are shown: before the first fault, after it, and at the end. */
 static const struct {
@@ -36,7 +36,7 @@ struct entry {
     enum source source;
     char *text; /* NULL: it counts messages */
     uint64_t repeats;
-    uint64_t traffic[TRAFFIC_KINDS];
+    uint64_t traffic[COUNTS];
 };
 
 struct run_story {
@@ -139,15 +139,19 @@ static G_GNUC_PRINTF(3, 4) void broker_tell(struct run_story *story, int64_t tim
     entry_add(story, time_ns, OF_BROKER, text);
 }
 
-static void traffic_count(struct run_story *story, int64_t time_ns, const struct observation *seen)
+static enum count count_of(const struct observation *seen)
 {
     bool negative = (seen->flags & FRAME_NEGATIVE) != 0;
-    enum count kind = seen->kind == OBSERVE_SENT        ? SENT
-                      : seen->kind == OBSERVE_DELIVERED ? RECEIVED
-                      : seen->kind == OBSERVE_ACKED     ? (negative ? REJECTED : ACKNOWLEDGED)
-                      : seen->kind == OBSERVE_ANSWERED  ? (negative ? NACKS : CONFIRMS)
-                                                        : TRAFFIC_KINDS;
-    if (kind == TRAFFIC_KINDS)
+    return seen->kind == OBSERVE_SENT        ? SENT
+           : seen->kind == OBSERVE_DELIVERED ? RECEIVED
+           : seen->kind == OBSERVE_ACKED     ? (negative ? REJECTED : ACKNOWLEDGED)
+           : seen->kind == OBSERVE_ANSWERED  ? (negative ? NACKS : CONFIRMS)
+                                             : COUNTS;
+}
+
+static void traffic_count(struct run_story *story, int64_t time_ns, enum count kind)
+{
+    if (kind == COUNTS)
         return;
     if (story->counting == 0) {
         g_array_append_vals(story->entries, &(struct entry){.time_ns = time_ns, .source = OF_BROKER}, 1);
@@ -155,6 +159,18 @@ static void traffic_count(struct run_story *story, int64_t time_ns, const struct
     }
     entry_at(story, story->counting - 1)->traffic[kind]++;
     entry_at(story, story->counting - 1)->until_ns = time_ns;
+}
+
+void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign)
+{
+    traffic_count(story, time_ns, sign == SIGN_WANT ? WANTED : sign == SIGN_DONE || sign == SIGN_ONCE ? DONE : COUNTS);
+}
+
+void run_story_struck(struct run_story *story, int64_t time_ns)
+{
+    story->struck_ns = MIN(story->struck_ns, time_ns);
+    story->counting = 0;
+    g_hash_table_remove_all(story->shapes);
 }
 
 static void guest_event_tell(struct run_story *story, const struct scenario *scenario,
@@ -184,9 +200,7 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
 {
     const struct scenario *scenario = stage->scenario;
     if (event->kind == HISTORY_FAULT_BEGINS) {
-        story->struck_ns = MIN(story->struck_ns, event->time_ns);
-        story->counting = 0;
-        g_hash_table_remove_all(story->shapes);
+        run_story_struck(story, event->time_ns);
     } else if (event->kind == HISTORY_GUEST_EVENT) {
         guest_event_tell(story, scenario, event);
     } else if (event->kind == HISTORY_GUEST_INPUT) {
@@ -203,7 +217,7 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
     else if (seen->kind == OBSERVE_LOST && of_connection && scenario->guest->end.how == GUEST_RUNS)
         broker_tell(story, event->time_ns, "its connection to %s is lost", scenario->nodes[seen->connection / 2U].name);
     else
-        traffic_count(story, event->time_ns, seen);
+        traffic_count(story, event->time_ns, count_of(seen));
 }
 
 /* ---- the output ---- */
@@ -279,12 +293,17 @@ const char *run_story_output(const struct run_story *story)
 
 static char *entry_words(const struct entry *entry)
 {
-    static const char *const words[TRAFFIC_KINDS][3] = {
-        {"publishes ", " message", " messages"}, {"gets ", " confirm", " confirms"}, {"gets ", " nack", " nacks"},
-        {"receives ", " message", " messages"},  {"acknowledges ", "", ""},          {"rejects ", "", ""}};
+    static const char *const words[COUNTS][3] = {{"publishes ", " message", " messages"},
+                                                 {"gets ", " confirm", " confirms"},
+                                                 {"gets ", " nack", " nacks"},
+                                                 {"receives ", " message", " messages"},
+                                                 {"acknowledges ", "", ""},
+                                                 {"rejects ", "", ""},
+                                                 {"wants ", " job", " jobs"},
+                                                 {"finishes ", " job", " jobs"}};
     GString *text = g_string_new(entry->text);
     g_autoptr(GPtrArray) parts = g_ptr_array_new_with_free_func(g_free);
-    for (enum count kind = 0; kind < TRAFFIC_KINDS; kind++)
+    for (enum count kind = 0; kind < COUNTS; kind++)
         if (entry->traffic[kind] > 0)
             g_ptr_array_add(parts, g_strdup_printf("%s%" G_GUINT64_FORMAT "%s", words[kind][0], entry->traffic[kind],
                                                    words[kind][entry->traffic[kind] == 1 ? 1 : 2]));
