@@ -237,7 +237,7 @@ test-release:
 	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/release.txt)
 	@tests/answers
-	@tests/live/run $(BUILD) virtual_clusters beside_kafka beside_rabbitmq
+	@tests/live/run $(BUILD) virtual_clusters beside_kafka beside_rabbitmq artemis
 	@tests/slurm/run $(BUILD)
 	@tests/monitoring/run $(BUILD) real_zabbix
 	@$(MAKE) --no-print-directory fuzz SECONDS_EACH=10

@@ -8,6 +8,7 @@
 #include "analysis/result/door.h"
 #include "commands/brokers/live/broker.h"
 #include "commands/brokers/live/log.h"
+#include "commands/brokers/live/recipe.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
 #include "sim/scenario/scenario.h"

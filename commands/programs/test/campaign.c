@@ -199,6 +199,8 @@ static struct tree_node *study_source(const struct campaign *campaign)
         word_digest(checksum, *set);
     if (rig->broker != NULL)
         word_digest(checksum, rig->broker);
+    if (rig->recipe != NULL)
+        word_digest(checksum, rig->recipe);
     for (char **word = rig->command; *word != NULL; word++)
         word_digest(checksum, *word);
     g_autofree char *description =

@@ -24,6 +24,7 @@ struct rig {
     GPtrArray *definitions; /* char*: the other files, as options of `serve` */
     GPtrArray *only;        /* char*: the failures that --only has chosen; empty: all */
     char *broker;           /* a real one, such as "NATS 2.10.23"; NULL: crashq's own */
+    const char *recipe;     /* the text of that broker's recipe, or NULL */
     GPtrArray *shares;      /* see shares.c; can be NULL */
     bool guesses_profile;
     GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */

@@ -43,6 +43,20 @@ static bool scenario_reload(struct rig *rig)
     return rig->scenario != NULL;
 }
 
+/* False: an error was printed. */
+static bool recipe_fits(const struct scenario *scenario, const struct live_broker *broker)
+{
+    bool has_its_nodes = scenario->node_count == broker->node_count;
+    if (!has_its_nodes)
+        cli_say(stderr,
+                "crashq: the recipe of %s has %u node%s. Remove cluster.nodes, or change 'nodes' in the recipe\n",
+                broker->title, broker->node_count, broker->node_count == 1 ? "" : "s");
+    else if (scenario->broker.config != NULL)
+        cli_say(stderr,
+                "crashq: a recipe has its own 'files'. Remove broker.config, and add its lines to the recipe\n");
+    return has_its_nodes && scenario->broker.config == NULL;
+}
+
 /* Returns the exit status; an error was printed. */
 static int broker_check(struct rig *rig, const struct live_broker *broker)
 {
@@ -82,8 +96,9 @@ int real_load(struct rig *rig, bool has_nodes)
     rig->guesses_profile = false;
     if (!has_nodes && broker->node_count != 0)
         tree_put(edit_map(rig->tree, "cluster"), "nodes", edit_value("%u", broker->node_count));
-    if (!scenario_reload(rig))
+    if (!scenario_reload(rig) || (broker->recipe != NULL && !recipe_fits(rig->scenario, broker)))
         return EXIT_USAGE;
+    rig->recipe = broker->recipe != NULL ? broker->recipe->text : NULL;
     rig->seed = request_seed(rig->request, rig->scenario);
     return broker_check(rig, broker);
 }
