@@ -415,8 +415,8 @@ static bool folder_write(const GPtrArray *records, const char *json, const struc
     g_autoptr(GArray) files = g_array_new(FALSE, FALSE, sizeof(struct result_file));
     g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free), recordings = recordings_new();
     g_array_append_vals(files, &(struct result_file){.name = "result.json", .text = json}, 1);
-    const char *recipe = field_text(summary.program, "recipe");
-    if (recipe != NULL && *recipe != '\0')
+    const char *recipe = field_text_or_null(summary.program, "recipe");
+    if (recipe != NULL)
         g_array_append_vals(files, &(struct result_file){.name = "broker.yaml", .text = recipe}, 1);
     for (guint i = 0; i < summary.findings->len; i++)
         files_add(files, paths, &g_array_index(summary.findings, struct finding, i));

@@ -28,11 +28,19 @@ static bool is_result(const char *directory)
            directory_has(directory, RESULT_SHARD_FILE);
 }
 
+/* The finding of a test beside a real broker has no result.json of its own, and can be passed on without its result. */
+static bool is_finding(const char *directory)
+{
+    g_autofree char *real = realpath(directory, NULL);
+    g_autofree char *name = g_path_get_basename(real != NULL ? real : directory);
+    return g_regex_match_simple("^(finding|undecided)-[0-9]+$", name, G_REGEX_RAW, 0);
+}
+
 /* The outermost folder of the result that has this file, without links. NULL: there is none. The caller frees it. */
 static char *result_around(const char *file, bool is_stored)
 {
     g_autofree char *directory = g_path_get_dirname(file);
-    char *folder = is_stored || is_result(directory) ? realpath(directory, NULL) : NULL;
+    char *folder = is_stored || is_result(directory) || is_finding(directory) ? realpath(directory, NULL) : NULL;
     while (folder != NULL) {
         g_autofree char *parent = g_path_get_dirname(folder);
         if (g_str_equal(parent, folder) || !is_result(parent))
