@@ -191,6 +191,8 @@ static struct plan plan_of(const struct failure_row *row, const struct rig *rig,
     }
     if (row->need == NEEDS_LEADER && rig->broker != NULL)
         plan.description = "the leader of its messages is killed for 30 s";
+    if (row->under_load && rig->broker != NULL)
+        plan.description = "its connections are reset after 10 s of work";
     if (row->description == NULL)
         audit_take(&plan, traits, rig->scenario->node_count);
     return plan;

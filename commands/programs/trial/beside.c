@@ -13,7 +13,7 @@
 #define STEADY_NS (10 * NS_PER_S)  /* a steady program has worked so shortly before the end */
 #define LEARNT_TRANSFERS 20000U    /* a survey needs no more */
 #define LOG_BYTES_MAX (256U << 10)
-#define STARTS_EMPTY "A real broker starts empty, so the command must create its streams, topics or queues."
+#define STARTS_EMPTY "A real broker starts empty: if it misses a stream, a topic or a queue, let the command create it."
 #define AFTER_IDLE                                                                                                     \
     "crashq feeds no real broker. Start a sender as a second command, which sends for minutes: crashq test --broker "  \
     "NAME -- ./worker " COMMAND_SEPARATOR " ./sender"
@@ -147,7 +147,8 @@ static GArray *problems_find(const struct run *run, const struct sights *sights,
         judgement_add(problems, OUTCOME_UNTESTED, "stopped", g_strdup(log->death.text))->remedy = AFTER_DEATH;
     else if (first != NULL && g_str_equal(first->key, TRIAL_NO_LOGIN))
         first->remedy = AFTER_NO_CONNECTION;
-    else if (first != NULL && first->remedy == NULL && is_idle)
+    else if (first != NULL && first->remedy == NULL && run->learns && conduct->ledger.lines == 0 &&
+             run->census.messages == 0)
         first->remedy = STARTS_EMPTY;
     else if (run->too_busy)
         problems_add_too_busy(problems);
