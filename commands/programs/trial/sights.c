@@ -57,10 +57,11 @@ static const char *actor_name(const struct reading *reading, uint32_t actor)
 static void line_take(void *context, enum guest_sign sign, uint64_t number, int32_t process)
 {
     const struct reading *reading = context;
-    sighting_add(reading, (struct sighting){.kind = SEEN_LINE,
-                                            .process = roster_number(reading->roster, process != 0 ? process : reading->writer),
-                                            .flags = sign,
-                                            .value = number});
+    sighting_add(reading,
+                 (struct sighting){.kind = SEEN_LINE,
+                                   .process = roster_number(reading->roster, process != 0 ? process : reading->writer),
+                                   .flags = sign,
+                                   .value = number});
     run_story_listed(reading->sights->story, reading->now_ns, sign);
 }
 
