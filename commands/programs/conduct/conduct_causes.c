@@ -44,8 +44,9 @@ static enum deed_cause absence_cause(const struct follow *follow, const struct c
     return course->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
 }
 
-static enum deed_cause halt_cause(const struct follow *follow, const struct instance *halt, bool consumes)
+static enum deed_cause halt_cause(const struct conduct *conduct, const struct instance *halt, bool consumes)
 {
+    const struct follow *follow = conduct->follow;
     struct course course = course_of(follow, halt->process, halt->time_ns);
     if (halt->error == CODE_NOT_FOUND || halt->error == CODE_RESOURCE_LOCKED)
         return halt->error == CODE_NOT_FOUND ? CAUSE_NOT_FOUND : CAUSE_LOCKED;
@@ -55,7 +56,8 @@ static enum deed_cause halt_cause(const struct follow *follow, const struct inst
         return absence_cause(follow, &course);
     if (course.lost->killed)
         return CAUSE_UNKNOWN;
-    return !consumes ? CAUSE_WAITS_ON_OLD : course.was_back ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
+    bool has_resubscribed = course.was_back && conduct->consumer.returns > 0;
+    return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
 }
 
 /* A process that outlives the news of its loss for a while, and ends during the outage, has waited for the broker. */
@@ -122,7 +124,7 @@ void causes_find(struct conduct *conduct)
         else if (first->cause != CAUSE_UNKNOWN)
             continue;
         else if (deed == DEED_CONSUMER_AWAY || deed == DEED_CONNECTION_AWAY || deed == DEED_PUBLISHER_STALLED)
-            first->cause = halt_cause(follow, first, deed == DEED_CONSUMER_AWAY);
+            first->cause = halt_cause(conduct, first, deed == DEED_CONSUMER_AWAY);
         else if (first->error == CODE_NOT_FOUND)
             first->cause = CAUSE_NOT_FOUND;
         else if (deed == DEED_FRAME_ORDER)

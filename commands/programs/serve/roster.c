@@ -153,13 +153,17 @@ static void error_set(const struct roster *roster, struct member *member, const 
     member->record.error_ns = now_ns;
 }
 
-/* Returns whether it is a line of the ledger. The frames of a stack trace are indented. */
+/* Returns whether it is a line of the ledger. The frames of a stack trace are indented. A process that dies
+ * flushes the old lines of its standard output after its trace. */
 static bool line_end(const struct roster *roster, struct member *member, const struct news *news, GString *line)
 {
     line_clean(line);
     bool listed = roster->ledger != NULL && work_ledger_match(roster->ledger, news->process, line->str);
     if (line->len > 0 && !g_ascii_isspace(*line->str) && !listed) {
-        if (g_regex_match(roster->names_error, line->str, 0, NULL) &&
+        bool is_stale = news->value != STDERR_FILENO && member->last_words != NULL && member->record.error != NULL &&
+                        news->time_ns - member->last_words_ns <= AT_EXIT_NS &&
+                        news->time_ns - member->record.error_ns <= AT_EXIT_NS;
+        if (!is_stale && g_regex_match(roster->names_error, line->str, 0, NULL) &&
             !g_regex_match(roster->introduces, line->str, 0, NULL))
             error_set(roster, member, line->str, news->time_ns);
         if (news->value == STDERR_FILENO) {

@@ -132,13 +132,13 @@ static void finding_clear(gpointer finding)
 /* The answer of the record that has this mistake as its first problem. NULL: there is none. */
 static struct json_object *answer_find(struct json_object *record, const char *key)
 {
-    guint count = field_count(record, "further");
-    for (guint i = 0; i < count + 2; i++) {
-        struct json_object *answer = i < count    ? field_item(record, "further", i)
-                                     : i == count ? field(record, "reduced")
-                                                  : record;
-        g_autofree char *own = answer != NULL ? record_key(answer) : NULL;
-        if (g_strcmp0(own, key) == 0)
+    g_autofree char *first = record_key(record);
+    if (g_str_equal(first, key))
+        return field(record, "reduced") != NULL ? field(record, "reduced") : record;
+    struct json_object *answer;
+    for (guint i = 0; (answer = field_item(record, "further", i)) != NULL; i++) {
+        g_autofree char *own = record_key(answer);
+        if (g_str_equal(own, key))
             return answer;
     }
     return NULL;
