@@ -41,11 +41,12 @@ static void a_transient_event_without_a_listener_is_not_counted_as_lost(void **s
         struct play *play = play_new(ONE_QUEUE);
         uint32_t wire = log_in(play, 0);
         publish(play, wire, 0, "task", CONFIRMED);
-        publish(play, wire, NOWHERE, "heartbeat", CONFIRMED | how);
+        publish(play, wire, NOWHERE, "heartbeat", CONFIRMED | how | NAMED);
+        publish(play, wire, NOWHERE, "heartbeat", CONFIRMED | how | NAMED);
         pass_ms(play, 1000);
         play_end(play, GUEST_EXITED);
         assert_int_equal(deeds(play, DEED_UNROUTABLE), 1);
-        assert_int_equal(measured(play, "messages.lost"), how != TRANSIENT);
+        assert_int_equal(measured(play, "messages.lost"), how == TRANSIENT ? 0 : 2);
         play_free(play);
     }
 }

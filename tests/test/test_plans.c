@@ -207,6 +207,24 @@ static void some_runs_of_the_search_have_slow_links(void **state)
     setting_free(setting);
 }
 
+static void only_the_long_standard_failures_have_a_thin_feed(void **state)
+{
+    (void)state;
+    struct setting *setting =
+        setting_new(NULL, "{\"ended\": 9, \"survey\": {\"node\": 0, \"heartbeat\": 0, \"events\": 1, "
+                          "\"worked\": 1, \"missing_queues\": [\"q\"], \"starved\": [{\"queue\": \"q\"}]}}");
+    assert_true(needs_meet(&setting->traits, &setting->rig));
+    g_autoptr(GArray) plans = plans_standard(&setting->rig, &setting->traits);
+    for (guint i = 0; i < plans->len; i++) {
+        const struct plan *plan = &g_array_index(plans, struct plan, i);
+        struct scenario *scenario = plan_loaded(setting, plan);
+        assert_int_equal(variate_mean(&scenario->producers[0].interval) > NS_PER_S,
+                         plan->faults[0].length_ns >= 60 * NS_PER_S);
+        scenario_free(scenario);
+    }
+    setting_free(setting);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -217,6 +235,7 @@ int main(void)
         cmocka_unit_test(only_a_program_that_has_ended_by_itself_must_end),
         cmocka_unit_test(only_a_queue_for_work_that_nobody_sends_is_fed),
         cmocka_unit_test(some_runs_of_the_search_have_slow_links),
+        cmocka_unit_test(only_the_long_standard_failures_have_a_thin_feed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -405,8 +405,6 @@ static void loss_add(struct conduct *conduct, enum deed cause, const struct mess
         .weight = OUTCOME_FAILED, .time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
     if (cause == DEED_BROKER || cause == DEED_UNROUTABLE) {
         loss.weight = OUTCOME_HELD;
-        if (cause == DEED_UNROUTABLE && publish != NULL && publish_is_unheard(conduct, publish))
-            recorder_supersede(conduct->follow->recorder, message);
     } else if (loss_is_reported(conduct, publish)) {
         loss.weight = OUTCOME_HELD;
         cause = DEED_CALL_LOST;
@@ -441,6 +439,8 @@ static void publish_is_gone(void *context, const struct message *message)
     guint state = copy_get(conduct, key) + COPY_GONE;
     copy_set(conduct, key, state);
     bool other = state / COPY_GONE < original->sends;
+    if (cause == DEED_UNROUTABLE && publish_is_unheard(conduct, publish))
+        recorder_supersede(conduct->follow->recorder, message);
     if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != DEED_UNROUTABLE && cause != DEED_RETURNED)
         recorder_supersede(conduct->follow->recorder, message);
     if (other || (original->flags & IS_COUNTED) != 0 ||

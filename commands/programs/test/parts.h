@@ -9,6 +9,8 @@
 #define FEED_CALM "uniform(100ms..900ms)"
 #define FEED_FAST "uniform(1ms..99ms)"
 #define FEED_FAST_FACTOR 10
+#define FEED_THIN "uniform(1100ms..1900ms)"
+#define FEED_THIN_FACTOR 3
 
 /* The `nth` event of a kind, or some time after it. */
 struct moment {

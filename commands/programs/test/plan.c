@@ -13,6 +13,7 @@
 #define DRAIN_NS SECONDS(3)
 #define PATIENT_DRAIN_NS SECONDS(30)
 #define START_UP_TRIPS 40 /* round trips of a start-up and a recovery */
+#define LONG_FAULT_NS SECONDS(60)
 #define PATIENT_EVENTS 20000.0
 
 /* ---- simpler plans ---- */
@@ -128,11 +129,19 @@ static struct tree_node *fault_new(const struct rig *rig, const struct traits *t
     return entry;
 }
 
+/* Messages are most of the cost of a long run, and few of them show a recovery. The search keeps the usual rate. */
+static bool feed_is_thin(const struct traits *traits, const struct plan *plan)
+{
+    return plan->name != NULL && plan->faults[0].length_ns >= LONG_FAULT_NS && traits->feeds->len > 0 &&
+           traits->length_ns == 0;
+}
+
 /* Enough for most programs. A run that is too short is undecided, and is then repeated with `patient`. After a silence,
  * the next heartbeat meets a reset. */
 static int64_t plan_length_ns(const struct traits *traits, const struct plan *plan)
 {
-    int64_t length_ns = MAX(2 * traits->length_ns, plan->faults[0].moment.time_ns) + RECOVERY_NS;
+    int64_t struck_ns = plan->faults[0].moment.time_ns * (feed_is_thin(traits, plan) ? 2 * FEED_THIN_FACTOR : 1);
+    int64_t length_ns = MAX(2 * traits->length_ns, struck_ns) + RECOVERY_NS;
     double trips = START_UP_TRIPS + traits->rate * in_seconds(MAX(traits->length_ns, plan->faults[0].moment.time_ns));
     length_ns += plan->watched_ns + (int64_t)trips * 2 * plan->latency_ns;
     bool any_silent = false;
@@ -187,8 +196,9 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
         note_forbid(tree, plan->forbids);
     if (plan->latency_ns > 0)
         duration_put(edit_map(tree, "network"), "latency", plan->latency_ns);
-    for (guint i = 0; i < traits->feeds->len && plan->fast; i++)
-        tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every", edit_value(FEED_FAST));
+    for (guint i = 0; i < traits->feeds->len && (plan->fast || feed_is_thin(traits, plan)); i++)
+        tree_put(edit_map(edit_map(tree, "producers"), traits->feeds->pdata[i]), "every",
+                 edit_value(plan->fast ? FEED_FAST : FEED_THIN));
     if (plan->apart && rig->broker == NULL)
         tree_put(edit_map(tree, "cluster"), "placement", target_new(rig, traits, AIM_HOME));
     if (traits->length_ns > 0 && tree_get(edit_map(tree, "program"), "must-end") == NULL)

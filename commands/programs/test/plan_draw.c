@@ -10,7 +10,8 @@
 
 #define RUN_EVENTS 10000.0 /* a run of the search should have no more */
 #define USUAL_RUN_S 40.0
-#define SLOWED_MAX_S 120.0           /* slow links make a command at most so much longer */
+#define SLOWED_MAX_S 120.0 /* slow links make a command at most so much longer */
+#define RECOVERY_STEPS 12  /* one-way trips from a login to the first delivery; a later fault hits one of them */
 #define HEARTBEAT_NS (60 * NS_PER_S) /* for the silences of a program without heartbeats */
 
 enum length { NO_LENGTH, SHORT, SILENT };
@@ -135,6 +136,8 @@ struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64
     for (uint32_t i = 0; i < plan.count; i++)
         plan.apart |= plan.faults[i].aim == AIM_HOME;
     plan.latency_ns = latency_draw(&dice, rig, traits);
+    for (uint32_t i = 1; i < plan.count && plan.latency_ns > 0; i++)
+        plan.faults[i].moment.after_ns = plan.latency_ns / 2 + plan.latency_ns * (int64_t)below(&dice, RECOVERY_STEPS);
     return plan;
 }
 
