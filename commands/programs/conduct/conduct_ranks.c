@@ -1,8 +1,8 @@
 /* The order of the deeds, and which of them only follow from another one.
  *
- * One mistake has several effects: a process that dies also stops consuming, and leaves a message unconfirmed. A failure
- * follows from a graver one of the same process and the same side. A setting that loses messages is a mistake of its
- * own in any run. */
+ * One mistake has several effects: a process that dies also stops consuming, and leaves a message unconfirmed. A
+ * failure follows from a graver one of the same process and the same side. A setting that loses messages is a mistake
+ * of its own in any run. */
 #include "commands/programs/conduct/conduct_state.h"
 
 enum side { CONSUMING = 1, PUBLISHING = 2, BOTH = CONSUMING | PUBLISHING, OWN = 4 };

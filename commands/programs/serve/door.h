@@ -375,7 +375,7 @@ bool stage_declare(struct stage *stage, const struct declaration *declaration);
 /* clang-format off */
 // NOLINTBEGIN(bugprone-macro-parentheses): the parameter is a member
 #define OPTION_LEDGER(sets) \
-    {"ledger", "WORD=PATTERN", "count matching lines of the output as want, refused, done or once, as in 'done=got (\\S+)'", \
+    {"ledger", "WORD=PATTERN", "take matching output as want, refused, done or once, as in 'done=got (\\S+)'", \
      REPEATED(work_ledger_option, sets)}
 // NOLINTEND(bugprone-macro-parentheses)
 /* clang-format on */

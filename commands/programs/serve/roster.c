@@ -1,5 +1,5 @@
-/* The roster: the processes of a program, from the news of the supervisor. It follows all of them, and keeps a record of
- * those that get a number: each process that connects to the broker, and each of several commands.
+/* The roster: the processes of a program, from the news of the supervisor. It follows all of them, and keeps a record
+ * of those that get a number: each process that connects to the broker, and each of several commands.
  *
  * Arguments can be passwords, so a name has only the program, its file, and one plain word that tells it from another
  * process. */

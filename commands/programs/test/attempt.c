@@ -3,7 +3,7 @@
  * A record is the answer of a run (commands/programs/trial/door.h) without story and files, and with these members:
  *
  *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
- *     reduced                     of some runs that did not hold: the answer of the simplest plan with the same mistake,
+ *     reduced                     of some runs that did not hold: the answer of the simplest plan with its mistake,
  *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
  *     further                     the same for other mistakes of the run, each as the first problem of its answer
  *
