@@ -164,7 +164,8 @@ static const struct {
 
 /* The tracer cannot see the operations of io_uring, and rseq() would show the real core. Runtimes fall back to epoll
  * and getcpu() if the kernel lacks them. An fcntl() stops only if it can wait. In a tree that is alone, so does an
- * epoll_wait(): the event loop of a server also reads the clock, and that ends its turn. A shortcut passes there, too. */
+ * epoll_wait(): the event loop of a server also reads the clock, and that ends its turn. A shortcut passes there,
+ * too. */
 bool calls_trap(bool alone)
 {
     enum { HEAD = 15, COUNT = G_N_ELEMENTS(calls), ALLOW = HEAD + COUNT, STOP, LAST = STOP + 4 };

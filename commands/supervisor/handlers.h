@@ -45,7 +45,8 @@ handler call_shmat;
 
 /* Sets the vDSO and the shortcuts of the tree, if this machine permits them. */
 void vdso_create(struct tree *tree);
-/* For a program that has just been loaded; see struct loading. `own_start` is that of the program without its loader. */
+/* For a program that has just been loaded; see struct loading. `own_start` is that of the program without its
+ * loader. */
 void vdso_offer(const struct tree *tree, struct thread *thread, struct loading loading, uint64_t own_start);
 /* Before a thread continues: it may read the clock without a stop until that time. */
 void vdso_lend(const struct tree *tree, const struct thread *thread, int64_t until_ns);

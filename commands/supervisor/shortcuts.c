@@ -1,18 +1,18 @@
-/* Calls that need no stop in a tree that is alone. Half of the calls of a server cannot wait, and the tracer only has to
- * know about them before the next turn:
+/* Calls that need no stop in a tree that is alone. Half of the calls of a server cannot wait, and the tracer only has
+ * to know about them before the next turn:
  *
  *   a transfer    reads or writes a socket of the links, a pipe or an event counter, with O_NONBLOCK
  *   a wake-up     of a private futex. The thread leaves a note, and gets 0, as if the waiters had woken by themselves
  *
  * The first such call at a place in the program stops, and the tracer replaces the instructions there with a jump to a
- * stub in the shared pages of vdso.c. The stub tries the shortcut, and otherwise makes the usual call. The C library and
- * Go have two forms that leave room for the jump:
+ * stub in the shared pages of vdso.c. The stub tries the shortcut, and otherwise makes the usual call. The C library
+ * and Go have two forms that leave room for the jump:
  *
  *     syscall            ->  xor %ecx, %ecx            mov $SYS_futex, %eax  ->  jmp stub
  *     cmp $-4096, %rax   ->  jmp stub                  syscall                   syscall
  *
- * Other threads can be in the old call, or in a signal handler that returns to it. In the first form they continue at the
- * jump, and the stub knows them because a system call leaves its address in %rcx. */
+ * Other threads can be in the old call, or in a signal handler that returns to it. In the first form they continue at
+ * the jump, and the stub knows them because a system call leaves its address in %rcx. */
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <string.h>

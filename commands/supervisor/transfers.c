@@ -57,14 +57,15 @@ static void read_release(struct tree *tree, struct thread *thread, enum wake wak
         machine_call_answer(thread->id, -error);
 }
 
-/* Returns whether a transfer with this file needs no second stop: it cannot sleep, and waits for no ACK. The next one then
- * needs no stop at all. The tracer forwards the standard streams, and must see each write to them. */
+/* Returns whether a transfer with this file needs no second stop: it cannot sleep, and waits for no ACK. The next one
+ * then needs no stop at all. The tracer forwards the standard streams, and must see each write to them. */
 static bool transfer_shortens(const struct tree *tree, const struct thread *thread, int copy, const struct stat *status)
 {
     if (!tree->options->alone || copy < 0 || (int)thread->call.argument[0] <= STDERR_FILENO ||
         (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0)
         return false;
-    bool shortens = S_ISFIFO(status->st_mode) || (status->st_mode & S_IFMT) == 0;
+    bool is_watched = tree->hosts[thread->process->host].watch != NULL; /* traffic.c counts its writes to pipes */
+    bool shortens = S_ISFIFO(status->st_mode) ? !is_watched : (status->st_mode & S_IFMT) == 0;
     if (S_ISSOCK(status->st_mode) && tree->links != NULL) {
         union address peer = socket_peer(copy);
         shortens = links_include(&peer);

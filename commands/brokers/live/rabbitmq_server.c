@@ -136,7 +136,8 @@ static bool plugins_hide(const struct cluster *cluster)
 }
 
 /* Every path is set, so that the node reads no configuration of the host. RUNNING_UNDER_SYSTEMD makes the script exec
- * the virtual machine, which then gets the signals. The nodes share the cores, so they do not bind or spin. ERL_ZFLAGS also reaches the short-lived nodes that discover the peers. */
+ * the virtual machine, which then gets the signals. The nodes share the cores, so they do not bind or spin. ERL_ZFLAGS
+ * also reaches the short-lived nodes that discover the peers. */
 static char **node_environment(const struct cluster *cluster, uint32_t node, const char *home)
 {
     static const char *const paths[][2] = {{"HOME", ""},
