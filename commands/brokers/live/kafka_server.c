@@ -217,8 +217,8 @@ static bool data_create(const struct cluster *cluster, uint32_t node, const char
     return sandbox_write(cluster->log, path, identity);
 }
 
-/* Until their first election, the controllers ask each other for the leader without a pause. Without a delay, that is half
- * of the cost of a boot in virtual time. The lanes of the scenario apply from the load on. */
+/* Until their first election, the controllers ask each other for the leader without a pause. Without a delay, that is
+ * half of the cost of a boot in virtual time. The lanes of the scenario apply from the load on. */
 static void boot_lanes_set(struct cluster *cluster, uint32_t node)
 {
     g_autofree struct lan_lanes *lanes = g_memdup2(&cluster->lan.lanes, sizeof *lanes);
