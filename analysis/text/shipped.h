@@ -6,4 +6,7 @@
  * program. The caller frees it. NULL: it is missing; an error was printed. */
 char *shipped_path(const char *name);
 
+/* The name of a recipe. Its suffix differs from that of scenarios, so that no list of scenarios has it. */
+#define SHIPPED_RECIPE "scenarios/recipes/%s.yml"
+
 #endif

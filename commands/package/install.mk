@@ -2,7 +2,7 @@
 PREFIX ?= /usr/local
 ROOT    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
-DATA_FILES = $(sort $(shell find plots recipes scenarios -type f))
+DATA_FILES = $(sort $(shell find plots scenarios -type f))
 DOC_FILES  = README.md LICENSE $(sort $(shell find docs models sim analysis commands tests \
 	\( -name node_modules -o -name '.*' -o -path 'tests/releases/*/*' \) -prune -o -name '*.md' -print))
 # Pages link between the data and the manual, so each of the two folders has symbolic links to the entries of the other.

@@ -21,7 +21,7 @@ const struct live_broker *live_broker_named(const char *name)
 /* NULL: an error was printed. */
 static const struct live_broker *recipe_open(const char *name, int *ret_status)
 {
-    g_autofree char *shipped = g_strdup_printf("recipes/%s.yaml", name);
+    g_autofree char *shipped = g_strdup_printf(SHIPPED_RECIPE, name);
     g_autofree char *file = broker_is_shipped(name) ? shipped_path(shipped) : g_strdup(name);
     g_autoptr(GError) error = NULL;
     g_autoptr(GPtrArray) problems = NULL;

@@ -132,9 +132,8 @@ static gboolean recording_locate(const GMatchInfo *match, GString *text, gpointe
 }
 
 /* Keeps the comments of the file. Recorded traffic gets its absolute path, so that the text runs in any directory. */
-static int example_print(const char *root, const char *name)
+static int file_print(const char *file)
 {
-    g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
     g_autofree char *folder = g_path_get_dirname(file), *text = NULL, *located = NULL;
     g_autoptr(GRegex) recording = g_regex_new("(?<=arrivals: )[\\w./-]+\\.csv", G_REGEX_RAW, 0, NULL);
     g_autoptr(GError) error = NULL;
@@ -146,6 +145,12 @@ static int example_print(const char *root, const char *name)
     }
     cli_print(located);
     return EXIT_HELD;
+}
+
+static int example_print(const char *root, const char *name)
+{
+    g_autofree char *file = g_strconcat(root, "/", name, SUFFIX, NULL);
+    return file_print(file);
 }
 
 static int example_show(const char *root, const GPtrArray *names, const char *written)
@@ -172,11 +177,12 @@ static int example_main(const void *parsed)
         return EXIT_USAGE;
     }
     bool is_recipe = asked->len == 1 && broker_is_shipped(asked->pdata[0]);
-    g_autofree char *root = shipped_path(is_recipe ? "recipes" : "scenarios");
+    g_autofree char *recipe = is_recipe ? g_strdup_printf(SHIPPED_RECIPE, (const char *)asked->pdata[0]) : NULL;
+    g_autofree char *root = shipped_path(is_recipe ? recipe : "scenarios");
     if (root == NULL)
         return EXIT_IO;
     if (is_recipe)
-        return example_print(root, asked->pdata[0]);
+        return file_print(root);
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     names_collect(root, "", names);
     g_ptr_array_sort(names, names_order);
