@@ -3,28 +3,33 @@
 
 #include "sim/scenario/text_file.h"
 
+/* Elsewhere than before the name of a program, the word is an argument, as in `git grep -e a --and -e b`. */
+static bool word_separates(char *const *word)
+{
+    bool has_next = g_strcmp0(*word, COMMAND_SEPARATOR) == 0 && word[1] != NULL;
+    g_autofree char *path = has_next ? g_find_program_in_path(word[1]) : NULL;
+    return path != NULL || (has_next && g_str_has_prefix(word[1], "./"));
+}
+
 static bool command_is_several(char *const *command)
 {
-    return g_strv_contains((const char *const *)command, COMMAND_SEPARATOR);
+    while (*command != NULL && !word_separates(command))
+        command++;
+    return *command != NULL;
 }
 
 static bool command_begins(char *const *command, char *const *word)
 {
-    return word == command || g_str_equal(word[-1], COMMAND_SEPARATOR);
+    return word == command || word_separates(word - 1);
 }
 
 bool command_is_valid(char *const *command)
 {
-    for (char *const *word = command; command_is_several(command); word++) {
-        if (command_begins(command, word) && (*word == NULL || g_str_equal(*word, COMMAND_SEPARATOR))) {
-            cli_say(stderr,
-                    "crashq: " COMMAND_SEPARATOR " stands between two commands, as in: -- python3 worker.py --and "
-                    "python3 sender.py\n");
-            return false;
-        }
-        if (*word == NULL)
-            break;
-        g_autofree char *path = command_begins(command, word) ? g_find_program_in_path(*word) : g_strdup(*word);
+    bool several = command_is_several(command);
+    for (char *const *word = command; *word != NULL; word++) {
+        if (g_str_equal(*word, COMMAND_SEPARATOR) && !word_separates(word))
+            cli_say(stderr, "crashq: no program follows " COMMAND_SEPARATOR ", so it is an argument of the command\n");
+        g_autofree char *path = several && command_begins(command, word) ? g_find_program_in_path(*word) : g_strdup("");
         if (path == NULL) {
             cli_say(stderr, "crashq: cannot start the command after '--': %s: No such file or directory\n", *word);
             return false;
@@ -40,9 +45,9 @@ char **command_joined(char *const *command)
     GString *script = g_string_new(COMMAND_SCRIPT_HEAD);
     for (char *const *word = command; *word != NULL; word++) {
         g_autofree char *quoted = g_shell_quote(*word);
-        if (!g_str_equal(*word, COMMAND_SEPARATOR))
+        if (!word_separates(word))
             g_string_append_printf(script, "%s%s ", command_begins(command, word) ? "exec " : "", quoted);
-        if (word[1] == NULL || g_str_equal(word[1], COMMAND_SEPARATOR))
+        if (word[1] == NULL || word_separates(word + 1))
             g_string_append(script, "& set -- \"$@\" $!; ");
     }
     g_string_append(script, "for id; do wait $id || worst=$?; done; exit $worst");
@@ -55,7 +60,7 @@ char *const *command_file(char *const *command)
 {
     if (strchr(command[0], '/') == command[0] + 1)
         return command;
-    for (char *const *word = command + 1; *word != NULL && !g_str_equal(*word, COMMAND_SEPARATOR); word++)
+    for (char *const *word = command + 1; *word != NULL && !word_separates(word); word++)
         if (g_file_test(*word, G_FILE_TEST_IS_REGULAR) || g_str_equal(word[-1], "-m"))
             return word;
     return command;
