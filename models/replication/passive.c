@@ -190,6 +190,8 @@ void replica_boot(struct step *step, uint16_t queue)
         history_reset(node, queue, replica->history.last);
         if (replica->settings.remembers)
             producers_resume(node, queue);
+        if (producers_cut(node, queue) != 0)
+            as_follower(replica)->repair.phase = REPAIR_FORGETS;
         replica->view_unsafe = replica->data_unsafe = node->log.end;
         work_add(node, WORK_SYNC, queue);
         (replica->settings.fences ? fsync_hurry_views : fsync_hurry)(step);

@@ -129,14 +129,13 @@ enum repair_phase {
     REPAIR_NONE,
     REPAIR_RECEIVES, /* a copy arrives */
     REPAIR_REMOVES,  /* the copy is complete: the follower removes the messages that it does not contain */
-    REPAIR_FORGETS,  /* the copy was interrupted: the follower empties `kept` */
+    REPAIR_FORGETS,  /* the copy was interrupted: the follower empties `kept`, and performs its cut */
     REPAIR_REWINDS,  /* the follower undoes its last operations */
 };
 
 /* A follower makes its messages match those of the leader. This takes several steps. */
 struct repair {
-    struct position target; /* REMOVES, REWINDS: the position when it is done; term 0: the repair has failed.
-                               RECEIVES, FORGETS: its index is the place of an unfinished truncation, or 0 */
+    struct position target; /* REMOVES, REWINDS: the position when it is done; term 0: the repair has failed */
     uint64_t cursor;        /* REMOVES: the next place to look at */
     struct seqset kept;     /* the places that the copy contains */
     uint64_t phase;         /* enum repair_phase */
@@ -487,6 +486,11 @@ void producers_left(struct node *node, uint16_t queue, uint64_t place, const str
 /* The next part of a copy. False: it has all producers. */
 bool producers_copy(const struct node *node, uint16_t queue, struct remote *remote, struct passive_producer *ret_part);
 void producers_copied(struct step *step, uint16_t queue, const struct passive_producer *part); /* one output */
+/* The place from which the messages of an interrupted copy must leave (passive_copy.c); 0: none. In any queue. */
+uint64_t producers_cut(const struct node *node, uint16_t queue);
+void producers_set_cut(struct step *step, uint16_t queue, uint64_t place); /* one output */
+/* Whether a message of its producer has entered with this sequence number, or with a later one. */
+bool producers_cover(const struct node *node, uint16_t queue, const struct message *message);
 void producers_recover(struct node *node, const struct record *record);                        /* of any kind */
 void producers_pin(struct node *node, uint16_t queue); /* instead of the pin of a VIEW record */
 void producers_checkpoint(struct step *step, uint16_t queue);

@@ -19,6 +19,11 @@
  * If the leader forgets a change before it could send it, the copy begins again. The follower then knows the places
  * that were copied, so COPY_KEEP replaces their messages and the copy still advances.
  *
+ * A follower with operations that the leader lacks holds parts of two histories meanwhile. If it were elected with
+ * both, an idempotent producer's message could be in its queue twice. So it stores a cut before it mixes them: a place
+ * from which it has acknowledged no message of the leader. After an interruption or a crash, it removes the messages
+ * from the cut on, and the rest belongs to one history.
+ *
  * The set of places has one element for each run of consecutive places. So a queue with millions of messages needs
  * little memory, and only a few COPY_KEEPs if no messages have left out of order. */
 #include "models/replication/passive.h"
@@ -196,40 +201,76 @@ bool copy_omit(struct node *node, uint16_t queue, uint64_t place)
     return seqset_remove(&node->pool.arena, &as_follower(replica_at(node, queue))->repair.kept, place);
 }
 
-#define REPLACEMENT_OUTPUTS 7
+#define REPLACEMENT_OUTPUTS 8
+
+static const struct message *message_at(const struct node *node, struct entry_ref ref)
+{
+    return content_at(&node->pool, entry_at(&node->pool, ref)->content);
+}
 
 static void copy_undo(struct step *step, uint16_t queue, uint64_t place)
 {
     struct node *node = step->node;
     struct entry_ref ref = {omap_get(&node->pool.arena, &queue_at(node, queue)->index, place)};
-    producers_undo(step, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
+    producers_undo(step, queue, message_at(node, ref));
     follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
 }
 
+/* The last message before a place, without notes; .at = 0: there is none. */
+static struct entry_ref message_before(const struct node *node, uint16_t queue, uint64_t *place)
+{
+    struct entry_ref ref;
+    while (omap_floor(&node->pool.arena, &queue_at(node, queue)->index, *place - 1, place, &ref.at))
+        if (!message_is_note(message_at(node, ref)))
+            return ref;
+    return (struct entry_ref){0};
+}
+
 /* The messages from a replaced one on are not the leader's. They leave from the last one on, so that the numbers of
- * their producers stay right if the copy is interrupted. Those for which the step has no room leave later. */
+ * their producers stay right if the copy is interrupted. Those for which the step has no room stay behind the cut. */
 static void copy_truncate(struct step *step, uint16_t queue, uint64_t place)
 {
     struct node *node = step->node;
-    for (uint64_t last = UINT64_MAX; last != place;) {
-        last = step_has_room(step, 3 + REPLACEMENT_OUTPUTS) ? replica_last_place(node, queue) : place;
-        copy_undo(step, queue, last);
-    }
-    struct position *stale = &as_follower(replica_at(node, queue))->repair.target;
-    if (replica_last_place(node, queue) < place)
-        stale->index = 0;
-    else if (stale->index == 0)
-        stale->index = place;
+    while (replica_last_place(node, queue) > place && step_has_room(step, 3 + REPLACEMENT_OUTPUTS))
+        copy_undo(step, queue, replica_last_place(node, queue));
+    if (replica_last_place(node, queue) > place && producers_cut(node, queue) == 0)
+        producers_set_cut(step, queue, place);
+    copy_undo(step, queue, place);
 }
 
-/* After an interruption, old messages must not stay behind new ones: as a leader, the replica would accept them again.
- * It has acknowledged none of the new ones, so they leave too. False: this step can do no more. */
-static bool copy_finish_truncation(struct step *step, uint16_t queue, uint64_t place)
+/* A new message may be here already, from the other history. A partition has removed only records up to its folded
+ * ones, so a later one marks the cut. A queue may have removed any message, but it can do without the older twin. */
+static void copy_separate(struct step *step, uint16_t queue, const struct passive_copy_message *copied)
 {
-    while (place != 0 && replica_last_place(step->node, queue) >= place) {
+    struct node *node = step->node;
+    if (producers_cut(node, queue) != 0 || !producers_cover(node, queue, &copied->message))
+        return;
+    if (queue_at(node, queue)->keeps) {
+        if (copied->place > partition_folded_place(&node->pool, queue_at(node, queue)))
+            producers_set_cut(step, queue, copied->place);
+        return;
+    }
+    const struct seqset *kept = &as_follower(replica_at(node, queue))->repair.kept;
+    uint64_t place = UINT64_MAX;
+    for (struct entry_ref ref; (ref = message_before(node, queue, &place)).at != 0;) {
+        const struct message *held = message_at(node, ref);
+        if (held->producer != copied->message.producer || held->sequence > copied->message.sequence ||
+            !producers_cover(node, queue, held))
+            continue;
+        if (held->sequence == copied->message.sequence && !seqset_has(&node->pool.arena, kept, place))
+            follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+        return;
+    }
+}
+
+/* Notes stay, because a later one can stand for entries that have left. False: this step can do no more. */
+static bool copy_cut(struct step *step, uint16_t queue)
+{
+    uint64_t cut = producers_cut(step->node, queue), place = UINT64_MAX;
+    while (cut != 0 && message_before(step->node, queue, &place).at != 0 && place >= cut) {
         if (!step_afford(step, 3))
             return false;
-        copy_undo(step, queue, replica_last_place(step->node, queue));
+        copy_undo(step, queue, place);
     }
     return true;
 }
@@ -263,6 +304,8 @@ static bool copy_enter(struct step *step, uint16_t queue, const struct passive_c
         follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
     else if (queue_at(node, queue)->keeps && !copy_note_start(step, queue, copied))
         return false;
+    if (replica_at(node, queue)->settings.remembers)
+        copy_separate(step, queue, copied);
     return follow_restore(step, queue, content_new(&node->pool, &copied->message), copied->place,
                           copied->message.failures);
 }
@@ -312,6 +355,39 @@ static bool copy_remove(struct step *step, uint16_t queue, uint64_t end)
     return true;
 }
 
+/* The messages of the other history leave from the last one on, so that a crash leaves no gap among them. Without a
+ * cut, they are those that the leader's numbers do not cover. False: this step can do no more. */
+static bool copy_unmix(struct step *step, uint16_t queue)
+{
+    struct node *node = step->node;
+    const struct omap *runs = &as_follower(replica_at(node, queue))->repair.kept.runs;
+    uint64_t place = UINT64_MAX, first;
+    uint32_t length;
+    for (struct entry_ref ref; (ref = message_before(node, queue, &place)).at != 0;) {
+        if (omap_floor(&node->pool.arena, runs, place, &first, &length) && place < first + length) {
+            place = first;
+        } else if (producers_cut(node, queue) != 0 || !producers_cover(node, queue, message_at(node, ref))) {
+            if (!step_afford(step, 2))
+                return false;
+            follow_leave(step, queue, ref, 0, OBSERVE_DISCARDED);
+        }
+    }
+    return true;
+}
+
+/* Leaves the messages of one history: the leader's if its copy is complete. False: this step can do no more. */
+static bool copy_choose_history(struct step *step, uint16_t queue, bool complete)
+{
+    if (!(complete ? copy_unmix : copy_cut)(step, queue))
+        return false;
+    if (producers_cut(step->node, queue) == 0)
+        return true;
+    if (!step_afford(step, 1))
+        return false;
+    producers_set_cut(step, queue, 0);
+    return true;
+}
+
 bool copy_clean_up(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
@@ -320,11 +396,14 @@ bool copy_clean_up(struct step *step, uint16_t queue)
     bool removes = repair->phase == REPAIR_REMOVES;
     uint64_t first;
     uint32_t length;
+    if (replica_at(node, queue)->settings.remembers && (!removes || repair->cursor == 0) &&
+        !copy_choose_history(step, queue, removes))
+        return false;
     while (omap_ceiling(&node->pool.arena, &repair->kept.runs, 0, &first, &length)) {
         if ((removes && !copy_remove(step, queue, first)) || !step_afford(step, 0))
             return false;
         omap_remove(&node->pool.arena, &repair->kept.runs, first);
         repair->cursor = first + length;
     }
-    return removes ? copy_remove(step, queue, UINT64_MAX) : copy_finish_truncation(step, queue, repair->target.index);
+    return !removes || copy_remove(step, queue, UINT64_MAX);
 }

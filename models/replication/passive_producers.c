@@ -13,10 +13,12 @@
  *   the log        has a PRODUCER record for each change that no MESSAGE record shows. A checkpoint writes all numbers,
  *                  and the queue pins the log from its beginning on
  *
- * A PRODUCER record has `first` and `producer` of struct passive_producer in `index`, and 1 + `sequence` in `place`. */
+ * A PRODUCER record has `first` and `producer` of struct passive_producer in `index`, and 1 + `sequence` in `place`.
+ * The cut of a copy is stored like the number of a producer, so it survives crashes and checkpoints. */
 #include "models/replication/passive.h"
 
 #define PRODUCER_END UINT16_MAX /* no actor has this number */
+#define PRODUCER_CUT 0          /* this actor is a node, so it publishes nothing */
 #define PRODUCER_BITS 16
 
 /* Dead letters, and the entries that nodes make themselves, come in no order. */
@@ -92,9 +94,14 @@ void producers_entered(struct node *node, uint16_t queue, const struct message *
         pool_put(&node->pool, &extension_at(node, queue)->sequences, message->producer, (uint32_t)message->sequence);
 }
 
+bool producers_cover(const struct node *node, uint16_t queue, const struct message *message)
+{
+    return is_published(node, message) && message->sequence <= sequence_of(node, queue, message->producer);
+}
+
 void producers_undo(struct step *step, uint16_t queue, const struct message *message)
 {
-    if (!is_published(step->node, message) || sequence_of(step->node, queue, message->producer) < message->sequence)
+    if (!producers_cover(step->node, queue, message))
         return;
     uint16_t producer = (uint16_t)message->producer;
     producers_copied(step, queue, &(struct passive_producer){producer, producer, (uint32_t)message->sequence - 1});
@@ -124,21 +131,35 @@ bool producers_copy(const struct node *node, uint16_t queue, struct remote *remo
 
 void producers_copied(struct step *step, uint16_t queue, const struct passive_producer *part)
 {
-    sequences_set(step->node, queue, part);
-    sequences_write(step, queue, part);
+    struct passive_producer own = *part;
+    if (own.first == PRODUCER_CUT && producers_cut(step->node, queue) != 0)
+        own.first++;
+    sequences_set(step->node, queue, &own);
+    sequences_write(step, queue, &own);
 }
 
-/* A copy that was interrupted may have lowered the numbers, but has not removed the messages that they stood for. Only
- * a message without a gap before it counts, because an earlier one may have been replaced. */
+uint64_t producers_cut(const struct node *node, uint16_t queue)
+{
+    return replica_at(node, queue)->settings.remembers ? sequence_of(node, queue, PRODUCER_CUT) : 0;
+}
+
+void producers_set_cut(struct step *step, uint16_t queue, uint64_t place)
+{
+    CHECK(place <= UINT32_MAX);
+    struct passive_producer cut = {.first = PRODUCER_CUT, .producer = PRODUCER_CUT, .sequence = (uint32_t)place};
+    sequences_set(step->node, queue, &cut);
+    sequences_write(step, queue, &cut);
+}
+
+/* A copy that was interrupted may have lowered the numbers, but has not removed the messages that they stood for. The
+ * messages behind a cut do not count, because an earlier one may have been replaced. */
 void producers_resume(struct node *node, uint16_t queue)
 {
+    const struct omap *index = &queue_at(node, queue)->index;
+    uint64_t last = producers_cut(node, queue) - 1;
     struct entry_ref ref;
-    for (uint64_t place = 0; omap_ceiling(&node->pool.arena, &queue_at(node, queue)->index, place, &place, &ref.at);
-         place++) {
-        const struct message *message = content_at(&node->pool, entry_at(&node->pool, ref)->content);
-        if (message->sequence == UINT64_C(1) + sequence_of(node, queue, message->producer))
-            producers_entered(node, queue, message);
-    }
+    for (uint64_t place = 0; omap_ceiling(&node->pool.arena, index, place, &place, &ref.at) && place <= last; place++)
+        producers_entered(node, queue, content_at(&node->pool, entry_at(&node->pool, ref)->content));
 }
 
 /* ---- the log ---- */

@@ -15,7 +15,6 @@ struct filed {
 };
 
 /* notes.c */
-struct note note_read(const struct message *message);
 struct filed notes_from(const struct pool *pool, const struct topic *topic, enum note_kind kind, uint64_t key);
 struct filed notes_up_to(const struct pool *pool, const struct topic *topic, enum note_kind kind, uint64_t key);
 void notes_outdate(struct pool *pool, struct topic *topic, struct entry_ref ref); /* it becomes stale */

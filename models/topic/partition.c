@@ -85,6 +85,17 @@ static struct filed note_from(const struct pool *pool, const struct queue *queue
     return (struct filed){0};
 }
 
+uint64_t partition_folded_place(const struct pool *pool, const struct queue *queue)
+{
+    struct filed note = note_from(pool, queue, NOTE_SEGMENT, 0);
+    uint64_t folded = segment_extent(pool, &note).place;
+    for (uint64_t place = 0; (note = note_from(pool, queue, NOTE_FOLDED, place)).ref.at != 0;) {
+        folded = note.note.place > folded ? note.note.place : folded;
+        place = entry_at(pool, note.ref)->place + UINT64_C(1);
+    }
+    return folded;
+}
+
 struct note partition_start_note(const struct pool *pool, const struct queue *queue, const struct message *copied,
                                  uint64_t place)
 {

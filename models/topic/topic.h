@@ -42,6 +42,7 @@ struct note {
 };
 
 struct message note_message(const struct note *note);
+struct note note_read(const struct message *message);
 
 enum chore_kind { CHORE_NONE, CHORE_NOTE, CHORE_REMOVE };
 
@@ -165,6 +166,8 @@ bool partition_read(const struct pool *pool, const struct queue *queue, struct c
 uint64_t partition_term_before(const struct pool *pool, const struct topic *topic, uint64_t offset); /* 0: unknown */
 /* In any role, and in a time that grows with the entries: the bytes that the replica has ever appended. */
 uint64_t partition_bytes(const struct pool *pool, const struct queue *queue);
+/* The same for the place up to which its records are removed or folded. */
+uint64_t partition_folded_place(const struct pool *pool, const struct queue *queue);
 /* At a follower, before it adds an entry of a copy. A leader can still have a segment that the follower has removed.
  * The note of that segment returns before its records, so the later records would count on from the wrong offset. The
  * result prevents this if it enters behind all entries; kind NOTE_STALE: none is needed. */
