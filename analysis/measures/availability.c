@@ -4,6 +4,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/copies.h"
 #include "models/base/units.h"
 
 /* Requests that were sent up to this long before a fault may fail because of it. */
@@ -38,6 +39,14 @@ struct availability *availability_new(int64_t window_ns, uint32_t threshold_ppm,
     availability->reasons = g_array_new(FALSE, TRUE, sizeof(struct reason));
     g_array_set_size(availability->reasons, 1);
     return availability;
+}
+
+struct availability *availability_copy(const struct availability *availability)
+{
+    struct availability *copy = g_memdup2(availability, sizeof *copy);
+    copy->windows = g_array_copy(copy->windows);
+    copy->reasons = g_array_copy(copy->reasons);
+    return copy;
 }
 
 void availability_free(struct availability *availability)

@@ -1,5 +1,7 @@
 /* The range of each measure that a run can cut short. The other measures count what happened until the run ended:
  * tests/theory/test_bounds.c lists them. */
+#include <string.h>
+
 #include "analysis/measures/cuts.h"
 #include "analysis/measures/measures_parts.h"
 
@@ -434,7 +436,8 @@ range_getter *cuts_range_getter(const char *pattern)
                 {"alarms.blocked", alarm_range},
                 {"two_primaries", two_primaries_range}};
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
-        if (g_pattern_match_simple(rows[i].pattern, pattern))
+        if (strncmp(rows[i].pattern, pattern, strcspn(rows[i].pattern, "*")) == 0 && /* much faster than the match */
+            g_pattern_match_simple(rows[i].pattern, pattern))
             return rows[i].get;
     return NULL;
 }

@@ -10,6 +10,8 @@
 #include <gsl/gsl_statistics_long.h>
 #include <stdbool.h>
 
+#include "analysis/measures/copies.h"
+
 #define SLOTS 1024u
 #define BUCKETS (63 - 10 + 1)
 #define RECENT_FIRST 32u
@@ -50,6 +52,17 @@ static int64_t slot_upper(uint32_t bucket, uint32_t slot)
 struct histogram *histogram_new(void)
 {
     return g_new0(struct histogram, 1);
+}
+
+struct histogram *histogram_copy(const struct histogram *histogram)
+{
+    if (histogram == NULL)
+        return NULL;
+    struct histogram *copy = g_memdup2(histogram, sizeof *copy);
+    copy->recent = g_memdup2(copy->recent, copy->recent_room * sizeof *copy->recent);
+    for (uint32_t bucket = 0; bucket < BUCKETS; bucket++)
+        copy->buckets[bucket] = g_memdup2(copy->buckets[bucket], sizeof(struct bucket));
+    return copy;
 }
 
 void histogram_free(struct histogram *histogram)

@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <string.h>
 
+#include "analysis/measures/copies.h"
 #include "models/base/check.h"
 
 #define WINDOW_FIRST 16u /* small, so that the windows of many producers stay in the cache */
@@ -32,6 +33,20 @@ struct ledger *ledger_new(uint32_t nodes)
     ledger->capacity = WINDOW_FIRST;
     ledger->window = g_malloc0_n(ledger->capacity, ledger->entry_bytes);
     return ledger;
+}
+
+struct ledger *ledger_copy(const struct ledger *ledger)
+{
+    if (ledger == NULL)
+        return NULL;
+    struct ledger *copy = g_memdup2(ledger, sizeof *copy);
+    copy->window = g_memdup2(copy->window, copy->capacity * copy->entry_bytes);
+    copy->stragglers = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
+    GHashTableIter stragglers;
+    g_hash_table_iter_init(&stragglers, ledger->stragglers);
+    for (void *key, *entry; g_hash_table_iter_next(&stragglers, &key, &entry);)
+        g_hash_table_insert(copy->stragglers, g_memdup2(key, sizeof(uint64_t)), g_memdup2(entry, copy->entry_bytes));
+    return copy;
 }
 
 void ledger_free(struct ledger *ledger)

@@ -1,4 +1,5 @@
-/* Makes a recorder for the clients and queues of a scenario, and frees it. */
+/* Makes a recorder for the clients and queues of a scenario, copies it, and frees it. */
+#include "analysis/measures/copies.h"
 #include "analysis/measures/cuts.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/topics.h"
@@ -93,6 +94,77 @@ struct recorder *recorder_new(const struct scenario *scenario, uint32_t nodes, u
     recorder->failovers = g_array_new(FALSE, FALSE, sizeof(struct failover));
     recorder->timeline = timeline_new(scenario);
     return recorder;
+}
+
+/* ---- copies: each function replaces the pointers of a struct whose bytes were copied ---- */
+
+#define OWN(items, count) ((items) = g_memdup2(items, (count) * sizeof *(items)))
+
+static void array_own(GArray **array)
+{
+    if (*array != NULL)
+        *array = g_array_copy(*array);
+}
+
+static void producer_own(struct producer_record *producer, uint32_t nodes)
+{
+    producer->ledger = ledger_copy(producer->ledger);
+    array_own(&producer->passings[SIDE_PUBLISH]);
+    array_own(&producer->passings[SIDE_DELIVERY]);
+    array_own(&producer->drops);
+    OWN(producer->appended, nodes);
+    for (uint32_t node = 0; producer->appended != NULL && node < nodes; node++)
+        array_own(&producer->appended[node].list);
+}
+
+static void traffic_own(struct queue_traffic *traffic)
+{
+    for (int kind = 0; kind < LATENCY_KINDS; kind++)
+        traffic->latency[kind] = histogram_copy(traffic->latency[kind]);
+    traffic->publish = availability_copy(traffic->publish);
+    traffic->delivery = availability_copy(traffic->delivery);
+    for (int side = 0; side < 2; side++) {
+        array_own(&traffic->serving.outages[side]);
+        array_own(&traffic->serving.aside[side]);
+    }
+}
+
+static bool recorder_can_be_copied(const struct recorder *recorder)
+{
+    bool can = recorder->topics == NULL && recorder->cuts == NULL;
+    for (uint32_t record = 0; record < recorder->records; record++)
+        can &= recorder->producers[record].journeys == NULL;
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
+        can &= recorder->traffic[queue].cuts == NULL;
+    return can;
+}
+
+struct recorder *recorder_copy(const struct recorder *recorder)
+{
+    const struct scenario *scenario = recorder->scenario;
+    if (!recorder_can_be_copied(recorder))
+        return NULL;
+    struct recorder *copy = g_memdup2(recorder, sizeof *copy);
+    OWN(copy->traffic, scenario->queue_count + 1);
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++)
+        traffic_own(&copy->traffic[queue]);
+    OWN(copy->producers, copy->records + 1);
+    for (uint32_t record = 0; record <= copy->records; record++) {
+        copy->producers[record].traffic = copy->traffic + (copy->producers[record].traffic - recorder->traffic);
+        producer_own(&copy->producers[record], copy->nodes);
+    }
+    OWN(copy->queues, scenario->queue_count + 1);
+    OWN(copy->completed_by, copy->clients + 1);
+    OWN(copy->watches, scenario_queue_total(scenario) + 1);
+    OWN(copy->fault_targets, scenario->fault_count + 1);
+    OWN(copy->down, copy->nodes + copy->clients);
+    OWN(copy->silences, 2 * (size_t)copy->nodes * copy->nodes);
+    array_own(&copy->active_faults);
+    array_own(&copy->lost);
+    array_own(&copy->failovers);
+    array_own(&copy->down_periods);
+    copy->timeline = timeline_copy(copy->timeline, scenario);
+    return copy;
 }
 
 void recorder_restrict(struct recorder *recorder, enum recorder_view view)

@@ -2,6 +2,7 @@
 
 #include <gsl/gsl_statistics_long.h>
 
+#include "analysis/measures/copies.h"
 #include "analysis/measures/measures.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/digits.h"
@@ -34,6 +35,16 @@ struct timeline *timeline_new(const struct scenario *scenario)
     timeline->latencies = g_array_new(FALSE, FALSE, sizeof(int64_t));
     timeline->rows = g_array_new(FALSE, FALSE, sizeof(struct timeline_row));
     return timeline;
+}
+
+struct timeline *timeline_copy(const struct timeline *timeline, const struct scenario *scenario)
+{
+    struct timeline *copy = g_memdup2(timeline, sizeof *copy);
+    copy->spans = g_array_copy(copy->spans);
+    copy->latest = g_memdup2(copy->latest, (scenario->fault_count + 1) * sizeof *copy->latest);
+    copy->latencies = g_array_copy(copy->latencies);
+    copy->rows = g_array_copy(copy->rows);
+    return copy;
 }
 
 void timeline_free(struct timeline *timeline)

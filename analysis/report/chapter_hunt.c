@@ -69,6 +69,15 @@ static void answers_add(const struct subject *subject, double failed, double und
         chapter_add(chapter, BLOCK_ANSWER, "%s", bound);
 }
 
+static void branches_add(const struct subject *subject)
+{
+    struct json_object *branches = field(subject->result, "branches");
+    double seeds = field_number(branches, "seeds");
+    if (seeds > 0)
+        chapter_add(subject->chapter, BLOCK_ANSWER, "%.0f seed%s also tried %s short futures from rare states.", seeds,
+                    plural_ending(seeds), field_text(branches, "futures"));
+}
+
 /* Earlier releases drew no checks. */
 static void checks_add(const struct subject *subject)
 {
@@ -163,6 +172,7 @@ void chapter_of_hunt(struct subject *subject)
             reduced_add(subject, cause, causes->len);
     }
     answers_add(subject, failed, undecided, causes);
+    branches_add(subject);
     checks_add(subject);
     harms_add(subject);
     later_losses_answer_add(subject);

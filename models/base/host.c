@@ -119,6 +119,19 @@ void host_release(void *range, uint64_t bytes)
         host_pages_release(range, bytes);
 }
 
+void *host_take(uint64_t bytes)
+{
+    void *memory = malloc(bytes > 0 ? bytes : 1);
+    if (memory == NULL)
+        host_out_of_memory();
+    return memory;
+}
+
+void host_give(void *memory)
+{
+    free(memory);
+}
+
 /* ---- the range that a thread keeps ---- */
 
 static _Thread_local struct {

@@ -1,4 +1,4 @@
-/* A range that serves one world after another (host.c). */
+/* Memory that serves again and again, and so saves the page faults (host.c). */
 #ifndef CRASHQ_BASE_HOST_KEPT_H
 #define CRASHQ_BASE_HOST_KEPT_H
 
@@ -8,5 +8,9 @@
 void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes);
 /* As host_reserve(), but the first `dirty_bytes` are undefined. A kept range of these sizes saves the page faults. */
 void *host_reserve_kept(uint64_t bytes, uint64_t dirty_bytes);
+
+/* Memory with undefined bytes, for a short-lived copy. It is aligned to 16 bytes. */
+void *host_take(uint64_t bytes);
+void host_give(void *memory);
 
 #endif

@@ -85,6 +85,7 @@ void clocks_update(struct simulator *sim, uint32_t node)
     if (lead_ns > clock->wall_lead_ns)
         clock->advanced_ns = ns_later(clock->advanced_ns, lead_ns - clock->wall_lead_ns);
     clock->wall_lead_ns = lead_ns;
-    if (!sim->options.untimed_inputs)
+    sim->clocked = !sim->options.untimed_inputs;
+    if (sim->clocked)
         world_use_clocks(sim->world, sim->clocks);
 }

@@ -22,6 +22,7 @@
 
 static void fault_push(struct simulator *sim, int64_t time_ns, uint32_t fault)
 {
+    sim->calm_ns = time_ns < sim->calm_ns ? time_ns : sim->calm_ns;
     event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_FAULT, .argument = fault});
 }
 
@@ -48,6 +49,7 @@ static void fault_renew(struct simulator *sim, uint32_t fault)
 
 void faults_init(struct simulator *sim)
 {
+    sim->calm_ns = NS_NEVER;
     for (uint32_t fault = 0; fault < sim->scenario->fault_count; fault++) {
         const struct scenario_fault *scenario = &sim->scenario->faults[fault];
         struct fault_state *it = &sim->faults[fault];
@@ -57,6 +59,8 @@ void faults_init(struct simulator *sim)
             fault_recur(sim, fault, scenario->from_ns);
         else if (!scenario->when.given)
             fault_push(sim, fault_next(sim, fault), fault);
+        else
+            sim->calm_ns = 0;
     }
     sim->armed = sim->wires != NULL ? sim->scenario->guest->own_faults : sim->scenario->fault_count;
     triggers_update(sim);
@@ -344,7 +348,7 @@ static bool fault_may_begin(struct simulator *sim, uint32_t fault)
 void fault_begin(struct simulator *sim, uint32_t fault)
 {
     const struct scenario_fault *scenario = &sim->scenario->faults[fault];
-    if (sim->load_over && sim->scenario->heal)
+    if ((sim->load_over && sim->scenario->heal) || branch_lacks(sim, fault))
         return;
     sim->faults[fault].struck++;
     if (scenario->recurring && !scenario->renews)

@@ -55,7 +55,7 @@ static int64_t arrival_due(struct simulator *sim, uint32_t client, uint64_t *ret
     case ARRIVALS_CLOSED_LOOP:
         break;
     }
-    if (due_ns > sim->scenario->duration_ns)
+    if (due_ns > sim->branch.load_ns)
         return NS_NEVER;
     process->due_ns = due_ns;
     return due_ns > sim->now_ns ? due_ns : sim->now_ns; /* after a pause, the producer attempts the missed messages

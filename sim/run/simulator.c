@@ -7,11 +7,13 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
+#include "sim/run/step_sorts.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/verify.h"
 #include "sim/run/watchers.h"
 #include "sim/run/wires.h"
 #include "sim/world/recycle.h"
+#include "sim/world/settled.h"
 
 /* ---- life ---- */
 
@@ -83,6 +85,7 @@ static void range_lay_out(struct simulator *sim, const uint64_t offset[RANGE_ARR
     sim->arrivals = (void *)(base + offset[RANGE_ARRIVALS]);
     sim->watchers = watchers_lay_out(sim->shape);
     sim->range_bytes = offset[RANGE_ARRAYS];
+    sim->own_bytes = offset[RANGE_BEHAVIOURS];
 }
 
 static void host_slots_init(struct simulator *sim)
@@ -105,6 +108,20 @@ static void host_slots_free(struct host_slot *host_slots, uint32_t actors)
     }
 }
 
+void simulator_use_tables(struct simulator *sim, struct simulator_tables *tables)
+{
+    sim->tables = tables;
+    quantiles_serve(&tables->latencies, &sim->scenario->latency);
+    quantiles_serve(&tables->fsyncs, &sim->scenario->disk_fsync);
+}
+
+void simulator_plan_end(struct simulator *sim)
+{
+    int64_t load_ns = sim->branch.load_ns;
+    sim->load_ends = event_queue_push(&sim->queue, load_ns, &(struct due){.kind = DUE_LOAD_ENDS});
+    sim->run_ends = event_queue_push(&sim->queue, load_ns + sim->scenario->drain_ns, &(struct due){.kind = DUE_END});
+}
+
 struct simulator *simulator_new(const struct world_shape *shape, const struct simulator_options *options)
 {
     uint64_t offset[RANGE_ARRAYS + 1];
@@ -113,13 +130,12 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     sim->shape = shape;
     sim->scenario = shape->scenario;
     sim->options = *options;
+    sim->branch.load_ns = sim->scenario->duration_ns;
     for (int purpose = 0; purpose < DRAW_PURPOSES; purpose++)
         sim->keys[purpose] = draw_key(options->seed, (enum draw_purpose)purpose);
     range_lay_out(sim, offset);
     sim->world = world_new(shape);
-    sim->tables = options->tables != NULL ? options->tables : host_reserve(sizeof *sim->tables);
-    quantiles_serve(&sim->tables->latencies, &sim->scenario->latency);
-    quantiles_serve(&sim->tables->fsyncs, &sim->scenario->disk_fsync);
+    simulator_use_tables(sim, options->tables != NULL ? options->tables : host_reserve(sizeof *sim->tables));
     event_queue_init(&sim->queue);
     vector_init(&sim->targets, sizeof(struct fault_target));
     if (sim->scenario->guest != NULL)
@@ -135,8 +151,7 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);
-    event_queue_push(&sim->queue, sim->scenario->duration_ns, &(struct due){.kind = DUE_LOAD_ENDS});
-    event_queue_push(&sim->queue, sim->scenario->duration_ns + sim->scenario->drain_ns, &(struct due){.kind = DUE_END});
+    simulator_plan_end(sim);
     return sim;
 }
 
@@ -249,6 +264,8 @@ void simulator_apply(struct simulator *sim, struct action *action)
     }
     sim->totals.events++;
     marks_join(&sim->totals.marks.of_steps, tape.reached);
+    if (sim->options.sorts != NULL && !sim->load_over)
+        step_sorts_note(sim->options.sorts, sim->now_ns, actor, action, effects, tape.reached);
     sim->totals.fingerprint = history_fold(sim->totals.fingerprint, sim->now_ns, action, effects->digest);
     simulator_observe(sim, effects);
     if (sim->awaited != 0)
@@ -326,6 +343,20 @@ static void simulator_end(struct simulator *sim)
     sim->totals.simulated_ns = sim->now_ns;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_END});
     sim->status = SIMULATOR_DONE;
+}
+
+static void idle_end(void *context)
+{
+    struct simulator *sim = context;
+    if (simulator_quiet(sim) && world_is_settled(sim->world))
+        simulator_end(sim);
+}
+
+enum simulator_status simulator_end_if_idle(struct simulator *sim)
+{
+    if (sim->status == SIMULATOR_RUNNING && sim->load_over && !host_try(idle_end, sim, &sim->check))
+        sim->status = SIMULATOR_BROKEN;
+    return sim->status;
 }
 
 static void simulator_load_ends(struct simulator *sim)
@@ -437,6 +468,11 @@ enum simulator_status simulator_run(struct simulator *sim, int64_t until_ns, uin
 int64_t simulator_now(const struct simulator *sim)
 {
     return sim->now_ns;
+}
+
+int64_t simulator_calm_ns(const struct simulator *sim)
+{
+    return sim->calm_ns;
 }
 
 const struct history_totals *simulator_totals(const struct simulator *sim)

@@ -32,6 +32,19 @@ static inline int64_t busy_period_ns(const struct scenario *scenario)
     return scenario->duration_ns / (BUSY_PERIODS / 2) + 1;
 }
 
+/* Steps of the same sort do the same things (step_sorts.c). A sort with few steps leads to a rare state. */
+#define STEP_SORTS 512
+struct step_sort {
+    uint64_t digest;
+    int64_t time_ns; /* of one of its steps, chosen at random */
+    uint32_t steps;  /* 0: the place is free */
+    uint16_t actor;  /* of that step */
+    bool marked;     /* its steps reach a mark */
+};
+struct step_sorts {
+    struct step_sort all[STEP_SORTS];
+};
+
 struct simulator_options {
     uint64_t seed;
     history_sink sink; /* may be NULL */
@@ -48,6 +61,8 @@ struct simulator_options {
     const struct occurrence *occurrences;
     uint32_t occurrence_count;
     struct busy_times *busy; /* by group of consumers, all zero at first; may be NULL */
+    struct step_sorts *sorts; /* of the load phase, all zero at first; may be NULL */
+    uint32_t branch_faults;  /* so many faults at the end of the scenario's list strike only in a branch */
 };
 
 /* Why an occurrence of a fault had no effect: the `value` of HISTORY_FAULT_SKIPPED. */
@@ -77,5 +92,36 @@ const struct history_totals *simulator_totals(const struct simulator *sim);
 const struct world *simulator_world(const struct simulator *sim);
 const char *simulator_failure(const struct simulator *sim);              /* the limit that was reached; NULL: none */
 const struct host_failure *simulator_check(const struct simulator *sim); /* the CHECK that failed; NULL: none */
+/* Ends a run in its drain if only timeouts can still happen, and the oracle finds nothing broken or open. */
+enum simulator_status simulator_end_if_idle(struct simulator *sim);
+/* Of a new run: no fault begins before this time. */
+int64_t simulator_calm_ns(const struct simulator *sim);
+
+/* ---- saved.c ---- */
+
+#define SAVED_BYTES_MAX (UINT64_C(64) << 20)
+
+/* False: the run has a guest, has failed, or its state is larger than SAVED_BYTES_MAX. */
+bool simulator_can_save(struct simulator *sim);
+/* The whole state of a run, but not that of its sink, `busy` and `sorts`. NULL: it cannot be saved. */
+struct saved_run *simulator_save(struct simulator *sim);
+/* Puts a run that has not failed back to a state that it has saved. It goes on with these options, which have the same
+ * seed. */
+void simulator_restore(struct simulator *sim, const struct saved_run *saved, const struct simulator_options *options);
+void saved_run_free(struct saved_run *saved); /* NULL: no effect */
+
+/* One future of a run. It has the events of an ordinary scenario: `load_ns` is its duration and limits each `until`.
+ * It lacks the other `branch_faults`, and each fault for which fault_is_after() is true. */
+struct run_branch {
+    uint32_t first, count; /* of the `branch_faults`, those that strike; none is due yet */
+    int64_t load_ns;
+};
+void simulator_branch(struct simulator *sim, struct run_branch branch);
+
+/* Whether a fault cannot begin in a load phase of this length. */
+static inline bool fault_is_after(const struct scenario_fault *fault, int64_t load_ns)
+{
+    return (fault->recurring ? fault->from_ns : variate_at(&fault->at, 0)) >= load_ns;
+}
 
 #endif

@@ -171,7 +171,11 @@ struct simulator {
     enum simulator_status status;
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
+    struct run_branch branch;      /* without one, it has no faults and the scenario's duration */
+    event_handle load_ends, run_ends;
+    int64_t calm_ns; /* see simulator_calm_ns() */
     bool load_over;
+    bool clocked;   /* the world reads `clocks` */
     bool half_open; /* a lane was `forgotten` */
     bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
@@ -194,6 +198,7 @@ struct simulator {
     BEHAVIOURS(BEHAVIOUR_STATE)   /* NULL: it is not active */
     struct watcher_layout watchers;
     uint64_t range_bytes;         /* of this struct and the arrays */
+    uint64_t own_bytes;           /* ... without the states of the behaviours, which come last */
     struct simulator_tables *tables; /* no state of the run */
     struct hooks hooks[BEHAVIOUR_COUNT + 1]; /* see FOR_HOOKS() */
 };
@@ -203,6 +208,11 @@ void simulator_apply(struct simulator *sim, struct action *action);
 bool simulator_try(struct simulator *sim, struct action action); /* false: it is not possible now */
 void simulator_judge(struct simulator *sim, const struct observation *seen); /* made outside the world */
 void simulator_record(struct simulator *sim, struct history_event *event);
+void simulator_plan_end(struct simulator *sim); /* of the load phase and of the run */
+void simulator_use_tables(struct simulator *sim, struct simulator_tables *tables);
+
+/* saved.c: whether the scenario of the present branch lacks this occurrence of a fault */
+bool branch_lacks(const struct simulator *sim, uint32_t fault);
 
 /* pending.c */
 void processes_init(struct simulator *sim); /* the arrivals of all producers */

@@ -74,6 +74,17 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
     return verifier;
 }
 
+void verifier_pass(struct verifier *verifier, struct state_pass *pass)
+{
+    pass_bytes(pass, verifier, verifier_bytes(verifier->shape));
+    for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++) {
+        struct shadow *shadow = &verifier->watched[actor].shadow;
+        pass_vector(pass, &shadow->items);
+        pass_vector(pass, &shadow->consumer.processed);
+        pass_vector(pass, &shadow->consumer.withheld);
+    }
+}
+
 void verifier_free(struct verifier *verifier)
 {
     if (verifier == NULL)

@@ -7,11 +7,13 @@
 #ifndef CRASHQ_VERIFY_H
 #define CRASHQ_VERIFY_H
 
+#include "sim/run/saved.h"
 #include "sim/world/world.h"
 
 struct verifier;
 
 struct verifier *verifier_new(const struct world_shape *shape, struct world *world); /* which it then watches */
 void verifier_free(struct verifier *verifier);                                       /* NULL: no effect */
+void verifier_pass(struct verifier *verifier, struct state_pass *pass);
 
 #endif

@@ -325,9 +325,9 @@ void bind_fields(struct loading *loading, enum key_place place, const struct tre
     if (map)
         names_check(loading, place, map);
     for (const struct key *key = keys_of(place); key->name; key++) {
-        const struct tree_node *node = map ? tree_get(map, key->name) : NULL;
         if (key->place != place || key->shape == KEY_OWN)
             continue;
+        const struct tree_node *node = map ? tree_get(map, key->name) : NULL;
         if (key->inner == IN_DETECTOR && node && node->kind == TREE_LIST)
             node = NULL; /* load_cluster.c reads it */
         if ((key->shape == KEY_MAP || key->shape == KEY_NAMED) && node && !bind_is_map(loading, node, key->name))

@@ -12,7 +12,7 @@
 static const struct key *table_find(const struct key *table, enum key_place place, const char *name)
 {
     for (const struct key *key = table; key->name; key++)
-        if (key->place == place && (!name || g_str_equal(key->name, name)))
+        if (key->place == place && (!name || (*key->name == *name && g_str_equal(key->name, name))))
             return key;
     return NULL;
 }

@@ -124,7 +124,8 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_broker(loading, root);
     load_figures(loading, root);
     load_check(loading, root);
-    load_unused(loading, root);
+    if (!loading->bare)
+        load_unused(loading, root);
     contradictions_check(loading, root);
 }
 
@@ -135,9 +136,9 @@ static void scenario_read(struct loading *loading, const struct tree_node *writt
     const struct tree_node *root = filled ? filled : written;
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
-    if (valid && (scenario->profile || scenario->broker.name || !loading->problems.point))
+    if (valid && (scenario->broker.name || (!loading->bare && (scenario->profile || !loading->problems.point))))
         scenario->tree = explain_fill(scenario, root);
-    if (valid && scenario->profile)
+    if (valid && !loading->bare && scenario->profile)
         scenario->evidence = evidence_find(scenario, root, scenario->tree, loading->served);
     tree_free(filled);
 }
@@ -545,10 +546,10 @@ GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *cons
     return trees;
 }
 
-static struct scenario *tree_load(const char *file, const struct tree_node *root, const char *const *sets, bool served,
-                                  GPtrArray **ret_problems)
+static struct scenario *tree_load(const char *file, const struct tree_node *root, const char *const *sets,
+                                  struct loading loading, GPtrArray **ret_problems)
 {
-    struct loading loading = {.directory = g_path_get_dirname(file), .served = served};
+    loading.directory = g_path_get_dirname(file);
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
     struct scenario *scenario = scenario_bind(&loading, root, NULL);
@@ -563,11 +564,17 @@ static struct scenario *tree_load(const char *file, const struct tree_node *root
 struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
                                     GPtrArray **ret_problems)
 {
-    return tree_load(file, root, sets, false, ret_problems);
+    return tree_load(file, root, sets, (struct loading){0}, ret_problems);
+}
+
+struct scenario *scenario_load_bare(const char *file, const struct tree_node *root, const char *const *sets,
+                                    GPtrArray **ret_problems)
+{
+    return tree_load(file, root, sets, (struct loading){.bare = true}, ret_problems);
 }
 
 struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,
                                       GPtrArray **ret_problems)
 {
-    return tree_load(file, root, sets, true, ret_problems);
+    return tree_load(file, root, sets, (struct loading){.served = true}, ret_problems);
 }

@@ -56,6 +56,10 @@ GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *cons
  * the same time, each with a tree of its own. */
 struct scenario *scenario_load_tree(const char *file, const struct tree_node *root, const char *const *sets,
                                     GPtrArray **ret_problems);
+/* The same in less time, for a scenario that is only simulated. It has no `tree`, no `evidence` and no notes about
+ * unused keys. */
+struct scenario *scenario_load_bare(const char *file, const struct tree_node *root, const char *const *sets,
+                                    GPtrArray **ret_problems);
 /* As scenario_load_tree() and scenario_load_bytes(), but the producer `program` stands for the real clients of `crashq
  * serve`. Only then can faults aim at its processes, its nodes and its events as a consumer. */
 struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,

@@ -208,8 +208,12 @@ static void others_refuse(struct loading *loading, const struct tree_node *map, 
 {
     for (guint i = 0; i < map->items->len; i += 2) {
         const struct tree_node *name = g_ptr_array_index(map->items, i);
+        bool of_any = g_str_equal(name->text, "at") || g_str_equal(name->text, "name") ||
+                      g_str_equal(name->text, kind->keys[0].name);
+        if (of_any || kind_has(kind, name->text))
+            continue;
         g_autofree char *kinds = kinds_with(name->text);
-        if (!*kinds || kind_has(kind, name->text))
+        if (!*kinds)
             continue;
         if (!g_str_equal(name->text, "for"))
             problem_add(&loading->problems, name->at, "'%s' works only with %s", name->text, kinds);

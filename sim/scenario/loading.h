@@ -23,6 +23,7 @@ struct loading {
     struct usage *usage;            /* during load_unused() */
     bool profiled;                  /* the scenario, a variant or a combination names a profile or a client */
     bool served;                    /* the producer `program` stands for the real clients of `crashq serve` */
+    bool bare;                      /* see scenario_load_bare() */
 };
 
 /* ---- bind.c ---- */

@@ -105,7 +105,7 @@ static guint map_begin(const struct tree_node *map, const char *key)
 static guint map_find(const struct tree_node *map, const char *key)
 {
     guint i = map_begin(map, key);
-    while (i < map->items->len && !g_str_equal(key_at(map, i), key))
+    while (i < map->items->len && (*key_at(map, i) != *key || !g_str_equal(key_at(map, i), key)))
         i += 2;
     return i;
 }

@@ -555,9 +555,7 @@ struct node_usage world_usage(const struct world *world, uint32_t node)
  * restoring copies the used bytes back and clears the bytes that the part has used since. */
 
 struct world_snapshot {
-    uint64_t range_bytes;
     uint32_t part_count;
-    uint32_t reserved;
     uint64_t used[]; /* of each part; the bytes of the parts follow */
 };
 
@@ -567,8 +565,7 @@ struct world_snapshot *world_snapshot(const struct world *world)
     uint64_t bytes = sizeof(struct world_snapshot) + parts * sizeof(uint64_t);
     for (uint32_t part = 0; part < parts; part++)
         bytes += world_used_bytes(world, part);
-    struct world_snapshot *snapshot = host_reserve(bytes);
-    snapshot->range_bytes = bytes;
+    struct world_snapshot *snapshot = host_take(bytes);
     snapshot->part_count = parts;
     uint8_t *at = (uint8_t *)(snapshot->used + parts);
     for (uint32_t part = 0; part < parts; part++) {
@@ -596,5 +593,5 @@ void world_restore(struct world *world, const struct world_snapshot *snapshot)
 
 void world_snapshot_free(struct world_snapshot *snapshot)
 {
-    host_release(snapshot, snapshot->range_bytes);
+    host_give(snapshot);
 }

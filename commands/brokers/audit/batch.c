@@ -38,7 +38,7 @@ static struct case_run *record_new(const struct batches *batches, const struct t
     guint index = (guint)(task->number % batch->cases);
     struct case_run *record = g_new0(struct case_run, 1);
     record->tree = batch->tree(batch->context, index);
-    record->scenario = scenario_load_tree(batch->file, record->tree, NULL, &record->problems);
+    record->scenario = scenario_load_bare(batch->file, record->tree, NULL, &record->problems);
     if (record->scenario == NULL)
         return record;
     record->experiment = experiment_new(record->scenario);

@@ -5,6 +5,7 @@
 #include "analysis/text/severity.h"
 #include "models/base/units.h"
 #include "sim/scenario/evidence.h"
+#include "sim/scenario/load.h"
 
 /* ---- the figures of one run ---- */
 
@@ -136,11 +137,23 @@ static struct tree_node *case_tree(void *cases, guint index)
     return audit_case_tree(((GPtrArray *)cases)->pdata[index]);
 }
 
+/* The scenario of a run is loaded without its evidence. */
+static char *case_evidence(const struct audit_case *one)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct tree_node *tree = audit_case_tree(one);
+    struct scenario *scenario = scenario_load_tree(one->trial->setup->scenario->file, tree, NULL, &problems);
+    char *text = scenario != NULL ? evidence_text(scenario) : NULL;
+    scenario_free(scenario);
+    tree_free(tree);
+    return text;
+}
+
 static void case_read(void *cases, guint index, const struct experiment *experiment, const struct run_result *run)
 {
     struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
     if (one->evidence == NULL && one == one->trial->cases && *one->trial->setup->label == '\0') /* no other is told */
-        one->evidence = evidence_text(experiment->scenario);
+        one->evidence = case_evidence(one);
     run_read(one, experiment, run);
 }
 

@@ -288,7 +288,7 @@ static int hunt_swarm(const struct hunt_options *options, const struct swarm *sw
     }
     g_autofree char *name = request->input.only != NULL ? g_strdup_printf("%s (%s)", sample->name, request->input.only)
                                                         : g_strdup(sample->name);
-    guint64 usual = swarm_has_checks(swarm) ? HUNT_CHECK_EVERY : 0;
+    guint64 usual = swarm_draws_faults(swarm) ? HUNT_CHECK_EVERY : 0;
     struct hunt hunt = {.request = request,
                         .first = options->first,
                         .for_ns = options->for_ns,

@@ -25,6 +25,7 @@ struct theme {
 struct drawing {
     const struct theme *theme;
     bool check; /* the scenario is for the model checker */
+    bool bare;  /* see scenario_load_bare() */
     const struct recipe *recipe;
     uint32_t attempt;
     GArray *refused;        /* uint32_t: the line of a drawn value, each time that the loader refused it */

@@ -7,6 +7,9 @@
 /* Long runs hit more marks. Without this bound, their relatives would take most of the time. */
 #define PARENT_EVENTS_MAX 40000
 
+#define RARE_ONE_IN 50   /* of the seeds reach a rare mark, at most */
+#define BRANCH_ONE_IN 4 /* of the other seeds branch, too, because most rare states have no mark */
+
 /* Marks that fewer than one seed in 200 hits are equally rare, so that one of them cannot take all seeds. */
 static uint64_t mark_weight(const struct guide *guide, const struct guide_mark *mark)
 {
@@ -30,6 +33,15 @@ struct recipe guide_recipe(const struct guide *guide, uint64_t seed)
     }
     recipe.seeds[recipe.count++] = seed;
     return recipe;
+}
+
+bool guide_branches(const struct guide *guide, uint64_t seed, struct mark_set marks)
+{
+    uint64_t runs = guide->runs - guide->runs % GUIDE_ROUND_SEEDS;
+    bool rare = draw_below(draw_keyed(seed, DRAW_PICK, 1, 0), BRANCH_ONE_IN) == 0;
+    for (unsigned mark = 0; mark < MARK_COUNT; mark++)
+        rare |= mark_set_has(marks, mark) && guide->before[mark].seeds <= runs / RARE_ONE_IN;
+    return rare;
 }
 
 void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events)

@@ -24,6 +24,9 @@ struct guide {
 
 /* The recipe for a seed of the current round. */
 struct recipe guide_recipe(const struct guide *guide, uint64_t seed);
+/* Whether a seed whose run has reached these marks tries futures. It is not asked in the first round, which does not
+ * know yet what is rare. */
+bool guide_branches(const struct guide *guide, uint64_t seed, struct mark_set marks);
 /* Adds the result of the next seed: its set of marks, and the number of its events. */
 void guide_learn(struct guide *guide, const struct recipe *recipe, struct mark_set marks, uint64_t events);
 

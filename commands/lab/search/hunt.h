@@ -1,5 +1,6 @@
 /* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
- * its own. If the run of such a seed holds, every `check_every`th seed also draws a check (small_check.c).
+ * its own. If the run of such a seed holds, it can branch (branches.h), and every `check_every`th seed also draws a
+ * check (small_check.c).
  *
  * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
  * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */
@@ -16,6 +17,7 @@ struct group {
     char *cause;
     guint64 seeds, first;
     struct recipe recipe;  /* --swarm: of the first seed */
+    guint64 future;        /* ... 1 + the number of its future that has failed; 0: its own run has */
     char *expected, *seen; /* of the property that it broke, once hunt_json() has repeated it */
     bool repeated;
 };
@@ -24,6 +26,10 @@ struct hunt_checks {
     guint64 seeds, states;
     guint64 with_a_round; /* seeds whose check finished at least one round */
     guint64 skipped;      /* further seeds, whose scenario could not be drawn or checked */
+};
+
+struct hunt_branches {
+    guint64 seeds, futures, events;
 };
 
 struct hunt {
@@ -46,6 +52,7 @@ struct hunt {
     bool unfinished;                 /* it still runs, or a signal has ended it */
     GArray *groups;                  /* struct group */
     struct hunt_checks checks;
+    struct hunt_branches branches;
     guint64 fingerprint; /* with --swarm: of the events of all runs */
     struct guide guide;  /* counts the marks also without --swarm */
 };

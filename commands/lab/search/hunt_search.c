@@ -5,6 +5,7 @@
 
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
+#include "commands/lab/search/branches.h"
 #include "commands/lab/search/hunt.h"
 #include "commands/lab/search/parts.h"
 #include "commands/study/experiment/door.h"
@@ -13,6 +14,7 @@
 
 #define WRITE_EVERY_US (30 * G_USEC_PER_SEC)
 #define STEP_LIMIT_NS (5 * NS_PER_S) /* a slice of a drawn run takes milliseconds */
+#define WHOLE_DRAIN_ONE_IN 8         /* of the drawn runs also simulate an idle drain, for bugs of the detectors */
 
 struct outcome {
     char *cause; /* "": the seed did not fail; NULL: it did not run */
@@ -24,6 +26,7 @@ struct outcome {
     bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
     gboolean named; /* a property or an expectation failed */
     struct hunt_checks checks;
+    struct branching branching; /* its marks are among `marks` */
 };
 
 struct search {
@@ -77,10 +80,10 @@ static struct outcome outcome_of_rounds(const struct hunt *hunt, guint64 seed)
     return outcome;
 }
 
-static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
+/* Frees the result. */
+static struct outcome outcome_of_result(const struct world_shape *shape, struct run_result *result, gboolean drawn)
 {
     struct failure failure = {0};
-    struct run_result *result = run_one_bounded(shape, seed, drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64);
     struct outcome outcome = {
         .marks = result->totals.marks, .events = result->totals.events, .fingerprint = result->totals.fingerprint.low};
     outcome.risk = risk_word(shape->scenario, result);
@@ -103,11 +106,59 @@ static struct outcome outcome_of_run(const struct world_shape *shape, guint64 se
     return outcome;
 }
 
+static struct outcome outcome_of_run(const struct world_shape *shape, guint64 seed, gboolean drawn)
+{
+    guint64 events_max = drawn ? swarm_events_max(shape->scenario) : G_MAXUINT64;
+    return outcome_of_result(shape, run_one_bounded(shape, seed, events_max), drawn);
+}
+
 static void outcome_clear(struct outcome *outcome)
 {
     g_clear_pointer(&outcome->cause, g_free);
     g_clear_pointer(&outcome->risk, g_free);
     g_clear_pointer(&outcome->struck, g_free);
+}
+
+/* A run that has ended early can only hold: the whole run decides about a failure. */
+static struct outcome outcome_of_trunk(const struct world_shape *shape, guint64 seed, struct step_sorts *sorts)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool idle_ends = scenario->expectation_count == 0 && seed % WHOLE_DRAIN_ONE_IN != 1;
+    struct run_result *result = run_one_searched(shape, seed, swarm_events_max(scenario), idle_ends, sorts);
+    bool early = result->failure == NULL && result->totals.simulated_ns < scenario->duration_ns + scenario->drain_ns;
+    struct outcome outcome = outcome_of_result(shape, result, TRUE);
+    if (!early || outcome.cause[0] == '\0')
+        return outcome;
+    outcome_clear(&outcome);
+    return outcome_of_run(shape, seed, TRUE);
+}
+
+/* Gives the outcome of a seed the cause of a future that fails. */
+static bool future_fails(void *context, const struct scenario *scenario)
+{
+    struct outcome *outcome = context;
+    struct world_shape *shape = failure_shape(scenario);
+    struct outcome future = outcome_of_run(shape, scenario->seed, TRUE);
+    bool fails = future.cause[0] != '\0' && hunt_cause_outcome(future.cause) == OUTCOME_FAILED;
+    if (fails) {
+        g_free(outcome->cause);
+        outcome->cause = g_steal_pointer(&future.cause);
+        outcome->named = future.named;
+    }
+    outcome_clear(&future);
+    shape_free(shape);
+    return fails;
+}
+
+static void outcome_add_branches(struct outcome *outcome, const struct swarm *swarm, const struct world_shape *trunk,
+                                 const struct step_sorts *sorts)
+{
+    struct branches *branches = branches_draw(swarm, trunk, sorts);
+    if (branches != NULL)
+        outcome->branching = branches_try(branches, future_fails, outcome);
+    marks_join(&outcome->marks.of_steps, outcome->branching.marks.of_steps);
+    marks_join(&outcome->marks.of_rules, outcome->branching.marks.of_rules);
+    branches_free(branches);
 }
 
 /* A check that Ctrl-C has stopped says nothing, so its seed counts as not run. */
@@ -141,12 +192,16 @@ static struct outcome outcome_of_seed(const struct search *search, guint64 seed)
     if (hunt->swarm == NULL)
         return outcome_of_run(hunt->shape, seed, FALSE);
     struct recipe recipe = guide_recipe(&search->guide, seed);
-    struct scenario *scenario = swarm_draw(hunt->swarm, &recipe);
+    struct scenario *scenario = swarm_draw_bare(hunt->swarm, &recipe);
     if (scenario == NULL)
         return (struct outcome){.cause = g_strdup(HUNT_NOT_DRAWN)};
     struct world_shape *shape = failure_shape(scenario);
     struct watchdog watchdog = watchdog_begin(STEP_LIMIT_NS);
-    struct outcome outcome = outcome_of_run(shape, seed, TRUE);
+    bool may_branch = swarm_draws_faults(hunt->swarm) && search->guide.runs >= GUIDE_ROUND_SEEDS;
+    g_autofree struct step_sorts *sorts = may_branch ? g_new0(struct step_sorts, 1) : NULL;
+    struct outcome outcome = outcome_of_trunk(shape, seed, sorts);
+    if (may_branch && outcome.cause[0] == '\0' && guide_branches(&search->guide, seed, outcome.marks))
+        outcome_add_branches(&outcome, hunt->swarm, shape, sorts);
     shape_free(shape);
     scenario_free(scenario);
     if (outcome.cause[0] == '\0' && hunt->check_every != 0 && seed % hunt->check_every == 0)
@@ -175,7 +230,7 @@ static bool outcome_ends_search(const struct hunt *hunt, const struct outcome *o
 
 /* A record of the journal is "MARKS EVENTS FAULTS FLAGS RISK CAUSE". MARKS has the first word of each source of marks,
  * the fingerprint, and their further words, with commas between them.
- * After a check, EVENTS has a comma and its states. */
+ * After a check, EVENTS has a comma and its states. After branches, it ends with ";FUTURES;THEIR EVENTS;FAILED". */
 static char *outcome_write(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct task *task, const void *finished)
 {
     const struct outcome *outcome = finished;
@@ -188,6 +243,9 @@ static char *outcome_write(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struc
     g_string_append_printf(record, " %" PRIu64, outcome->events);
     if (outcome->checks.seeds > 0)
         g_string_append_printf(record, ",%" PRIu64, outcome->checks.states);
+    if (outcome->branching.futures > 0)
+        g_string_append_printf(record, ";%" PRIu64 ";%" PRIu64 ";%u", outcome->branching.futures,
+                               outcome->branching.events, outcome->branching.failed);
     g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->struck != NULL ? outcome->struck : "",
                            outcome->named ? "n" : "", outcome->counts ? "c" : "", outcome->tests ? "t" : "",
                            outcome->checks.with_a_round ? "r" : "", outcome->checks.skipped ? "s" : "",
@@ -221,6 +279,16 @@ static struct hunt_checks checks_read(const char *events, const char *flags)
                                 .skipped = strchr(flags, 's') != NULL};
 }
 
+static struct branching branching_read(const char *events)
+{
+    g_auto(GStrv) numbers = g_strsplit(events, ";", -1);
+    if (g_strv_length(numbers) != 4)
+        return (struct branching){0};
+    return (struct branching){.futures = g_ascii_strtoull(numbers[1], NULL, 10),
+                              .events = g_ascii_strtoull(numbers[2], NULL, 10),
+                              .failed = (guint)g_ascii_strtoull(numbers[3], NULL, 10)};
+}
+
 static void *outcome_read(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct task *task, const char *text)
 {
     g_auto(GStrv) words = g_strsplit(text, " ", 6);
@@ -234,6 +302,7 @@ static void *outcome_read(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct
                               .tests = strchr(words[3], 't') != NULL,
                               .named = strchr(words[3], 'n') != NULL,
                               .checks = checks_read(words[1], words[3]),
+                              .branching = branching_read(words[1]),
                               .risk = g_strdup(words[4]),
                               .cause = g_strdup(words[5])};
     return g_memdup2(&outcome, sizeof outcome);
@@ -253,7 +322,7 @@ static char *search_progress(void *search, G_GNUC_UNUSED guint64 done, guint64 w
 static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
 {
     guint64 seed = hunt->from + hunt->runs++;
-    struct group one = {.cause = outcome->cause, .seeds = 1, .first = seed};
+    struct group one = {.cause = outcome->cause, .seeds = 1, .first = seed, .future = outcome->branching.failed};
     if (hunt->swarm != NULL)
         one.recipe = guide_recipe(&hunt->guide, seed);
     if (outcome->cause[0] != '\0')
@@ -266,6 +335,9 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
     hunt->checks.states += outcome->checks.states;
     hunt->checks.with_a_round += outcome->checks.with_a_round;
     hunt->checks.skipped += outcome->checks.skipped;
+    hunt->branches.seeds += outcome->branching.futures > 0;
+    hunt->branches.futures += outcome->branching.futures;
+    hunt->branches.events += outcome->branching.events;
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
 }
 

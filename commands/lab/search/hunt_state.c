@@ -5,6 +5,7 @@
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
 #include "analysis/story/door.h"
+#include "commands/lab/search/branches.h"
 #include "commands/lab/search/hunt.h"
 #include "commands/lab/search/parts.h"
 #include "commands/study/folder/door.h"
@@ -42,7 +43,8 @@ void hunt_group_add(struct hunt *hunt, const struct group *seeds)
     while (i < hunt->groups->len && !g_str_equal(g_array_index(hunt->groups, struct group, i).cause, seeds->cause))
         i++;
     if (i == hunt->groups->len) {
-        struct group group = {.cause = g_strdup(seeds->cause), .first = seeds->first, .recipe = seeds->recipe};
+        struct group group = {
+            .cause = g_strdup(seeds->cause), .first = seeds->first, .recipe = seeds->recipe, .future = seeds->future};
         g_array_append_val(hunt->groups, group);
     }
     g_array_index(hunt->groups, struct group, i).seeds += seeds->seeds;
@@ -63,8 +65,14 @@ struct scenario *group_draw(const struct hunt *hunt, const struct group *group)
 {
     if (hunt->rounds > 0)
         return rounds_draw(hunt->shape->scenario, hunt->rounds, group->first);
-    return group_is_of_check(group) ? swarm_draw_check(hunt->swarm, group->first)
-                                    : swarm_draw(hunt->swarm, &group->recipe);
+    if (group_is_of_check(group))
+        return swarm_draw_check(hunt->swarm, group->first);
+    struct scenario *trunk = swarm_draw(hunt->swarm, &group->recipe);
+    if (trunk == NULL || group->future == 0)
+        return trunk;
+    struct scenario *future = future_draw(hunt->swarm, trunk, (guint)group->future - 1);
+    scenario_free(trunk);
+    return future;
 }
 
 guint64 hunt_failures(const struct hunt *hunt)
@@ -185,6 +193,11 @@ static void json_swarm(struct json *json, const struct hunt *hunt)
     json_unsigned(json, "with_a_round", hunt->checks.with_a_round);
     json_unsigned(json, "skipped", hunt->checks.skipped);
     json_close(json, '}');
+    json_open(json, "branches", '{');
+    json_unsigned(json, "seeds", hunt->branches.seeds);
+    json_unsigned(json, "futures", hunt->branches.futures);
+    json_unsigned(json, "events", hunt->branches.events);
+    json_close(json, '}');
 }
 
 static void group_check_again(struct group *group, const struct scenario *drawn)
@@ -260,6 +273,8 @@ char *hunt_json(const struct hunt *hunt)
         json_string(&json, "expected", group->expected);
         json_string(&json, "seen", group->seen);
         json_recipe(&json, &group->recipe);
+        if (group->future > 0)
+            json_unsigned(&json, "future", group->future);
         json_close(&json, '}');
     }
     json_close(&json, ']');
@@ -358,6 +373,8 @@ static gboolean groups_read(struct hunt *hunt, struct json_object *tree)
         if (cause == NULL || !number_read(entry, "seeds", &group.seeds) || !number_read(entry, "first", &group.first) ||
             (recipe != NULL && !recipe_read(recipe, &group.recipe)) || (hunt->swarm != NULL && group.recipe.count == 0))
             return FALSE;
+        if (field(entry, "future") != NULL && !field_whole(entry, "future", 1, G_MAXUINT, &group.future))
+            return FALSE;
         hunt_group_add(hunt, &group);
     }
     return TRUE;
@@ -404,7 +421,10 @@ static gboolean swarm_read(struct hunt *hunt, struct json_object *tree)
            field_whole(tree, "checks.seeds", 0, hunt->runs, &hunt->checks.seeds) &&
            field_whole(tree, "checks.states", 0, G_MAXINT64, &hunt->checks.states) &&
            field_whole(tree, "checks.with_a_round", 0, hunt->checks.seeds, &hunt->checks.with_a_round) &&
-           field_whole(tree, "checks.skipped", 0, hunt->runs, &hunt->checks.skipped);
+           field_whole(tree, "checks.skipped", 0, hunt->runs, &hunt->checks.skipped) &&
+           field_whole(tree, "branches.seeds", 0, hunt->runs, &hunt->branches.seeds) &&
+           field_whole(tree, "branches.futures", 0, G_MAXINT64, &hunt->branches.futures) &&
+           field_whole(tree, "branches.events", 0, G_MAXINT64, &hunt->branches.events);
 }
 
 /* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */

@@ -71,21 +71,21 @@ static bool problems_learn(struct drawing *drawing, GPtrArray *problems)
 }
 
 /* The oracle judges liveness only after the time that recovery may take, and each dead node can delay a client. So a
- * drawn drain grows with that time. False: it is fixed, or long enough. */
-static bool drain_extend(struct tree_node *root, const struct scenario *scenario)
+ * drawn drain grows with that time. */
+static void drain_extend(struct tree_node *root, struct scenario *scenario)
 {
     const struct tree_node *length = setting(setting(root, "drain"), "for");
     if (length == NULL || value_is_fixed(length))
-        return false;
+        return;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     int64_t down = scenario->heal ? 0 : (scenario->node_count - 1) / 2;
     int64_t needed_s = MIN((shape->recovery_ns / NS_PER_S + 1) * (1 + down) * 5 / 2, DRAIN_S_MAX);
     shape_free(shape);
     if (needed_s * NS_PER_S <= scenario->drain_ns)
-        return false;
-    g_autofree char *text = duration_text(needed_s * NS_PER_S);
+        return;
+    scenario->drain_ns = needed_s * NS_PER_S;
+    g_autofree char *text = duration_text(scenario->drain_ns);
     tree_put(tree_get(root, "drain"), "for", tree_text(text, length->at));
-    return true;
 }
 
 /* *fewest keeps the shortest list of problems of fixed keys, because a longer one has problems that a better draw
@@ -97,8 +97,10 @@ static struct scenario *attempt_draw(const struct swarm *swarm, struct drawing *
         drawing->root = tree_copy(swarm->fixed);
         if (drawing->root->kind == TREE_MAP)
             keys_draw(drawing, IN_SCENARIO, drawing->root, 0);
-        struct scenario *scenario = scenario_load_tree(swarm->file, drawing->root, swarm->sets, &problems);
-        if (scenario != NULL && drain_extend(drawing->root, scenario)) {
+        struct scenario *scenario = scenario_load_bare(swarm->file, drawing->root, swarm->sets, &problems);
+        if (scenario != NULL)
+            drain_extend(drawing->root, scenario);
+        if (scenario != NULL && !drawing->bare) {
             scenario_free(scenario);
             g_ptr_array_unref(problems);
             scenario = scenario_load_tree(swarm->file, drawing->root, swarm->sets, &problems);
@@ -119,13 +121,13 @@ static struct scenario *attempt_draw(const struct swarm *swarm, struct drawing *
     return NULL;
 }
 
-static struct scenario *attempts_draw(const struct swarm *swarm, const struct recipe *recipe, bool check,
-                                      GPtrArray **ret_problems)
+static struct scenario *attempts_draw(const struct swarm *swarm, struct drawing drawing, GPtrArray **ret_problems)
 {
     g_autoptr(GPtrArray) fewest = g_ptr_array_new();
     for (uint32_t attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         g_autoptr(GArray) refused = g_array_new(FALSE, FALSE, sizeof(uint32_t));
-        struct drawing drawing = {.check = check, .recipe = recipe, .attempt = attempt, .refused = refused};
+        drawing.attempt = attempt;
+        drawing.refused = refused;
         drawing.theme = theme_draw(&drawing);
         struct scenario *scenario = attempt_draw(swarm, &drawing, &fewest);
         if (scenario != NULL)
@@ -136,29 +138,35 @@ static struct scenario *attempts_draw(const struct swarm *swarm, const struct re
     return NULL;
 }
 
-static struct scenario *seeded_draw(const struct swarm *swarm, const struct recipe *recipe, bool check)
+static struct scenario *seeded_draw(const struct swarm *swarm, struct drawing drawing)
 {
+    const struct recipe *recipe = drawing.recipe;
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, recipe->seeds[recipe->count - 1]);
     struct tree_node *fixed = tree_copy(swarm->fixed);
     tree_put(fixed, "seed", tree_text(seed, fixed->at));
     const struct swarm seeded = {.fixed = fixed, .file = swarm->file, .sets = swarm->sets};
-    struct scenario *scenario = attempts_draw(&seeded, recipe, check, NULL);
+    struct scenario *scenario = attempts_draw(&seeded, drawing, NULL);
     tree_free(fixed);
     return scenario;
 }
 
 struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe)
 {
-    return seeded_draw(swarm, recipe, false);
+    return seeded_draw(swarm, (struct drawing){.recipe = recipe});
+}
+
+struct scenario *swarm_draw_bare(const struct swarm *swarm, const struct recipe *recipe)
+{
+    return seeded_draw(swarm, (struct drawing){.recipe = recipe, .bare = true});
 }
 
 struct scenario *swarm_draw_check(const struct swarm *swarm, uint64_t seed)
 {
     const struct recipe recipe = recipe_of_seed(seed);
-    return seeded_draw(swarm, &recipe, true);
+    return seeded_draw(swarm, (struct drawing){.recipe = &recipe, .check = true});
 }
 
-bool swarm_has_checks(const struct swarm *swarm)
+bool swarm_draws_faults(const struct swarm *swarm)
 {
     return setting(swarm->fixed, "faults") == NULL;
 }
@@ -166,7 +174,7 @@ bool swarm_has_checks(const struct swarm *swarm)
 struct scenario *swarm_sample(const struct swarm *swarm, GPtrArray **ret_problems)
 {
     const struct recipe recipe = recipe_of_seed(1);
-    return attempts_draw(swarm, &recipe, false, ret_problems);
+    return attempts_draw(swarm, (struct drawing){.recipe = &recipe}, ret_problems);
 }
 
 static double producer_messages(const struct scenario *scenario, const struct scenario_producer *producer)

@@ -21,10 +21,13 @@ struct swarm {
 /* The same recipe always gives the same scenario; its `source` has the drawn and the fixed keys. NULL: nothing that was
  * drawn makes the fixed keys valid. */
 struct scenario *swarm_draw(const struct swarm *swarm, const struct recipe *recipe);
+/* The same in less time, as scenario_load_bare() gives it. */
+struct scenario *swarm_draw_bare(const struct swarm *swarm, const struct recipe *recipe);
 /* The same for a small scenario with bounds for the model checker, and without a list of faults. */
 struct scenario *swarm_draw_check(const struct swarm *swarm, uint64_t seed);
-/* A check has faults of its own, so a swarm with fixed `faults` draws none by default. */
-bool swarm_has_checks(const struct swarm *swarm);
+/* Checks and branches have faults of their own. So a swarm with fixed `faults` has no branches, and by default no
+ * checks. */
+bool swarm_draws_faults(const struct swarm *swarm);
 /* Checks the fixed keys by drawing one scenario, which keeps their seed. NULL: *ret_problems lists their problems, as
  * scenario_load() does. */
 struct scenario *swarm_sample(const struct swarm *swarm, GPtrArray **ret_problems);

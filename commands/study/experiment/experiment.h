@@ -9,6 +9,7 @@
 #include "commands/study/experiment/guest_judge.h"
 #include "commands/study/runner/door.h"
 
+struct beginning;
 struct proof;
 struct real_history;
 
@@ -47,6 +48,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     struct busy_times *busy;       /* by group of consumers; NULL if the measures are compact */
     GArray *latencies;             /* struct latency_bin; NULL: histograms.csv does not count this run */
     struct real_history *history;  /* of a real broker, unless the measures are compact; otherwise NULL */
+    struct beginning *beginning;   /* for the proof of a single run; NULL: it was not saved */
 };
 
 /* The value of a measure in one run; NAN: not measured. */
@@ -74,10 +76,16 @@ struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboole
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
 /* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */
 struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max);
+/* The same for a search. It finds the `sorts` of the run (may be NULL), and with `idle_ends` omits an idle drain. */
+struct run_result *run_one_searched(const struct world_shape *shape, guint64 seed, guint64 events_max, bool idle_ends,
+                                    struct step_sorts *sorts);
 /* Repeats a seed with these faults (struct occurrence) until a time, or to the end (NS_NEVER). Only `seed`, `totals`,
  * `busy` and `measures` are set. `measures` is NULL if an interrupt, a limit or `events_max` stopped the run before. */
 struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
                               int64_t until_ns, guint64 events_max);
+/* The same for the seed of a run of this shape. It continues from the saved beginning of that run, if there is one. */
+struct run_result *run_repeat_from(const struct world_shape *shape, const struct run_result *run,
+                                   const GArray *occurrences, int64_t until_ns, guint64 events_max);
 void run_result_free(struct run_result *result);
 
 /* NULL: interrupted before the first run was finished; an error was printed. After an interrupt, several runs finish

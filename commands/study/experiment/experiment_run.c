@@ -3,9 +3,11 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "analysis/measures/copies.h"
 #include "analysis/measures/latency_bins.h"
 #include "analysis/result/door.h"
 #include "commands/cli/door.h"
+#include "commands/study/experiment/beginning.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/inlining.h"
@@ -104,6 +106,7 @@ void run_result_free(struct run_result *result)
     g_free(result->busy);
     g_clear_pointer(&result->latencies, g_array_unref);
     real_history_free(result->history);
+    beginning_free(result->beginning);
     g_free(result->failure);
     g_free(result);
 }
@@ -115,7 +118,8 @@ static void run_result_unref(gpointer result)
 
 struct run_detail {
     const struct measure_names *names; /* with them, the measures are compact */
-    bool latencies;
+    bool latencies, beginning, idle_ends;
+    struct step_sorts *sorts;
 };
 
 static struct run_result *run_simulated(const struct world_shape *shape, guint64 seed, gboolean may_cut,
@@ -133,13 +137,16 @@ static struct run_result *run_simulated(const struct world_shape *shape, guint64
                                 .unnoticed = unnoticed};
     result->busy = names == NULL ? g_new0(struct busy_times, shape->scenario->consumer_count) : NULL;
     struct simulator_options options = {
-        .seed = seed, .sink = observer_sink, .sink_context = &observer, .busy = result->busy};
+        .seed = seed, .sink = observer_sink, .sink_context = &observer, .busy = result->busy, .sorts = detail.sorts};
     if (shape->guest != 0) {
         CHECK(&guest_judge != NULL);
         result->conduct = guest_judge.begin(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
     }
-    struct engine_end end = engine_simulate(shape, &options, (struct engine_limits){events_max, NS_NEVER, may_cut});
+    const struct engine_limits limits = {events_max, NS_NEVER, may_cut, detail.idle_ends};
+    struct engine_end end = detail.beginning
+                                ? beginning_simulate(shape, &options, limits, observer.recorder, &result->beginning)
+                                : engine_simulate(shape, &options, limits);
     result->totals = end.totals;
     if (end.failure != NULL || (end.limited && !may_cut))
         run_end_early(result, &observer, &end);
@@ -192,22 +199,51 @@ struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed
     return run_within(shape, seed, FALSE, events_max, (struct run_detail){0}, &cut_ns);
 }
 
+struct run_result *run_one_searched(const struct world_shape *shape, guint64 seed, guint64 events_max, bool idle_ends,
+                                    struct step_sorts *sorts)
+{
+    gint64 cut_ns;
+    return run_within(shape, seed, FALSE, events_max, (struct run_detail){.idle_ends = idle_ends, .sorts = sorts},
+                      &cut_ns);
+}
+
 struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
                               int64_t until_ns, guint64 events_max)
 {
+    return run_repeat_from(shape, &(struct run_result){.seed = seed}, occurrences, until_ns, events_max);
+}
+
+/* A repetition that has failed leaves its simulator in the middle of a step. */
+static bool beginning_serves(const struct beginning *beginning, int64_t until_ns, guint64 events_max)
+{
+    return beginning != NULL && beginning->until_ns < until_ns && beginning->events < events_max &&
+           simulator_can_save(beginning->sim);
+}
+
+struct run_result *run_repeat_from(const struct world_shape *shape, const struct run_result *run,
+                                   const GArray *occurrences, int64_t until_ns, guint64 events_max)
+{
+    const struct beginning *from = beginning_serves(run->beginning, until_ns, events_max) ? run->beginning : NULL;
+    const struct scenario *scenario = shape->scenario;
     static const struct occurrence none;
     struct run_result *result = g_new0(struct run_result, 1);
-    struct recorder *recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count);
-    result->seed = seed;
-    result->busy = g_new0(struct busy_times, shape->scenario->consumer_count);
+    struct recorder *recorder =
+        from != NULL ? recorder_copy(from->recorder) : recorder_new(scenario, shape->node_count, shape->client_count);
+    result->seed = run->seed;
+    result->busy = from != NULL ? g_memdup2(from->busy, scenario->consumer_count * sizeof *from->busy)
+                                : g_new0(struct busy_times, scenario->consumer_count);
     struct simulator_options options = {
-        .seed = seed,
+        .seed = run->seed,
         .sink = recorder_sink,
         .sink_context = recorder,
         .occurrences = occurrences->len > 0 ? &g_array_index(occurrences, struct occurrence, 0) : &none,
         .occurrence_count = occurrences->len,
         .busy = result->busy};
-    struct engine_end ended = engine_simulate(shape, &options, (struct engine_limits){events_max, until_ns, true});
+    const struct engine_limits limits = {.events = events_max, .last_ns = until_ns, .may_cut = true};
+    if (from != NULL)
+        engine_restore(from->sim, from->saved, &options);
+    struct engine_end ended =
+        from != NULL ? engine_continue(from->sim, limits) : engine_simulate(shape, &options, limits);
     result->totals = ended.totals;
     gboolean in_time = ended.limited && result->totals.events < events_max && !cli_interrupted();
     if (in_time) {
@@ -282,7 +318,8 @@ static void *series_perform(void *context, const struct task *task)
     bool compact = !task_needs_details(series, task);
     struct run_detail detail = {
         .names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
-        .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX && experiment->scenario->varied_count == 0};
+        .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX && experiment->scenario->varied_count == 0,
+        .beginning = series->single && !compact && experiment->scenario->fault_count > 0};
     bool may_cut = series->single || scenario_is_real(experiment->scenario);
     struct run_result *result =
         run_within(experiment->shape, task->seed, may_cut, G_MAXUINT64, detail, &series->cut_ns);

@@ -121,7 +121,7 @@ static struct run_result *repetition_run(const struct inquiry *inquiry, const st
     for (guint i = 0; i < occurrences->len; i++)
         g_array_index(occurrences, struct occurrence, i).omitted = repetition->omitted[i];
     if (repetition->resource == RESOURCES)
-        return run_repeat(inquiry->experiment->shape, proof->run->seed, occurrences, repetition->until_ns, events_max);
+        return run_repeat_from(inquiry->experiment->shape, proof->run, occurrences, repetition->until_ns, events_max);
     struct scenario changed = *inquiry->experiment->scenario;
     G_GNUC_UNUSED g_autofree struct scenario_consumer *consumers = changed.consumers =
         g_memdup2(changed.consumers, changed.consumer_count * sizeof *changed.consumers);

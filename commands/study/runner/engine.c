@@ -31,27 +31,41 @@ static struct simulator_tables *thread_tables(void)
 static enum simulator_status slices_run(struct simulator *sim, struct engine_limits limits)
 {
     enum simulator_status status = SIMULATOR_RUNNING;
-    for (int64_t until_ns = 0; status == SIMULATOR_RUNNING && !(limits.may_cut && cli_interrupted());) {
+    int64_t until_ns = simulator_now(sim) / SLICE_NS * SLICE_NS;
+    while (status == SIMULATOR_RUNNING && !(limits.may_cut && cli_interrupted())) {
         guint64 before = simulator_totals(sim)->events;
         if (before >= limits.events)
             break;
-        status = simulator_run(sim, MIN(until_ns, limits.last_ns), SLICE_EVENTS);
-        if (simulator_totals(sim)->events - before >= SLICE_EVENTS)
+        guint64 slice = limits.idle_ends ? MIN(limits.events - before, SLICE_EVENTS) : SLICE_EVENTS;
+        status = simulator_run(sim, MIN(until_ns, limits.last_ns), slice);
+        if (simulator_totals(sim)->events - before >= slice)
             continue;
         if (until_ns >= limits.last_ns)
             break;
+        if (limits.idle_ends && !properties_any(simulator_totals(sim)->violated))
+            status = simulator_end_if_idle(sim);
         until_ns += SLICE_NS;
     }
     return status;
 }
 
-struct engine_end engine_simulate(const struct world_shape *shape, const struct simulator_options *options,
-                                  struct engine_limits limits)
+struct simulator *engine_begin(const struct world_shape *shape, const struct simulator_options *options)
 {
     CHECK(shape->scenario->broker.name == NULL);
     struct simulator_options own = *options;
     own.tables = thread_tables();
-    struct simulator *sim = simulator_new(shape, &own);
+    return simulator_new(shape, &own);
+}
+
+void engine_restore(struct simulator *sim, const struct saved_run *saved, const struct simulator_options *options)
+{
+    struct simulator_options own = *options;
+    own.tables = thread_tables();
+    simulator_restore(sim, saved, &own);
+}
+
+struct engine_end engine_continue(struct simulator *sim, struct engine_limits limits)
+{
     enum simulator_status status = slices_run(sim, limits);
     struct engine_end end = {
         .totals = *simulator_totals(sim), .now_ns = simulator_now(sim), .limited = status == SIMULATOR_RUNNING};
@@ -59,6 +73,14 @@ struct engine_end engine_simulate(const struct world_shape *shape, const struct 
         end.failure = run_stopped(sim);
         end.broken = simulator_check(sim) != NULL;
     }
+    return end;
+}
+
+struct engine_end engine_simulate(const struct world_shape *shape, const struct simulator_options *options,
+                                  struct engine_limits limits)
+{
+    struct simulator *sim = engine_begin(shape, options);
+    struct engine_end end = engine_continue(sim, limits);
     simulator_free(sim);
     return end;
 }

@@ -101,6 +101,12 @@ static void ack_wait_begin(struct simulator *sim)
             consumer_add(sim, withholder(sim, actor));
 }
 
+static void ack_wait_pass(struct simulator *sim, struct state_pass *pass)
+{
+    pass_arena(pass, &sim->ack_wait->arena);
+    pass_bytes(pass, (char *)sim->ack_wait + arena_bytes_max(sim->shape), sim->shape->actor_count * sizeof(bool));
+}
+
 /* ---- dispatches ---- */
 
 static uint64_t key_of(const struct message *message)
@@ -339,6 +345,7 @@ static void ack_wait_observed(struct simulator *sim, const struct observation *s
 const struct behaviour behaviour_ack_wait = {
     .bytes = ack_wait_bytes,
     .begin = ack_wait_begin,
+    .pass = ack_wait_pass,
     .on.observed = ack_wait_observed,
     .on.stepped = ack_wait_stepped,
     .on.permits = ack_wait_permits,

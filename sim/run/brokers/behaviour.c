@@ -60,6 +60,18 @@ void behaviours_begin(struct simulator *sim, char *states)
             behaviours[kind]->begin(sim);
 }
 
+void behaviours_pass(struct simulator *sim, struct state_pass *pass)
+{
+#define BEHAVIOUR_OF(name, state, kind) sim->name,
+    void *const of[BEHAVIOUR_COUNT] = {BEHAVIOURS(BEHAVIOUR_OF)};
+    for (unsigned kind = 0; kind < BEHAVIOUR_COUNT; kind++) {
+        if (of[kind] != NULL && behaviours[kind]->pass != NULL)
+            behaviours[kind]->pass(sim, pass);
+        else if (of[kind] != NULL)
+            pass_bytes(pass, of[kind], behaviours[kind]->bytes(sim->shape));
+    }
+}
+
 bool behaviours_delay(const struct simulator *sim, uint32_t actor)
 {
     FOR_HOOKS(sim, delays)

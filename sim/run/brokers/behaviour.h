@@ -6,6 +6,7 @@
 #define CRASHQ_BEHAVIOUR_H
 
 #include "sim/run/event_queue.h"
+#include "sim/run/saved.h"
 #include "sim/run/simulator.h"
 
 /* The name of the file, of behaviour_NAME and of sim->NAME; the struct of its state; the kind of its events. Hooks are
@@ -70,6 +71,7 @@ struct behaviour {
     void (*begin)(struct simulator *sim);               /* may be NULL */
     void (*due)(struct simulator *sim, const struct due *due); /* an event of its kind */
     bool progresses;                                           /* a run is not quiet while such an event is pending */
+    void (*pass)(struct simulator *sim, struct state_pass *pass); /* over its state; NULL: all its bytes are copied */
     struct hooks on;
 };
 
@@ -79,6 +81,7 @@ extern const struct behaviour *const behaviours[BEHAVIOUR_COUNT]; /* by the kind
 uint64_t behaviours_bytes(const struct world_shape *shape);
 /* Sets sim->NAME and sim->hooks. `states` has behaviours_bytes() of zeros, and is aligned to 16 bytes. */
 void behaviours_begin(struct simulator *sim, char *states);
+void behaviours_pass(struct simulator *sim, struct state_pass *pass); /* over the states of the active rows */
 bool behaviours_delay(const struct simulator *sim, uint32_t actor); /* see hooks.delays */
 
 /* Each column of sim->hooks lists the active rows that have this hook, and then NULL. So a hook that no active row has

@@ -1,0 +1,11 @@
+/* Finds the rare states of a run. Private to this folder; simulator.h has the result. */
+#ifndef CRASHQ_STEP_SORTS_H
+#define CRASHQ_STEP_SORTS_H
+
+#include "sim/run/simulator.h"
+
+/* Counts a step of `actor`, with the marks that it has reached. */
+void step_sorts_note(struct step_sorts *sorts, int64_t now_ns, uint32_t actor, const struct action *action,
+                     const struct world_effects *effects, struct marks reached);
+
+#endif

@@ -1,0 +1,9 @@
+#ifndef CRASHQ_WORLD_SETTLED_H
+#define CRASHQ_WORLD_SETTLED_H
+
+#include "sim/world/world.h"
+
+/* Whether world_judge_quiet() would find nothing broken and nothing open. The state stays as it is. */
+bool world_is_settled(struct world *world);
+
+#endif
