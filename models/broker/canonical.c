@@ -186,7 +186,7 @@ static void parcel_moved(void *context, void *copy)
     content_move(mover, &parcel->content);
 }
 
-/* log.synced and log.asked matter only for the replies that they cover. */
+/* log.synced and log.asked matter only for the replies that they cover, and for ends_keep(). */
 static void safety_moved(void *context, void *copy)
 {
     struct canonical *canonical = context;
@@ -217,7 +217,7 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     uint64_t by = lowered_by(canonical, ANCHOR_PLACE, queue);
     queue_move(mover, queue_at(node, queue), by);
     leadership_at(node, queue)->next_place -= by;
-    if (session->unavailable == UNAVAILABLE_BUFFER)
+    if (session->unavailable == UNAVAILABLE_BUFFER && session->refusal == REFUSAL_NEVER)
         leadership_at(node, queue)->had_leader = 0;
     replication_move(mover, node, queue, lowered_by(canonical, ANCHOR_LOG, 0));
     mover_list(mover, &session->sent, UNITS_OF(struct parcel), parcel_moved, mover);
@@ -230,6 +230,15 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
         mover_map(mover, &rule_state_at(node, queue)->absent, 0, 0, NULL, NULL);
     if (queue_at(node, queue)->buffers_acks)
         ack_buffer_move(mover, ack_buffer_at(node, queue));
+}
+
+/* The confirm of a repeated publish waits for the end of the log (replication_repeat()). */
+static void ends_keep(const struct node *node, struct log *copy)
+{
+    if (node->log.synced >= node->log.end)
+        copy->synced = copy->end;
+    if (node->log.asked >= node->log.end)
+        copy->asked = copy->end;
 }
 
 void broker_canonical(const struct node *node, const struct anchor *anchors, int count, struct node *ret_node,
@@ -256,6 +265,8 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     if (broker_of(node)->rulebook_table != 0)
         mover_map(mover, &rulebook_of(ret_node)->admitted, 0, 0, NULL, NULL);
     log_move(mover, ret_node, lowered_by(&canonical, ANCHOR_LOG, 0), lowered_by(&canonical, ANCHOR_RECORD, 0));
+    if (node->nodes > 1)
+        ends_keep(node, &ret_node->log);
     if (broker_of(node)->topology_table != 0)
         topology_canonical(node, ret_node);
     mover_end(mover);

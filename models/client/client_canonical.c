@@ -96,8 +96,10 @@ static void canonical_outgoing(const struct client *client, const struct anchor 
         to->reported = from->reported;
         to->rejected = from->rejected;
         to->begins_batch = from->begins_batch;
-        if (client->config.keeps_batches && client->config.attempts_max == 0) /* but a repetition ends a batch */
-            to->attempts = from->attempts < 2 ? from->attempts : 2;
+        if (client->config.keeps_batches && client->config.attempts_max == 0) { /* but a repetition ends a batch */
+            uint32_t most = 2u + outgoing_is_under_way(client, from);           /* a redirect takes one back */
+            to->attempts = from->attempts < most ? from->attempts : most;
+        }
         if (from->answered != 0 || outgoing_is_under_way(client, from))
             to->returned = from->returned; /* a message that is sent again may be returned again */
         for (uint32_t index = 0; index < client->links; index++)

@@ -357,6 +357,19 @@ void part_compact(const struct world_shape *shape, uint32_t part, void *block, v
 
 /* ---- the whole world ---- */
 
+struct world_snapshot *world_snapshot_compact(const struct world *world)
+{
+    struct world_snapshot *snapshot = world_snapshot(world);
+    struct world *copy = world_new(world->shape);
+    world_restore(copy, snapshot);
+    world_snapshot_free(snapshot);
+    for (uint32_t part = 0; part < world->shape->part_count; part++)
+        part_compact(world->shape, part, world_block(copy, part), copy->scratch);
+    snapshot = world_snapshot(copy);
+    world_free(copy);
+    return snapshot;
+}
+
 /* Only the distances between the parts matter, so a space that one part uses adds nothing. */
 struct digest world_distances_of(const struct part_fingerprint *const *parts, uint32_t count, uint64_t *lowest)
 {
