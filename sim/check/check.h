@@ -79,6 +79,7 @@ struct check_result {
     double omission_probability;
     uint64_t exercised[PROPERTY_COUNT]; /* transitions that tested the property */
     struct property_set found;          /* the checked properties that were broken in some state */
+    struct property_set broken_at_start; /* promised ones in the first state. No trace leads to that state */
     struct check_round *rounds;         /* owned; in the order in which they were covered */
     uint32_t round_count;
     struct check_round unfinished;               /* the last round that was begun; valid if the check was truncated */

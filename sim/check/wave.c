@@ -187,6 +187,10 @@ static void count_exercised(struct explorer *explorer, const struct tested *test
 /* Keeps the first end for each property, and for a failed CHECK. */
 static void end_add(struct explorer *explorer, const struct trace_end *end)
 {
+    if (end->action == 0 && end->failure == NULL && states_link(&explorer->states, end->state)->parent == UINT32_MAX) {
+        properties_join(&explorer->result->broken_at_start, end->stopping);
+        return;
+    }
     bool news = properties_any(properties_without(end->breached, explorer->result->found));
     properties_join(&explorer->result->found, end->breached);
     if (!news && !properties_any(end->stopping) && end->failure == NULL)

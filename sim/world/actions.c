@@ -387,6 +387,8 @@ bool action_is_progress(const struct world_shape *shape, const struct action *ac
     if (action->kind == ACTION_TIMER && !shape_is_node(shape, action->actor) && action->argument == TIMER_ARRIVAL &&
         shape->scenario->check.from == CHECK_FROM_RUN)
         return false; /* the messages of a run do not end */
+    if (action->kind == ACTION_RESTART)
+        return !shape_is_node(shape, action->actor); /* the oracle expects work from all clients */
     return action_rows[action->kind].order <= ORDER_TIMER || action->kind == ACTION_TRUST;
 }
 

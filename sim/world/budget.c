@@ -77,6 +77,8 @@ uint32_t budget_items_of(const struct world_shape *shape, const struct action *a
         item = timer_item(shape, action);
     else if (action->kind == ACTION_CRASH && action->power)
         item = BUDGET_POWER_OFFS;
+    else if (action->kind == ACTION_RESTART && !shape_is_node(shape, action->actor))
+        item = BUDGET_NOTHING; /* it was down at the start of the check */
     uint32_t items = item != BUDGET_NOTHING ? budget_bit(shape, item) : 0;
     return action_rows[action->kind].order == ORDER_FAULT ? items | budget_bit(shape, BUDGET_FAULTS) : items;
 }

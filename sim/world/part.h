@@ -210,8 +210,8 @@ uint32_t action_node(const struct world_shape *shape, const struct action *actio
 bool part_actor_up(const void *actor_block);
 /* The number of frames on their way to this end of a connection. */
 uint32_t part_frames(const void *connection_block, unsigned end);
-/* Whether this action happens by itself sooner or later. That excludes faults, restarts, time-outs and the actions of
- * failure detectors, except for TRUST. A world without such an action is quiet. */
+/* Whether this action happens by itself sooner or later. That excludes faults, restarts of nodes, time-outs and the
+ * actions of failure detectors, except for TRUST. A world without such an action is quiet. */
 bool action_is_progress(const struct world_shape *shape, const struct action *action, const void *actor_block);
 
 /* The place of an action in the usual order of a check. Actions of the lowest class happen first. */
@@ -244,6 +244,9 @@ struct digest part_canonical_digest(const struct world_shape *shape, uint32_t pa
 /* Rewrites an actor or the monitor in a fixed order without changing counters. The result has the same future and the
  * same canonical digest, but its layout no longer depends on its past. */
 void part_compact(const struct world_shape *shape, uint32_t part, void *block, void *scratch);
+
+/* A snapshot in which all parts are rewritten so. It lacks the times of a run, which no check can use. */
+struct world_snapshot *world_snapshot_compact(const struct world *world);
 
 /* The contribution of a part to the fingerprint of its world. It depends only on the part and its contents, so it
  * can be stored with them. The fingerprint is the 128-bit sum of the digests of all parts. For each counter space

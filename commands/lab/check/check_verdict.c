@@ -214,6 +214,10 @@ static char *expectations_untested(const struct checked *checked)
 static char *checked_untested(const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
+    struct property_set broken = properties_or(checked->broken_before, result->broken_at_start);
+    if (properties_any(broken))
+        return g_strdup_printf("the run breaks '%s' before the check starts. See 'crashq run', or lower 'check.from'",
+                               property_name(properties_first(broken)));
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by,
                                g_str_equal(result->truncated_by, "states")   ? ". Raise --states"

@@ -199,7 +199,7 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     if (!result_directory_usable(directory))
         return EXIT_IO;
     struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
-    if (!check_start(scenario, &checked.start))
+    if (!check_start(scenario, &checked.start, &checked.broken_before))
         return EXIT_VACUOUS;
     checked_run(&checked, options);
     int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;

@@ -207,7 +207,7 @@ static int trace_counterexample(struct trace_request *request, const struct acti
                                 const char *property)
 {
     struct world_snapshot *start = NULL;
-    if (!check_start(request->scenario, &start))
+    if (!check_start(request->scenario, &start, NULL))
         return EXIT_USAGE;
     struct trace_source source = {.shape = request->shape, .actions = actions, .action_count = count, .start = start};
     source.property = property;

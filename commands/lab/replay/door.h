@@ -12,8 +12,9 @@
  * The first state and the memory of a check, which its repetition needs too. */
 
 /* The state in which the check starts if the scenario has `check.from: 12s`: that of a run at this time. NULL: a new
- * world. False: the run reached a limit of the simulator; an error was printed. */
-bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start);
+ * world. *ret_broken (may be NULL) gets the promised or expected properties that this run has broken. False: the run
+ * reached a limit of the simulator; an error was printed. */
+bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start, struct property_set *ret_broken);
 
 /* The memory that a check may use without --memory, in bytes; 0: unknown. */
 guint64 check_memory_default(void);

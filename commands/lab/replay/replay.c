@@ -173,7 +173,7 @@ static int replay_in_shape(struct replay *replay, struct world_shape *shape, gbo
     bool foreign = repro_is_foreign(replay->recorded);
     g_autofree struct action *valid = foreign ? NULL : repro_actions(replay->recorded, shape);
     struct world_snapshot *start = NULL;
-    if ((!foreign && valid == NULL) || !check_start(shape->scenario, &start))
+    if ((!foreign && valid == NULL) || !check_start(shape->scenario, &start, NULL))
         return EXIT_USAGE;
     replay_texts(replay, shape, start, replay->recorded->actions);
     bool search = foreign && !replay_same(replay) && shape_can_be_checked(shape);

@@ -45,7 +45,7 @@ static bool retelling_open(struct retelling *ret, const struct subject *subject,
     while (ret->trace.property < PROPERTY_COUNT && !field_is(stored, "property", trace_name(&ret->trace)))
         ret->trace.property++;
     if (!subject->wishes.stories || count == 0 || ret->trace.property == PROPERTY_COUNT ||
-        !reproducer_open(&ret->run, subject, REPRO_LISTED) || !check_start(ret->run.scenario, &ret->start))
+        !reproducer_open(&ret->run, subject, REPRO_LISTED) || !check_start(ret->run.scenario, &ret->start, NULL))
         return false;
     ret->source = (struct trace_source){.shape = stored_run_source(&ret->run).shape,
                                         .actions = ret->actions,

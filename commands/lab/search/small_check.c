@@ -60,7 +60,7 @@ struct small_check *small_check_run(const struct scenario *scenario, guint64 sta
     checked->scenario = scenario;
     checked->shape = shape_new(scenario, SHAPE_CHECK);
     checked->expected = properties_expected(scenario);
-    if (!shape_can_be_checked(checked->shape) || !check_start(scenario, &checked->start)) {
+    if (!shape_can_be_checked(checked->shape) || !check_start(scenario, &checked->start, &checked->broken_before)) {
         small_check_free(check);
         return NULL;
     }
