@@ -4,11 +4,14 @@
  * simulated alone and then as in a hunt, with the analysis and the search for a cause, so that other processes affect
  * both equally.
  *
+ * `crashq hunt --swarm`: the time of each stage of a seed.
+ *
  * `crashq compare`: the scenario of the README with one and with two jobs. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/lab/search/branches.h"
 #include "commands/lab/search/door.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
@@ -42,6 +45,46 @@ static double hunt(const struct world_shape *shape, uint64_t seed)
     CHECK(!failure_find(shape, result, FALSE, &failure));
     run_result_free(result);
     return bench_seconds() - begin;
+}
+
+static bool never_fails(G_GNUC_UNUSED void *context, G_GNUC_UNUSED const struct scenario *scenario)
+{
+    return false;
+}
+
+static void print_swarm(uint64_t seeds)
+{
+    struct tree_node *nothing = tree_collection(TREE_MAP, (struct place){.line = 1, .column = 1});
+    const struct swarm swarm = {.fixed = nothing, .file = "swarm"};
+    double drawing = 0, running = 0, branching = 0, events = 0, future_events = 0, futures = 0;
+    for (uint64_t seed = 1; seed <= seeds; seed++) {
+        const struct recipe recipe = recipe_of_seed(seed);
+        struct step_sorts sorts = {0};
+        double begin = bench_seconds();
+        struct scenario *scenario = swarm_draw_bare(&swarm, &recipe);
+        struct world_shape *shape = failure_shape(scenario);
+        double drawn = bench_seconds();
+        struct run_result *result = run_one_searched(shape, seed, swarm_events_max(scenario), true, &sorts);
+        double ran = bench_seconds();
+        struct branches *branches = branches_draw(&swarm, shape, &sorts);
+        struct branching tried = branches != NULL ? branches_try(branches, never_fails, NULL) : (struct branching){0};
+        drawing += drawn - begin;
+        running += ran - drawn;
+        branching += bench_seconds() - ran;
+        events += (double)result->totals.events;
+        future_events += (double)tried.events;
+        futures += (double)tried.futures;
+        branches_free(branches);
+        run_result_free(result);
+        shape_free(shape);
+        scenario_free(scenario);
+    }
+    double each = 1e3 / (double)seeds;
+    printf("a seed of the swarm\n");
+    printf("  drawing %.2f ms; its run %.2f ms, %.0f events/s; its %.0f futures %.2f ms, %.0f events/s\n",
+           drawing * each, running * each, events / running, futures / (double)seeds, branching * each,
+           future_events / branching);
+    tree_free(nothing);
 }
 
 /* Elapsed seconds for all variants. */
@@ -87,6 +130,7 @@ int main(int argc, char **argv)
     printf("hunting: 3 nodes, 60 simulated seconds, 200 messages/s\n");
     printf("  %.1f runs per second and core (goal: 8), %.2f times the cost of the simulation alone\n",
            (double)runs / whole, whole / alone);
+    print_swarm(2 * runs);
     print_comparison(runs / 2 + 1);
     shape_free(shape);
     scenario_free(scenario);

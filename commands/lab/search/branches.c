@@ -4,10 +4,11 @@
 #include "models/base/units.h"
 
 enum {
-    FUTURE_EVENTS_MAX = 10000, /* a future that needs more has a long backlog, or spins */
-    SEED_EVENTS_MAX = 100000,  /* after so many in all futures, no further one begins */
-    SUSPICIONS_MAX = 3,        /* each costs a whole run */
+    FUTURE_EVENTS_MAX = 4000, /* a future that needs more has a long backlog, or spins */
+    SUSPICIONS_MAX = 3,       /* each costs a whole run */
+    WHOLE_DRAIN_ONE_IN = 4,
 };
+#define DRAIN_NS (6 * NS_PER_S) /* of the other futures. Members of a group never rest, and few harms show later */
 
 struct walk {
     const struct branches *branches;
@@ -66,12 +67,14 @@ struct branching branches_try(const struct branches *branches, bool (*fails)(voi
     bool sound = true;
     for (guint number = 0, suspicions = 0; number < branches->futures->len && sound && tried.failed == 0; number++) {
         const struct future *future = &g_array_index(branches->futures, struct future, number);
-        if (suspicions == SUSPICIONS_MAX || tried.events > SEED_EVENTS_MAX || !walk_to(&walk, future->moment_ns))
+        if (suspicions == SUSPICIONS_MAX || !walk_to(&walk, future->moment_ns))
             break;
         simulator_branch(walk.sim, future->branch);
-        struct engine_end end = engine_continue(
-            walk.sim, (struct engine_limits){
-                          .events = walk.then.events + FUTURE_EVENTS_MAX, .last_ns = NS_NEVER, .idle_ends = true});
+        const struct engine_limits limits = {
+            .events = walk.then.events + FUTURE_EVENTS_MAX,
+            .last_ns = number % WHOLE_DRAIN_ONE_IN == 0 ? NS_NEVER : future->branch.load_ns + DRAIN_NS,
+            .idle_ends = true};
+        struct engine_end end = engine_continue(walk.sim, limits);
         tried.futures++;
         tried.events += end.totals.events - walk.then.events;
         marks_join(&tried.marks.of_steps, end.totals.marks.of_steps);

@@ -7,8 +7,8 @@
 /* Long runs hit more marks. Without this bound, their relatives would take most of the time. */
 #define PARENT_EVENTS_MAX 40000
 
-#define RARE_ONE_IN 50   /* of the seeds reach a rare mark, at most */
-#define BRANCH_ONE_IN 4 /* of the other seeds branch, too, because most rare states have no mark */
+#define RARE_ONE_IN 64  /* of the seeds reach a rare mark, at most */
+#define BRANCH_ONE_IN 5 /* of the other seeds branch, too, because most rare states have no mark */
 
 /* Marks that fewer than one seed in 200 hits are equally rare, so that one of them cannot take all seeds. */
 static uint64_t mark_weight(const struct guide *guide, const struct guide_mark *mark)
