@@ -12,7 +12,7 @@
 struct engine_limits {
     guint64 events; /* a run stops after about so many */
     int64_t last_ns;
-    bool may_cut; /* an interrupt stops it */
+    bool may_cut;   /* an interrupt stops it */
     bool idle_ends; /* see simulator_end_if_idle(). Only a run without a violation ends so */
 };
 

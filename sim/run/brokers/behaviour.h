@@ -82,7 +82,7 @@ uint64_t behaviours_bytes(const struct world_shape *shape);
 /* Sets sim->NAME and sim->hooks. `states` has behaviours_bytes() of zeros, and is aligned to 16 bytes. */
 void behaviours_begin(struct simulator *sim, char *states);
 void behaviours_pass(struct simulator *sim, struct state_pass *pass); /* over the states of the active rows */
-bool behaviours_delay(const struct simulator *sim, uint32_t actor); /* see hooks.delays */
+bool behaviours_delay(const struct simulator *sim, uint32_t actor);   /* see hooks.delays */
 
 /* Each column of sim->hooks lists the active rows that have this hook, and then NULL. So a hook that no active row has
  * costs one test. */
