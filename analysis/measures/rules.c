@@ -56,12 +56,13 @@ void rules_unanswered(struct recorder *recorder, const struct producer_record *p
     removal_undo(producer->traffic, entry);
 }
 
+/* A leader that has crashed holds removed messages again, until it has applied its log. */
 void rules_served(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     const struct message *message = &seen->message;
     const struct queue_watch *watch = quorum_watch(recorder, message->route);
     bool settled = seen->kind == OBSERVE_SETTLED;
-    if (watch == NULL || (settled && (seen->actor != watch->primary || watch->role[seen->actor] != ROLE_PRIMARY)))
+    if (watch == NULL || watch->role[watch->primary] != ROLE_PRIMARY || (settled && seen->actor != watch->primary))
         return;
     if (settled && letter_is_known(recorder_record(recorder, message), message)) {
         letter_note(recorder, message, LETTER_DELIVERED, now_ns);
