@@ -174,6 +174,14 @@ enum protocol_step {
     STEP_SNAPSHOT_ENDS,   /* position: its last entry; before: the number of messages in it */
     STEP_INSTALLED,
     STEP_RESUMED, /* before: the number of publishes */
+    STEP_RECORDS, /* position: the in-sync set */
+    STEP_HANDS_OVER,
+    /* rare, between a member and a node. term: the generation; position: an offset */
+    STEP_JOINS,
+    STEP_ASSIGNS,
+    STEP_REBALANCES,
+    STEP_FENCES,
+    STEP_SEEKS,
     /* for each message or entry */
     STEP_SENDS,   /* position: the entry; before: the one before it, if the frame names it */
     STEP_STORES,  /* before: the end until now */
@@ -183,6 +191,16 @@ enum protocol_step {
     STEP_FORWARDS,
     STEP_RELAYS,
     STEP_HELD,
+    /* compaction */
+    STEP_MOVES,
+    STEP_FOLDS,
+    STEP_TRIMS, /* position: the first byte that stays */
+    /* frequent, between a member and a node */
+    STEP_BEATS,
+    STEP_STABLE,
+    STEP_SENDS_COMMIT,
+    STEP_STORES_COMMIT,
+    STEP_SERVES,
 };
 
 static inline bool event_is_step(const struct event *event, enum protocol_step step)
@@ -197,6 +215,8 @@ void protocol_free(struct protocol *protocol);
 bool protocol_observed(struct protocol *protocol, const struct observation *seen, struct event *ret);
 bool protocol_sent(struct protocol *protocol, const struct pending *pending, struct event *ret);
 
+/* After each action, until it returns false: a node has trimmed its log. */
+bool protocol_trimmed(struct protocol *protocol, const struct world *world, struct event *ret);
 void protocol_put(GString *text, const struct world_shape *shape, const struct event *event);
 
 /* ---- trace_formats.c ---- */

@@ -4,45 +4,9 @@
  * then names the messages, nodes, terms and entries that matter. If it names no message although clients wait, the
  * message that has waited longest takes its place. The story begins with the first event of these things, and with the
  * leader and the faults of that moment. */
-#include "analysis/story/door.h"
+#include "analysis/story/explaining.h"
 
-enum { KEPT_MAX = 200000, WITHOUT_SUBJECT_EVENTS = 18, REPEATS_MAX = 3 };
-
-/* Lists of properties, for is_about(). */
-#define OF_RAFT PROPERTY_LOG_MATCHING, PROPERTY_LEADER_COMPLETENESS, PROPERTY_STATE_MACHINE
-#define OF_COPIES PROPERTY_DURABILITY, PROPERTY_REPLICAS_AGREE, PROPERTY_REDUNDANCY_RETURNS
-#define OF_LOGS OF_RAFT, OF_COPIES
-#define OF_ELECTIONS OF_RAFT, PROPERTY_DURABILITY, PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS
-#define OF_ANSWERS PROPERTY_ANSWERED, PROPERTY_SERVES
-#define OF_PUBLISHES OF_ANSWERS, PROPERTY_ENQUEUED_ONCE, PROPERTY_ONE_ANSWER, PROPERTY_FIFO
-
-#define is_about(explanation, ...) properties_has(PROPERTIES(__VA_ARGS__), (explanation)->property)
-
-/* If there are too many events, the lightest and oldest ones are left out. */
-enum weight { OMITTED, BACKGROUND, CIRCUMSTANCE, DECISIVE };
-
-struct explanation {
-    const struct world_shape *shape;
-    enum property property;
-    int64_t from_ns;
-    GArray *events; /* struct event */
-    struct mismatch mismatch;
-    struct concern concern;
-    bool ended;
-    uint64_t election; /* the term of the last one that matters */
-};
-
-static const struct event *event_at(const struct explanation *explanation, guint i)
-{
-    return &g_array_index(explanation->events, struct event, i);
-}
-
-static bool is_of_subject(const struct explanation *explanation, const struct event *event)
-{
-    uint64_t key = message_key(&event->message);
-    return event->message.sequence != 0 &&
-           (key == explanation->concern.messages[0] || key == explanation->concern.messages[1]);
-}
+enum { KEPT_MAX = 200000, WITHOUT_SUBJECT_EVENTS = 18 };
 
 /* ---- lasting effects ---- */
 
@@ -177,216 +141,12 @@ static void concern_complete(struct explanation *explanation)
     }
 }
 
-/* ---- weights ---- */
-
-static bool node_matters(const struct explanation *explanation, uint32_t actor)
-{
-    return shape_is_node(explanation->shape, actor) && (explanation->concern.nodes >> actor & 1) != 0;
-}
-
-static bool is_of_skip(const struct explanation *explanation)
-{
-    return explanation->mismatch.kind == MISMATCH_SKIPPED;
-}
-
-static bool client_matters(const struct explanation *explanation, uint32_t actor)
-{
-    const struct world_shape *shape = explanation->shape;
-    const struct concern *concern = &explanation->concern;
-    if (actor >= shape->actor_count || shape_is_node(shape, actor) ||
-        ((is_about(explanation, OF_LOGS) || is_about(explanation, OF_ELECTIONS)) && !is_of_skip(explanation)))
-        return false;
-    if (actor == concern->clients[0] || actor == concern->clients[1])
-        return true;
-    if (is_about(explanation, OF_PUBLISHES))
-        return actor == concern->messages[0] >> 32;
-    return shape->actors[actor].kind == CLIENT_CONSUMER &&
-           shape->scenario->consumers[shape->actors[actor].group].queue ==
-               scenario_topic(shape->scenario, explanation->mismatch.queue);
-}
-
-static bool term_is_named(const struct explanation *explanation, uint64_t term)
-{
-    return term != 0 && (term == explanation->concern.terms[0] || term == explanation->concern.terms[1]);
-}
-
-/* Whether a node has moved from `before` to the entry that matters, or beyond it. */
-static bool step_reaches_entry(const struct explanation *explanation, const struct event *event, uint64_t before)
-{
-    return (uint32_t)before < explanation->concern.index &&
-           explanation->concern.index <= (uint32_t)event->details.position;
-}
-
-/* `acked` has the last index that each node has acknowledged. */
-static enum weight step_weight(const struct explanation *explanation, const struct event *event, uint64_t *acked)
-{
-    bool of_logs = is_about(explanation, OF_LOGS), of_raft = is_about(explanation, OF_RAFT);
-    bool of_nodes = node_matters(explanation, event->actor) || node_matters(explanation, event->peer);
-    uint64_t acked_before = acked[event->actor];
-    switch ((enum protocol_step)event->value) {
-    case STEP_ASKS:
-    case STEP_VOTES:
-        if (term_is_named(explanation, event->details.term))
-            return DECISIVE;
-        return is_about(explanation, OF_ELECTIONS) && event->details.term == explanation->election ? CIRCUMSTANCE
-                                                                                                   : OMITTED;
-    case STEP_KNOWS_TERM:
-        return is_about(explanation, PROPERTY_SINGLE_LEADER, PROPERTY_LEADER_RETURNS) && of_nodes ? CIRCUMSTANCE
-                                                                                                  : OMITTED;
-    case STEP_HAS_LOG:
-        if (event->details.before == 0)
-            return of_logs && of_nodes ? BACKGROUND : OMITTED;
-        return of_logs ? CIRCUMSTANCE : BACKGROUND * of_nodes;
-    case STEP_REPLACES:
-    case STEP_UNDO:
-    case STEP_SNAPSHOT_BEGINS:
-    case STEP_SNAPSHOT_ENDS:
-    case STEP_INSTALLED:
-        return of_logs && (of_nodes || explanation->property == PROPERTY_DURABILITY) ? CIRCUMSTANCE
-                                                                                     : BACKGROUND * of_nodes;
-    case STEP_REJECTS:
-        return of_logs && of_nodes ? BACKGROUND : OMITTED;
-    case STEP_RESUMED:
-        return is_about(explanation, OF_PUBLISHES) ? CIRCUMSTANCE : OMITTED;
-    case STEP_SENDS:
-        if (of_raft)
-            return (uint32_t)event->details.position == explanation->concern.index ? DECISIVE : OMITTED;
-        return is_of_subject(explanation, event) && is_about(explanation, OF_LOGS, OF_ANSWERS) ? CIRCUMSTANCE : OMITTED;
-    case STEP_STORES:
-        return of_raft && step_reaches_entry(explanation, event, event->details.before) ? DECISIVE : OMITTED;
-    case STEP_COMMITS:
-        return step_reaches_entry(explanation, event, event->details.before) ? CIRCUMSTANCE + of_raft : OMITTED;
-    case STEP_ACKS:
-        acked[event->actor] = event->details.position;
-        return step_reaches_entry(explanation, event, acked_before) ? CIRCUMSTANCE : OMITTED;
-    default:
-        return is_of_subject(explanation, event) ? DECISIVE : OMITTED;
-    }
-}
-
-static enum weight message_weight(const struct explanation *explanation, const struct event *event)
-{
-    if (!is_of_subject(explanation, event) || is_about(explanation, OF_RAFT))
-        return OMITTED;
-    bool of_copies = event->kind == EVENT_WRITTEN || event->kind == EVENT_REPLICATED;
-    bool stored = is_about(explanation, OF_LOGS, OF_ANSWERS, PROPERTY_RECOVERY, PROPERTY_SETTLED_STAYS_SETTLED);
-    return !of_copies || stored || is_about(explanation, PROPERTY_ENQUEUED_ONCE) ? DECISIVE : OMITTED;
-}
-
-/* Whether a partition or a group is the one of the breach, or its counterpart in the same log. */
-static bool topic_matters(const struct explanation *explanation, uint32_t queue)
-{
-    const struct scenario *scenario = explanation->shape->scenario;
-    uint32_t broken = explanation->mismatch.queue;
-    return queue == broken || (scenario_topic(scenario, queue) == scenario_topic(scenario, broken) &&
-                               scenario_role(scenario, queue) != scenario_role(scenario, broken));
-}
-
-static enum weight topic_weight(const struct explanation *explanation, const struct event *event)
-{
-    struct property_set of_members =
-        properties_or(PROPERTIES_OF_OFFSETS, PROPERTIES(PROPERTY_DELIVERED, PROPERTY_CONSUMER_TIMEOUT));
-    if (explanation->mismatch.kind == MISMATCH_TRUNCATION_MISSED)
-        properties_add(&of_members, PROPERTY_LOG_MATCHING);
-    if (!topic_matters(explanation, event->queue))
-        return OMITTED;
-    if (event->kind == EVENT_TRIMMED)
-        return is_about(explanation, PROPERTY_TTL, PROPERTY_MAX_LENGTH, PROPERTY_DURABILITY, PROPERTY_DELIVERED)
-                   ? BACKGROUND
-                   : OMITTED;
-    if (!properties_has(of_members, explanation->property) && !is_of_skip(explanation))
-        return OMITTED;
-    bool of_offsets = event->kind == EVENT_ASSIGNED || event->kind == EVENT_OFFSET_RESET ||
-                      event->kind == EVENT_REVOKED || event->kind == EVENT_COMMITTED;
-    if (of_offsets && explanation->property == PROPERTY_CONSUMER_TIMEOUT)
-        return OMITTED;
-    return of_offsets && event->kind != EVENT_COMMITTED ? DECISIVE : CIRCUMSTANCE;
-}
-
-static enum weight event_weight(const struct explanation *explanation, const struct event *event, uint64_t *acked)
-{
-    const struct world_shape *shape = explanation->shape;
-    bool of_client = client_matters(explanation, event->actor);
-    bool of_nodes = shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
-    if (event->kind >= EVENT_TRIMMED && event->kind <= EVENT_SESSION_TIMEOUT)
-        return topic_weight(explanation, event);
-    switch (event->kind) {
-    case EVENT_PROTOCOL:
-        return step_weight(explanation, event, acked);
-    case EVENT_ELECTED:
-        return term_is_named(explanation, event->value) ? DECISIVE : CIRCUMSTANCE;
-    case EVENT_KILLED:
-    case EVENT_LOST_POWER:
-    case EVENT_RESTARTED:
-    case EVENT_FAULT_BEGAN:
-    case EVENT_FAULT_ENDED:
-        return shape_is_node(shape, event->actor) || of_client ? CIRCUMSTANCE : OMITTED;
-    case EVENT_ALARM:
-    case EVENT_ALARM_CLEARED:
-    case EVENT_ACTIVATED:
-    case EVENT_CANCELLED:
-    case EVENT_FALL_BACK:
-    case EVENT_CAUGHT_UP:
-    case EVENT_CORRUPTED:
-    case EVENT_DAMAGE_FOUND:
-    case EVENT_LOSS_REPORTED:
-    case EVENT_REPAIRED:
-    case EVENT_CONTROLS:
-    case EVENT_FENCED:
-    case EVENT_ADMITTED:
-    case EVENT_BOOT_WAITS:
-    case EVENT_SOCKET_FULL:
-        return CIRCUMSTANCE;
-    case EVENT_IN_SYNC:
-    case EVENT_CATCH_UP_STARTED:
-        if (explanation->mismatch.kind >= MISMATCH_LAGS_BRIEFLY)
-            return event->queue == explanation->mismatch.queue ? CIRCUMSTANCE : OMITTED;
-        return is_about(explanation, OF_COPIES, OF_ANSWERS) ? CIRCUMSTANCE : OMITTED;
-    case EVENT_LAGGING:
-    case EVENT_DOUBTED:
-    case EVENT_COMPLETE:
-        return event->queue == explanation->mismatch.queue ? CIRCUMSTANCE : OMITTED;
-    case EVENT_CONNECTED:
-    case EVENT_DISCONNECTED:
-    case EVENT_SUSPECTED:
-        if (of_client)
-            return CIRCUMSTANCE;
-        return of_nodes && !is_about(explanation, OF_RAFT, PROPERTY_SINGLE_LEADER) &&
-                       (event->kind != EVENT_CONNECTED || properties_has(PROPERTIES_OF_LIVENESS, explanation->property))
-                   ? BACKGROUND
-                   : OMITTED;
-    case EVENT_LEADERLESS:
-        return explanation->property == PROPERTY_LEADER_RETURNS ? BACKGROUND : OMITTED;
-    default:
-        return message_weight(explanation, event);
-    }
-}
-
 /* ---- selecting ---- */
-
-/* Before the first decisive event, only those count whose effect lasts. Returns whether there is one. */
-static bool beginning_cut(const struct explanation *explanation, guint8 *weights)
-{
-    guint first = 0, last = explanation->events->len - 1;
-    while (first < last && weights[first] != DECISIVE)
-        first++;
-    if (first == last)
-        return false;
-    for (guint i = 0; i < first; i++) {
-        struct event *event = &g_array_index(explanation->events, struct event, i);
-        event->earlier = weights[i] != OMITTED && (event_lasts(event) || event->kind == EVENT_IN_SYNC);
-        for (guint later = i + 1; later < first && event->earlier; later++)
-            event->earlier = event->kind == EVENT_IN_SYNC ? event_at(explanation, later)->kind != EVENT_IN_SYNC
-                                                          : !event_ends(event_at(explanation, later), event);
-        weights[i] = event->earlier ? CIRCUMSTANCE : OMITTED;
-    }
-    return true;
-}
 
 static bool event_repeats(const struct event *one, const struct event *other)
 {
-    return one->kind == other->kind && one->actor == other->actor && one->peer == other->peer &&
-           (one->kind != EVENT_PROTOCOL || one->value == other->value) && message_same(&one->message, &other->message);
+    return events_are_alike(one, other) && one->actor == other->actor && one->peer == other->peer &&
+           message_same(&one->message, &other->message);
 }
 
 /* Takes the events of one weight from the end, while there is room. Of a loop, it takes the last rounds. */
@@ -413,12 +173,9 @@ static GArray *events_select(struct explanation *explanation)
     guint last = explanation->events->len - 1;
     g_autofree guint8 *weights = g_new0(guint8, last + 1);
     g_autoptr(GArray) taken = g_array_new(FALSE, FALSE, sizeof(guint));
-    uint64_t acked[NODES_MAX] = {0};
     explanation->concern = mismatch_concern(explanation->shape, &explanation->mismatch);
     concern_complete(explanation);
-    for (guint i = 0; i < last; i++)
-        weights[i] = (guint8)event_weight(explanation, event_at(explanation, i), acked);
-    guint room = beginning_cut(explanation, weights) ? EXPLANATION_EVENTS : WITHOUT_SUBJECT_EVENTS;
+    guint room = explanation_weigh(explanation, weights) ? EXPLANATION_EVENTS : WITHOUT_SUBJECT_EVENTS;
     g_array_append_val(taken, last);
     events_take(explanation, weights, DECISIVE, room, taken);
     events_take(explanation, weights, CIRCUMSTANCE, room, taken);
@@ -449,6 +206,17 @@ static bool event_has_frame(const struct event *event, const struct frame *frame
         [STEP_UNDO] = {FRAME_REWIND},
         [STEP_RESUMED] = {FRAME_RESUMED},
         [STEP_ACKS] = {FRAME_SHIPPED, FRAME_RAFT_APPENDED},
+        [STEP_RECORDS] = {FRAME_RECORDED},
+        [STEP_HANDS_OVER] = {FRAME_JOIN, FRAME_RAFT_TAKE_OVER},
+        [STEP_JOINS] = {FRAME_JOIN_GROUP},
+        [STEP_ASSIGNS] = {FRAME_ASSIGNED},
+        [STEP_REBALANCES] = {FRAME_GROUP_STATE},
+        [STEP_FENCES] = {FRAME_GROUP_STATE, FRAME_STORED},
+        [STEP_SEEKS] = {FRAME_FETCHING},
+        [STEP_BEATS] = {FRAME_HEARTBEAT},
+        [STEP_STABLE] = {FRAME_GROUP_STATE},
+        [STEP_SENDS_COMMIT] = {FRAME_COMMIT},
+        [STEP_STORES_COMMIT] = {FRAME_STORED},
     };
     if (frame_message(frame) != NULL && event->message.sequence != 0)
         return message_same(frame_message(frame), &event->message);

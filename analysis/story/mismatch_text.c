@@ -4,6 +4,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
+#include "models/inspector/inspector.h"
 
 /* %M is the message of the subject, %C its client, %Q its queue, and %A the actor of the observation. A small letter
  * and a digit are one of the values, as:
@@ -183,9 +184,15 @@ static const struct {
 #undef ROW
 };
 
-static bool has_words(const struct mismatch *mismatch)
+/* NULL: the mismatch has no kind. */
+static const char *pattern_of(const struct mismatch *mismatch, bool expected)
 {
-    return mismatch->kind < MISMATCH_KINDS && rows[mismatch->kind].expected != NULL;
+    const struct inspector_rule *rule = inspector_rule(mismatch->kind);
+    if (rule != NULL)
+        return expected ? rule->expected : rule->seen;
+    return mismatch->kind >= MISMATCH_KINDS ? NULL
+           : expected                       ? rows[mismatch->kind].expected
+                                            : rows[mismatch->kind].seen;
 }
 
 /* Reads the item behind a %, and leaves `at` on its last character. A capital becomes the letter of its kind. */
@@ -235,6 +242,8 @@ static char *item_text(const struct world_shape *shape, const struct mismatch *m
 
 static char *row_text(const struct world_shape *shape, const struct mismatch *mismatch, const char *row)
 {
+    if (row == NULL)
+        return NULL;
     GString *text = g_string_new(NULL);
     for (const char *at = row; *at != '\0'; at++) {
         if (*at != '%') {
@@ -251,12 +260,12 @@ static char *row_text(const struct world_shape *shape, const struct mismatch *mi
 
 char *mismatch_expected(const struct world_shape *shape, const struct mismatch *mismatch)
 {
-    return has_words(mismatch) ? row_text(shape, mismatch, rows[mismatch->kind].expected) : NULL;
+    return row_text(shape, mismatch, pattern_of(mismatch, true));
 }
 
 char *mismatch_seen(const struct world_shape *shape, const struct mismatch *mismatch)
 {
-    return has_words(mismatch) ? row_text(shape, mismatch, rows[mismatch->kind].seen) : NULL;
+    return row_text(shape, mismatch, pattern_of(mismatch, false));
 }
 
 void mismatch_json(struct json *json, const struct world_shape *shape, const struct mismatch *mismatch)
@@ -286,9 +295,9 @@ struct concern mismatch_concern(const struct world_shape *shape, const struct mi
 {
     struct concern concern = {0};
     concern_add(&concern, shape, 'm', mismatch->message);
-    if (!has_words(mismatch))
+    if (pattern_of(mismatch, true) == NULL)
         return concern;
-    g_autofree char *both = g_strconcat(rows[mismatch->kind].expected, rows[mismatch->kind].seen, NULL);
+    g_autofree char *both = g_strconcat(pattern_of(mismatch, true), pattern_of(mismatch, false), NULL);
     for (const char *at = both; *at != '\0'; at++) {
         if (*at != '%')
             continue;

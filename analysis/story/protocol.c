@@ -1,8 +1,11 @@
-/* The steps of replication as events of the kind EVENT_PROTOCOL: votes, entries, snapshots, repairs of logs, and the
- * sessions between nodes. They follow from the frames that nodes send, and from their reports about their logs.
+/* The steps of replication as events of the kind EVENT_PROTOCOL: votes, entries, snapshots, repairs of logs, the
+ * sessions between nodes, compactions, and the requests of members. They follow from the frames that nodes send, and
+ * from their reports about their logs.
  *
  * A position is a term (upper half) and an index (lower half). The operations of a passive queue count as entries. */
 #include "analysis/story/door.h"
+
+#include "sim/world/part.h"
 
 struct replica {
     uint64_t last, committed;   /* a position and an index */
@@ -13,7 +16,8 @@ struct replica {
 
 struct protocol {
     const struct world_shape *shape;
-    struct replica replicas[]; /* by role_index() */
+    uint64_t starts[NODES_MAX]; /* of the logs */
+    struct replica replicas[];  /* by role_index() */
 };
 
 struct protocol *protocol_new(const struct world_shape *shape)
@@ -97,8 +101,16 @@ bool protocol_observed(struct protocol *protocol, const struct observation *seen
         replica->committed = seen->value;
         ret->details.term = seen->tag;
         return step_is(ret, STEP_COMMITS, seen->value, committed);
-    case OBSERVE_APPENDED:
+    case OBSERVE_MOVED:
+        ret->message = seen->message;
+        return seen->message.sequence != 0 && step_is(ret, STEP_MOVES, 0, 0);
     case OBSERVE_SETTLED:
+        if (seen->message.sequence == 0 || scenario_role(protocol->shape->scenario, seen->queue) != TOPIC_PARTITION)
+            return operation_performed(protocol, replica, seen, ret);
+        operation_performed(protocol, replica, seen, ret);
+        ret->message = seen->message;
+        return step_is(ret, STEP_FOLDS, 0, 0);
+    case OBSERVE_APPENDED:
     case OBSERVE_DROPPED:
     case OBSERVE_EXHAUSTED:
     case OBSERVE_FAILED:
@@ -107,6 +119,21 @@ bool protocol_observed(struct protocol *protocol, const struct observation *seen
     default:
         return false;
     }
+}
+
+bool protocol_trimmed(struct protocol *protocol, const struct world *world, struct event *ret)
+{
+    for (uint32_t node = 0; node < protocol->shape->node_count; node++) {
+        struct disk_view disk;
+        uint64_t bytes, before = protocol->starts[node];
+        part_disk_view(world_part(world, shape_part_disk(protocol->shape, node), &bytes), &disk);
+        protocol->starts[node] = disk.start;
+        if (disk.start > before) {
+            *ret = event_new(EVENT_PROTOCOL, node);
+            return step_is(ret, STEP_TRIMS, disk.start, 0);
+        }
+    }
+    return false;
 }
 
 /* ---- frames between nodes ---- */
@@ -143,7 +170,13 @@ static bool frame_sent(struct replica *replica, const struct frame *frame, struc
         return (frame->flags & FRAME_NEGATIVE) == 0 && step_is(event, STEP_VOTES, reported, 0);
     case FRAME_RAFT_VOTED:
         return step_is(event, STEP_VOTES, replica->last, 0);
+    case FRAME_RECORDED:
+        return step_is(event, STEP_RECORDS, frame->view.in_sync, 0);
+    case FRAME_RAFT_TAKE_OVER:
+        return step_is(event, STEP_HANDS_OVER, 0, 0);
     case FRAME_JOIN:
+        if (frame->flags & FRAME_LAST)
+            return step_is(event, STEP_HANDS_OVER, 0, 0);
         event->peer = UINT32_MAX;
         return replica->log_due && log_changed(replica, reported, event);
     case FRAME_SHIP: /* without an index, it is a part of a snapshot */
@@ -172,6 +205,48 @@ static bool frame_sent(struct replica *replica, const struct frame *frame, struc
     }
 }
 
+/* ---- frames between a member and a node ---- */
+
+/* A step about an offset belongs to its partition. */
+static bool offset_step(const struct scenario *scenario, const struct frame *frame, enum protocol_step step,
+                        struct event *event)
+{
+    const struct topic_config *topic = &scenario->queues[frame->queue].topic;
+    event->queue = topic_partition_queue(topic->first, topic->further, frame->consumer);
+    return step_is(event, step, frame->tag, 0);
+}
+
+static bool member_frame_sent(const struct scenario *scenario, const struct frame *frame, struct event *event)
+{
+    static const uint8_t answers[] = {[GROUP_STABLE] = STEP_STABLE,
+                                      [GROUP_REBALANCES] = STEP_REBALANCES,
+                                      [GROUP_FENCES] = STEP_FENCES,
+                                      [GROUP_REFUSES] = STEP_FENCES};
+    event->details.term = frame->count;
+    switch (frame->kind) {
+    case FRAME_HEARTBEAT:
+        return step_is(event, STEP_BEATS, 0, 0);
+    case FRAME_JOIN_GROUP:
+        return step_is(event, STEP_JOINS, 0, 0);
+    case FRAME_GROUP_STATE:
+        return frame->count != 0 && step_is(event, answers[frame->consumer % G_N_ELEMENTS(answers)], 0, 0);
+    case FRAME_ASSIGNED:
+        return !(frame->flags & FRAME_LAST) && offset_step(scenario, frame, STEP_ASSIGNS, event);
+    case FRAME_COMMIT:
+        return offset_step(scenario, frame, STEP_SENDS_COMMIT, event);
+    case FRAME_STORED:
+        return frame->flags & FRAME_NEGATIVE ? step_is(event, STEP_FENCES, 0, 0)
+                                             : offset_step(scenario, frame, STEP_STORES_COMMIT, event);
+    case FRAME_FETCHING:
+        return step_is(event, STEP_SEEKS, frame->tag, 0);
+    case FRAME_FETCHED:
+        event->message = frame->message;
+        return step_is(event, STEP_SERVES, frame->tag, 0);
+    default:
+        return false;
+    }
+}
+
 bool protocol_sent(struct protocol *protocol, const struct pending *pending, struct event *ret)
 {
     if (pending->kind != PENDING_FRAME)
@@ -182,6 +257,8 @@ bool protocol_sent(struct protocol *protocol, const struct pending *pending, str
     ret->queue = frame->queue;
     ret->details.term = (uint32_t)frame->term;
     struct replica *replica = replica_of(protocol, ret->actor, frame->queue);
+    if (protocol->shape->scenario->has_logs && (replica == NULL || !shape_is_node(protocol->shape, ret->peer)))
+        return member_frame_sent(protocol->shape->scenario, frame, ret);
     if (replica == NULL || !shape_is_node(protocol->shape, ret->peer))
         return false;
     if (frame_message(frame) != NULL)
@@ -191,8 +268,8 @@ bool protocol_sent(struct protocol *protocol, const struct pending *pending, str
 
 /* ---- words ---- */
 
-/* %p peer, %m message, %t term, %e and %b `position` and `before` as entries, %i and %n as numbers. A text ends at |
- * if `before` is 0. */
+/* %p peer, %q queue, %m message, %t term, %e and %b `position` and `before` as entries, %i and %n as numbers, %s
+ * `position` as nodes. A text ends at | if `before` is 0. */
 static const char *const texts[] = {
     [STEP_ASKS] = "asks for votes in term %t; its log ends at %e",
     [STEP_VOTES] = "votes for %p in term %t; its own log ends at %e",
@@ -205,6 +282,13 @@ static const char *const texts[] = {
     [STEP_SNAPSHOT_ENDS] = "ends the snapshot for %p at %e; messages sent: %n",
     [STEP_INSTALLED] = "is at %e after a snapshot or an undo",
     [STEP_RESUMED] = "tells %p how many of its publishes have entered: %n",
+    [STEP_RECORDS] = "tells %p that it has stored the in-sync set %s of term %t",
+    [STEP_HANDS_OVER] = "asks %p to take %q over",
+    [STEP_JOINS] = "asks the coordinator %p to join %q",
+    [STEP_ASSIGNS] = "as coordinator, gives %q to %p at offset %i (generation %t)",
+    [STEP_REBALANCES] = "tells %p that %q rebalances after generation %t",
+    [STEP_FENCES] = "tells %p that it has lost its place in generation %t of %q",
+    [STEP_SEEKS] = "sends %q to %p from offset %i on",
     [STEP_SENDS] = "sends %e%m to %p|, to follow %b",
     [STEP_STORES] = "extends its log to %e|, from %b",
     [STEP_ACKS] = "tells %p that it has stored the log up to entry %i",
@@ -213,12 +297,24 @@ static const char *const texts[] = {
     [STEP_FORWARDS] = "forwards %m to %p (term %t)",
     [STEP_RELAYS] = "passes %m to %p for a consumer (term %t)",
     [STEP_HELD] = "tells %p that its consumer still holds %m",
+    [STEP_MOVES] = "compacts its log: it writes %m again at the end",
+    [STEP_FOLDS] = "compacts %q: it folds %m, as committed by all groups",
+    [STEP_TRIMS] = "compacts its log: it trims the records before byte %i",
+    [STEP_BEATS] = "sends a heartbeat to the coordinator %p of %q (generation %t)",
+    [STEP_STABLE] = "tells %p that generation %t of %q is stable",
+    [STEP_SENDS_COMMIT] = "asks the coordinator %p to commit offset %i of %q (generation %t)",
+    [STEP_STORES_COMMIT] = "tells %p that it has stored offset %i of %q (generation %t)",
+    [STEP_SERVES] = "sends %m to %p, as offset %i of term %t",
 };
 
 static char *item_text(const struct world_shape *shape, const struct event *event, char item)
 {
     if (item == 'p')
         return g_strdup(shape->actors[event->peer].name);
+    if (item == 'q')
+        return g_strdup(shape->scenario->queues[event->queue].name);
+    if (item == 's')
+        return nodes_text(shape, event->details.position);
     if (item == 'e' || item == 'b')
         return position_text(item == 'e' ? event->details.position : event->details.before);
     if (item == 'm' && event->message.sequence == 0)

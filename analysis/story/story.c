@@ -295,6 +295,8 @@ void story_applied(struct story *story, int64_t time_ns, const struct action *ac
         tell_observation(story, &effects->observations[i], world);
         tell_verdict(story, &effects->observations[i], &effects->verdicts[i]);
     }
+    while (story->protocol != NULL && protocol_trimmed(story->protocol, world, &event))
+        tell(story, event);
     if (story->shape->purpose == SHAPE_CHECK) /* no fault follows */
         tell_held(story);
 }
@@ -303,7 +305,7 @@ void story_applied(struct story *story, int64_t time_ns, const struct action *ac
 static bool is_made_by_simulator(const struct observation *seen)
 {
     return seen->kind == OBSERVE_HEARTBEAT || seen->kind == OBSERVE_CHECK || seen->kind == OBSERVE_REVIEW ||
-           seen->kind == OBSERVE_QUIET || seen->kind == OBSERVE_LOG;
+           seen->kind == OBSERVE_QUIET || seen->kind == OBSERVE_LOG || seen->kind == OBSERVE_NONE;
 }
 
 void story_recorded(struct story *story, const struct history_event *event)

@@ -1,5 +1,6 @@
 /* Collects the tests and the breaches of one observation in its verdict. */
 #include "models/oracle/oracle_block.h"
+#include "models/oracle/reported.h"
 
 static bool judged(const struct oracle *oracle, enum property property)
 {
@@ -96,4 +97,18 @@ void judge_finding(struct judgement *judgement, enum property property, const st
     struct judgement lenient = *judgement;
     lenient.permitted = true;
     judge_breach(&lenient, property, message, mismatch);
+}
+
+void oracle_step_reported(struct oracle *oracle, const struct mismatch *mismatch, struct verdict *ret_verdict)
+{
+    const struct observation seen = {.actor = mismatch->actor, .queue = mismatch->queue};
+    const struct message subject = {.producer = (uint32_t)(mismatch->message >> 32),
+                                    .sequence = (uint32_t)mismatch->message,
+                                    .route = mismatch->queue};
+    struct judgement judgement = {.oracle = oracle, .seen = &seen, .verdict = ret_verdict};
+    struct property_set promised = oracle->config.promised;
+    verdict_clear(ret_verdict);
+    properties_add(&oracle->config.promised, mismatch->property);
+    judge_breach(&judgement, mismatch->property, &subject, mismatch);
+    oracle->config.promised = promised;
 }

@@ -289,6 +289,8 @@ void simulator_apply(struct simulator *sim, struct action *action)
         reviews_disturbed(sim);
     if (sim->options.applied != NULL)
         sim->options.applied(sim->options.applied_context, sim->now_ns, action, sim->world, effects);
+    if (sim->verifier != NULL && verifier_report(sim->verifier, sim->world, &effects))
+        simulator_observe(sim, effects);
 }
 
 bool simulator_try(struct simulator *sim, struct action action)

@@ -3,6 +3,7 @@
 
 #include "models/base/host.h"
 #include "sim/run/verify_client.h"
+#include "sim/world/inspection.h"
 #include "sim/world/part.h"
 
 /* A node is verified after at least so many steps, and after more of them the more memory it uses. */
@@ -18,6 +19,9 @@ struct watched {
 struct verifier {
     struct step_watcher watcher;
     const struct world_shape *shape;
+    const struct world *world;
+    struct inspector *inspector; /* NULL: none */
+    struct mismatch breach;      /* the first one of the present action; MISMATCH_NONE: none */
     void *scratch; /* zero; as long as the largest node */
     uint64_t scratch_bytes;
     struct watched watched[]; /* by actor */
@@ -55,10 +59,26 @@ static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const
     const struct world_shape *shape = verifier->shape;
     struct watched *watched = &verifier->watched[actor];
     progress_verify(watched, core, in, outputs, count);
-    if (shape_is_node(shape, actor))
+    if (shape_is_node(shape, actor)) {
         node_verify(verifier, watched, core);
-    else if (!client_is_member(&shape->client[actor - shape->node_count])) /* the oracle follows its offsets */
+    } else if (!client_is_member(&shape->client[actor - shape->node_count])) {
         shadow_step(&watched->shadow, &shape->client[actor - shape->node_count], core, in, outputs, count);
+        return;
+    }
+    struct mismatch breach;
+    if (verifier->inspector != NULL &&
+        !inspection_stepped(verifier->inspector, verifier->world, actor, in, outputs, count, &breach) &&
+        verifier->breach.kind == MISMATCH_NONE)
+        verifier->breach = breach;
+}
+
+bool verifier_report(struct verifier *verifier, struct world *world, const struct world_effects **ret_effects)
+{
+    if (verifier->breach.kind == MISMATCH_NONE)
+        return false;
+    inspection_report(world, &verifier->breach, ret_effects);
+    verifier->breach.kind = MISMATCH_NONE;
+    return true;
 }
 
 struct verifier *verifier_new(const struct world_shape *shape, struct world *world)
@@ -66,6 +86,8 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
     struct verifier *verifier = host_reserve(verifier_bytes(shape));
     verifier->watcher.stepped = verifier_stepped;
     verifier->shape = shape;
+    verifier->world = world;
+    verifier->inspector = inspection_new(shape);
     for (uint32_t node = 0; node < shape->node_count; node++)
         if (shape->actors[node].block_bytes > verifier->scratch_bytes)
             verifier->scratch_bytes = shape->actors[node].block_bytes;
@@ -77,6 +99,8 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
 void verifier_pass(struct verifier *verifier, struct state_pass *pass)
 {
     pass_bytes(pass, verifier, verifier_bytes(verifier->shape));
+    if (verifier->inspector != NULL)
+        pass_arena(pass, (struct arena *)(void *)verifier->inspector);
     for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++) {
         struct shadow *shadow = &verifier->watched[actor].shadow;
         pass_vector(pass, &shadow->items);
@@ -91,6 +115,7 @@ void verifier_free(struct verifier *verifier)
         return;
     for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++)
         shadow_free(&verifier->watched[actor].shadow);
+    inspection_free(verifier->inspector);
     host_release(verifier->scratch, verifier->scratch_bytes);
     host_release(verifier, verifier_bytes(verifier->shape));
 }

@@ -11,6 +11,7 @@
 #include "commands/study/experiment/door.h"
 #include "commands/study/trace/door.h"
 #include "models/broker/broker.h"
+#include "models/inspector/inspector.h"
 #include "sim/scenario/load.h"
 
 typedef int (*step_function)(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);
@@ -43,7 +44,7 @@ static char *explained(const char *text, step_function step, enum property prope
     GString *story = g_string_new(NULL);
     g_string_printf(story, "expected %s\nseen %s\n", expected, seen);
     assert_non_null(events);
-    assert_in_range(events->len, 2, 20);
+    assert_in_range(events->len, 2, scenario->has_logs ? EXPLANATION_EVENTS : 20);
     for (guint i = 0; i < events->len; i++) {
         const struct event *event = &g_array_index(events, struct event, i);
         g_autofree char *line = event_text(shape, event);
@@ -163,12 +164,127 @@ static void a_producer_that_waits_is_told_with_its_oldest_open_publish(void **st
     expect_text(story, "web.1/(?!7 )|confirmed", false);
 }
 
+static void a_reconnection_between_two_deliveries_is_told(void **state)
+{
+    (void)state;
+    g_autofree char *story =
+        explained("duration: 4s\nqueues: {orders: {}}\n" PRODUCER "consumers: {app: {queue: orders, service: 20ms}}\n"
+                  "faults: [{at: 1s, disconnect: consumer app}]",
+                  step_without_the_flag, PROPERTY_REDELIVERED);
+    expect_text(story, "app.1 disconnected from n1\n.*app.1 connected to n1\n.*redelivered is broken", true);
+}
+
+/* ---- causes that the inspector names, without the faults that would turn them into harm ---- */
+
+#define VERIFIED "duration: 3s\ncluster: {nodes: 3, verify: true, sizes: {log-slack: 1KiB}}\n" PRODUCER
+#define GROUP                                                                                                          \
+    "consumers: {app: {queue: orders, count: 2, commit: manual, session-timeout: 1s, heartbeat-interval: 100ms}}\n"
+
+static void (*tamper)(struct broker_output *output);
+
+static int step_tampered(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
+{
+    int count = broker_step(node, in, ret_outputs);
+    for (int i = 0; i < count && in->now_ns > 0; i++)
+        tamper(&ret_outputs[i]);
+    return count;
+}
+
+static void expect_cause(const char *text, void (*fault)(struct broker_output *), enum property property,
+                         const char *pattern)
+{
+    tamper = fault;
+    g_autofree char *story = explained(text, step_tampered, property);
+    expect_text(story, pattern, true);
+}
+
+static void ack_one_more(struct broker_output *output)
+{
+    if (sends(output, FRAME_SHIPPED) && output->u.frame.tag > 100)
+        output->u.frame.tag++;
+}
+
+static void an_acknowledgement_before_its_fsync_needs_no_power_loss(void **state)
+{
+    (void)state;
+    expect_cause("duration: 3s\ncluster: {nodes: 3, verify: true, disk: {fsync: 20ms}}\n" PRODUCER
+                 "queues: {orders: {replication: passive, fsync: each}}",
+                 ack_one_more, PROPERTY_RECOVERY,
+                 "^expected (n.) acknowledges only what is on its disk\nseen it told n1 that it has entry (\\d+) .*"
+                 "\\1 tells n1 that it has stored the log up to entry \\2\n\\1 recovery is broken");
+}
+
+static void commit_one_more(struct broker_output *output)
+{
+    if (sends(output, FRAME_RAFT_ENTRY) && output->u.frame.tag > 100)
+        output->u.frame.hint = output->u.frame.hint >> 32 << 32 | 1;
+}
+
+static void a_commit_without_a_majority_needs_no_failover(void **state)
+{
+    (void)state;
+    expect_cause(VERIFIED "queues: {orders: {replication: quorum}}", commit_one_more, PROPERTY_LEADER_COMPLETENESS,
+                 "^expected n1 commits entry 102 of term 1 of orders when a majority has it on disk\n.*"
+                 "n1 sends entry 102 of term 1");
+}
+
+static void trim_one_more(struct broker_output *output)
+{
+    if (output->kind == OUTPUT_TRIM)
+        output->position += RECORD_MESSAGE_BYTES;
+}
+
+static void a_trim_of_a_needed_record_is_told_as_a_compaction(void **state)
+{
+    (void)state;
+    expect_cause(VERIFIED "queues: {orders: {replication: passive}}\nconsumers: {app: {queue: orders, service: 4ms}}",
+                 trim_one_more, PROPERTY_RECOVERY,
+                 "^expected (n.) trims a record of orders only when .*\\1 compacts its log: it trims");
+}
+
+static void assign_one_less(struct broker_output *output)
+{
+    if (sends(output, FRAME_ASSIGNED) && output->u.frame.tag > 0)
+        output->u.frame.tag--;
+}
+
+static void a_wrong_assignment_is_told_with_the_coordinator_and_the_members(void **state)
+{
+    (void)state;
+    expect_cause(VERIFIED GROUP "queues: {orders: {kind: log, replication: passive, partitions: 2}}\n"
+                                "faults: [{at: 1s, kill: consumer app 1}]",
+                 assign_one_less, PROPERTY_REDELIVERY_CAUSE,
+                 "^expected (app..) takes orders\\S* over at the stored commit .*app.. killed.*"
+                 "(n.) removes app.. from .*\\1 asks the coordinator \\2 to join .*"
+                 "\\2 as coordinator, gives orders\\S* to \\1 at offset");
+}
+
+/* n1 leads first, and the wall clocks of its successors are a minute ahead. */
+static int step_with_old_records(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
+{
+    struct broker_input later = *in;
+    later.wall_ns += in->now_ns > 1000000000 ? INT64_C(60000000000) : 0;
+    return broker_step(node, &later, ret_outputs);
+}
+
+static void retention_keeps_the_records_of_an_earlier_leader(void **state)
+{
+    (void)state;
+    g_autofree char *story = explained(
+        "duration: 3s\ncluster: {nodes: 3, verify: true}\n"
+        "producers: {web: {queue: orders, every: 10ms, messages: 50}}\n"
+        "queues: {orders: {kind: log, replication: passive, retention: {time: 2s, segment-time: 1s, check: 100ms}}}\n"
+        "faults: [{at: 1s, kill: n1}]",
+        step_with_old_records, PROPERTY_TTL);
+    expect_text(story, "^expected orders keeps web.1/50 for 2 s, under any leader\n.*n1 killed.*n2 removes the", true);
+}
+
 static void each_kind_of_mismatch_has_words_with_its_values(void **state)
 {
     (void)state;
     struct scenario *scenario = loaded(QUORUM PRODUCER);
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    for (uint64_t kind = MISMATCH_NONE + 1; kind < MISMATCH_KINDS; kind++) {
+    for (uint64_t kind = MISMATCH_NONE + 1; kind < MISMATCH_KINDS || inspector_rule(kind) != NULL; kind++) {
         struct mismatch mismatch = {.kind = kind, .values = {1, 1, 1, 1}, .message = UINT64_C(3) << 32 | 9};
         g_autofree char *expected = mismatch_expected(shape, &mismatch), *seen = mismatch_seen(shape, &mismatch);
         assert_non_null(expected);
@@ -178,7 +294,7 @@ static void each_kind_of_mismatch_has_words_with_its_values(void **state)
         expect_text(both, "%", false);
     }
     assert_null(mismatch_expected(shape, &(struct mismatch){.kind = MISMATCH_NONE}));
-    assert_null(mismatch_seen(shape, &(struct mismatch){.kind = MISMATCH_KINDS}));
+    assert_null(mismatch_seen(shape, &(struct mismatch){.kind = UINT16_MAX}));
     shape_free(shape);
     scenario_free(scenario);
 }
@@ -190,6 +306,12 @@ int main(void)
         cmocka_unit_test(a_missing_copy_is_told_with_the_snapshot_that_carried_it),
         cmocka_unit_test(a_missing_flag_is_told_with_both_deliveries_and_the_requeue),
         cmocka_unit_test(a_producer_that_waits_is_told_with_its_oldest_open_publish),
+        cmocka_unit_test(a_reconnection_between_two_deliveries_is_told),
+        cmocka_unit_test(an_acknowledgement_before_its_fsync_needs_no_power_loss),
+        cmocka_unit_test(a_commit_without_a_majority_needs_no_failover),
+        cmocka_unit_test(a_trim_of_a_needed_record_is_told_as_a_compaction),
+        cmocka_unit_test(a_wrong_assignment_is_told_with_the_coordinator_and_the_members),
+        cmocka_unit_test(retention_keeps_the_records_of_an_earlier_leader),
         cmocka_unit_test(each_kind_of_mismatch_has_words_with_its_values),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -32,7 +32,8 @@ static gboolean event_is_calm(const struct event *event)
 {
     return event->kind == EVENT_CANDIDATE || event->kind == EVENT_ELECTED || event->kind == EVENT_FOLLOWS ||
            event->kind == EVENT_LEADERLESS || event->kind == EVENT_IN_SYNC || event->kind == EVENT_CONNECTED ||
-           event_is_step(event, STEP_ASKS) || event_is_step(event, STEP_VOTES) || event_is_step(event, STEP_COMMITS);
+           event_is_step(event, STEP_ASKS) || event_is_step(event, STEP_VOTES) || event_is_step(event, STEP_RECORDS) ||
+           event_is_step(event, STEP_COMMITS);
 }
 
 /* Its action names the frame of each entry. */

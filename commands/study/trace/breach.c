@@ -1,15 +1,17 @@
 /* Repeats a run or a counterexample for the events that explain a broken property (analysis/story/explanation.c). */
 #include "commands/study/trace/door.h"
 
-static struct trace_filter filter_of(const struct sought_breach *breach)
+/* A dead letter concerns two queues, and a log has groups. */
+static struct trace_filter filter_of(const struct trace_source *source, const struct sought_breach *breach)
 {
-    uint32_t queue = breach->property != PROPERTY_DEAD_LETTER ? breach->queue : 0; /* it concerns two queues */
+    bool of_log = breach->queue != 0 && scenario_role(source->shape->scenario, breach->queue - 1) != TOPIC_NONE;
+    uint32_t queue = breach->property != PROPERTY_DEAD_LETTER && !of_log ? breach->queue : 0;
     return (struct trace_filter){.scope = TRACE_ALL, .message = breach->message, .queue = queue, .protocol = true};
 }
 
 GArray *breach_explain(const struct trace_source *source, const struct sought_breach *breach)
 {
-    struct trace_filter filter = filter_of(breach);
+    struct trace_filter filter = filter_of(source, breach);
     struct explanation *explanation =
         explanation_new(source->shape, breach->property, breach->from_ns, &breach->message);
     struct trace_listener listener = {
@@ -39,7 +41,7 @@ static void transfer_draw(void *context, const struct transfer *transfer)
 void breach_draw(struct page_table *table, const struct trace_source *source, const struct sought_breach *breach,
                  const GArray *events)
 {
-    struct trace_filter filter = filter_of(breach);
+    struct trace_filter filter = filter_of(source, breach);
     struct drawing drawing = {.events = events, .diagram = diagram_new(source->shape, source->actions != NULL)};
     struct trace_listener listener = {.event = event_ignore, .transfer = transfer_draw, .context = &drawing};
     g_free(trace_play(source, &filter, &listener));

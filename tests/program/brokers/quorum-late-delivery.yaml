@@ -44,6 +44,6 @@ consumers:
     retry: {backoff: 25ms..360ms}
 faults:
   - {every: exponential(210ms), power-off: leader of q1, restart: exponential(9ms)}
-  - {every: exponential(980ms), disconnect: random}
+  - {at: 1290ms, disconnect: n2}
   - {every: exponential(68ms), isolate: consumer c1 1, for: exponential(110ms)}
   - {at: 1ms, for: 1200ms, slow-disk: n2, factor: 32}

@@ -1,0 +1,321 @@
+/* The memory of the inspector, and the functions of its files. Private to this folder.
+ *
+ *   inspector.c  the step, and the boot of a node
+ *   ballots.c    terms, votes, views and elections
+ *   records.c    acknowledgements, copies, trims and orderly stops
+ *   leaders.c    confirms, commit indexes, in-sync sets and hand-overs
+ *   offsets.c    the leader of a partition: records, seeks and retention
+ *   groups.c     the coordinator of a group
+ *   readings.c   the members of a group
+ *
+ * All that the inspector knows of a node ends with a crash. At the boot, it reads the log of the node itself.
+ *
+ * A position is a term (upper half) and an index (lower half). A spot is a place in the log of a node: the end of a
+ * record, in units of the shortest one. */
+#ifndef CRASHQ_INSPECTOR_INSIDE_H
+#define CRASHQ_INSPECTOR_INSIDE_H
+
+#include "models/base/bits.h"
+#include "models/base/omap.h"
+#include "models/base/units.h"
+#include "models/inspector/inspector.h"
+#include "models/node/raft_io.h"
+#include "models/topic/topic.h"
+
+enum rule {
+    /* ballots.c */
+    RULE_VOTE_ON_DISK,
+    RULE_VIEW_ON_DISK,
+    RULE_TERM_KEPT,
+    RULE_VIEW_KEPT,
+    RULE_CANDIDATE_VIEW,
+    RULE_CANDIDATE_LOG,
+    RULE_ROLL_CALL,
+    RULE_VOTES_ELECT,
+    RULE_MEMBER_ELECTED,
+    RULE_SET_RECORDED,
+    /* records.c */
+    RULE_ACK_ON_DISK,
+    RULE_COPY_LOGGED,
+    RULE_TRIM_SAFE,
+    RULE_CRASH_DOUBTED,
+    RULE_DOUBT_ENDS,
+    RULE_STOP_WRITES,
+    /* leaders.c */
+    RULE_ANSWER_ON_DISK,
+    RULE_ANSWER_REPLICATED,
+    RULE_COMMIT_MAJORITY,
+    RULE_COMMIT_OWN_TERM,
+    RULE_JOINS_COMPLETE,
+    RULE_SUCCESSOR_COMPLETE,
+    /* offsets.c */
+    RULE_OFFSET_KEPT,
+    RULE_WATERMARK,
+    RULE_SEEK,
+    RULE_RETENTION_TIME,
+    RULE_RETENTION_SIZE,
+    /* groups.c */
+    RULE_COMMIT_CURRENT,
+    RULE_GENERATION_STORED,
+    RULE_ASSIGNED_COMMIT,
+    RULE_ASSIGNED_ONCE,
+    RULE_STABLE,
+    RULE_WHOLE_SESSION,
+    RULE_WHOLE_REBALANCE,
+    /* readings.c */
+    RULE_COMMITS_PROCESSED,
+    RULE_COMMITS_BEFORE_RELEASE,
+    RULE_COUNT,
+};
+
+#define ROUNDING_NS (2 * NS_PER_MS) /* a node rounds both ends of a time to milliseconds */
+
+/* An entry that a leader has made. */
+struct made {
+    uint64_t position; /* 0: its queue is not replicated */
+    uint32_t spot;     /* 0: it has no record */
+    uint32_t reserved;
+};
+
+struct inspected_node {
+    struct omap needed;    /* records.c: spot << 16 | queue -> the spot that must be safe before it is trimmed */
+    struct omap publishes; /* leaders.c: slot << 48 | tag -> the sequence number of an open publish */
+    struct omap entered;   /* ... client << 48 | sequence << 16 | queue -> struct made */
+    struct omap blocked;   /* slots of clients with a full window */
+    uint32_t unwritten;    /* settlements in ack buffers */
+    uint8_t continues;     /* it has put work off */
+    uint8_t drains;        /* frames to clients may still wait for a window that is free again */
+    uint8_t stops;
+    uint8_t reserved[9];
+};
+
+/* As the last VIEW or RAFT_VOTE record has it. */
+struct ballot {
+    struct view view;
+    uint64_t term;
+    uint32_t vote_spot, view_spot; /* of the first record with this term and vote, and with this view */
+    uint32_t last_spot;
+    uint16_t voted;
+    uint8_t lost;
+    uint8_t reserved;
+};
+
+/* One queue on one node. */
+struct inspected_replica {
+    /* ballots.c */
+    struct ballot ballot;
+    uint64_t votes_term;
+    uint16_t votes, recorded; /* bit per node that has granted its vote in `votes_term`, or recorded ballot.view */
+    uint16_t heard;           /* ... that has told its term since the boot */
+    uint8_t forgot;           /* the node has booted without its ballot */
+    /* records.c */
+    uint8_t copying, flushed; /* as the log says */
+    uint8_t was_flushed;      /* ... at the boot */
+    uint8_t doubted;
+    uint8_t leads;    /* leaders.c: it serves now */
+    uint16_t in_sync; /* ... with this committed set */
+    uint16_t reserved;
+    struct omap places; /* place -> spot of its message */
+    struct omap unsafe; /* index -> spot that must be safe before this and later indexes are acknowledged */
+    uint64_t last;      /* position of the last Raft entry, or of the last VIEW record; 0: unknown */
+    uint64_t reached;   /* it has performed no operation with a higher index */
+    uint64_t complete;  /* the position of its leader when they met */
+    /* leaders.c; all but the first are positions */
+    uint64_t term; /* in which it has last served */
+    uint64_t made, confirmed;
+    uint64_t first_entry; /* of the term of its last Raft entry */
+    uint64_t told;        /* the highest commit index that it has sent */
+    union {
+        struct {                 /* offsets.c */
+            uint64_t term;       /* of its records; 0: it has not begun to lead */
+            uint64_t start, end; /* offsets */
+        } span;
+        struct {                 /* groups.c */
+            struct omap notes;   /* place -> struct stored_note */
+            struct omap members; /* id -> struct known_member */
+            struct omap commits; /* partition << 48 | offset -> struct made */
+            struct omap owners;  /* partition -> generation << 16 | actor */
+            int64_t begun_ns;    /* no rebalance has begun earlier; 0: none is under way */
+            uint32_t inherited;  /* the generation at the beginning of its term */
+            uint32_t rebalances; /* 1: one is under way for certain */
+        } group;
+    };
+};
+
+/* Another node, as a replica has heard it. */
+struct inspected_peer {
+    struct view asked; /* its last request for a vote in a passive queue */
+    uint64_t asked_term;
+    uint64_t acked; /* a position with the term of the acknowledgement */
+};
+
+/* The records of a partition under all its leaders (offsets.c). */
+struct lineage {
+    struct omap terms, records;
+    uint64_t broken; /* 1: a leader may lack records between others, so offsets can shift */
+    uint64_t reserved;
+};
+
+struct inspected_member {
+    int64_t session_ns, poll_ns;
+    struct omap readings; /* queue -> struct reading */
+    uint16_t first, further;
+    uint16_t auto_ack;
+    uint16_t reserved;
+};
+
+struct inspector {
+    struct arena arena;
+    struct inspector_config config;
+    uint32_t node_table, replica_table, peer_table, lineage_table, member_table;
+    uint8_t full;
+    uint8_t amnesia; /* a node has lost its log, so a term can have two leaders */
+    uint8_t reserved[10];
+};
+
+/* The step that is being judged. The last four members follow its input and outputs. */
+struct inspection {
+    struct inspector *inspector;
+    const struct inspected_step *step;
+    struct mismatch *mismatch;
+    struct inspected_node *node; /* NULL: a member */
+    uint16_t actor;
+    bool replays; /* the records are those of the disk */
+    bool behind;  /* the outputs may be those of work that an earlier step has put off */
+    bool prompt;  /* neither that, nor has a frame to a client waited for its window */
+    uint16_t queue;
+    const struct queue_config *config;
+    struct inspected_replica *replica;
+    uint64_t subject; /* message_key(); 0: none */
+};
+
+/* JUDGE(inspection, VOTE_ON_DISK, holds, values of its mismatch) */
+#define JUDGE(inspection, rule, holds, ...)                                                                            \
+    ((holds) ? (void)0 : inspection_fail(inspection, RULE_##rule, (const uint64_t[MISMATCH_VALUES]){__VA_ARGS__}))
+void inspection_fail(const struct inspection *inspection, enum rule rule, const uint64_t values[MISMATCH_VALUES]);
+
+/* inspector.c */
+void inspection_select(struct inspection *inspection, uint16_t queue);
+void map_put(const struct inspection *inspection, struct omap *map, uint64_t key, uint32_t value);
+/* Maps of objects of OBJECT_BYTES. The first returns NULL if the key is absent; the second adds a zeroed object then,
+ * and returns NULL if the block is full. */
+#define OBJECT_BYTES (3 * UNIT_BYTES)
+void *object_find(const struct inspection *inspection, const struct omap *map, uint64_t key);
+void *object_make(const struct inspection *inspection, struct omap *map, uint64_t key);
+void object_remove(const struct inspection *inspection, struct omap *map, uint64_t key);
+void objects_clear(const struct inspection *inspection, struct omap *map);
+/* The first object from *key on, which becomes its key; NULL: none. */
+void *object_next(const struct inspection *inspection, const struct omap *map, uint64_t *key);
+
+static inline uint64_t position_of(uint64_t term, uint64_t index)
+{
+    return term << 32 | (uint32_t)index;
+}
+
+static inline uint32_t spot_of(uint64_t log_position)
+{
+    return (uint32_t)(log_position / RECORD_SETTLE_BYTES);
+}
+
+static inline bool spot_is_safe(const struct inspection *inspection, uint32_t spot)
+{
+    return spot <= spot_of(inspection->step->synced);
+}
+
+static inline bool view_spot_is_safe(const struct inspection *inspection, uint32_t spot)
+{
+    return spot_is_safe(inspection, spot) || spot <= spot_of(inspection->step->views_synced);
+}
+
+static inline bool is_replicated(const struct inspection *inspection)
+{
+    return inspection->inspector->config.only_raft || inspection->config->replication == REPLICATION_PASSIVE;
+}
+
+static inline bool is_raft(const struct inspection *inspection)
+{
+    return inspection->inspector->config.only_raft ||
+           (is_replicated(inspection) && inspection->config->confirm_after == CONFIRM_AFTER_MAJORITY);
+}
+
+static inline bool answers_after_fsync(const struct inspection *inspection)
+{
+    return inspection->inspector->config.only_raft ||
+           (inspection->config->durable && fsync_before_confirm(inspection->config->fsync));
+}
+
+static inline uint32_t all_nodes(const struct inspection *inspection)
+{
+    return (1U << inspection->inspector->config.nodes) - 1;
+}
+
+static inline uint32_t replicas_of(const struct inspection *inspection)
+{
+    return inspection->inspector->config.only_raft ? all_nodes(inspection) : inspection->config->replicas;
+}
+
+static inline bool is_majority_of(uint32_t nodes, uint32_t voters)
+{
+    return 2 * bits_count(nodes & voters) > bits_count(voters);
+}
+
+static inline struct inspected_peer *peer_of(const struct inspection *inspection, uint32_t peer)
+{
+    const struct inspector *inspector = inspection->inspector;
+    size_t replica = (size_t)inspection->actor * inspector->config.queues + inspection->queue;
+    return (struct inspected_peer *)arena_table(&inspector->arena, inspector->peer_table) +
+           replica * inspector->config.nodes + peer;
+}
+
+static inline struct inspected_member *member_of(const struct inspector *inspector, uint32_t actor)
+{
+    CHECK(actor >= inspector->config.nodes && actor - inspector->config.nodes < inspector->config.clients);
+    return (struct inspected_member *)arena_table(&inspector->arena, inspector->member_table) +
+           (actor - inspector->config.nodes);
+}
+
+/* The client at a slot of a node. */
+static inline uint32_t slot_actor(const struct inspection *inspection, uint16_t slot)
+{
+    return inspection->inspector->config.nodes + slot / 2U;
+}
+
+/* Each file sees the frames of the selected queue that arrive from a peer or leave for one, its records with their
+ * spot, and its observations. */
+void ballots_received(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
+void ballots_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
+void ballots_written(const struct inspection *inspection, const struct record *record, uint32_t spot);
+void ballots_role(const struct inspection *inspection, const struct observation *seen);
+
+void records_received(const struct inspection *inspection, const struct frame *frame);
+void records_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
+void records_written(const struct inspection *inspection, const struct record *record, uint32_t spot); /* first */
+void records_observed(const struct inspection *inspection, const struct observation *seen);
+void records_trimmed(struct inspection *inspection, uint32_t spot);
+void records_stepped(const struct inspection *inspection);
+bool index_is_safe(const struct inspection *inspection, uint64_t index); /* as far as the queue demands */
+
+void leaders_received(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
+void leaders_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
+void leaders_observed(const struct inspection *inspection, const struct observation *seen);
+void leaders_published(const struct inspection *inspection, uint16_t slot, const struct frame *frame);
+void leaders_confirmed(struct inspection *inspection, uint16_t slot, const struct frame *frame);
+void leaders_forget(const struct inspection *inspection); /* all publishes of the node */
+void leaders_slot_opened(const struct inspection *inspection, uint16_t slot);
+/* A client learns that this entry is safe. */
+void answer_judge(const struct inspection *inspection, const struct made *made);
+uint32_t followers_with(const struct inspection *inspection, uint64_t position); /* that have acknowledged it */
+
+void offsets_sent(const struct inspection *inspection, uint16_t slot, const struct frame *frame);
+void offsets_observed(const struct inspection *inspection, const struct observation *seen);
+
+void groups_received(const struct inspection *inspection, uint16_t slot, const struct frame *frame);
+void groups_sent(const struct inspection *inspection, uint16_t slot, const struct frame *frame);
+void groups_written(const struct inspection *inspection, const struct record *record, uint32_t spot);
+void groups_role(const struct inspection *inspection, bool begins); /* `begins`: it serves in a new term */
+void groups_expelled(const struct inspection *inspection, const struct observation *seen);
+void groups_forget(const struct inspection *inspection);
+
+void readings_step(struct inspection *inspection);
+
+#endif

@@ -1,0 +1,10 @@
+/* A breach that another judge has found (models/inspector). */
+#ifndef CRASHQ_ORACLE_REPORTED_H
+#define CRASHQ_ORACLE_REPORTED_H
+
+#include "models/oracle/oracle.h"
+
+/* As a step of the oracle. The breach is a violation, even if its queue does not promise the whole property. */
+void oracle_step_reported(struct oracle *oracle, const struct mismatch *mismatch, struct verdict *ret_verdict);
+
+#endif
