@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Optional
 
+import yaml
 from drawing import Tree
 from drawn import TOP, Failure, Lab
 
@@ -95,16 +96,33 @@ def machine_sets(machine: Tree) -> list[str]:
     return [f"--set={each}" for each in sets]
 
 
+def clients_keep(scenario: Tree, queues: list[str]) -> None:
+    """Removes the clients of the other queues, and their faults. All queues stay, because their order places the leaders."""
+    for side in ("producer", "consumer"):
+        gone = [name for name, client in scenario[side + "s"].items() if client["queue"] not in queues]
+        for name in gone:
+            del scenario[side + "s"][name]
+            scenario["faults"] = [fault for fault in scenario["faults"] if [side, name] not in (str(value).split()[:2] for value in fault.values())]
+
+
 class Referee(Lab):
     """Keeps the result of each command in a file, and repeats none."""
 
-    def __init__(self, crashq: Path, folder: Path, runs: int) -> None:
+    def __init__(self, crashq: Path, folder: Path, runs: int, lean: list[Case]) -> None:
         super().__init__(crashq, folder, runs)
+        self.lean = lean  # only these cases of their recordings get clients
         self.programs: set[str] = set()  # that made the runs
 
     def place(self, case: Case, name: str) -> Path:
         (self.folder / case.recording).mkdir(parents=True, exist_ok=True)
         return self.folder / case.recording / name
+
+    def queues_served(self, case: Case) -> list[str]:
+        """Empty: all queues of the recording."""
+        return sorted(other.queue for other in self.lean if other.recording == case.recording)
+
+    def run_file(self, case: Case, seed: int) -> Path:
+        return self.place(case, "+".join([f"seed-{seed}", *self.queues_served(case)]) + ".json")
 
     def keep(self, file: Path, result: Tree) -> None:
         file.with_suffix(".new").write_text(json.dumps(result) + "\n")
@@ -121,16 +139,22 @@ class Referee(Lab):
     def run(self, case: Case, seed: int) -> Tree:
         """Without `queues` if crashq refuses the case, the cluster fails, or the run has stopped early."""
         installed = subprocess.run([TOP / "tests/brokers", case.installation], stdout=subprocess.PIPE, text=True, check=True)
-        done = self.crashq("run", *case.scenario, "--broker", case.broker, "--broker-dir", installed.stdout.strip(), "--seed", seed,
+        scenario, out = case.scenario, self.run_file(case, seed).with_suffix("")
+        if self.queues_served(case):
+            tree = yaml.safe_load(self.crashq("run", *scenario, "--explain").stdout)
+            clients_keep(tree, self.queues_served(case))
+            out.with_suffix(".yaml").write_text(yaml.safe_dump(tree, sort_keys=False))
+            scenario = [out.with_suffix(".yaml")]
+        done = self.crashq("run", *scenario, "--broker", case.broker, "--broker-dir", installed.stdout.strip(), "--seed", seed,
                            "--runs", 1, *machine_sets(json.loads(case.file.read_text())["machine"]), "--json",
-                           "--out", self.place(case, f"seed-{seed}"), "--force", statuses=(0, 1, 2, 3, 4))
+                           "--out", out, "--force", statuses=(0, 1, 2, 3, 4))
         result = json.loads(done.stdout) if done.returncode in (0, 1, 3) else {"stopped": done.stderr}
         return {"problem": result["stopped"]} if result["stopped"] else {"queues": result["queues"]}
 
     def runs_of(self, case: Case) -> list[Tree]:
         runs = []
         for seed in range(1, self.runs + 1):
-            file = self.place(case, f"seed-{seed}.json")
+            file = self.run_file(case, seed)
             if not file.exists():
                 self.keep(file, self.run(case, seed) | {"program": self.digest})
             runs.append(json.loads(file.read_text()))
@@ -141,7 +165,7 @@ class Referee(Lab):
         return runs
 
     def is_done(self, case: Case) -> bool:
-        files = [self.folder / case.recording / f"seed-{seed}.json" for seed in range(1, self.runs + 1)]
+        files = [self.run_file(case, seed) for seed in range(1, self.runs + 1)]
         return files[-1].exists() or any(file.exists() and "problem" in json.loads(file.read_text()) for file in files)
 
     def rows(self, case: Case) -> list[Row]:
@@ -183,13 +207,15 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1, help="another seed draws other cases")
     parser.add_argument("--runs", type=int, default=5, help="runs of each case in virtual time")
     parser.add_argument("--cases", type=int, help="stop after so many cases of each broker")
+    parser.add_argument("--lean", action="store_true", help="start only the clients of the drawn topics of Kafka, which costs much less")
     parser.add_argument("--finished", action="store_true", help="start no broker, and score the cases that have their runs")
     parser.add_argument("--crashq", type=Path, default=TOP / "crashq")
     parser.add_argument("--out", type=Path, default=TOP / "out/referee")
     options = parser.parse_args()
     if options.runs < 1 or (options.cases or 1) < 1 or not set(options.brokers) <= set(DRAWN_CASES):
         parser.error(f"the numbers of runs and cases must be at least 1, and the brokers are {', '.join(DRAWN_CASES)}")
-    referee, scored = Referee(options.crashq, options.out, options.runs), {}
+    lean = cases_drawn("kafka", options.seed) if options.lean else []
+    referee, scored = Referee(options.crashq, options.out, options.runs, lean), {}
     try:
         for case in (case for broker in options.brokers for case in cases_drawn(broker, options.seed)[:options.cases]):
             if not options.finished or referee.is_done(case):
