@@ -6,7 +6,8 @@
 #define OFFSETS_TOPIC "__consumer_offsets"
 #define OFFSETS_REPLICAS 3 /* in real time */
 #define PATIENCE_MS 10000
-#define GLANCE_MS 1000 /* faults wait meanwhile */
+#define GLANCE_MS 1000                 /* faults wait meanwhile */
+#define FIRST_FLUSH_NS (30 * NS_PER_S) /* log.initial.task.delay.ms */
 
 typedef const struct rd_kafka_metadata metadata_t;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(metadata_t, rd_kafka_metadata_destroy)
@@ -247,8 +248,22 @@ static char *config_verify(const struct cluster *cluster)
     return count > 0 ? NULL : g_strdup("a broker does not describe its settings");
 }
 
+/* A broker ignores flush.ms for a while after each start. The load must meet a cluster that has run for longer. */
+static bool flushes_are_pending(const struct cluster *cluster)
+{
+    const struct scenario *scenario = cluster->scenario;
+    bool wanted = false, young = false;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        wanted |= scenario->queues[queue].fsync == FSYNC_BACKGROUND;
+    for (uint32_t node = 0; node < scenario_brokers(scenario); node++)
+        young |= live_clock_ns() < cluster->members[node].probed_ns + FIRST_FLUSH_NS;
+    return cluster->plan->is_virtual && wanted && young;
+}
+
 char *kafka_declare(const struct cluster *cluster)
 {
+    if (flushes_are_pending(cluster))
+        return g_strdup("the brokers do not flush yet");
     char *problem = topics_place(cluster);
     if (problem == NULL && cluster->scenario->broker.config != NULL)
         problem = config_verify(cluster);
