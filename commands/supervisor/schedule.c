@@ -80,10 +80,14 @@ static void thread_release(struct tree *tree, struct thread *thread, enum wake w
     thread->state = THREAD_READY;
 }
 
+/* All threads share the pipes of the output. A turn can end before call_end(), so the bytes of a write are taken at
+ * once. Otherwise they would join the line of the next writer. */
 static void thread_step(struct tree *tree, struct thread *thread, int64_t until_ns)
 {
     vdso_lend(tree, thread, until_ns);
     thread_continue(tree, thread);
+    if (thread->wait.may_print)
+        tree_output_forward(tree, thread);
     int64_t took_ns = vdso_reclaim(tree, thread);
     tree->now_ns += took_ns;
     tree->computed_ns += took_ns;

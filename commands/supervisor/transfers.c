@@ -184,6 +184,7 @@ enum step call_write(struct tree *tree, struct thread *thread)
         traffic_wrote(tree, thread, S_ISREG(status.st_mode));
     if (may_sleep)
         thread->wait.returned = write_returned;
+    thread->wait.may_print = may_sleep;
     return S_ISREG(status.st_mode) ? call_file_write(tree, thread) : STEP_WORKS;
 }
 
@@ -193,5 +194,6 @@ enum step call_splice(struct tree *tree, struct thread *thread)
     if (call_file_write(tree, thread) == STEP_PARKS)
         return STEP_PARKS;
     thread->wait.returned = write_returned;
+    thread->wait.may_print = true;
     return STEP_WORKS;
 }

@@ -63,6 +63,7 @@ struct wait {
     bool masks;              /* the call replaces the blocked signals with `mask` */
     uint64_t mask, accepted; /* `accepted` signals end the call even if they are blocked */
     bool for_child;          /* only a signal or the end of a process can end its sleep */
+    bool may_print;          /* the call writes to a pipe, which can be the output of the command */
     /* One of these is called before the thread continues. Unless `release` answers, the kernel performs the call. */
     void (*release)(struct tree *tree, struct thread *thread, enum wake wake);
     void (*returned)(struct tree *tree, struct thread *thread, long result);
