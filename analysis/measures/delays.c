@@ -61,14 +61,12 @@ void delays_overtaken(const struct wait *wait)
     delays_put_aside(&wait->producer->traffic->serving, wait->side, aside);
 }
 
-/* The timers of a real producer are late without any fault. */
 void delays_sent_late(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                       int64_t due_ns, int64_t now_ns)
 {
     struct serving *serving = &producer->traffic->serving;
     int64_t since_ns = MAX(due_ns, recorder->scenario->warm_up_ns);
-    if (recorder->view == VIEW_ALL && producer->client != recorder->guest &&
-        now_ns - since_ns >= serving->min_length_ns)
+    if (producer->client != recorder->guest && now_ns - since_ns >= serving->min_length_ns)
         delays_put_aside(serving, SIDE_PUBLISH,
                          (struct aside_wait){ASIDE_UNSENT, wait_key(producer, sequence), since_ns, since_ns, now_ns});
 }

@@ -52,14 +52,22 @@ static double messages_kept_unconfirmed(const struct measured_run *run)
     return (double)run->traffic->counts.kept_unconfirmed;
 }
 
+/* While a fault of a real node lasts, the clients cannot tell whether the queue works. */
 static double messages_abandoned(const struct measured_run *run)
 {
-    return run->recorder->view == VIEW_ALL ? (double)run->traffic->counts.abandoned : NAN;
+    const struct recorder *recorder = run->recorder;
+    uint64_t count = run->traffic->counts.abandoned;
+    for (guint i = 0; recorder->view != VIEW_ALL && count > 0 && i < recorder->active_faults->len; i++) {
+        const struct active_fault *active = &g_array_index(recorder->active_faults, struct active_fault, i);
+        if (MAX(active->actor, active->other) < recorder->nodes)
+            return NAN;
+    }
+    return (double)count;
 }
 
 static double forced_stops(const struct measured_run *run)
 {
-    return run->recorder->view == VIEW_ALL ? (double)run->totals->forced_stops : NAN;
+    return (double)run->totals->forced_stops;
 }
 
 static double messages_missing(const struct measured_run *run)
@@ -110,7 +118,7 @@ static double stuck_max(const struct measured_run *run)
 
 static double downtime(const struct measured_run *run)
 {
-    return run->recorder->view == VIEW_ALL ? seconds(run->recorder->downtime_ns) : NAN;
+    return seconds(run->recorder->downtime_ns);
 }
 
 static double messages_at_risk(const struct measured_run *run)

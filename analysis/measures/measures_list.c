@@ -17,13 +17,13 @@ static const char *const latency_names[LATENCY_KINDS] = {"confirm", "delivery", 
 struct column {
     const struct measure_row *row;
     uint32_t name;
-    char *pattern; /* "queues.*.length_max" */
-    char **parts;  /* "queues", "*" and "length_max"; the last one can contain further dots */
+    char *pattern;   /* "queues.*.length_max" */
+    char **parts;    /* "queues", "*" and "length_max"; the last one can contain further dots */
     char **subjects; /* the first two parts of its paths; NULL if the scenario has the names */
     bool is_list;
     range_getter *get_range; /* NULL: it is always exact */
-    guint together; /* the first column of a subject: the number of its columns */
-    int place[3];  /* in result.json: of its first part, of its first two parts, and of the measure */
+    guint together;          /* the first column of a subject: the number of its columns */
+    int place[3];            /* in result.json: of its first part, of its first two parts, and of the measure */
 };
 
 /* The table has the order of `crashq list measures`. In results, these measures are before the second one instead. */
@@ -192,15 +192,49 @@ static bool row_is_among(const struct measure_row *row, const char *const *begin
     return *beginnings != NULL;
 }
 
+/* A real run has only the rows that are named here, so a new measure has no value until somebody observes it. Those of
+ * the rest need the messages that the queues hold at the end. commands/brokers/live/derived.c infers some more. */
 static bool row_is_visible(const struct measure_row *row, enum recorder_view view)
 {
-    static const char *const of_clients[] = {"messages.", "error_rate.", "availability.publish", "latency.",
-                                             "throughput.", "consumers.", "system.", "time.", "queues.*.wait_",
-                                             "outage.", NULL};
-    static const char *const of_rest[] = {"messages.lost", "messages.kept", "messages.unprocessed",
-                                          "messages.exhausted", "messages.expired", "messages.discarded",
-                                          "messages.dead_", "messages.removed", "messages.skipped", NULL};
-    return view == VIEW_ALL || (row_is_among(row, of_clients) && (view != VIEW_CLIENTS || !row_is_among(row, of_rest)));
+    static const char *const of_clients[] = {"messages.attempted",
+                                             "messages.acknowledged",
+                                             "messages.returned",
+                                             "messages.delivered",
+                                             "messages.missing",
+                                             "messages.recovered",
+                                             "messages.duplicated",
+                                             "messages.reordered",
+                                             "messages.unexpected",
+                                             "messages.at_risk",
+                                             "messages.unroutable",
+                                             "error_rate.",
+                                             "availability.publish",
+                                             "latency.",
+                                             "throughput.",
+                                             "consumers.",
+                                             "system.length_mean",
+                                             "system.little_error",
+                                             "time.",
+                                             "queues.*.wait_",
+                                             "outage.publish",
+                                             "outage.min_length",
+                                             NULL};
+    static const char *const of_rest[] = {"messages.lost",
+                                          "messages.kept",
+                                          "messages.unprocessed",
+                                          "messages.exhausted",
+                                          "messages.expired",
+                                          "messages.discarded",
+                                          "messages.dead_lettered",
+                                          "messages.dead_letters_kept",
+                                          "messages.removed",
+                                          "messages.skipped",
+                                          "messages.abandoned",
+                                          "messages.in_progress",
+                                          "messages.stuck",
+                                          "system.stuck_max",
+                                          NULL};
+    return view == VIEW_ALL || row_is_among(row, of_clients) || (view != VIEW_CLIENTS && row_is_among(row, of_rest));
 }
 
 /* `mark` is the "[]" in the path. */

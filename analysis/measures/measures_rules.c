@@ -21,12 +21,6 @@ double measured_dead_lettered(const struct measured_run *run)
     return (double)run->traffic->counts.dead_lettered;
 }
 
-/* The clients of a real broker do not see it. */
-static double of_nodes(const struct measured_run *run, uint64_t count)
-{
-    return run->recorder->view == VIEW_ALL ? (double)count : NAN;
-}
-
 double measured_letter_ends(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->traffic->counts;
@@ -35,28 +29,28 @@ double measured_letter_ends(const struct measured_run *run)
 
 double measured_in_progress(const struct measured_run *run)
 {
-    return of_nodes(run, run->traffic->counts.in_progress);
+    return (double)run->traffic->counts.in_progress;
 }
 
 double measured_letters_received(const struct measured_run *run)
 {
-    return of_nodes(run, run->traffic->counts.dead_letters_received);
+    return (double)run->traffic->counts.dead_letters_received;
 }
 
 double measured_letter_wait(const struct measured_run *run)
 {
     int64_t wait_ns = run->traffic->letter_wait_ns;
-    return run->recorder->view == VIEW_ALL && wait_ns > 0 ? seconds(wait_ns) : NAN;
+    return wait_ns > 0 ? seconds(wait_ns) : NAN;
 }
 
 double measured_overflowed(const struct measured_run *run)
 {
-    return of_nodes(run, run->traffic->counts.overflowed);
+    return (double)run->traffic->counts.overflowed;
 }
 
 double measured_timed_out(const struct measured_run *run)
 {
-    return of_nodes(run, run->traffic->counts.timed_out);
+    return (double)run->traffic->counts.timed_out;
 }
 
 double measured_unroutable(const struct measured_run *run)

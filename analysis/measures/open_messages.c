@@ -213,7 +213,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         open.queue = producer->queue;
         open.auto_ack = auto_ack[MIN(open.queue, recorder->scenario->queue_count)];
         open.deserted = away[MIN(open.queue, recorder->scenario->queue_count)] != 0 &&
-                        !service_is_down(recorder, producer->partition);
+                        (recorder->view != VIEW_ALL || !service_is_down(recorder, producer->partition));
         open.record = producer;
         open.blames = recorder->guest == UINT32_MAX && recorder->view != VIEW_CLIENTS;
         open.blames = open.blames && !disks_excuse(recorder, open.queue) && !may_be_at_risk(recorder, producer);

@@ -63,6 +63,17 @@ bool recorder_counts(const struct recorder *recorder, int64_t intended_ns)
     return intended_ns >= recorder->scenario->warm_up_ns;
 }
 
+/* The timers of a real producer are late without any fault, so only a long delay beside a fault of producers counts. */
+static bool was_held_up(const struct recorder *recorder, const struct queue_traffic *traffic, int64_t late_ns)
+{
+    if (recorder->view == VIEW_ALL)
+        return true;
+    for (uint32_t i = 0; late_ns >= traffic->serving.min_length_ns && i < recorder->scenario->fault_count; i++)
+        if (recorder->scenario->faults[i].target.kind == SELECT_PRODUCER)
+            return true;
+    return false;
+}
+
 /* A message enters the system at its intended time, even if the producer sends it late. Messages of producers without
  * confirms do not count for the availability of publishing. */
 static void recorder_attempted(struct recorder *recorder, struct producer_record *producer, int64_t now_ns,
@@ -74,10 +85,11 @@ static void recorder_attempted(struct recorder *recorder, struct producer_record
     entry->flags = LEDGER_ATTEMPTED;
     if (producer->without_confirms)
         entry->flags |= LEDGER_NO_CONFIRM;
-    if (recorder->active_faults->len > 0 || (late_ns > 0 && recorder->view == VIEW_ALL)) /* real timers are late */
+    bool held_up = late_ns > 0 && was_held_up(recorder, traffic, late_ns);
+    if (recorder->active_faults->len > 0 || held_up)
         entry->flags |= LEDGER_IN_FAULT;
     outages_waits_begin(recorder, traffic, entry, now_ns);
-    if (late_ns > 0)
+    if (held_up)
         delays_sent_late(recorder, producer, sequence, entry->intended_ns, now_ns);
     traffic->counts.attempted++;
     traffic->counts.asked += !producer->without_confirms;

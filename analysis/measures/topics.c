@@ -434,7 +434,7 @@ void topics_close(struct recorder *recorder, uint64_t *lost_from)
 double measured_erased(const struct measured_run *run)
 {
     const struct message_counts *counts = &run->traffic->counts;
-    return run->recorder->view == VIEW_ALL && counts->logs > 0 ? (double)counts->erased : NAN;
+    return counts->logs > 0 ? (double)counts->erased : NAN;
 }
 
 double measured_skipped(const struct measured_run *run)

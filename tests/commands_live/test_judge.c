@@ -428,6 +428,81 @@ static void a_record_is_skipped_if_its_group_has_passed_all_its_copies(G_GNUC_UN
     assert_int_equal(judged.totals.breaches[PROPERTY_DURABILITY], 1);
 }
 
+static void a_processed_record_that_the_log_lacks_is_erased(G_GNUC_UNUSED void **state)
+{
+    records_confirmed(2);
+    history->death.node = 1;
+    consumed(1, 1, 0);
+    consumed(2, 2, 0);
+    sees(NODE, OBSERVE_SETTLED, 1, 0, 0);
+    violated(0);
+    assert_true(measure("messages.erased") == 1 && measure("queues.q.messages.erased") == 1);
+    assert_true(measure("messages.stuck") == 0);
+}
+
+static void a_log_that_was_not_read_after_a_crash_may_have_erased_records(G_GNUC_UNUSED void **state)
+{
+    records_confirmed(1);
+    history->death.node = 1;
+    consumed(1, 1, 0);
+    violated(0);
+    assert_true(isnan(measure("messages.erased")) && isnan(measure("system.downtime")));
+}
+
+static void a_group_that_repeats_a_record_may_be_stuck(G_GNUC_UNUSED void **state)
+{
+    records_confirmed(1);
+    for (uint64_t tag = 1; tag <= 3; tag++)
+        consumed(1, tag, 0);
+    violated(1);
+    assert_true(isnan(measure("messages.stuck")) && measure("messages.erased") == 0);
+}
+
+/* ---- messages that are processed and then rejected ---- */
+
+static void processed_and_rejected(uint64_t sequence, uint64_t tag, uint8_t flags)
+{
+    sees(CONSUMER, OBSERVE_DELIVERED, sequence, tag, tag > sequence ? FRAME_REDELIVERED : 0);
+    sees(CONSUMER, OBSERVE_COMPLETED, sequence, tag, 0);
+    sees(CONSUMER, OBSERVE_ACKED, sequence, tag, FRAME_NEGATIVE | flags);
+}
+
+static void the_removal_of_a_processed_message_counts(G_GNUC_UNUSED void **state)
+{
+    confirmed(2);
+    processed_and_rejected(1, 1, 0);
+    processed_and_rejected(2, 2, FRAME_REQUEUE);
+    processed_and_rejected(2, 3, FRAME_REQUEUE);
+    violated(0);
+    assert_true(measure("messages.removed.rejected") == 1 && measure("messages.exhausted") == 1);
+}
+
+static void a_last_ack_may_be_lost_with_its_connection(G_GNUC_UNUSED void **state)
+{
+    confirmed(1);
+    processed_and_rejected(1, 1, FRAME_REQUEUE);
+    consumed(1, 2, FRAME_REDELIVERED);
+    sees(CONSUMER, OBSERVE_LOST, 0, 0, 0);
+    violated(0);
+    assert_true(isnan(measure("messages.exhausted")) && measure("queues.other.messages.exhausted") == 0);
+}
+
+static void no_witness_counts_the_rejection_of_a_dead_letter(G_GNUC_UNUSED void **state)
+{
+    scenario_is("queues: {q: {ttl: 1ms, dead-letter: {queue: other}}, other: {}}\n"
+                "producers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: other}}\n");
+    confirmed(1);
+    struct observation seen = {
+        .kind = OBSERVE_ACKED,
+        .actor = CONSUMER,
+        .flags = FRAME_NEGATIVE,
+        .message = live_letter((struct message){.producer = PRODUCER, .sequence = 1, .route = 1}, 1, 0)};
+    live_log_add(history, &(struct history_event){.observation = &seen});
+    sees(NODE, OBSERVE_DIED, 1, 0, REMOVAL_EXPIRED);
+    violated(0);
+    assert_true(isnan(measure("messages.removed.rejected")) && measure("messages.removed.ttl") == 1);
+}
+
 #define JUDGED(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -458,6 +533,12 @@ int main(void)
         JUDGED(a_confirm_during_a_lasting_fault_shows_the_return),
         JUDGED(a_library_shows_the_order_and_hides_the_rest),
         JUDGED(a_record_is_skipped_if_its_group_has_passed_all_its_copies),
+        JUDGED(a_processed_record_that_the_log_lacks_is_erased),
+        JUDGED(a_log_that_was_not_read_after_a_crash_may_have_erased_records),
+        JUDGED(a_group_that_repeats_a_record_may_be_stuck),
+        JUDGED(the_removal_of_a_processed_message_counts),
+        JUDGED(a_last_ack_may_be_lost_with_its_connection),
+        JUDGED(no_witness_counts_the_rejection_of_a_dead_letter),
         cmocka_unit_test(a_changed_payload_names_no_message),
         cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
     };

@@ -25,12 +25,13 @@ struct judge {
     const bool *unpromised;
     struct recorder *recorder;
     struct tally *tally;
-    struct link_view *views; /* by actor, then by link */
-    struct unseen *unseen;   /* by queue */
-    uint32_t striking;       /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
+    struct link_view *views;       /* by actor, then by link */
+    struct unseen *unseen;         /* by queue */
+    struct derived_queue *derived; /* by queue */
+    uint32_t striking;             /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     uint64_t answers;
     int64_t now_ns;
-    bool ended, by_library, is_virtual;
+    bool ended, by_library, is_virtual, nodes_struck;
     struct live_judgement result;
 };
 
@@ -248,6 +249,7 @@ static void judge_observed(struct judge *judge, struct history_event event)
         return;
     observation_tell(judge, &seen, &message);
     observation_test(judge, &seen, &message);
+    derived_observe(judge->derived, scenario, &seen);
     if (seen.kind == OBSERVE_DELIVERED)
         length_record(judge, live_origin(&message));
     for (uint32_t i = 0; seen.kind == OBSERVE_ANSWERED && producer != NULL && i <= producer->further_count; i++)
@@ -266,6 +268,9 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     for (uint32_t queue = 0; queue < judge->shape->scenario->queue_count; queue++)
         judge->unseen[queue].incidents += begins && judge->striking != 1 + change->fault;
     judge->striking = begins ? 1 + change->fault : 0;
+    judge->nodes_struck |= MIN(change->actor, change->value) < judge->shape->node_count;
+    if (begins && (fault_effects(fault) & FAULT_CRASHES) != 0 && !shape_is_node(judge->shape, change->actor))
+        judge_record(judge, (struct observation){.kind = OBSERVE_CRASHED, .actor = (uint16_t)change->actor});
     if (kills && !begins)
         return;
     struct event *event = judge_tell(judge,
@@ -333,14 +338,45 @@ static bool unseen_suffice(const struct judge *judge, uint32_t queue)
     return judge->unseen[queue].needed <= judge->unseen[queue].incidents * held;
 }
 
+static void removal_record(const struct judge *judge, const struct message *message, enum removal reason)
+{
+    judge_record(judge, (struct observation){.kind = reason == REMOVAL_EXHAUSTED ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED,
+                                             .reason = (uint8_t)reason,
+                                             .queue = message->route,
+                                             .message = *message});
+}
+
+/* A consumer can process a message and then reject it. The ack of the last permitted delivery counts only if it has
+ * reached the broker in time, which is certain only without an incident and without a timeout. */
+static void processed_close(struct judge *judge, const struct message *message, const struct tally_copy *copy)
+{
+    const struct scenario_queue *queue = &judge->shape->scenario->queues[message->route];
+    struct derived_queue *derived = &judge->derived[message->route];
+    uint64_t lacks = copy_lacks(judge, message, copy), incidents = judge->unseen[message->route].incidents;
+    bool exhausted = lacks == 0 && copy->requeued > queue->delivery_limit && !copy->acked;
+    if (queue->rules.dead_letters) { /* a fault may have destroyed the copy for the witness */
+        derived->rejections_unknown |= copy->refused;
+        derived->exhaustion_unknown |= lacks <= incidents && !copy->acked && !copy->refused;
+    } else if (copy->refused || exhausted) {
+        removal_record(judge, message, copy->refused ? REMOVAL_REJECTED : REMOVAL_EXHAUSTED);
+    } else if (copy->acked) {
+        derived->exhaustion_unknown |= lacks == 0 && (incidents > 0 || copy->requeued < queue->delivery_limit);
+    } else {
+        derived->exhaustion_unknown |= lacks <= incidents;
+    }
+}
+
 static void copy_close(struct judge *judge, const struct message *message, const struct tally_copy *copy)
 {
     bool undecided = copy_may_be_exhausted(judge, message, copy) && unseen_suffice(judge, message->route);
     bool gone = copy->processed == 0 && !copy->kept, exhausted = undecided || copy_lacks(judge, message, copy) == 0;
     judge->result.undecided += undecided;
     if (gone && copy->deaths == 0 && (exhausted || copy->refused))
-        judge_record(
-            judge, (struct observation){.kind = exhausted ? OBSERVE_EXHAUSTED : OBSERVE_DROPPED, .message = *message});
+        removal_record(judge, message, copy->refused ? REMOVAL_REJECTED : REMOVAL_EXHAUSTED);
+    if (judge->shape->scenario->queues[message->route].is_log)
+        derived_record_close(&judge->derived[message->route], copy);
+    else if (copy->processed > 0 && !copy->kept && copy->deaths == 0)
+        processed_close(judge, message, copy);
     if (gone && copy->passed)
         judge_record(judge,
                      (struct observation){.kind = OBSERVE_SETTLED, .queue = message->route, .message = *message});
@@ -431,6 +467,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct link_view, views),
                           .unseen = g_new0(struct unseen, shape->scenario->queue_count),
+                          .derived = g_new0(struct derived_queue, shape->scenario->queue_count),
                           .result.events = g_array_new(FALSE, FALSE, sizeof(struct event))};
     struct history_totals *totals = &judge.result.totals;
     recorder_restrict(judge.recorder, log->uncounted ? VIEW_CLIENTS : VIEW_CLIENTS_AND_REST);
@@ -451,11 +488,13 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     totals->events = live_log_count(log);
     recovery_judge(log, judge.tally, judge.recorder);
     judge.result.measures = recorder_measures(judge.recorder, totals);
+    derived_put(judge.result.measures, shape->scenario, log, judge.derived, judge.nodes_struck);
     judge.result.latencies = latency_bins_of(judge.recorder);
     for (uint32_t i = 0; i < views; i++)
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);
     g_free(judge.unseen);
+    g_free(judge.derived);
     tally_free(judge.tally);
     recorder_free(judge.recorder);
     return judge.result;

@@ -475,6 +475,11 @@ static bool nats_send(struct session *session, const struct frame *frame)
     natsStatus status = frame->kind == FRAME_PUBLISH   ? link_publish(link, frame)
                         : frame->kind == FRAME_CONSUME ? link_consume(link, frame->queue)
                                                        : link_settle(link, frame->tag, frame->flags);
+    if (status == NATS_MAX_PAYLOAD)
+        live_fail(session->cluster->log,
+                  "libnats refuses a message of producer '%s': \"%s\". The server permits %" G_GINT64_FORMAT
+                  " bytes. Lower 'size', or raise max_payload in broker.config",
+                  session->producer->name, natsStatus_GetText(status), natsConnection_GetMaxPayload(link->connection));
     return status == NATS_OK && link_flush(link);
 }
 

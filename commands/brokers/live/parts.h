@@ -286,6 +286,7 @@ struct tally_copy {
     bool confirmed, kept;
     bool passed;                      /* a log has it before the position of its group */
     bool refused;                     /* by a consumer, without requeue */
+    bool acked;                       /* a consumer has sent a positive ack */
     uint16_t deaths;                  /* that the witness has seen */
     uint16_t letter_delivered;        /* the deaths of the last delivery */
     const struct scenario_turn *turn; /* of the last death; NULL: its queue has no dead letters */
@@ -321,6 +322,22 @@ static inline uint16_t producer_queue_at(const struct scenario *scenario, const 
 {
     return (uint16_t)(position == 0 ? MIN(producer->queue, scenario->queue_count) : producer->further[position - 1]);
 }
+
+/* ---- derived.c ---- */
+
+struct derived_queue {
+    uint64_t absent; /* confirmed and processed records that were not found in the log */
+    bool was_read;
+    bool may_loop; /* a group may repeat its records without a commit */
+    bool rejections_unknown, exhaustion_unknown;
+};
+
+/* `queues` has an entry for each queue. */
+void derived_observe(struct derived_queue *queues, const struct scenario *scenario, const struct observation *seen);
+void derived_record_close(struct derived_queue *queue, const struct tally_copy *copy);
+/* `nodes_struck`: a fault has struck a node or one of its links. */
+void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
+                 const struct derived_queue *queues, bool nodes_struck);
 
 /* ---- recovery.c ---- */
 

@@ -86,6 +86,7 @@ static void copy_change(struct tally *tally, const struct message *message, cons
     copy->fresh += seen->kind == OBSERVE_DELIVERED && (seen->flags & FRAME_REDELIVERED) == 0;
     copy->processed += seen->kind == OBSERVE_COMPLETED;
     copy->refused |= seen->kind == OBSERVE_ACKED && negative && (seen->flags & FRAME_REQUEUE) == 0;
+    copy->acked |= seen->kind == OBSERVE_ACKED && !negative;
     copy->requeued += seen->kind == OBSERVE_ACKED && (seen->flags & FRAME_REQUEUE) != 0;
     copy->passed |= seen->kind == OBSERVE_SETTLED;
     copy->kept |= seen->kind == OBSERVE_RECOVERED;
