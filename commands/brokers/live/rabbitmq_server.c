@@ -268,15 +268,28 @@ char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarm
 
 /* ---- the cluster and the replicas ---- */
 
+#define RUNNING_COUNT "true = rabbit:is_running(), length(rabbit_nodes:all_running())"
+
+/* If all nodes of version 4 start at the same moment, the discovery of peers can leave one of them alone. */
+static void stray_join(const struct cluster *cluster, uint32_t node)
+{
+    g_autofree char *join = g_strdup_printf("case begin " RUNNING_COUNT " end of 1 -> rabbit_db_cluster:join(" NODE_NAME
+                                            "%u, disc); Count -> Count end.\n",
+                                            (node + 1) % cluster->scenario->node_count + 1);
+    g_free(node_evaluate(cluster, node, join));
+}
+
 char *rabbitmq_cluster_check(const struct cluster *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
     g_autofree char *all = g_strdup_printf("{ok, %u}", live_is_active(scenario) ? 1 : scenario->node_count);
     for (uint32_t node = 0; node < scenario->node_count; node++) {
-        g_autofree char *running =
-            node_evaluate(cluster, node, "true = rabbit:is_running(), length(rabbit_nodes:all_running()).\n");
-        if (!g_str_equal(running, all))
-            return g_strdup_printf("the nodes form no cluster; %s counts %s", scenario->nodes[node].name, running);
+        g_autofree char *running = node_evaluate(cluster, node, RUNNING_COUNT ".\n");
+        if (g_str_equal(running, all))
+            continue;
+        for (uint32_t stray = node; stray < scenario->node_count && g_str_has_prefix(running, "{ok, "); stray++)
+            stray_join(cluster, stray);
+        return g_strdup_printf("the nodes form no cluster; %s counts %s", scenario->nodes[node].name, running);
     }
     return NULL;
 }
