@@ -136,6 +136,11 @@ static void run_add(const struct subject *subject)
         cell_add(table, field_text(item, "subject"));
     }
     for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++)
+        if (field(result, "real") != NULL && field_is(item, "property", "durability"))
+            chapter_add(subject->chapter, BLOCK_TEXT,
+                        "A real loss has the time at which a consumer processed a later message of the same producer, "
+                        "or else that of the end of the run.");
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++)
         if (field_is(item, "property", field_text(result, "replayed.property")))
             mismatch_add(subject->chapter, item);
     if (subject->wishes.retell != NULL)

@@ -76,6 +76,8 @@ void load_broker(struct loading *loading, const struct tree_node *root)
         broker->dir = scenario_broker_dir(loading->directory, written);
     if (config != NULL)
         broker->config = config_read(loading, config);
+    if (dir != NULL && dir->at.source > 0) /* --broker-dir has its own error */
+        dir = NULL;
     if (name == NULL && (dir != NULL || config != NULL))
         problem_note(&loading->problems, (dir != NULL ? dir : config)->at, true,
                      "the simulator ignores 'broker.%s': add --broker NAME to run a real broker",

@@ -5,6 +5,7 @@
 #include "analysis/measures/timeline.h"
 #include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/text/words.h"
 #include "commands/study/experiment/door.h"
 #include "sim/scenario/keys.h"
 
@@ -85,10 +86,36 @@ static const char *faultless_text(const struct experiment *experiment, const str
     return "no fault";
 }
 
+/* No repetition of a real run chooses among the faults, so this names all that the outage overlaps. A fault that has
+ * just ended can still act, as a reset does until the client reconnects. NULL: the outage overlaps none. */
+static char *overlaps_text(const struct experiment *experiment, const struct found_outage *found)
+{
+    const GArray *spans = found->run->measures->fault_spans;
+    const struct fault_span *before = NULL;
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        if (!found->delivery && experiment->scenario->faults[span->fault].target.kind == SELECT_CONSUMER)
+            continue;
+        if (span->end_ns >= found->outage.start_ns && span->begin_ns < found->outage.end_ns)
+            g_ptr_array_add(names, span_text(experiment, span->fault, span));
+        else if (span->end_ns < found->outage.start_ns && span->end_ns >= found->outage.start_ns - NS_PER_S)
+            before = span;
+    }
+    if (names->len == 0)
+        return NULL;
+    g_autofree char *list = list_words(names);
+    g_autofree char *earlier = before != NULL ? span_text(experiment, before->fault, before) : NULL;
+    return g_strconcat(list, earlier != NULL ? ", right after " : NULL, earlier, NULL);
+}
+
 static char *cause_text(const struct experiment *experiment, const struct found_outage *found)
 {
     const GArray *spans = found->run->measures->fault_spans;
     int64_t since_ns = found->outage.cause_since_ns;
+    char *overlaps = scenario_is_real(experiment->scenario) ? overlaps_text(experiment, found) : NULL;
+    if (overlaps != NULL)
+        return overlaps;
     uint32_t fault = 0;
     while (fault < experiment->scenario->fault_count &&
            strcmp(experiment->scenario->faults[fault].name, found->outage.cause) != 0)

@@ -223,6 +223,11 @@ static int shape_admit(const struct world_shape *shape, bool probes)
         else
             cli_say(stderr, "%s %s\n", file, line);
     }
+    const struct profile *profile = scenario->profile;
+    const char *title = real_engine.find(&scenario->broker)->title;
+    if (lines->len > 0 && profile != NULL && !g_str_equal(profile->title, title))
+        cli_say(stderr, "%s 'profile: %s' sets keys for %s, not for %s. First remove 'profile', to get that of %s\n",
+                file, profile->name, profile->title, title, title);
     if (lines->len > 0 && scenario->variant != NULL)
         cli_say(stderr, "crashq: the variant '%s' cannot run, so none was started. --only chooses others\n",
                 scenario->variant);

@@ -99,6 +99,11 @@ static void telling_add(const struct subject *subject, const struct trace_source
         table_take_diagram(table, telling.diagram);
     if (drawn && telling.skipped > 0) /* it would not fit on a page */
         g_string_truncate(table->diagram, 0);
+    if (source->history != NULL && lines->len > 0 &&
+        g_array_index(lines, struct trace_line, lines->len - 1).event.kind == EVENT_LOST)
+        chapter_add(subject->chapter, BLOCK_TEXT,
+                    "The last line has the time at which crashq read the queues and missed the message. "
+                    "An expectation about losses names the time at which the message was due.");
     if (lines->len > 0)
         quotes_add(subject->chapter, source, g_array_index(lines, struct trace_line, 0).event.time_ns,
                    g_array_index(lines, struct trace_line, lines->len - 1).event.time_ns);
