@@ -257,10 +257,12 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
     struct coverage coverage;
     coverage_init(&coverage);
     bool recorded = coverage_find(&coverage, scenario, tree);
-    if (recorded && served)
-        g_ptr_array_insert(coverage.outside, 0, g_strdup("a real program"));
     for (guint i = 0; i < coverage.unset->len; i++)
         g_ptr_array_add(coverage.outside, g_strdup(coverage.unset->pdata[i]));
+    if (recorded && served) { /* the file tells neither the queues of the program nor the nodes that it chooses */
+        g_ptr_array_set_size(coverage.outside, 0);
+        g_ptr_array_add(coverage.outside, g_strdup("a real program"));
+    }
     g_autoptr(GString) line = g_string_new(NULL);
     evidence->queues = queues;
     client_gaps_find(evidence, scenario, root);

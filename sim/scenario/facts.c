@@ -166,6 +166,8 @@ static void targets_add(const struct gathering *gathering, const struct scenario
         targets->nodes |= (uint32_t)selector->nodes;
     else if (selector->kind == SELECT_PRIMARY)
         targets->nodes |= leader;
+    else if (selector->kind == SELECT_PROGRAM_NODE || selector->kind == SELECT_PROGRAM_NODES)
+        targets->nodes |= nodes_some(gathering, nodes_all(scenario), 1);
     else if (of_queue)
         targets->nodes |=
             nodes_some(gathering, queue->replicas & ~(selector->kind == SELECT_BACKUPS ? leader : 0), selector->count);

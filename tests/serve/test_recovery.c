@@ -1,5 +1,6 @@
 /* The verdict on recoveries that look complete and are not, and the words that name their causes. */
 #include "commands/programs/serve/door.h"
+#include "sim/scenario/evidence.h"
 #include "tests/serve/play.h"
 
 #define CLUSTER "cluster: {nodes: 3}, queues: {q: {replication: quorum}, r: {replication: quorum}}"
@@ -236,6 +237,162 @@ static void a_program_that_is_never_restarted_has_shown_no_recovery(void **state
     }
 }
 
+/* Opens connections of process 1 up to `count`, each with a consumer or a publish. */
+static void pool_fill(struct play *play, uint32_t *wires, uint32_t from, uint32_t count, bool publishes)
+{
+    for (uint32_t i = from; i < count; i++) {
+        wires[i] = log_in_as(play, 0, 1, 0);
+        if (publishes)
+            send_for(play, wires[i], NULL, 100);
+        else
+            consume(play, wires[i], 0, 0);
+    }
+}
+
+static void only_connections_that_grow_with_each_recovery_are_a_leak(void **state)
+{
+    (void)state;
+    static const struct {
+        uint32_t counts[4]; /* at first, and after each reset */
+        int late_ms;        /* between the first connection of a recovery and the others */
+        bool publishes, leaks;
+    } cases[] = {{{1, 2, 4}, .leaks = true}, {{1, 2}, .leaks = false}, {{1, 3, 3}, .leaks = false}, {{1, 2, 3, 3}, .leaks = false},
+                 {{1, 2, 3}, .late_ms = 2000}, {{1, 2, 3}, .publishes = true}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct play *play = play_new(PLAIN);
+        uint32_t wires[4];
+        const uint32_t *counts = cases[i].counts;
+        for (uint32_t turn = 0; turn < 4 && counts[turn] > 0; turn++) {
+            if (turn > 0)
+                strike(play, "disconnect: program");
+            for (uint32_t old = 0; turn > 0 && old < counts[turn - 1]; old++)
+                notice_loss(play, wires[old]);
+            pool_fill(play, wires, 0, 1, cases[i].publishes);
+            pass_ms(play, cases[i].late_ms);
+            pool_fill(play, wires, 1, counts[turn], cases[i].publishes);
+            pass_ms(play, 3000);
+        }
+        pass_ms(play, LONG_MS);
+        play_end(play, GUEST_OUTLASTED);
+        assert_int_equal(deeds(play, DEED_LEAKS), cases[i].leaks);
+        assert_int_equal(says(play, "its connections grew from 1 to 4 in 2 recoveries"), cases[i].leaks);
+        play_free(play);
+    }
+}
+
+static void subscriptions_that_grow_on_one_connection_are_a_leak(void **state)
+{
+    (void)state;
+    struct play *play = play_new(PLAIN);
+    uint32_t wire = log_in_as(play, 0, 1, 0);
+    for (uint16_t count = 1; count <= 3; count++) {
+        wire = count > 1 ? reconnect(play, wire, "disconnect: program") : wire;
+        for (uint16_t number = 0; number < count; number++)
+            stage_send(play->stage, wire, &(struct frame){.kind = FRAME_CONSUME, .channel = 1, .consumer = number});
+        pass_ms(play, LONG_MS);
+    }
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, "its subscriptions grew from 1 to 3");
+}
+
+static void connections_that_silent_faults_leave_behind_are_no_leak(void **state)
+{
+    (void)state;
+    struct play *play = play_new(PLAIN);
+    for (uint32_t node = 0; node < 3; node++) {
+        consume(play, log_in_as(play, node, 1, 0), 0, 0);
+        pass_ms(play, LONG_MS);
+        if (node < 2)
+            strike(play, node == 0 ? "cut: program <-> n1" : "cut: program <-> n2");
+        pass_ms(play, 1000);
+    }
+    play_end(play, GUEST_OUTLASTED);
+    assert_int_equal(play->result->conduct->connections, 3);
+    assert_int_equal(deeds(play, DEED_LEAKS), 0);
+    play_free(play);
+}
+
+static void send_three(struct play *play, uint32_t wire, unsigned how)
+{
+    for (int i = 0; i < 3; i++) {
+        g_autofree char *id = g_strdup_printf("%" G_GUINT64_FORMAT, play->stage->messages);
+        publish(play, wire, 0, id, how | NAMED);
+        pass_ms(play, 100);
+    }
+}
+
+static void a_publisher_must_keep_its_settings_on_a_new_channel(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *yaml;
+        unsigned before, after, last;
+        const char *words; /* NULL: it holds */
+    } cases[] = {{PLAIN, CONFIRMED, 0, 0, "only its new channel lacks them"},
+                 {PLAIN, 0, 0, 0, NULL},
+                 {PLAIN, CONFIRMED, 0, CONFIRMED, NULL},
+                 {PLAIN, CONFIRMED, CONFIRMED | TRANSIENT, CONFIRMED | TRANSIENT, NULL},
+                 {"{cluster: {nodes: 3}, queues: {q: {}}}", CONFIRMED, CONFIRMED | TRANSIENT, CONFIRMED | TRANSIENT, "were persistent before the fault"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct play *play = play_new(cases[i].yaml);
+        uint32_t wire = log_in_as(play, 0, 1, 0);
+        send_three(play, wire, cases[i].before);
+        wire = reconnect(play, wire, "disconnect: program");
+        send_three(play, wire, cases[i].after);
+        send_three(play, wire, cases[i].last);
+        verdict_is(play, GUEST_EXITED, cases[i].words != NULL ? EXIT_VIOLATED : EXIT_HELD, cases[i].words);
+    }
+}
+
+static void a_loss_without_confirms_is_the_same_mistake_as_dropping_them(void **state)
+{
+    (void)state;
+    struct play *play = play_new(PLAIN);
+    uint32_t wire = log_in_as(play, 0, 1, 0);
+    send_three(play, wire, CONFIRMED);
+    wire = reconnect(play, wire, "disconnect: program");
+    strike(play, "power-off: n2");
+    send_three(play, wire, 0);
+    assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
+    assert_string_equal(conduct_mistake(play->result->conduct, "lost_without_confirms").name, "drops confirms");
+    assert_string_equal(conduct_mistake(play->result->conduct, "dropped_settings").name, "drops confirms");
+    play_free(play);
+}
+
+static void a_consumer_must_keep_its_settings_on_a_new_channel(void **state)
+{
+    (void)state;
+    static const struct {
+        uint32_t prefetch;
+        uint8_t flags;
+        const char *words; /* NULL: it holds */
+    } cases[] = {{1, 0, NULL}, {0, 0, "Send basic.qos"}, {2000, 0, "Send basic.qos"}, {0, FRAME_AUTO_ACK, "only its new subscription"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        struct play *play = play_new(PLAIN);
+        struct frame request = {.kind = FRAME_CONSUME, .channel = 1, .count = 5};
+        uint32_t wire = log_in_as(play, 0, 1, 0);
+        stage_send(play->stage, wire, &request);
+        pass_ms(play, 100);
+        wire = reconnect(play, wire, "disconnect: program");
+        request.count = cases[i].prefetch;
+        request.flags = cases[i].flags;
+        stage_send(play->stage, wire, &request);
+        pass_ms(play, LONG_MS);
+        verdict_is(play, GUEST_OUTLASTED, cases[i].words != NULL ? EXIT_VIOLATED : EXIT_HELD, cases[i].words);
+    }
+}
+
+static void the_evidence_guesses_neither_the_queues_nor_the_node_of_a_program(void **state)
+{
+    (void)state;
+    struct scenario *scenario = scenario_served("{profile: rabbitmq-4.2, cluster: {nodes: 3}, faults: [{when: {event: connected, of: program}, "
+        "power-off: node of program, restart: 1s}]}");
+    g_autofree char *line = evidence_text(scenario);
+    assert_non_null(strstr(line, "outside the recordings: a real program"));
+    assert_null(strstr(line, "all nodes"));
+    assert_null(strstr(line, "replication: none"));
+    scenario_free(scenario);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +405,13 @@ int main(void)
         cmocka_unit_test(a_finding_names_the_error_that_ended_the_recovery),
         cmocka_unit_test(the_shutdown_of_a_node_gives_no_more_time_than_its_crash),
         cmocka_unit_test(a_program_that_is_never_restarted_has_shown_no_recovery),
+        cmocka_unit_test(only_connections_that_grow_with_each_recovery_are_a_leak),
+        cmocka_unit_test(subscriptions_that_grow_on_one_connection_are_a_leak),
+        cmocka_unit_test(connections_that_silent_faults_leave_behind_are_no_leak),
+        cmocka_unit_test(a_publisher_must_keep_its_settings_on_a_new_channel),
+        cmocka_unit_test(a_loss_without_confirms_is_the_same_mistake_as_dropping_them),
+        cmocka_unit_test(a_consumer_must_keep_its_settings_on_a_new_channel),
+        cmocka_unit_test(the_evidence_guesses_neither_the_queues_nor_the_node_of_a_program),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -152,6 +152,24 @@ static void acknowledged_work_must_be_done_or_refused(void **state)
     worker_verdict_is("want x\nwant y\ndone x\n", EXIT_VIOLATED, DEED_WANTED);
 }
 
+static void a_skipped_redelivery_is_no_early_acknowledgement(void **state)
+{
+    (void)state;
+    for (int again = 0; again <= 1; again++) {
+        struct books books = worker_books("done a\ndone b\ndone c\n");
+        send_body(&books, 0, "d", CONFIRMED | NAMED);
+        if (again) {
+            fail_over(&books);
+            consume(books.play, books.wire, 0, 0);
+        }
+        answer_all(books.play, books.wire, 0);
+        pass_ms(books.play, 20);
+        assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_VIOLATED);
+        assert_int_equal(books.play->result->conduct->deeds[DEED_ACKNOWLEDGED].first.cause, again ? CAUSE_SKIPS_REDELIVERY : CAUSE_EARLY_ACK);
+        play_free(books.play);
+    }
+}
+
 static void a_worker_that_skips_most_of_its_work_never_holds(void **state)
 {
     (void)state;
@@ -329,6 +347,7 @@ int main(void)
         cmocka_unit_test(ids_that_no_message_has_leave_the_work_undecided),
         cmocka_unit_test(work_is_safe_with_a_simulated_consumer_and_not_missed_after_a_loss_of_the_broker),
         cmocka_unit_test(acknowledged_work_must_be_done_or_refused),
+        cmocka_unit_test(a_skipped_redelivery_is_no_early_acknowledgement),
         cmocka_unit_test(a_worker_that_skips_most_of_its_work_never_holds),
         cmocka_unit_test(acknowledged_work_may_wait_in_another_queue),
         cmocka_unit_test(discarded_work_must_be_refused),

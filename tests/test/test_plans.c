@@ -150,6 +150,23 @@ static void all_simplifications_leave_one_short_fault(void **state)
     setting_free(setting);
 }
 
+static void a_simplification_drops_each_fault_that_the_last_one_does_not_need(void **state)
+{
+    (void)state;
+    struct setting *setting = setting_new(NULL, WORKER);
+    struct plan plan = {.count = 3, .faults = {{"disconnect", .moment = {"published", 3}}, {"disconnect", .moment = {"reconnected", 1}},
+        {"power-off", AIM_NODE, NS_PER_S, .moment = {"reconnected", 2}}}};
+    for (uint32_t needed = 2; needed > 0; needed--) {
+        struct plan simpler;
+        for (guint step = 0; plan_simplify(&setting->traits, &plan, step, &simpler); step++)
+            if (simpler.count >= needed && g_str_equal(simpler.faults[simpler.count - 1].action, "power-off"))
+                plan = simpler;
+        assert_int_equal(plan.count, needed);
+        assert_true(needed == 2 ? plan.faults[1].moment.nth == 1 : !g_str_equal(plan.faults[0].moment.event, "reconnected"));
+    }
+    setting_free(setting);
+}
+
 static void only_a_program_that_has_ended_by_itself_must_end(void **state)
 {
     (void)state;
@@ -232,6 +249,7 @@ int main(void)
         cmocka_unit_test(no_first_fault_strikes_during_the_start_up),
         cmocka_unit_test(the_search_has_second_faults_and_silences_around_the_heartbeat),
         cmocka_unit_test(all_simplifications_leave_one_short_fault),
+        cmocka_unit_test(a_simplification_drops_each_fault_that_the_last_one_does_not_need),
         cmocka_unit_test(only_a_program_that_has_ended_by_itself_must_end),
         cmocka_unit_test(only_a_queue_for_work_that_nobody_sends_is_fed),
         cmocka_unit_test(some_runs_of_the_search_have_slow_links),

@@ -36,6 +36,12 @@ enum deed_cause {
     /* acknowledgements */
     CAUSE_AUTO_ACK,
     CAUSE_EARLY_ACK,
+    CAUSE_SKIPS_REDELIVERY,
+    /* settings that a new channel lacks, the gravest first */
+    CAUSE_DROPS_CONFIRMS,
+    CAUSE_DROPS_MANUAL_ACK,
+    CAUSE_DROPS_PERSISTENCE,
+    CAUSE_DROPS_PREFETCH,
     /* losses beside a real broker */
     CAUSE_NO_ANSWER_AWAITED,
     CAUSE_ERROR_IGNORED,

@@ -41,6 +41,7 @@ struct conduct *conduct_new(const struct world_shape *shape, struct recorder *re
     follow->messages = messages_new();
     follow->letters = letters_seen_new();
     follow->paces = paces_new(scenario_queue_room(scenario));
+    follow->habits = habits_new();
     follow->presence = presence_new();
     follow->senders = senders_new();
     follow->workers = workers_new(scenario_queue_room(scenario));
@@ -53,6 +54,7 @@ static void follow_free(struct follow *follow)
     messages_free(follow->messages);
     letters_seen_free(follow->letters);
     paces_free(follow->paces);
+    habits_free(follow->habits);
     presence_free(follow->presence);
     senders_free(follow->senders);
     workers_free(follow->workers);
@@ -147,6 +149,7 @@ static void input_follow(struct conduct *conduct, const struct history_event *ev
         workers_declared(follow->workers);
     if (follow->session == NULL)
         return;
+    habits_input(conduct, event->time_ns);
     senders_input(conduct, event->time_ns);
     workers_input(conduct, event->time_ns);
     bool is_error = input->kind == GUEST_SIGN && input->value == SIGN_ERROR;
@@ -215,6 +218,8 @@ void conduct_end(struct conduct *conduct, bool complete)
     if (progresses) {
         workers_end(conduct);
         paces_end(conduct);
+        habits_end(conduct);
+        leaks_judge(conduct, presence_holdings(conduct));
     }
     presence_end(conduct, progresses && senders_end(conduct));
     const struct follow *follow = conduct->follow;

@@ -55,6 +55,8 @@ enum deed {
     DEED_TWICE,
     DEED_UNNAMED, /* different messages with the same body and no message-id */
     DEED_ENDLESS_WAIT,
+    DEED_LEAKS, /* connections or subscriptions */
+    DEED_SETTING_DROPPED,
     DEED_UNTOUCHED,
     DEEDS,
 };

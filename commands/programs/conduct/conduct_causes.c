@@ -108,6 +108,15 @@ static bool threads_collide(const struct conduct *conduct, enum deed deed)
     return can_follow && record->shares && record->client != NULL && g_str_has_prefix(record->client, "Pika ");
 }
 
+/* A loss for lack of a setting is the same mistake as dropping that setting. */
+static bool drop_explains(const struct conduct *conduct, const struct instance *loss)
+{
+    const struct instance *drop = &conduct->deeds[DEED_SETTING_DROPPED].first;
+    enum client_setting setting = cause_rows[drop->cause].setting;
+    return setting != SETTING_NONE && setting == cause_rows[loss->cause].setting &&
+           (loss->process == drop->process || loss->process == 0);
+}
+
 void causes_find(struct conduct *conduct)
 {
     const struct follow *follow = conduct->follow;
@@ -121,6 +130,8 @@ void causes_find(struct conduct *conduct)
             quit_explain(conduct, first);
         else if (threads_collide(conduct, deed))
             first->cause = CAUSE_SHARED_CHANNEL;
+        else if (drop_explains(conduct, first))
+            first->cause = conduct->deeds[DEED_SETTING_DROPPED].first.cause;
         else if (first->cause != CAUSE_UNKNOWN)
             continue;
         else if (deed == DEED_CONSUMER_AWAY || deed == DEED_CONNECTION_AWAY || deed == DEED_PUBLISHER_STALLED)

@@ -11,6 +11,7 @@
 
 struct subscription {
     uint16_t channel, consumer, queue;
+    int64_t since_ns;
 };
 
 struct change { /* a connection or a consumer begins, or is lost */
@@ -36,6 +37,8 @@ struct node_seen {
 struct presence {
     GArray *connections, *consumers; /* struct change; after presence_match(), only the losses without a return */
     GArray *bars;
+    GArray *holdings; /* the subscriptions that have ended */
+    int64_t now_ns; /* of the last input */
     struct node_seen nodes[NODES_MAX];
     uint32_t process, heartbeat_s; /* of the next login */
     bool of_management;            /* ... which is not the program's */
@@ -48,6 +51,7 @@ struct presence *presence_new(void)
     presence->connections = g_array_new(FALSE, FALSE, sizeof(struct change));
     presence->consumers = g_array_new(FALSE, FALSE, sizeof(struct change));
     presence->bars = g_array_new(FALSE, FALSE, sizeof(struct bar));
+    presence->holdings = g_array_new(FALSE, FALSE, sizeof(struct holding));
     return presence;
 }
 
@@ -56,6 +60,7 @@ void presence_free(struct presence *presence)
     g_array_unref(presence->connections);
     g_array_unref(presence->consumers);
     g_array_unref(presence->bars);
+    g_array_unref(presence->holdings);
     g_free(presence);
 }
 
@@ -68,6 +73,14 @@ struct selection {
     bool only_one;
 };
 
+static void subscription_keep(const struct follow *follow, const struct session *session, const struct subscription *it, int64_t until_ns, bool lost)
+{
+    const struct queue_seen *queue = &follow->queues[it->queue];
+    struct holding holding = {.process = session->process, .is_subscription = true, .lost = lost, .from_ns = it->since_ns,
+        .until_ns = queue->deleted && !lost ? MIN(until_ns, queue->deleted_ns) : until_ns};
+    g_array_append_val(follow->presence->holdings, holding);
+}
+
 /* Ends some subscriptions of a session. `lost_ns` is NS_NEVER if the client has ended them. */
 static void subscriptions_end(struct conduct *conduct, struct session *session, struct selection which, int64_t lost_ns)
 {
@@ -79,7 +92,9 @@ static void subscriptions_end(struct conduct *conduct, struct session *session, 
         g_array_remove_index_fast(session->subscriptions, i);
         const struct queue_seen *queue = &conduct->follow->queues[it.queue];
         bool obsolete = queue->deleted && queue->deleted_ns < lost_ns - JITTER_NS; /* the deletion has cancelled it */
-        if (lost_ns != NS_NEVER && !obsolete) {
+        bool lost = lost_ns != NS_NEVER && !obsolete;
+        subscription_keep(conduct->follow, session, &it, lost ? lost_ns : conduct->follow->presence->now_ns, lost);
+        if (lost) {
             struct change loss = {.time_ns = lost_ns, .queue = it.queue, .lost = true, .session = session};
             g_array_append_val(conduct->follow->presence->consumers, loss);
             conduct->consumer.losses++;
@@ -89,11 +104,11 @@ static void subscriptions_end(struct conduct *conduct, struct session *session, 
     }
 }
 
-static void subscription_add(struct session *session, const struct frame *frame)
+static void subscription_add(struct session *session, const struct frame *frame, int64_t now_ns)
 {
     if (session->subscriptions == NULL)
         session->subscriptions = g_array_new(FALSE, FALSE, sizeof(struct subscription));
-    struct subscription subscription = {frame->channel, frame->consumer, frame->queue};
+    struct subscription subscription = {frame->channel, frame->consumer, frame->queue, now_ns};
     g_array_append_val(session->subscriptions, subscription);
 }
 
@@ -279,6 +294,7 @@ void presence_input(struct conduct *conduct, int64_t now_ns)
     const struct guest_input *input = &follow->input;
     const struct frame *frame = &input->frame;
     struct session *session = session_open(follow, input->wire);
+    follow->presence->now_ns = now_ns;
     if (input->kind == GUEST_SIGN && input->value == SIGN_LOGIN) {
         follow->presence->process = (uint32_t)input->alike;
         follow->presence->heartbeat_s = frame->count;
@@ -295,7 +311,9 @@ void presence_input(struct conduct *conduct, int64_t now_ns)
     } else if (input->kind == GUEST_BLOCK) {
         follow->touched |= input->value == GUEST_BLOCKED_BY_ALARM;
     } else if (input->kind == GUEST_CONSUME && !session->killed) {
-        subscription_add(session, frame);
+        subscription_add(session, frame, now_ns);
+    } else if (input->kind == GUEST_PUBLISH) {
+        session->publishes = true;
     } else if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR) {
         error_note(conduct, session, now_ns);
     } else if ((input->kind == GUEST_CANCEL || input->kind == GUEST_CLOSE) && session->silent_ns == NS_NEVER &&
@@ -377,6 +395,20 @@ void presence_observed(struct conduct *conduct, const struct history_event *even
     } else if (seen->actor == conduct->shape->guest && follow->session != NULL) {
         session_observed(conduct, follow->session, event);
     }
+}
+
+const GArray *presence_holdings(struct conduct *conduct)
+{
+    const struct follow *follow = conduct->follow;
+    for (guint i = 0; i < follow->sessions->len; i++) {
+        const struct session *session = follow->sessions->pdata[i];
+        struct holding holding = {.process = session->process, .lost = session->lost_ns != NS_NEVER, .publishes = session->publishes,
+            .from_ns = session->opened_ns, .until_ns = MIN(MIN(session->lost_ns, session->silent_ns), session->ended_ns)};
+        g_array_append_val(follow->presence->holdings, holding);
+        for (guint at = 0; session->subscriptions != NULL && at < session->subscriptions->len; at++)
+            subscription_keep(follow, session, &g_array_index(session->subscriptions, struct subscription, at), holding.until_ns, false);
+    }
+    return follow->presence->holdings;
 }
 
 /* ---- returns ---- */

@@ -26,6 +26,7 @@ static const struct {
     {DEED_EXHAUSTED, BOTH},
     {DEED_UNFINISHED, BOTH},
     {DEED_ENDLESS_WAIT, PUBLISHING},
+    {DEED_SETTING_DROPPED, OWN}, /* its side is that of its setting */
     {DEED_LETTER_LOST, OWN | CONSUMING},
     {DEED_TRANSIENT, OWN | BOTH},
     {DEED_AUTO_ACK, OWN | CONSUMING},
@@ -37,6 +38,7 @@ static const struct {
     {DEED_ACKNOWLEDGED, CONSUMING},
     {DEED_DONE_TWICE, OWN},
     {DEED_SLOWED, CONSUMING},
+    {DEED_LEAKS, OWN},
 };
 
 /* Any other failure explains lost work, so that comes last. */
@@ -60,8 +62,11 @@ void deeds_order(enum deed ret_deeds[DEEDS])
     qsort(ret_deeds, DEEDS, sizeof *ret_deeds, deed_compare);
 }
 
-static enum side deed_side(enum deed deed)
+static enum side deed_side(const struct conduct *conduct, enum deed deed)
 {
+    enum deed_cause cause = conduct->deeds[deed].first.cause;
+    if (deed == DEED_SETTING_DROPPED && cause != CAUSE_DROPS_PREFETCH)
+        return OWN | (cause == CAUSE_DROPS_MANUAL_ACK ? CONSUMING : PUBLISHING);
     return deed_rank(deed) < G_N_ELEMENTS(ranks) ? ranks[deed_rank(deed)].side : BOTH;
 }
 
@@ -70,7 +75,7 @@ static enum side deed_side(enum deed deed)
 static bool deed_follows(const struct conduct *conduct, enum deed deed)
 {
     const struct instance *effect = &conduct->deeds[deed].first;
-    if ((deed_side(deed) & OWN) != 0 && conduct->shape != NULL)
+    if ((deed_side(conduct, deed) & OWN) != 0 && conduct->shape != NULL)
         return false;
     if (conduct->end->status != 0)
         return true;
@@ -78,7 +83,7 @@ static bool deed_follows(const struct conduct *conduct, enum deed deed)
         const struct instance *cause = &conduct->deeds[graver].first;
         bool is_related = cause->process == effect->process || cause->process == 0 || effect->process == 0;
         if (deed_rank(graver) < deed_rank(deed) && cause->weight == OUTCOME_FAILED && is_related &&
-            (deed_side(graver) & deed_side(deed) & BOTH) != 0)
+            (deed_side(conduct, graver) & deed_side(conduct, deed) & BOTH) != 0)
             return true;
     }
     return false;

@@ -8,6 +8,8 @@
  *   conduct_senders.c   whether publishers and pollers go on
  *   conduct_workers.c   whether consumers acknowledge again, and messages are routed again
  *   conduct_pace.c      whether consumers are as fast as before
+ *   conduct_leaks.c     whether connections or subscriptions multiply
+ *   conduct_settings.c  whether new channels have the settings of the old ones
  *   conduct_work.c      the ledger
  *   conduct_processes.c which processes have died
  *   conduct_causes.c    the mistake behind each deed
@@ -30,6 +32,7 @@ struct session {
     bool noticed;   /* the client knows of its loss */
     bool may_go_on; /* it was silent when the run ended, but its node still had it */
     bool killed;    /* a fault has ended its process */
+    bool publishes;
     int64_t opened_ns, ended_ns;
     int64_t lost_ns;       /* since when it has not worked */
     int64_t told_ns;       /* a reset or a close has reached the client */
@@ -87,6 +90,7 @@ struct follow {
 
     struct messages_seen *messages;
     struct letters_seen *letters;
+    struct habits *habits;
     struct paces *paces;
     struct presence *presence;
     struct senders *senders;
@@ -158,6 +162,21 @@ void letters_seen_free(struct letters_seen *letters);
 void letters_input(struct conduct *conduct, int64_t now_ns);
 void letters_end(struct conduct *conduct);
 
+/* conduct_leaks.c */
+struct holding { /* a connection or a subscription */
+    uint32_t process;
+    bool is_subscription, lost;
+    bool publishes; /* a connection that may belong to a pool */
+    int64_t from_ns, until_ns;
+};
+void leaks_judge(struct conduct *conduct, const GArray *holdings);
+
+/* conduct_settings.c */
+struct habits *habits_new(void);
+void habits_free(struct habits *habits);
+void habits_input(struct conduct *conduct, int64_t now_ns);
+void habits_end(struct conduct *conduct);
+
 /* conduct_pace.c */
 struct paces *paces_new(uint32_t queues);
 void paces_free(struct paces *paces);
@@ -177,6 +196,8 @@ void presence_observed(struct conduct *conduct, const struct history_event *even
 /* The first time from `from_ns` on at which a fault hit one of these nodes, or NS_NEVER. */
 int64_t presence_barred_ns(const struct presence *presence, uint32_t nodes, int64_t from_ns);
 void presence_match(struct conduct *conduct); /* finds the returns */
+/* All connections and subscriptions of the run, as struct holding. Call it once. */
+const GArray *presence_holdings(struct conduct *conduct);
 void presence_end(struct conduct *conduct, bool publishers_idle);
 
 /* conduct_patience.c */

@@ -38,6 +38,7 @@ struct fate {
     struct message message;                /* `route`: the queue in which it was acknowledged, or its first one */
     int64_t published_ns, acknowledged_ns; /* by the program; NS_NEVER: never */
     uint32_t work, flags;
+    const struct session *receiver; /* of its last redelivery; NULL: it had none */
 };
 
 struct work_book {
@@ -137,12 +138,15 @@ void work_input(struct conduct *conduct, int64_t now_ns)
         fate_of(book, &input->frame.message)->work = (uint32_t)input->alike;
 }
 
-static void guest_observed(const struct work_book *book, const struct history_event *event, bool struck)
+static void guest_observed(const struct follow *follow, const struct history_event *event, bool struck)
 {
+    const struct work_book *book = follow->book;
     const struct observation *seen = event->observation;
     bool rejected = seen->kind == OBSERVE_ACKED && (seen->flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) == FRAME_NEGATIVE;
     if (rejected || (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0)) {
         fate_of(book, &seen->message)->flags |= FATE_DISOWNED;
+    } else if (seen->kind == OBSERVE_DELIVERED && (seen->flags & FRAME_REDELIVERED) != 0) {
+        fate_of(book, &seen->message)->receiver = follow->session;
     } else if (seen->kind == OBSERVE_ATTEMPTED || seen->kind == OBSERVE_COMPLETED) {
         struct fate *fate = fate_of(book, &seen->message);
         *(seen->kind == OBSERVE_ATTEMPTED ? &fate->published_ns : &fate->acknowledged_ns) = event->time_ns;
@@ -158,7 +162,7 @@ void work_observed(struct conduct *conduct, const struct history_event *event)
     if (served_of(conduct->shape->scenario)->work->len == 0)
         return;
     if (seen->actor == conduct->shape->guest)
-        guest_observed(follow->book, event, conduct->struck);
+        guest_observed(follow, event, conduct->struck);
     else if (seen->message.producer != conduct->shape->guest)
         return;
     else if (seen->kind == OBSERVE_COMPLETED)
@@ -298,6 +302,13 @@ static int64_t overtaken_before_ns(const struct conduct *conduct)
     return latest_ns - MAX(patience_ns(conduct), 2 * slowest_ns);
 }
 
+/* A process that was killed soon after its acknowledgement may have been about to do the work. */
+static bool fate_is_skipped(const struct conduct *conduct, const struct fate *fate)
+{
+    return fate->receiver != NULL && conduct->follow->acknowledges &&
+           (!fate->receiver->killed || fate->receiver->lost_ns - fate->acknowledged_ns > patience_ns(conduct));
+}
+
 static void acknowledged_judge(struct conduct *conduct, const enum coverage *coverage, bool catches_up)
 {
     const struct work_book *book = conduct->follow->book;
@@ -314,6 +325,7 @@ static void acknowledged_judge(struct conduct *conduct, const enum coverage *cov
         work->reported = fate->work != 0;
         struct instance open = {
             .time_ns = fate->acknowledged_ns, .message = fate->message, .work = work->listed ? fate->work : 0};
+        open.cause = fate_is_skipped(conduct, fate) ? CAUSE_SKIPS_REDELIVERY : CAUSE_UNKNOWN;
         open_add(conduct, DEED_ACKNOWLEDGED, open,
                  catches_up && open.time_ns >= overtaken_ns ? NS_NEVER
                                                             : ns_later(open.time_ns, patience_short_ns(conduct)));

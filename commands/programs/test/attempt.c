@@ -17,7 +17,7 @@
 #include "commands/study/experiment/door.h"
 #include "sim/scenario/yaml_tree.h"
 
-#define REDUCTIONS_MAX 8
+#define REDUCTIONS_MAX 10
 
 static struct json_object *plan_run(struct rig *rig, const struct traits *traits, const struct plan *plan)
 {

@@ -54,11 +54,31 @@ static void fault_simplify(struct planned_fault *fault, enum fault_step step)
         fault->moment.after_ns = 0;
 }
 
-/* A later fault waits for the recovery from the first one, so that one stays. A killed program must not start
- * before its node. */
+static bool fault_awaits_recovery(const struct planned_fault *fault)
+{
+    return g_str_equal(fault->moment.event, "reconnected") || g_str_equal(fault->moment.event, "subscribed");
+}
+
+/* Drops a fault other than the last one. The later faults then wait for one recovery less, and a new first fault has no
+ * recovery to wait for. */
+static void fault_drop(struct plan *plan, uint32_t dropped)
+{
+    struct planned_fault *faults = plan->faults;
+    struct moment beginning = faults[0].moment;
+    for (uint32_t i = dropped; i + 1 < plan->count; i++) {
+        faults[i] = faults[i + 1];
+        if (fault_awaits_recovery(&faults[i]) && i == 0)
+            faults[i].moment = beginning;
+        else if (fault_awaits_recovery(&faults[i]) && faults[i].moment.nth > 1)
+            faults[i].moment.nth--;
+    }
+    plan->count--;
+}
+
+/* A killed program must not start before its node. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan)
 {
-    enum { ONE_FAULT, TWO_FAULTS, TOGETHER, CALM, QUICK_LINKS, USUAL_MOMENT, PLAN_STEPS };
+    enum { ONE_FAULT, TWO_FAULTS, NO_MIDDLE, NO_FIRST, TOGETHER, CALM, QUICK_LINKS, USUAL_MOMENT, PLAN_STEPS };
     struct plan simpler = *plan;
     bool needs_home = false;
     for (uint32_t i = 0; i < plan->count; i++)
@@ -67,6 +87,10 @@ bool plan_simplify(const struct traits *traits, const struct plan *plan, guint s
         return false;
     if (step == ONE_FAULT || step == TWO_FAULTS)
         simpler.count = MIN(plan->count, step + 1);
+    else if (step == NO_MIDDLE && plan->count > 2)
+        fault_drop(&simpler, 1);
+    else if (step == NO_FIRST && plan->count > 1)
+        fault_drop(&simpler, 0);
     else if (step == TOGETHER)
         simpler.apart = needs_home;
     else if (step == CALM)

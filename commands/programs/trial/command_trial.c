@@ -142,6 +142,7 @@ static void evidence_json(struct trial *trial, const struct experiment *experime
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, experiment->scenario, trial->tree);
     g_autofree char *scenario = tree_yaml_short(trial->tree);
+    run_story_judged(trial->story, ((const struct run_result *)experiment->results->pdata[0])->conduct);
     run_story_json(json, trial->story, &experiment->scenario->guest->end);
     json_open(json, "files", '{');
     serve_files_give(experiment, recordings, files_json, &json);

@@ -72,6 +72,8 @@ void run_story_listen(struct run_story *story, int64_t now_ns);
 /* Takes bytes in place of the file. */
 void run_story_hear(struct run_story *story, int64_t now_ns, const char *bytes, size_t count);
 
+/* Adds the steps that only the verdict can tell. */
+void run_story_judged(struct run_story *story, const struct conduct *conduct);
 /* Ends the story, and writes it. */
 void run_story_json(struct json *json, struct run_story *story, const struct guest_end *end);
 /* The last lines of the output up to then, each with its time. */

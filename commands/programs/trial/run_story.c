@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "analysis/story/door.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/words.h"
 #include "models/base/units.h"
@@ -23,7 +24,7 @@
 #define BROKER_REPEATS 2 /* such a line is shown so often; the second one may be the recovery */
 
 enum source { OF_FAULT, OF_BROKER, OF_OUTPUT, SOURCES };
-enum count { SENT, CONFIRMS, NACKS, RECEIVED, ACKNOWLEDGED, REJECTED, WANTED, DONE, COUNTS };
+enum count { SENT, CONFIRMS, NACKS, RETURNED, RECEIVED, ACKNOWLEDGED, REJECTED, WANTED, DONE, COUNTS };
 
 /* How many lines of a source are shown: before the first fault, after it, and at the end. */
 static const struct {
@@ -139,13 +140,15 @@ static G_GNUC_PRINTF(3, 4) void broker_tell(struct run_story *story, int64_t tim
     entry_add(story, time_ns, OF_BROKER, text);
 }
 
+/* The history marks the confirm of a returned message as negative, but the program gets a positive one. */
 static enum count count_of(const struct observation *seen)
 {
     bool negative = (seen->flags & FRAME_NEGATIVE) != 0;
     return seen->kind == OBSERVE_SENT        ? SENT
            : seen->kind == OBSERVE_DELIVERED ? RECEIVED
            : seen->kind == OBSERVE_ACKED     ? (negative ? REJECTED : ACKNOWLEDGED)
-           : seen->kind == OBSERVE_ANSWERED  ? (negative ? NACKS : CONFIRMS)
+           : seen->kind == OBSERVE_ANSWERED  ? (negative && seen->queue != UINT16_MAX ? NACKS : CONFIRMS)
+           : seen->kind == OBSERVE_RETURNED ? RETURNED
                                              : COUNTS;
 }
 
@@ -218,6 +221,15 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
         broker_tell(story, event->time_ns, "its connection to %s is lost", scenario->nodes[seen->connection / 2U].name);
     else
         traffic_count(story, event->time_ns, count_of(seen));
+}
+
+void run_story_judged(struct run_story *story, const struct conduct *conduct)
+{
+    const struct instance *first = &conduct->deeds[DEED_ACKNOWLEDGED].first;
+    if (first->cause != CAUSE_SKIPS_REDELIVERY)
+        return;
+    g_autofree char *name = message_name(conduct->shape, &first->message);
+    broker_tell(story, first->time_ns, "it skips the redelivery of %s: it acknowledges it, but the work was never done", name);
 }
 
 /* ---- the output ---- */
@@ -296,6 +308,7 @@ static char *entry_words(const struct entry *entry)
     static const char *const words[COUNTS][3] = {{"publishes ", " message", " messages"},
                                                  {"gets ", " confirm", " confirms"},
                                                  {"gets ", " nack", " nacks"},
+{"gets ", " message back", " messages back"},
                                                  {"receives ", " message", " messages"},
                                                  {"acknowledges ", "", ""},
                                                  {"rejects ", "", ""},
