@@ -27,8 +27,8 @@
         FINDING("lost_calls", "lost calls and replies, after which the caller went on"),                               \
         FINDING("slower_after_fault", "consumers that stay less than half as fast as before the faults"),              \
         FINDING("endless_waits", "waits of 4 minutes for a confirm, on connections without heartbeats"),               \
-        FINDING("leaking_processes", "its processes whose connections or subscriptions grow with each fault"), \
-        FINDING("dropped_settings", "settings, such as confirms, that it did not restore after a fault"), \
+        FINDING("leaking_processes", "its processes whose connections or subscriptions grow with each fault"),         \
+        FINDING("dropped_settings", "settings, such as confirms, that it did not restore after a fault"),              \
         FINDING("untouched", "1 if faults struck, but none of them reached the program"),                              \
     {                                                                                                                  \
         "program.reconnect|resubscribe.max", MEASURE_SECONDS, BARE_AT_MOST,                                            \

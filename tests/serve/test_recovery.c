@@ -256,8 +256,8 @@ static void only_connections_that_grow_with_each_recovery_are_a_leak(void **stat
         uint32_t counts[4]; /* at first, and after each reset */
         int late_ms;        /* between the first connection of a recovery and the others */
         bool publishes, leaks;
-    } cases[] = {{{1, 2, 4}, .leaks = true}, {{1, 2}, .leaks = false}, {{1, 3, 3}, .leaks = false}, {{1, 2, 3, 3}, .leaks = false},
-                 {{1, 2, 3}, .late_ms = 2000}, {{1, 2, 3}, .publishes = true}};
+    } cases[] = {{{1, 2, 4}, .leaks = true},     {{1, 2}, .leaks = false},     {{1, 3, 3}, .leaks = false},
+                 {{1, 2, 3, 3}, .leaks = false}, {{1, 2, 3}, .late_ms = 2000}, {{1, 2, 3}, .publishes = true}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(PLAIN);
         uint32_t wires[4];
@@ -331,7 +331,8 @@ static void a_publisher_must_keep_its_settings_on_a_new_channel(void **state)
                  {PLAIN, 0, 0, 0, NULL},
                  {PLAIN, CONFIRMED, 0, CONFIRMED, NULL},
                  {PLAIN, CONFIRMED, CONFIRMED | TRANSIENT, CONFIRMED | TRANSIENT, NULL},
-                 {"{cluster: {nodes: 3}, queues: {q: {}}}", CONFIRMED, CONFIRMED | TRANSIENT, CONFIRMED | TRANSIENT, "were persistent before the fault"}};
+                 {"{cluster: {nodes: 3}, queues: {q: {}}}", CONFIRMED, CONFIRMED | TRANSIENT, CONFIRMED | TRANSIENT,
+                  "were persistent before the fault"}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(cases[i].yaml);
         uint32_t wire = log_in_as(play, 0, 1, 0);
@@ -365,7 +366,10 @@ static void a_consumer_must_keep_its_settings_on_a_new_channel(void **state)
         uint32_t prefetch;
         uint8_t flags;
         const char *words; /* NULL: it holds */
-    } cases[] = {{1, 0, NULL}, {0, 0, "Send basic.qos"}, {2000, 0, "Send basic.qos"}, {0, FRAME_AUTO_ACK, "only its new subscription"}};
+    } cases[] = {{1, 0, NULL},
+                 {0, 0, "Send basic.qos"},
+                 {2000, 0, "Send basic.qos"},
+                 {0, FRAME_AUTO_ACK, "only its new subscription"}};
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct play *play = play_new(PLAIN);
         struct frame request = {.kind = FRAME_CONSUME, .channel = 1, .count = 5};
@@ -384,8 +388,9 @@ static void a_consumer_must_keep_its_settings_on_a_new_channel(void **state)
 static void the_evidence_guesses_neither_the_queues_nor_the_node_of_a_program(void **state)
 {
     (void)state;
-    struct scenario *scenario = scenario_served("{profile: rabbitmq-4.2, cluster: {nodes: 3}, faults: [{when: {event: connected, of: program}, "
-        "power-off: node of program, restart: 1s}]}");
+    struct scenario *scenario =
+        scenario_served("{profile: rabbitmq-4.2, cluster: {nodes: 3}, faults: [{when: {event: connected, of: program}, "
+                        "power-off: node of program, restart: 1s}]}");
     g_autofree char *line = evidence_text(scenario);
     assert_non_null(strstr(line, "outside the recordings: a real program"));
     assert_null(strstr(line, "all nodes"));

@@ -165,7 +165,8 @@ static void a_skipped_redelivery_is_no_early_acknowledgement(void **state)
         answer_all(books.play, books.wire, 0);
         pass_ms(books.play, 20);
         assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_VIOLATED);
-        assert_int_equal(books.play->result->conduct->deeds[DEED_ACKNOWLEDGED].first.cause, again ? CAUSE_SKIPS_REDELIVERY : CAUSE_EARLY_ACK);
+        assert_int_equal(books.play->result->conduct->deeds[DEED_ACKNOWLEDGED].first.cause,
+                         again ? CAUSE_SKIPS_REDELIVERY : CAUSE_EARLY_ACK);
         play_free(books.play);
     }
 }

@@ -154,15 +154,18 @@ static void a_simplification_drops_each_fault_that_the_last_one_does_not_need(vo
 {
     (void)state;
     struct setting *setting = setting_new(NULL, WORKER);
-    struct plan plan = {.count = 3, .faults = {{"disconnect", .moment = {"published", 3}}, {"disconnect", .moment = {"reconnected", 1}},
-        {"power-off", AIM_NODE, NS_PER_S, .moment = {"reconnected", 2}}}};
+    struct plan plan = {.count = 3,
+                        .faults = {{"disconnect", .moment = {"published", 3}},
+                                   {"disconnect", .moment = {"reconnected", 1}},
+                                   {"power-off", AIM_NODE, NS_PER_S, .moment = {"reconnected", 2}}}};
     for (uint32_t needed = 2; needed > 0; needed--) {
         struct plan simpler;
         for (guint step = 0; plan_simplify(&setting->traits, &plan, step, &simpler); step++)
             if (simpler.count >= needed && g_str_equal(simpler.faults[simpler.count - 1].action, "power-off"))
                 plan = simpler;
         assert_int_equal(plan.count, needed);
-        assert_true(needed == 2 ? plan.faults[1].moment.nth == 1 : !g_str_equal(plan.faults[0].moment.event, "reconnected"));
+        assert_true(needed == 2 ? plan.faults[1].moment.nth == 1
+                                : !g_str_equal(plan.faults[0].moment.event, "reconnected"));
     }
     setting_free(setting);
 }

@@ -72,17 +72,26 @@ const struct cause_row cause_rows[CAUSES] = {
                         .setting = SETTING_MANUAL_ACK},
     [CAUSE_EARLY_ACK] = {ACKNOWLEDGES_EARLY, "Acknowledge a message only when its work is done: not before it, and "
                                              "not after an error."},
-    [CAUSE_SKIPS_REDELIVERY] = {"skips a redelivery",
-        "It skipped a redelivery whose work was never done. If it marks ids as seen, store the mark together with the effect of the work, and not before it. The flag 'redelivered' does not mean that the work is done.",
-        "redelivery was acknowledged, but its work was never done", "redeliveries were acknowledged, but their work was never done"},
+    [CAUSE_SKIPS_REDELIVERY] =
+        {"skips a redelivery",
+         "It skipped a redelivery whose work was never done. If it marks ids as seen, store the mark together with the "
+         "effect of the work, and not before it. The flag 'redelivered' does not mean that the work is done.",
+         "redelivery was acknowledged, but its work was never done",
+         "redeliveries were acknowledged, but their work was never done"},
     [CAUSE_DROPS_CONFIRMS] = {"drops confirms",
-        "It published with confirms before the fault, and only its new channel lacks them. Turn them on for each new channel, and not only at the start.", .setting = SETTING_CONFIRMS},
+                              "It published with confirms before the fault, and only its new channel lacks them. Turn "
+                              "them on for each new channel, and not only at the start.",
+                              .setting = SETTING_CONFIRMS},
     [CAUSE_DROPS_MANUAL_ACK] = {"drops manual acknowledgements",
-        "It acknowledged by itself before the fault, and only its new subscription has automatic acknowledgements. Turn them off for each subscription.", .setting = SETTING_MANUAL_ACK},
+                                "It acknowledged by itself before the fault, and only its new subscription has "
+                                "automatic acknowledgements. Turn them off for each subscription.",
+                                .setting = SETTING_MANUAL_ACK},
     [CAUSE_DROPS_PERSISTENCE] = {"drops persistence",
-        "Its messages were persistent before the fault, and only those on its new channel are not. Publish with delivery-mode 2 after a reconnection, too.", .setting = SETTING_PERSISTENT},
-    [CAUSE_DROPS_PREFETCH] = {"drops prefetch",
-        "It had a prefetch count before the fault, and only its new channel lacks one. Send basic.qos on each new channel, before it subscribes."},
+                                 "Its messages were persistent before the fault, and only those on its new channel are "
+                                 "not. Publish with delivery-mode 2 after a reconnection, too.",
+                                 .setting = SETTING_PERSISTENT},
+    [CAUSE_DROPS_PREFETCH] = {"drops prefetch", "It had a prefetch count before the fault, and only its new channel "
+                                                "lacks one. Send basic.qos on each new channel, before it subscribes."},
     [CAUSE_NO_ANSWER_AWAITED] = {AWAITS_NO_ANSWER,
                                  "A call that returns has only filled a buffer. Publish in a mode that the broker "
                                  "acknowledges, wait for that answer, and send the message again after an error.",

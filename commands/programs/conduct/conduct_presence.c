@@ -38,7 +38,7 @@ struct presence {
     GArray *connections, *consumers; /* struct change; after presence_match(), only the losses without a return */
     GArray *bars;
     GArray *holdings; /* the subscriptions that have ended */
-    int64_t now_ns; /* of the last input */
+    int64_t now_ns;   /* of the last input */
     struct node_seen nodes[NODES_MAX];
     uint32_t process, heartbeat_s; /* of the next login */
     bool of_management;            /* ... which is not the program's */
@@ -73,11 +73,15 @@ struct selection {
     bool only_one;
 };
 
-static void subscription_keep(const struct follow *follow, const struct session *session, const struct subscription *it, int64_t until_ns, bool lost)
+static void subscription_keep(const struct follow *follow, const struct session *session, const struct subscription *it,
+                              int64_t until_ns, bool lost)
 {
     const struct queue_seen *queue = &follow->queues[it->queue];
-    struct holding holding = {.process = session->process, .is_subscription = true, .lost = lost, .from_ns = it->since_ns,
-        .until_ns = queue->deleted && !lost ? MIN(until_ns, queue->deleted_ns) : until_ns};
+    struct holding holding = {.process = session->process,
+                              .is_subscription = true,
+                              .lost = lost,
+                              .from_ns = it->since_ns,
+                              .until_ns = queue->deleted && !lost ? MIN(until_ns, queue->deleted_ns) : until_ns};
     g_array_append_val(follow->presence->holdings, holding);
 }
 
@@ -402,11 +406,15 @@ const GArray *presence_holdings(struct conduct *conduct)
     const struct follow *follow = conduct->follow;
     for (guint i = 0; i < follow->sessions->len; i++) {
         const struct session *session = follow->sessions->pdata[i];
-        struct holding holding = {.process = session->process, .lost = session->lost_ns != NS_NEVER, .publishes = session->publishes,
-            .from_ns = session->opened_ns, .until_ns = MIN(MIN(session->lost_ns, session->silent_ns), session->ended_ns)};
+        struct holding holding = {.process = session->process,
+                                  .lost = session->lost_ns != NS_NEVER,
+                                  .publishes = session->publishes,
+                                  .from_ns = session->opened_ns,
+                                  .until_ns = MIN(MIN(session->lost_ns, session->silent_ns), session->ended_ns)};
         g_array_append_val(follow->presence->holdings, holding);
         for (guint at = 0; session->subscriptions != NULL && at < session->subscriptions->len; at++)
-            subscription_keep(follow, session, &g_array_index(session->subscriptions, struct subscription, at), holding.until_ns, false);
+            subscription_keep(follow, session, &g_array_index(session->subscriptions, struct subscription, at),
+                              holding.until_ns, false);
     }
     return follow->presence->holdings;
 }

@@ -120,10 +120,13 @@ static const struct deed_row {
                    "Go on after an error: connect again in a loop."},
     [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
                          "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
-    [DEED_LEAKS] = {"leaking_processes", "process leaks connections or subscriptions with each fault",
-        "processes leak connections or subscriptions with each fault",
-        "This ends at a limit of the broker. Start only one recovery for each loss, even if both an error and a close report it, or if the client library recovers too. Close or cancel the old one before you replace it."},
-    [DEED_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault", "settings were not restored after a fault", NULL},
+    [DEED_LEAKS] =
+        {"leaking_processes", "process leaks connections or subscriptions with each fault",
+         "processes leak connections or subscriptions with each fault",
+         "This ends at a limit of the broker. Start only one recovery for each loss, even if both an error and a close "
+         "report it, or if the client library recovers too. Close or cancel the old one before you replace it."},
+    [DEED_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault",
+                              "settings were not restored after a fault", NULL},
     [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
                         "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
                         "program, restart: 2s}."},

@@ -148,7 +148,7 @@ static enum count count_of(const struct observation *seen)
            : seen->kind == OBSERVE_DELIVERED ? RECEIVED
            : seen->kind == OBSERVE_ACKED     ? (negative ? REJECTED : ACKNOWLEDGED)
            : seen->kind == OBSERVE_ANSWERED  ? (negative && seen->queue != UINT16_MAX ? NACKS : CONFIRMS)
-           : seen->kind == OBSERVE_RETURNED ? RETURNED
+           : seen->kind == OBSERVE_RETURNED  ? RETURNED
                                              : COUNTS;
 }
 
@@ -229,7 +229,8 @@ void run_story_judged(struct run_story *story, const struct conduct *conduct)
     if (first->cause != CAUSE_SKIPS_REDELIVERY)
         return;
     g_autofree char *name = message_name(conduct->shape, &first->message);
-    broker_tell(story, first->time_ns, "it skips the redelivery of %s: it acknowledges it, but the work was never done", name);
+    broker_tell(story, first->time_ns, "it skips the redelivery of %s: it acknowledges it, but the work was never done",
+                name);
 }
 
 /* ---- the output ---- */
@@ -308,7 +309,7 @@ static char *entry_words(const struct entry *entry)
     static const char *const words[COUNTS][3] = {{"publishes ", " message", " messages"},
                                                  {"gets ", " confirm", " confirms"},
                                                  {"gets ", " nack", " nacks"},
-{"gets ", " message back", " messages back"},
+                                                 {"gets ", " message back", " messages back"},
                                                  {"receives ", " message", " messages"},
                                                  {"acknowledges ", "", ""},
                                                  {"rejects ", "", ""},
