@@ -20,7 +20,7 @@
 
 enum { PART_BYTES_MAX = 32768, EVENTS_MAX = 20000, START_MAX_MS = 8000 };
 
-/* At these seeds, the canonical form needs: the end of the last fsync, a taken-back attempt, a begun fsync, had_leader. */
+/* At these seeds, a step reads fields that seldom matter: log.synced, a producer's attempts, log.asked, had_leader. */
 static const uint64_t rare_seeds[] = {74, 719, 677, 714};
 
 /* NULL: a check cannot start within this run. */
