@@ -252,7 +252,6 @@ test-real:
 	@tests/amqp/run $(BUILD)
 	@tests/clients/run $(BUILD)
 	@tests/clients/findings $(BUILD)
-	@tests/clients/findings $(BUILD)
 	@tests/monitoring/run $(BUILD)
 	@tests/setup kafka
 	@tests/live/run $(BUILD)
