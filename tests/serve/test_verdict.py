@@ -49,8 +49,8 @@ def test_a_program_gets_its_verdict_and_keeps_it_in_its_result(runs, name, mode,
     program = json.loads((folder / f"{name}-{mode}" / "result.json").read_text())["program"]
     finding, words = FINDINGS[name]
     assert program[finding] == status, done.stdout
-    assert (words in done.stdout) == (status == 1)
-    assert (words in crashq(folder, "report", f"{name}-{mode}", "--as=text").stdout) == (status == 1)
+    for text in (done.stdout, crashq(folder, "report", f"{name}-{mode}", "--as=text").stdout):
+        assert any(words in line for line in text.splitlines() if not line.startswith("Note:")) == (status == 1)
     again = crashq(folder, "replay", f"{name}-{mode}", "--json")
     assert (again.returncode, json.loads(again.stdout)["program"]) == (status, program)
 
