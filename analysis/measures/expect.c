@@ -56,12 +56,17 @@ static void judged(struct expectation_result *result, enum outcome_kind verdict,
     result->actual = actual;
 }
 
-static char *run_actual(const struct scenario_expectation *expectation, const struct measures *run, double value,
-                        struct value_range range)
+static char *unmeasured_words(const struct scenario *scenario)
+{
+    return g_strdup(scenario->broker.name != NULL ? "no value, because it was not measured" : "nothing measured");
+}
+
+static char *run_actual(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                        const struct measures *run, double value, struct value_range range)
 {
     if (range.cut != 0)
         return range_words(expectation_measure(expectation, run).unit, value, range);
-    return isnan(value)   ? g_strdup("nothing measured")
+    return isnan(value)   ? unmeasured_words(scenario)
            : isinf(value) ? g_strdup("never")
                           : value_words_precise(expectation_measure(expectation, run).unit, value);
 }
@@ -80,7 +85,7 @@ static void judge_every_run(const struct scenario *scenario, struct expectation_
             continue;
         result->seed = seeds[run];
         result->range = range;
-        g_autofree char *actual = run_actual(result->expectation, runs[run], value, range);
+        g_autofree char *actual = run_actual(scenario, result->expectation, runs[run], value, range);
         judged(result, verdict, value, g_strconcat(actual, parts->str, NULL));
     }
 }
@@ -96,7 +101,7 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
                       expectation_log_losses(scenario, result->expectation, runs[run], NULL);
         if (isnan(values[run])) {
             result->seed = seeds[run];
-            judged(result, OUTCOME_UNTESTED, NAN, g_strdup("nothing measured"));
+            judged(result, OUTCOME_UNTESTED, NAN, unmeasured_words(scenario));
             return;
         }
     }

@@ -150,8 +150,8 @@ static bool scope_has_producer_without_confirms(const struct question *question)
 
 static double without_any_confirm(const struct question *question, GString *why)
 {
-    g_string_assign(why,
-                    *question->scope != '\0' ? "nothing was acknowledged in its queue" : "nothing was acknowledged");
+    g_string_printf(why, "nothing was %s%s", question->scenario->broker.name != NULL ? "confirmed" : "acknowledged",
+                    *question->scope != '\0' ? " in its queue" : "");
     if (scope_has_producer_without_confirms(question))
         g_string_assign(question->advice,
                         ". For messages without confirms, expect 'missing: 0' or 'harm: none' instead");

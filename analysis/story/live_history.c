@@ -6,6 +6,7 @@
 
 #include "analysis/result/door.h"
 #include "analysis/text/csv.h"
+#include "sim/world/real_loss.h"
 
 #define TIME_MAX_S 1e9
 
@@ -53,7 +54,8 @@ char *live_history_text(const struct world_shape *shape, const GArray *events)
         for (int column = EVENT; column < VALUE; column++)
             csv_append(g_string_append_c(text, ','),
                        column == MESSAGE ? message : column_name(shape, column, numbers[column]));
-        g_string_append_printf(text, ",%" G_GUINT64_FORMAT "\n", event->value);
+        g_string_append_printf(text, ",%" G_GUINT64_FORMAT "\n",
+                               event->kind == EVENT_LOST ? (uint64_t)(event->value == LOST_WITH_QUEUE) : event->value);
     }
     return g_string_free(text, FALSE);
 }
@@ -105,6 +107,8 @@ static const char *history_row(void *context, const struct csv_row *row)
         return "has a number that no event has";
     event.time_ns = llround(row->numbers[TIME] * 1e9);
     event.value = (uint64_t)row->numbers[VALUE];
+    if (event.kind == EVENT_LOST)
+        event.value = event.value == 1 ? LOST_WITH_QUEUE : LOST_NOT_OFFERED;
     event.message.route = event.queue;
     event.lost = event.kind == EVENT_LOST;
     g_array_append_val(reading->events, event);

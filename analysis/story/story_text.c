@@ -9,6 +9,7 @@
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
 #include "sim/world/guest.h"
+#include "sim/world/real_loss.h"
 
 /* ---- frames ---- */
 
@@ -202,6 +203,10 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, ": it was processed, but the log of the last leader lacks it");
     if ((event->value & LOST_UNPROCESSED) != 0)
         g_string_append(text, ": its consumer died before it finished, and the group has passed its offset");
+    if ((event->value & LOST_NOT_OFFERED) != 0)
+        g_string_append(text, ": not processed, and not offered in the final reading of the queue");
+    if ((event->value & LOST_WITH_QUEUE) != 0)
+        g_string_append(text, ": not processed, and the queue no longer existed at the end");
     if ((event->value & LOST_NEVER_STORED) != 0)
         g_string_append(text, ": no node has stored it");
     if ((uint32_t)event->value == 0)

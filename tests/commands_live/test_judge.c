@@ -392,6 +392,56 @@ static void a_confirm_during_a_lasting_fault_shows_the_return(G_GNUC_UNUSED void
     assert_true(limit_is_tested());
 }
 
+/* ---- damaged disks ---- */
+
+/* Of three nodes, the first `count` start with damaged files, `apart_ns` apart. Then a message is missing. */
+static struct property_set violated_after_damage(const char *replication, uint16_t count, int64_t apart_ns)
+{
+    enum { NODES = 3, WRITER = NODES };
+    static const uint8_t kinds[] = {OBSERVE_ATTEMPTED, OBSERVE_SENT, OBSERVE_ANSWER, OBSERVE_ANSWERED};
+    g_autofree char *text = g_strdup_printf(
+        "cluster: {nodes: 3}\nqueues: {q: {replication: %s, fsync: each}}\nproducers: {p: {queue: q, rate: 1/s}}\n"
+        "faults: [{at: 0s, corrupt: n1}, {at: 1ms, kill: n1, restart: 1ms}]\n",
+        replication);
+    scenario_is(text);
+    struct observation seen = {.actor = WRITER, .tag = 1, .message = {.producer = WRITER, .sequence = 1}};
+    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
+        seen.kind = kinds[i];
+        live_log_add(history, &(struct history_event){.observation = &seen});
+    }
+    for (uint16_t node = 0; node < count; node++) {
+        struct history_event event = {.time_ns = node * apart_ns, .actor = node, .value = node};
+        for (event.kind = HISTORY_FAULT_BEGINS; event.kind <= HISTORY_FAULT_ENDS; event.kind++)
+            live_log_add(history, &event);
+        seen = (struct observation){.kind = OBSERVE_STARTED, .actor = node};
+        live_log_add(history, &(struct history_event){.time_ns = event.time_ns, .observation = &seen});
+    }
+    struct property_set result = violated(0);
+    assert_true(measure("messages.lost") == 1);
+    assert_int_equal(judged.measures->lost_from[0], properties_any(result));
+    return result;
+}
+
+static void an_unreplicated_queue_promises_no_durability_after_damage(G_GNUC_UNUSED void **state)
+{
+    assert_no_properties(violated_after_damage("none", 1, 0));
+}
+
+static void a_quorum_must_survive_the_damage_of_a_minority(G_GNUC_UNUSED void **state)
+{
+    assert_properties(violated_after_damage("quorum", 1, 0), PROPERTIES(PROPERTY_DURABILITY));
+}
+
+static void a_quorum_need_not_survive_the_damage_of_a_majority(G_GNUC_UNUSED void **state)
+{
+    assert_no_properties(violated_after_damage("quorum", 2, NS_PER_S));
+}
+
+static void a_quorum_must_survive_damage_that_it_had_time_to_repair(G_GNUC_UNUSED void **state)
+{
+    assert_properties(violated_after_damage("quorum", 3, 3600 * NS_PER_S), PROPERTIES(PROPERTY_DURABILITY));
+}
+
 /* ---- clients of a library ---- */
 
 static void records_confirmed(uint64_t count)
@@ -531,6 +581,10 @@ int main(void)
         JUDGED(an_outage_without_an_end_tests_no_limit),
         JUDGED(a_confirm_before_a_lasting_fault_tests_no_limit),
         JUDGED(a_confirm_during_a_lasting_fault_shows_the_return),
+        JUDGED(an_unreplicated_queue_promises_no_durability_after_damage),
+        JUDGED(a_quorum_must_survive_the_damage_of_a_minority),
+        JUDGED(a_quorum_need_not_survive_the_damage_of_a_majority),
+        JUDGED(a_quorum_must_survive_damage_that_it_had_time_to_repair),
         JUDGED(a_library_shows_the_order_and_hides_the_rest),
         JUDGED(a_record_is_skipped_if_its_group_has_passed_all_its_copies),
         JUDGED(a_processed_record_that_the_log_lacks_is_erased),

@@ -5,6 +5,7 @@
 
 #include "analysis/measures/latency_bins.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/world/real_loss.h"
 
 struct link_view {
     GByteArray *answered;             /* by tag - 1, on this connection */
@@ -28,6 +29,8 @@ struct judge {
     struct link_view *views;       /* by actor, then by link */
     struct unseen *unseen;         /* by queue */
     struct derived_queue *derived; /* by queue */
+    bool *exposed;                 /* by queue, see exposure_find() */
+    uint64_t gone;                 /* as in struct live_log */
     uint32_t striking;             /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     uint64_t answers;
     int64_t now_ns;
@@ -65,9 +68,13 @@ static void judge_test(struct judge *judge, enum property property, bool holds, 
     if (holds)
         return;
     totals->breaches[property]++;
-    if (live_is_promised(judge->shape, judge->unpromised, message->route, property))
+    struct event *breach =
+        judge_tell(judge, property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, actor, message);
+    bool gone = message->route < 64 && (judge->gone >> message->route & 1) != 0;
+    breach->value = breach->kind == EVENT_BROKEN ? property : gone ? LOST_WITH_QUEUE : LOST_NOT_OFFERED;
+    if (live_is_promised(judge->shape, judge->unpromised, message->route, property) &&
+        !(breach->kind == EVENT_LOST && judge->exposed[message->route]))
         properties_add(&totals->violated, property);
-    judge_tell(judge, property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, actor, message)->value = property;
 }
 
 static void judge_record(const struct judge *judge, struct observation seen)
@@ -463,6 +470,8 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .unpromised = unpromised,
                           .by_library = log->by_library,
                           .is_virtual = log->is_virtual,
+                          .exposed = exposure_find(shape, log),
+                          .gone = log->gone,
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct link_view, views),
@@ -488,11 +497,15 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     totals->events = live_log_count(log);
     recovery_judge(log, judge.tally, judge.recorder);
     judge.result.measures = recorder_measures(judge.recorder, totals);
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
+        if (judge.exposed[queue]) /* this count decides about the promise; the measures keep the loss */
+            judge.result.measures->lost_from[queue] = 0;
     derived_put(judge.result.measures, shape->scenario, log, judge.derived, judge.nodes_struck);
     judge.result.latencies = latency_bins_of(judge.recorder);
     for (uint32_t i = 0; i < views; i++)
         g_byte_array_unref(judge.views[i].answered);
     g_free(judge.views);
+    g_free(judge.exposed);
     g_free(judge.unseen);
     g_free(judge.derived);
     tally_free(judge.tally);

@@ -285,8 +285,10 @@ static bool queue_list(struct run *run, uint32_t queue)
             return true;
         if (cluster->log->death.node == 0 && run_has_patience(run, since_ns))
             continue;
-        if (cluster->log->death.node == 0 && queue_is_gone(cluster, queue, problem))
+        if (cluster->log->death.node == 0 && queue_is_gone(cluster, queue, problem)) {
+            cluster->log->gone |= queue < 64 ? UINT64_C(1) << queue : 0;
             return true;
+        }
         return live_doubt(
             cluster->log, "lost and kept messages are unknown, because %s could not be read at the end: %s",
             queue < cluster->scenario->queue_count ? cluster->scenario->queues[queue].name : "the witness", problem);
@@ -324,8 +326,10 @@ static bool run_count_witnessed(struct run *run)
 static bool run_count_rest(struct run *run)
 {
     bool recovered = false;
-    if (run->cluster.wiped != 0 && run->cluster.scenario->node_count == 1)
-        return true; /* the queues themselves are gone */
+    if (run->cluster.wiped != 0 && run->cluster.scenario->node_count == 1) {
+        run->cluster.log->gone = UINT64_MAX;
+        return true;
+    }
     if (live_has_witness(run->cluster.scenario))
         return cluster_recover(run) && run_count_witnessed(run);
     for (uint32_t queue = 0; queue < run->cluster.scenario->queue_count; queue++) {

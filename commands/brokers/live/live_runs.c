@@ -65,8 +65,12 @@ bool live_installation_find(const struct live_broker *broker, const char *direct
     if (broker->recipe != NULL ? broker_recipe_find(broker, directory, installation)
                                : broker->find(directory, installation))
         return true;
-    cli_say(stderr, "crashq: found no %s %s %s. ", broker->title, directory != NULL ? "below" : "on",
-            directory != NULL ? directory : "PATH");
+    if (directory != NULL && !g_file_test(directory, G_FILE_TEST_IS_DIR))
+        cli_say(stderr, "crashq: there is no folder %s. Correct the path, or install %s there. ", directory,
+                broker->title);
+    else
+        cli_say(stderr, "crashq: found no %s %s %s. ", broker->title, directory != NULL ? "below" : "on",
+                directory != NULL ? directory : "PATH");
     g_auto(GStrv) lines = g_strsplit(broker->remedy, "\n", -1);
     for (char **line = lines; *line != NULL; line++)
         cli_say(stderr, "%s\n", *line);
@@ -108,15 +112,18 @@ void live_runs_clear(struct live_runs *runs)
     scenario_free(runs->replaced);
 }
 
-static void breaches_note(const struct live_plan *plan, const GArray *events, struct run_result *result)
+static void breaches_note(const struct live_plan *plan, const struct live_log *log, const GArray *events,
+                          struct run_result *result)
 {
+    g_autofree bool *exposed = exposure_find(plan->shape, log);
     for (guint i = 0; i < events->len; i++) {
         const struct event *event = &g_array_index(events, struct event, i);
         if (event->kind != EVENT_LOST && event->kind != EVENT_BROKEN)
             continue;
         enum property property = event->kind == EVENT_LOST ? PROPERTY_DURABILITY : (enum property)event->value;
         struct breach *first = run_breach_entry(result, property);
-        bool violated = live_is_promised(plan->shape, plan->broker->unpromised, event->queue, property);
+        bool violated = live_is_promised(plan->shape, plan->broker->unpromised, event->queue, property) &&
+                        !(event->kind == EVENT_LOST && exposed[event->queue]);
         if (first->time_ns == NS_NEVER || (violated && first->violations == 0)) {
             *first = (struct breach){.time_ns = event->time_ns, .message = event->message};
             first->message.route = event->queue;
@@ -153,7 +160,7 @@ struct run_result *live_result(const struct live_plan *plan, const struct live_l
     for (uint64_t i = 0; i < live_log_count(log); i++)
         if (live_log_at(log, i, &event))
             fault_outcomes_note(result->faults, &event);
-    breaches_note(plan, judgement.events, result);
+    breaches_note(plan, log, judgement.events, result);
     return result;
 }
 

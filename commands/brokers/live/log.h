@@ -72,6 +72,7 @@ struct live_log {
     char limit[200];              /* the first limit of the supervisor that the run met. It is also a doubt */
     struct live_death_note death; /* also a doubt */
     struct live_errand errand;
+    uint64_t gone;       /* bit for each of the first 64 queues that no longer existed at the end */
     bool uncounted;      /* the messages that the queues have kept are unknown */
     bool delays, resets; /* the kernel can delay packets; it can reset connections */
     bool is_virtual;     /* its times are those of the supervisor */

@@ -104,6 +104,11 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
 /* Whether a breach in this queue breaks a promise. */
 bool live_is_promised(const struct world_shape *shape, const bool *unpromised, uint32_t queue, enum property property);
 
+/* ---- exposure.c ---- */
+
+/* By queue: it had too many damaged disks to promise durability. The caller frees it. */
+bool *exposure_find(const struct world_shape *shape, const struct live_log *log);
+
 /* ---- kafka.c ----
  * Kafka with KRaft, through librdkafka. Queue number 1 is the topic q1, and its consumers are the group q1. Node
  * number 1 has the node.id 1.
@@ -256,6 +261,8 @@ bool live_setting_is_applied(const struct live_broker *broker, const char *patte
 /* These add obstacles: the settings that such a run cannot apply, and the lines of broker.config that clash. */
 void live_unapplied_check(const struct live_plan *plan, GPtrArray *lines);
 void live_config_check(const struct live_plan *plan, GPtrArray *lines);
+/* Whether a line of broker.config sets a name that matches this regular expression. */
+bool live_config_sets(const struct scenario *scenario, const char *names);
 
 /* ---- rabbitmq_server.c ---- */
 

@@ -173,14 +173,18 @@ static void settings_check(const struct live_plan *plan, GPtrArray *lines)
             live_line_add(lines, "a real cluster has no load balancer here. Remove 'connect: balancer'");
 }
 
-static void producer_check(const struct live_broker *broker, const struct scenario_producer *producer, GPtrArray *lines)
+/* The client of NATS learns the server's limit, and reports a message that exceeds it. */
+static void producer_check(const struct live_plan *plan, const struct scenario_producer *producer, GPtrArray *lines)
 {
+    const struct live_broker *broker = plan->broker;
+    bool adjustable = broker == &live_nats;
     uint32_t size_bytes = producer->size_bytes;
     for (uint64_t i = 0; producer->trace_size != NULL && i < producer->trace_count; i++)
         size_bytes = MAX(size_bytes, producer->trace_size[i]);
-    if (size_bytes > broker->size_max_bytes)
-        live_line_add(lines, "producer '%s': messages to %s can have at most %u bytes. Lower 'size'", producer->name,
-                      broker->title, broker->size_max_bytes);
+    if (size_bytes > broker->size_max_bytes && !(adjustable && live_config_sets(plan->shape->scenario, "max_payload")))
+        live_line_add(lines, "producer '%s': messages to %s can have at most %u bytes. Lower 'size'%s", producer->name,
+                      broker->title, broker->size_max_bytes,
+                      adjustable ? ", or raise max_payload in broker.config" : "");
     if (producer->exchange != SCENARIO_NO_EXCHANGE && !broker->exchanges)
         live_line_add(lines, "producer '%s': %s has no exchanges. Publish to a 'queue'", producer->name, broker->title);
 }
@@ -302,7 +306,7 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
                       plan->broker->title);
     (plan->broker->check != NULL ? plan->broker->check : queues_check)(plan, lines);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        producer_check(plan->broker, &scenario->producers[i], lines);
+        producer_check(plan, &scenario->producers[i], lines);
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_check(plan, &scenario->faults[i], lines);
     if (plan->is_virtual)
@@ -475,5 +479,8 @@ GPtrArray *live_notes(const struct live_plan *plan)
             live_line_add(lines, "not applied: cluster.balancer (its clients try the nodes in turn)");
     for (uint32_t i = 0; i < scenario->fault_count; i++)
         fault_note(plan, &scenario->faults[i], lines);
+    if (!scenario->heal && scenario->fault_count > 0 && scenario->guest == NULL && plan->program == NULL)
+        live_line_add(lines, "'drain.heal: none' ends with the run: if messages are left, crashq then ends all faults "
+                             "and starts the dead nodes, only to count the lost and kept messages");
     return lines;
 }

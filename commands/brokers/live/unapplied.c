@@ -199,14 +199,26 @@ void live_unapplied_check(const struct live_plan *plan, GPtrArray *lines)
     scenario_free(plain);
 }
 
+static bool line_sets(const char *line, const char *names)
+{
+    g_autofree char *pattern = g_strdup_printf("^([^#]*[{,;])?\\s*[\"']?(%s)\\b", names);
+    return g_regex_match_simple(pattern, line, G_REGEX_CASELESS, 0);
+}
+
+bool live_config_sets(const struct scenario *scenario, const char *names)
+{
+    for (char *const *line = scenario->broker.config; line != NULL && *line != NULL; line++)
+        if (line_sets(*line, names))
+            return true;
+    return false;
+}
+
 static void line_check(const char *line, const char *const *reserved, GPtrArray *lines)
 {
-    for (; reserved != NULL && *reserved != NULL; reserved += 2) {
-        g_autofree char *pattern = g_strdup_printf("^([^#]*[{,;])?\\s*[\"']?(%s)\\b", reserved[0]);
-        if (g_regex_match_simple(pattern, line, G_REGEX_CASELESS, 0))
+    for (; reserved != NULL && *reserved != NULL; reserved += 2)
+        if (line_sets(line, reserved[0]))
             live_line_add(lines, "broker.config: crashq sets '%s' itself. Remove the line%s%s", line,
                           reserved[1] != NULL ? ", and use " : "", reserved[1] != NULL ? reserved[1] : "");
-    }
 }
 
 /* A line of the user must not undo what the run depends on, or be undone by it. */

@@ -187,6 +187,11 @@ static char *vacuous_pending(const struct experiment *experiment)
             return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended before '%s' was decided. Without failure "
                                    "detectors, recovery can take forever: set the timeout of the detectors",
                                    result->seed, name);
+        if (scenario_is_real(experiment->scenario))
+            return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended %.3g s after the last fault, before '%s' was "
+                                   "decided. Increase drain.for. A queue that recovers needs only the time to finish "
+                                   "its messages, but it counts as stuck only after %.3g s without progress",
+                                   result->seed, calm_s, name, (double)recovery_ns / (double)NS_PER_S);
         return g_strdup_printf("seed %" G_GUINT64_FORMAT " ended %.3g s after the last fault, before '%s' was decided. "
                                "Recovery can take %.3g s: increase drain.for",
                                result->seed, calm_s, name, (double)recovery_ns / (double)NS_PER_S);
@@ -198,7 +203,7 @@ static char *vacuous_pending(const struct experiment *experiment)
 static const char *nothing_happened(const struct experiment *experiment, enum property property)
 {
     if (property == PROPERTY_DURABILITY && messages_counted(experiment, "messages.acknowledged") == 0)
-        return "nothing was acknowledged, so ";
+        return scenario_is_real(experiment->scenario) ? "nothing was confirmed, so " : "nothing was acknowledged, so ";
     if (property == PROPERTY_ONE_ANSWER || property == PROPERTY_ROUTING)
         return "no publish was answered, so ";
     if (property == PROPERTY_REPLICAS_AGREE)

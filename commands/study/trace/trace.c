@@ -9,6 +9,7 @@
 #include "commands/study/trace/fate.h"
 #include "models/base/units.h"
 #include "sim/world/guest.h"
+#include "sim/world/real_loss.h"
 
 /* ---- selecting events ---- */
 
@@ -343,7 +344,8 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->waiting);
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
-            if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED)) == 0)
+            if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED | LOST_NOT_OFFERED |
+                                 LOST_WITH_QUEUE)) == 0)
                 told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }

@@ -1,0 +1,10 @@
+/* The values of an EVENT_LOST of a real broker. They continue the flags of event.h. */
+#ifndef CRASHQ_WORLD_REAL_LOSS_H
+#define CRASHQ_WORLD_REAL_LOSS_H
+
+#include <stdint.h>
+
+#define LOST_NOT_OFFERED (UINT64_C(1) << 39) /* the final reading of the queue lacked the message */
+#define LOST_WITH_QUEUE (UINT64_C(1) << 40)  /* the queue no longer existed */
+
+#endif
