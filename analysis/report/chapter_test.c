@@ -100,16 +100,11 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
     double permitted = field_number(test, "runs_with.permitted_loss");
     double unexplained = field_number(test, "runs_with.unexplained_loss");
     if (unexplained > 0)
-        chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
-                     "Messages were lost with a node in %.0f run%s, by the program or by the broker. If the program "
-                     "writes 'want' only after the answer of the broker, crashq can tell which.",
-                     unexplained, plural_ending(unexplained));
-    if (lost > 0 && field(test, "broker") != NULL)
-        chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
-                     "The broker lost messages in %.0f run%s, after it had answered them. Its replication or its "
-                     "persistence permits that, unless the program can ask for more.",
-                     lost, plural_ending(lost));
-    else if (lost > 0)
+        chapter_harm(
+            subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+            "Messages were lost with a node in %.0f run%s, by the program or by the broker, as may-lose permits.",
+            unexplained, plural_ending(unexplained));
+    if (lost > 0)
         chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
                      "The broker lost confirmed messages in %.0f run%s, as a classic or temporary queue may. A durable "
                      "quorum queue prevents that, and --set expect.lost=0 makes it a finding.",
@@ -229,9 +224,10 @@ static void search_add(const struct subject *subject, struct json_object *search
 static void failures_add(const struct subject *subject, struct json_object *test)
 {
     struct json_object *row;
-    bool both = false, numbered = field_count(test, "findings") > 1;
+    bool both = false, returned = false, numbered = field_count(test, "findings") > 1;
     for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
         both |= field_is(row, "queues", "quorum");
+        returned |= trial_row_of(row)->outcome == OUTCOME_HELD && !isnan(field_number(row, "back"));
         row_case(subject, row);
     }
     if (test_halted(test))
@@ -256,6 +252,9 @@ static void failures_add(const struct subject *subject, struct json_object *test
         cell_add(table, field_text(row, "description"));
         row_mark(table, field(row, "finding") != NULL || field(quorum, "finding") != NULL);
     }
+    if (returned && field(test, "broker") != NULL)
+        chapter_add(subject->chapter, BLOCK_TEXT,
+                    "'back in' is the longest time from the failure of a connection to the first answer on a new one.");
     search_add(subject, field(test, "search"));
 }
 

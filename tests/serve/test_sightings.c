@@ -13,6 +13,7 @@ struct tale {
     uint32_t fault;
     enum worker worker;
     bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
+    bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose;
     uint32_t lost, twice; /* the number of a message */
     const char *broker;
     /* From tale_judge() */
@@ -49,10 +50,11 @@ static void fault_tell(const struct tale *tale)
     fault.kind = SEEN_FAULT_ENDS;
     fault.time_ns = MS(FAULT_MS + 500);
     g_array_append_val(tale->sightings, fault);
-    see(tale, FAULT_MS + 1, SEEN_BROKEN, SENDER, SENDER);
+    int64_t broken_ms = tale->notices_late ? BACK_MS - 1 : FAULT_MS + 1;
+    see(tale, broken_ms, SEEN_BROKEN, SENDER, SENDER);
     log_on(tale, BACK_MS, SENDER, 10 + SENDER);
     if (tale->worker != STAYS_DEAF)
-        see(tale, FAULT_MS + 1, SEEN_BROKEN, WORKER, WORKER);
+        see(tale, broken_ms, SEEN_BROKEN, WORKER, WORKER);
     if (tale->worker == RESUMES || tale->worker == FORGETS)
         log_on(tale, BACK_MS, WORKER, 10 + WORKER);
     for (uint32_t attempt = 1; attempt <= 3 && tale->worker == GIVES_UP; attempt++) {
@@ -78,6 +80,12 @@ static void message_tell(const struct tale *tale, uint32_t number)
     if (!tale->awaits_no_answer)
         see(tale, ms + 2, SEEN_RECEIVED, SENDER, offset + SENDER);
     note(tale, ms + 2, SENDER, SIGN_WANT, number);
+    if (number == tale->lost && tale->gets_lost_one)
+        see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
+    if (number == tale->lost && tale->acknowledges_early)
+        see(tale, ms + 4, SEEN_SENT, WORKER, offset + WORKER);
+    if (number > LAST && tale->keeps_failing)
+        see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
     if (number == tale->lost || (number > LAST && tale->worker != RESUMES))
         return;
     see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
@@ -99,10 +107,16 @@ static void tale_judge(struct tale *tale)
     tale->work = g_ptr_array_new();
     tale->scenario = scenario_served("{cluster: {nodes: 3}}");
     tale->scenario->broker.name = g_strdup(tale->broker != NULL ? tale->broker : "nats");
+    if (tale->may_lose)
+        tale->scenario->program.may_lose = g_strsplit("*", ",", -1);
     tale->end = (struct guest_end){.how = GUEST_OUTLASTED, .time_ns = MS(END_MS)};
     for (uint32_t process = SENDER; process <= WORKER; process++) {
         struct served_process record = {.name = g_strdup(process == SENDER ? "sender" : "worker"),
                                         .ended_ns = NS_NEVER};
+        if (process == WORKER && tale->keeps_failing) {
+            record.error = g_strdup("ReadOnlyError");
+            record.error_ns = MS(END_MS - GAP_MS);
+        }
         g_array_append_val(tale->processes, record);
         log_on(tale, 10, process, process);
     }
@@ -188,9 +202,39 @@ static void the_fault_tells_who_has_lost_an_answered_message(void **state)
     tale_ends((struct tale){.fault = RESET, .lost = BACK_MS / GAP_MS + 1}, OUTCOME_FAILED,
               "does not outlast its connection");
     tale_ends((struct tale){.fault = CRASH, .lost = LAST}, OUTCOME_FAILED, "Ask the broker to keep them");
-    tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml"}, OUTCOME_HELD,
-              "and the broker lost it");
+    tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml"}, OUTCOME_UNTESTED,
+              "cannot tell whether the program or the broker");
+    tale_ends((struct tale){.fault = CRASH, .lost = BACK_MS / GAP_MS + 1, .broker = "/mosquitto.yaml"}, OUTCOME_FAILED,
+              "while its consumer was away");
+    tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml", .may_lose = true}, OUTCOME_HELD,
+              "lost in the failure of a node");
     tale_ends((struct tale){.fault = RESET, .lost = 400}, OUTCOME_FAILED, "No fault was active");
+}
+
+static void the_bytes_before_a_kill_order_the_causes_of_a_loss(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .lost = LAST, .gets_lost_one = true};
+    tale_ends(tale, OUTCOME_FAILED, "waited 114 s for a redelivery. The worker sent nothing");
+    tale_ends(tale, OUTCOME_FAILED, "--set program.patience=");
+    tale.acknowledges_early = true;
+    tale_ends(tale, OUTCOME_FAILED, "most likely it acknowledges");
+}
+
+static void a_worker_that_keeps_failing_is_not_told_to_subscribe_first(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .worker = FORGETS, .keeps_failing = true};
+    tale_ends(tale, OUTCOME_FAILED, "from n1, which had failed; its last error was 'ReadOnlyError'");
+    tale_ends(tale, OUTCOME_FAILED, "ask for the leader again");
+    tale.fault = RESET;
+    tale_ends(tale, OUTCOME_FAILED, "from n1; its last error");
+}
+
+static void an_absence_begins_with_the_fault_and_not_when_the_program_notices_it(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = CRASH, .notices_late = true}, OUTCOME_HELD, "after at most 1.003 s");
 }
 
 static void work_that_is_promised_once_must_not_be_done_twice(void **state)
@@ -208,6 +252,9 @@ int main(void)
         cmocka_unit_test(a_sender_that_never_gets_its_answer_has_stalled),
         cmocka_unit_test(a_want_without_an_answer_is_the_loss_of_the_sender),
         cmocka_unit_test(the_fault_tells_who_has_lost_an_answered_message),
+        cmocka_unit_test(the_bytes_before_a_kill_order_the_causes_of_a_loss),
+        cmocka_unit_test(a_worker_that_keeps_failing_is_not_told_to_subscribe_first),
+        cmocka_unit_test(an_absence_begins_with_the_fault_and_not_when_the_program_notices_it),
         cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,6 +7,15 @@
 #define ACKNOWLEDGES_EARLY "acknowledges early"
 #define AWAITS_NO_ANSWER "awaits no answer"
 #define SUPERVISED " If a supervisor restarts your program, put that loop into the command."
+#define REDELIVERY_TIMER                                                                                               \
+    "If the redelivery timer of the broker is longer than this wait, use --set program.patience=TIME."
+#define OTHER_NAME "its session or consumer has another name after each start"
+#define NO_REDELIVERY "it never claims its pending messages, or a delivery limit forbids a second delivery"
+#define STOPPED_ONE "process has stopped working"
+#define STOPPED_MANY "processes have stopped working"
+#define KILLED_ONE "message was not done after the program was ended and started again"
+#define KILLED_MANY "messages were not done after the program was ended and started again"
+#define PERMIT_LOSS "If the broker may lose them, use --set \"program.may-lose='*'\"."
 #define UNANSWERED_ONE "message was reported as sent without an answer of the broker, and the program lost it"
 #define UNANSWERED_MANY "messages were reported as sent without an answer of the broker, and the program lost them"
 
@@ -44,6 +53,20 @@ const struct cause_row cause_rows[CAUSES] = {
          "It keeps its connection, but does no more work. Go on after an error or a timeout in the "
          "loop that fetches messages, and subscribe again if the broker has ended the subscription.",
          "consumer has stopped working", "consumers have stopped working"},
+    [CAUSE_BACK_BUT_IDLE] =
+        {"resubscribe",
+         "It connects again, but does no more work. Most likely it does not subscribe again: declare and subscribe on "
+         "each new connection. Otherwise it waits at a node that no longer leads, or its loop has ended."},
+    [CAUSE_KEEPS_FAILING] =
+        {"keeps failing",
+         "It has a connection, but still reports an error. Most likely it repeats a step that needs something from "
+         "before the fault: declare, subscribe or connect again after this error.",
+         STOPPED_ONE, STOPPED_MANY},
+    [CAUSE_OLD_LEADER] =
+        {"keeps failing",
+         "It has a connection, but still reports an error. Most likely that node no longer leads: ask for the leader "
+         "again after each error, and not only at the start. Otherwise, declare and subscribe again after this error.",
+         STOPPED_ONE, STOPPED_MANY},
     [CAUSE_TAKES_FOR_POISON] = {NULL,
                                 "A redelivery only means that an earlier attempt did not finish. Process it again, and "
                                 "leave real poison to a delivery limit with a dead-letter exchange.",
@@ -105,32 +128,47 @@ const struct cause_row cause_rows[CAUSES] = {
                               "the answer of the broker, and flush the client before the exit.",
                               UNANSWERED_ONE, UNANSWERED_MANY},
     [CAUSE_SUBSCRIBER_AWAY] = {"not durable",
-                               "Its subscription does not outlast its connection. Use a durable one, such as a queue, "
-                               "a stream with a named consumer or a persistent session, and resume where it stopped.",
+                               "Most likely its subscription does not outlast its connection: use a queue, a stream "
+                               "with a named consumer or a persistent session. If it has one, check that the name is "
+                               "the same at each start, and that the broker stores it.",
                                "message arrived while its consumer was away, and the program never got it",
                                "messages arrived while their consumer was away, and the program never got them"},
-    [CAUSE_ON_ITS_WAY] =
+    [CAUSE_ON_ITS_WAY] = {ACKNOWLEDGES_EARLY,
+                          "Possible causes: the broker takes a delivery for done, as with automatic acknowledgements "
+                          "or a session that ends with its connection; " NO_REDELIVERY ". " REDELIVERY_TIMER,
+                          "message was on its way to the consumer when the connection ended, and was not done",
+                          "messages were on their way to the consumer when the connection ended, and were not done"},
+    [CAUSE_KILLED_AT_WORK] =
         {ACKNOWLEDGES_EARLY,
-         "The broker took the delivery for done, or the program never asks for its unacknowledged "
-         "messages. Acknowledge each message after its work, and claim pending ones after a reconnection.",
-         "message was on its way to the consumer when the connection ended, and the program lost it",
-         "messages were on their way to the consumer when the connection ended, and the program lost them"},
-    [CAUSE_KILLED_AT_WORK] = {ACKNOWLEDGES_EARLY,
-                              "It acknowledges, commits or removes a message before the work, or never claims its "
-                              "pending messages after a restart. Acknowledge after the work, and not automatically.",
-                              "message vanished when the program was ended, and its work was never done",
-                              "messages vanished when the program was ended, and their work was never done"},
+         "Possible causes: it acknowledges, commits or removes a message before the work; " OTHER_NAME
+         "; " NO_REDELIVERY ". " REDELIVERY_TIMER,
+         KILLED_ONE, KILLED_MANY},
+    [CAUSE_ANSWERED_EARLY] =
+        {ACKNOWLEDGES_EARLY,
+         "The worker sent bytes between the delivery and its end, so most likely it acknowledges or commits before the "
+         "work: do so after it, and not automatically. Other causes: " OTHER_NAME "; " NO_REDELIVERY
+         ". " REDELIVERY_TIMER,
+         KILLED_ONE, KILLED_MANY},
+    [CAUSE_NOT_REDELIVERED] = {"not redelivered",
+                               "The worker sent nothing between the delivery and its end, not even an acknowledgement. "
+                               "Possible causes: " NO_REDELIVERY "; " OTHER_NAME
+                               "; the delivery itself removes the message, as a pop or a mode without acknowledgements "
+                               "does. " REDELIVERY_TIMER,
+                               KILLED_ONE, KILLED_MANY},
     [CAUSE_NOT_STORED] = {"not stored",
                           "Ask the broker to keep them: replicated and durable storage, persistent messages, and an "
                           "acknowledgement by all replicas. Check that the answer is no error.",
                           "message had an answer of the broker, and was lost in the failure of a node",
                           "messages had an answer of the broker, and were lost in the failure of a node"},
-    [CAUSE_BROKER] = {NULL, "Its replication or persistence permits this, unless the program can ask for more.",
-                      "message had an answer of the broker, and the broker lost it",
-                      "messages had an answer of the broker, and the broker lost them"},
-    [CAUSE_EITHER] = {NULL, "Write 'want' only after the answer of the broker, and crashq can tell.",
-                      "message was lost in the failure of a node, by the program or by the broker",
-                      "messages were lost in the failure of a node, by the program or by the broker"},
+    [CAUSE_BROKER] = {NULL,
+                      "Either the program has not asked the broker to keep them, with a persistent session, durable "
+                      "storage and a wait for replicas, or the broker cannot. " PERMIT_LOSS,
+                      "message had an answer of the broker, and was lost in the failure of a node",
+                      "messages had an answer of the broker, and were lost in the failure of a node"},
+    [CAUSE_EITHER] =
+        {NULL,
+         "Write 'want' only after the answer of the broker, which shows that the message has arrived. " PERMIT_LOSS,
+         "message was lost in the failure of a node", "messages were lost in the failure of a node"},
     [CAUSE_DROPPED] = {NULL,
                        "No fault was active, so the program drops such messages itself. Write 'refused ID' for work "
                        "that it declines.",

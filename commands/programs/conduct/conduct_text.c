@@ -139,6 +139,7 @@ static const struct deed_row {
 
 /* Why a deed is undecided, if more time would not help. */
 static const char *const doubts[DEEDS] = {
+    [DEED_BROKER] = "crashq cannot tell whether the program or the broker is at fault",
     [DEED_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
     [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
 };

@@ -68,7 +68,7 @@ static struct call *call_of(const struct reading *reading, const struct sighting
     guint place = GPOINTER_TO_UINT(g_hash_table_lookup(reading->places, GUINT_TO_POINTER(seen->connection)));
     if (place != 0)
         return &g_array_index(calls, struct call, place - 1);
-    struct call call = {seen->process, seen->node, seen->time_ns, NS_NEVER, NS_NEVER, 0, 0, false};
+    struct call call = {seen->process, seen->node, seen->time_ns, NS_NEVER, NS_NEVER, 0, 0, 0, false};
     g_array_append_val(calls, call);
     g_hash_table_insert(reading->places, GUINT_TO_POINTER(seen->connection), GUINT_TO_POINTER(calls->len));
     return &g_array_index(calls, struct call, calls->len - 1);
@@ -88,6 +88,7 @@ static void call_read(const struct reading *reading, const struct sighting *seen
         if (call->sent_ns != 0 && call->sent_ns >= call->received_ns)
             sender_of(reading, call->process)->answered_ns = seen->time_ns;
         call->received_ns = MAX(seen->time_ns, 1);
+        call->greeted_ns = call->greeted_ns != 0 ? call->greeted_ns : call->received_ns;
         sight->conduct->deliveries++;
     } else if (seen->kind != SEEN_DIALLED && call->ended_ns == NS_NEVER) {
         bool disturbed = reading->active > 0 || (sight->outages->len > 0 && call->received_ns <= sight->disturbed_ns &&
@@ -164,6 +165,21 @@ static void sight_read(struct sight *sight)
     sight->due_ns = reading.active > 0 ? NS_NEVER : sight->disturbed_ns + MAX(patience_ns(sight->conduct), outage_ns);
 }
 
+/* When a lost connection stopped working. The program notices a silent loss much later. */
+static int64_t call_failed_ns(const struct sight *sight, const struct call *lost)
+{
+    for (guint i = sight->outages->len; i-- > 0;) {
+        const struct seen_fault *outage = outage_at(sight, i);
+        if (outage->began_ns > lost->ended_ns || outage->ended_ns < lost->opened_ns)
+            continue;
+        if ((outage->flags & STRIKES_PROGRAM) != 0)
+            return MAX(outage->began_ns, lost->opened_ns);
+        if (fault_hits_node(outage, lost->node))
+            return MAX(outage->began_ns, lost->received_ns);
+    }
+    return lost->ended_ns;
+}
+
 /* Each lost connection of a process is replaced by its next one that gets bytes, or by that of a later process. */
 static void returns_count(const struct sight *sight)
 {
@@ -178,7 +194,7 @@ static void returns_count(const struct sight *sight)
                  process_record(sight->conduct, call->process)->started_ns < lost->ended_ns))
                 continue;
             absence->returns++;
-            absence->longest_ns = MAX(absence->longest_ns, call->opened_ns - lost->ended_ns);
+            absence->longest_ns = MAX(absence->longest_ns, call->greeted_ns - call_failed_ns(sight, lost));
             break;
         }
     }

@@ -21,6 +21,7 @@ struct call {
     uint32_t process, node;
     int64_t dialled_ns, opened_ns, ended_ns;
     int64_t sent_ns, received_ns; /* the last times; 0: never */
+    int64_t greeted_ns;           /* its first bytes came; 0: none have */
     bool lost;                    /* it broke, or the program closed it during a fault */
 };
 
@@ -62,6 +63,16 @@ static inline const struct call *call_at(const struct sight *sight, guint index)
 static inline struct errand *errand_at(const struct sight *sight, guint number)
 {
     return &g_array_index(sight->errands, struct errand, number);
+}
+
+static inline const struct seen_fault *outage_at(const struct sight *sight, guint index)
+{
+    return &g_array_index(sight->outages, struct seen_fault, index);
+}
+
+static inline bool fault_hits_node(const struct seen_fault *fault, uint32_t node)
+{
+    return (fault->flags & STRIKES_PROGRAM) == 0 && (fault->nodes >> node & 1) != 0;
 }
 
 /* sight.c: the process that has written a line of the ledger. */

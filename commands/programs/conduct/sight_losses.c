@@ -3,12 +3,12 @@
  * Such work is lost if the consumer has passed it: it has done later work. Otherwise it waits, and the consumer has
  * stopped or is behind. The faults tell who has lost it. A broker whose nodes have all kept running loses nothing, so
  * the transfers around the line `want` then choose between the sender and the consumer. After the failure of a node, a
- * message that had an answer can also be the broker's loss. */
+ * message that had an answer can also be the broker's loss, so the run is undecided unless the worker was away. */
 #include "commands/programs/conduct/sight.h"
 
 #define UNDER_WAY_NS (2 * NS_PER_S)   /* younger work is still in progress */
 #define AFTERMATH_NS (30 * NS_PER_S)  /* a fault can lose work that is wanted so long after its end */
-#define REDELIVERY_NS (60 * NS_PER_S) /* brokers wait up to this long before they deliver unacknowledged work again */
+#define REDELIVERY_NS (60 * NS_PER_S) /* by default, brokers deliver unacknowledged work again within this time */
 #define SUBSCRIBING_NS (3 * NS_PER_S) /* a consumer can miss messages for so long after it has connected */
 
 struct blame {
@@ -22,13 +22,18 @@ struct passage {
     bool cut; /* its connection was lost within a moment, and before an answer */
 };
 
-static struct passage passage_of(const struct sight *sight, const struct errand *errand)
+static guint passage_start(const struct sight *sight, const struct errand *errand)
 {
-    struct passage passage = {0};
     guint first = errand->line;
     while (first > 0 && sighting_at(sight, first - 1)->time_ns >= errand->wanted_ns - ADJACENT_NS)
         first--;
-    for (guint i = first; i < sight->sightings->len && !passage.answered && !passage.cut; i++) {
+    return first;
+}
+
+static struct passage passage_of(const struct sight *sight, const struct errand *errand)
+{
+    struct passage passage = {0};
+    for (guint i = passage_start(sight, errand); i < sight->sightings->len && !passage.answered && !passage.cut; i++) {
         const struct sighting *seen = sighting_at(sight, i);
         if (seen->time_ns > errand->wanted_ns + MOMENT_NS)
             break;
@@ -48,15 +53,32 @@ static bool message_has_arrived(const struct sight *sight, const struct errand *
     return sight->habit == BEFORE_ANSWER ? passage->answered : passage->sent && !passage->cut;
 }
 
+static bool is_worker(const struct sight *sight, uint32_t process)
+{
+    return g_strcmp0(process_record(sight->conduct, process)->name,
+                     process_record(sight->conduct, sight->worker)->name) == 0;
+}
+
+/* A connection can look open long after its node has died. */
+static bool call_was_dead(const struct sight *sight, const struct call *call, int64_t time_ns)
+{
+    for (guint i = 0; i < sight->outages->len; i++) {
+        const struct seen_fault *outage = outage_at(sight, i);
+        if (fault_hits_node(outage, call->node) && (outage->flags & STRIKES_DEAD) != 0 &&
+            call->opened_ns < outage->began_ns && outage->began_ns < time_ns && call->received_ns < time_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Whether the worker, or the process that it has replaced, could get a message at this time. */
 static bool worker_was_present(const struct sight *sight, int64_t time_ns)
 {
-    const char *name = process_record(sight->conduct, sight->worker)->name;
     for (guint i = 0; i < sight->calls->len; i++) {
         const struct call *call = call_at(sight, i);
         bool is_settled = call->opened_ns < sight->struck_ns || call->opened_ns <= time_ns - SUBSCRIBING_NS;
-        if (is_settled && call->opened_ns <= time_ns && call->ended_ns > time_ns &&
-            g_strcmp0(process_record(sight->conduct, call->process)->name, name) == 0)
+        if (is_settled && call->opened_ns <= time_ns && call->ended_ns > time_ns && is_worker(sight, call->process) &&
+            !call_was_dead(sight, call, time_ns))
             return true;
     }
     return false;
@@ -86,6 +108,34 @@ static bool broker_is_safe(const struct sight *sight)
     return name != NULL && g_strv_contains((const char *const *)names, name);
 }
 
+/* No failure of a node can have taken a message that arrived after the end of the last one. */
+static bool nodes_had_recovered(const struct sight *sight, int64_t time_ns)
+{
+    for (guint i = 0; i < sight->outages->len; i++)
+        if ((outage_at(sight, i)->flags & STRIKES_PROGRAM) == 0 && outage_at(sight, i)->ended_ns > time_ns)
+            return false;
+    return true;
+}
+
+/* The first bytes that the worker gets after a message was sent count as its delivery. An early acknowledgement needs
+ * bytes in the other direction before the kill. */
+static enum deed_cause kill_explain(const struct sight *sight, const struct errand *errand)
+{
+    enum deed_cause cause = CAUSE_KILLED_AT_WORK;
+    for (guint i = passage_start(sight, errand); i < sight->sightings->len; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->kind == SEEN_FAULT_BEGINS && seen->flags == (STRIKES_PROGRAM | STRIKES_DEAD))
+            return cause;
+        if (seen->process == errand->sender || !is_worker(sight, seen->process))
+            continue;
+        if (seen->kind == SEEN_RECEIVED && cause == CAUSE_KILLED_AT_WORK)
+            cause = CAUSE_NOT_REDELIVERED;
+        else if (seen->kind == SEEN_SENT && cause == CAUSE_NOT_REDELIVERED)
+            cause = CAUSE_ANSWERED_EARLY;
+    }
+    return CAUSE_KILLED_AT_WORK;
+}
+
 static struct blame blame_find(const struct sight *sight, const struct errand *errand)
 {
     uint32_t faults = faults_reaching(sight, errand->wanted_ns);
@@ -95,6 +145,9 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
         return (struct blame){DEED_WANTED, CAUSE_DROPPED};
     if (!arrived && sight->habit == AFTER_ANSWER)
         return (struct blame){DEED_UNANSWERED, CAUSE_ERROR_IGNORED};
+    if (arrived && nodes_had_recovered(sight, errand->wanted_ns) && !worker_was_present(sight, errand->wanted_ns) &&
+        ((faults & BY_NODE) == 0 || sight->habit != WITHOUT_ANSWER))
+        return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
     if ((faults & BY_NODE) != 0 && sight->habit != WITHOUT_ANSWER && !broker_is_safe(sight))
         return (struct blame){DEED_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER};
     if (!arrived || ((faults & BY_NODE) != 0 && sight->habit == WITHOUT_ANSWER))
@@ -105,7 +158,7 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     if (!worker_was_present(sight, errand->wanted_ns))
         return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
     if ((faults & BY_END) != 0)
-        return (struct blame){DEED_ACKNOWLEDGED, CAUSE_KILLED_AT_WORK};
+        return (struct blame){DEED_ACKNOWLEDGED, kill_explain(sight, errand)};
     return (struct blame){DEED_AUTO_ACK, CAUSE_ON_ITS_WAY};
 }
 
@@ -141,19 +194,27 @@ static void loss_add(const struct sight *sight, guint number, bool is_passed)
     struct blame blame = blame_find(sight, errand);
     bool of_sender = blame.deed == DEED_NO_CONFIRM || blame.deed == DEED_UNANSWERED;
     bool exited = conduct->end->how == GUEST_EXITED;
+    int64_t waited_ns = conduct->end->time_ns - sight->disturbed_ns;
     bool is_final = sight->outages->len == 0 || (exited && of_sender && is_passed && sight->habit != BEFORE_ANSWER) ||
-                    (sight->due_ns != NS_NEVER && conduct->end->time_ns - sight->disturbed_ns >= REDELIVERY_NS);
+                    (sight->due_ns <= conduct->end->time_ns && waited_ns >= REDELIVERY_NS);
     if (!is_passed && !of_sender)
         return;
+    bool is_certain = blame.deed != DEED_BROKER && is_final && ledger_is_sound(&conduct->ledger);
+    const char *const *may_lose = (const char *const *)conduct->scenario->program.may_lose;
+    bool is_permitted = blame.deed == DEED_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");
+    const char *detail = NULL;
+    if (blame.deed == DEED_ACKNOWLEDGED || blame.deed == DEED_AUTO_ACK)
+        detail = conduct_keep(conduct, g_strdup_printf("crashq waited %.0f s for a redelivery", in_seconds(waited_ns)));
     deed_add(conduct, blame.deed,
-             (struct instance){.weight = blame.deed == DEED_BROKER                       ? OUTCOME_HELD
-                                         : is_final && ledger_is_sound(&conduct->ledger) ? OUTCOME_FAILED
-                                                                                         : OUTCOME_UNTESTED,
+             (struct instance){.weight = is_permitted ? OUTCOME_HELD
+                                         : is_certain ? OUTCOME_FAILED
+                                                      : OUTCOME_UNTESTED,
                                .time_ns = errand->wanted_ns,
                                .message.route = UINT16_MAX,
                                .work = number,
                                .process = of_sender ? errand->sender : sight->worker,
-                               .cause = blame.cause});
+                               .cause = blame.cause,
+                               .detail = detail});
 }
 
 /* Work that was wanted before the first finished one may have preceded the subscription. */

@@ -122,12 +122,35 @@ static void absence_explain(const struct sight *sight, const struct standing *st
     }
 }
 
+/* Sets the cause of a process that is connected and still reports an error. The sightings do not show who leads, but a
+ * node that has failed has usually lost the lead. */
+static void error_explain(const struct sight *sight, struct instance *halt)
+{
+    const struct scenario *scenario = sight->conduct->scenario;
+    const struct call *last = NULL;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct call *call = call_at(sight, i);
+        if (call->process == halt->process && (last == NULL || call->received_ns > last->received_ns))
+            last = call;
+    }
+    halt->cause = CAUSE_KEEPS_FAILING;
+    if (last == NULL || last->received_ns < sight->conduct->end->time_ns - patience_ns(sight->conduct))
+        return;
+    for (guint i = 0; i < sight->outages->len && scenario->node_count > 1; i++)
+        if (fault_hits_node(outage_at(sight, i), last->node))
+            halt->cause = CAUSE_OLD_LEADER;
+    halt->detail = conduct_keep(sight->conduct,
+                                g_strdup_printf("it still gets answers from %s%s", scenario->nodes[last->node].name,
+                                                halt->cause == CAUSE_OLD_LEADER ? ", which had failed" : ""));
+}
+
 /* Reports that an activity of a process has stopped. Its connections tell why. */
 static void halt_add(const struct sight *sight, uint32_t process, bool consumes, struct instance halt)
 {
     const struct served_process *record = process_record(sight->conduct, process);
     struct standing standing = standing_of(sight, process);
     enum deed deed = consumes ? DEED_CONSUMER_AWAY : DEED_PUBLISHER_STALLED;
+    int64_t lately_ns = MAX(sight->due_ns, sight->conduct->end->time_ns - patience_ns(sight->conduct));
     halt.process = process;
     halt.message.route = UINT16_MAX;
     if (record->ended_ns != NS_NEVER) {
@@ -135,8 +158,11 @@ static void halt_add(const struct sight *sight, uint32_t process, bool consumes,
         halt.detail = standing.dials > 0 ? dials_words(sight, &standing) : NULL;
     } else if (standing.is_deaf || (!standing.is_connected && standing.lost != NULL)) {
         absence_explain(sight, &standing, &halt);
+    } else if (record->error != NULL && record->error_ns > MAX(halt.time_ns, lately_ns)) {
+        error_explain(sight, &halt);
+        deed = consumes ? DEED_CONSUMER_STALLED : deed;
     } else if (standing.is_back) {
-        halt.cause = !consumes ? CAUSE_WAITS_ON_OLD : CAUSE_NOT_SUBSCRIBED;
+        halt.cause = !consumes ? CAUSE_WAITS_ON_OLD : CAUSE_BACK_BUT_IDLE;
     } else {
         halt.cause = consumes ? CAUSE_STOPS_WORKING : CAUSE_WAITS_FOR_ANSWER;
         deed = consumes ? DEED_CONSUMER_STALLED : deed;

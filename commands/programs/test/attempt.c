@@ -18,6 +18,8 @@
 #include "sim/scenario/yaml_tree.h"
 
 #define REDUCTIONS_MAX 10
+#define REDELIVERY_EXTRA_NS (130 * NS_PER_S) /* with it, a patient run outlasts a redelivery timer of five minutes */
+#define CHEAP_RATE 50                        /* messages per second */
 
 static struct json_object *plan_run(struct rig *rig, const struct traits *traits, const struct plan *plan)
 {
@@ -45,6 +47,14 @@ static bool more_time_may_help(struct json_object *answer)
         if (conduct_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
             return true;
     return false;
+}
+
+/* A real broker may still hold the message of a lost consumer, and only a timer brings it back. */
+static bool redelivery_may_come(const struct rig *rig, const struct traits *traits, struct json_object *answer)
+{
+    return rig->broker != NULL && !traits->is_real && traits->rate <= CHEAP_RATE &&
+           !field_is(answer, "exited", "true") &&
+           (field_is(answer, "key", "acknowledged_not_done") || field_is(answer, "key", "lost_by_auto_ack"));
 }
 
 /* ---- reduction ---- */
@@ -203,7 +213,8 @@ struct json_object *attempt_perform(struct rig *rig, const struct traits *traits
                                     attempt_is_new *is_new, void *context)
 {
     g_autoptr(json_object) answer = traits->halts ? halt_answer(rig, traits) : plan_run(rig, traits, &plan);
-    if (answer != NULL && !traits->halts && more_time_may_help(answer)) {
+    if (answer != NULL && !traits->halts && (more_time_may_help(answer) || redelivery_may_come(rig, traits, answer))) {
+        plan.watched_ns += redelivery_may_come(rig, traits, answer) ? REDELIVERY_EXTRA_NS : 0;
         plan.patient = true;
         json_object_put(answer);
         answer = plan_run(rig, traits, &plan);

@@ -4,6 +4,7 @@
 #include <json-c/json.h>
 
 #include "analysis/report/door.h"
+#include "commands/programs/conduct/door.h"
 #include "commands/programs/test/parts.h"
 #include "commands/study/folder/door.h"
 #include "commands/study/runner/door.h"
@@ -281,6 +282,10 @@ int campaign_run(struct rig *rig, int64_t budget_ns)
     int status = EXIT_INTERRUPTED;
     bool learnt = traits_learn(&campaign.traits, rig);
     g_autofree char *problem = learnt ? failures_problem(rig, &campaign.traits) : NULL;
+    if (problem != NULL && field_is(campaign.traits.answer, "key", REMARK_OF_PATTERN)) {
+        campaign.traits.halts = true; /* the unusable ledger hides the things that the failure needs */
+        g_clear_pointer(&problem, g_free);
+    }
     if (problem != NULL) {
         progress_end(&campaign.runner.progress);
         cli_say(stderr, "crashq: %s. Remove it from --only\n", problem);

@@ -328,7 +328,7 @@ static void runs_with_json(struct json *json, const struct summary *summary)
             continue;
         bool is_open = field_is(record, "blame_open", "true");
         lost += field_number(record, "lost") > 0 && !is_open;
-        unexplained += is_open;
+        unexplained += is_open && trial_row_of(record)->outcome == OUTCOME_HELD;
         permitted += field_number(record, "permitted") > 0;
         twice += field_number(record, "twice") > 0;
     }

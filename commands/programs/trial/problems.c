@@ -115,5 +115,5 @@ void conduct_numbers_json(struct json *json, const struct conduct *conduct)
     if (conduct->shape != NULL)
         return;
     json_unsigned(json, "lost", conduct->deeds[DEED_BROKER].count);
-    json_bool(json, "blame_open", conduct->deeds[DEED_BROKER].first.cause == CAUSE_EITHER);
+    json_bool(json, "blame_open", conduct->deeds[DEED_BROKER].count > 0);
 }
