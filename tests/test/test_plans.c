@@ -155,9 +155,9 @@ static void a_simplification_drops_each_fault_that_the_last_one_does_not_need(vo
     (void)state;
     struct setting *setting = setting_new(NULL, WORKER);
     struct plan plan = {.count = 3,
-                        .faults = {{"disconnect", .moment = {"published", 3}},
-                                   {"disconnect", .moment = {"reconnected", 1}},
-                                   {"power-off", AIM_NODE, NS_PER_S, .moment = {"reconnected", 2}}}};
+                        .faults = {{"disconnect", .moment = {.event = "published", .nth = 3}},
+                                   {"disconnect", .moment = {.event = "reconnected", .nth = 1}},
+                                   {"power-off", AIM_NODE, NS_PER_S, .moment = {.event = "reconnected", .nth = 2}}}};
     for (uint32_t needed = 2; needed > 0; needed--) {
         struct plan simpler;
         for (guint step = 0; plan_simplify(&setting->traits, &plan, step, &simpler); step++)
