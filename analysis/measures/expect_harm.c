@@ -65,28 +65,13 @@ static bool harm_can_occur(const struct scenario *scenario, const struct measure
     return !g_str_has_prefix(kind->path, "outage.delivery.") || delivers || !isnan(measures_get(run, kind->path).value);
 }
 
-/* A queue of a real broker can have been down only between two of its confirms. */
-static double downtime_at_most(const struct scenario *scenario, const struct measures *run)
-{
-    double most = 0;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
-        g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
-        g_autofree char *path = g_strconcat(subject, ".availability.publish.max_gap", NULL);
-        struct measure gap = measures_get(run, path);
-        most = isnan(gap.value) ? INFINITY : fmax(most, range_high(gap.value, gap.range));
-    }
-    return most;
-}
-
 static void tally_add(struct tally *tally, const struct scenario *scenario, const struct measures *run,
                       const struct harm_kind *kind)
 {
     double amount = measures_harm(scenario, run, kind);
     struct value_range range = measures_get(run, kind->parts[0] == NULL ? kind->path : "").range;
     if (isnan(amount))
-        range = (struct value_range){.cut = harm_can_occur(scenario, run, kind),
-                                     .at_most = kind == harm_kind_named("downtime") ? downtime_at_most(scenario, run)
-                                                                                    : INFINITY};
+        range = (struct value_range){.cut = harm_can_occur(scenario, run, kind), .at_most = INFINITY};
     const double ends[] = {range_low(fmax(0, amount), range), range_high(fmax(0, amount), range)};
     for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
         tally->sum[end] += kind->repeats ? 0 : ends[end];
@@ -104,13 +89,11 @@ struct review {
 };
 
 /* The clients of a real broker cannot always rule out these two kinds. */
-static void remedy_append(GString *words, const struct harm_kind *kind, double at_most)
+static void remedy_append(GString *words, const struct harm_kind *kind)
 {
-    if (kind != harm_kind_named("downtime") && kind != harm_kind_named("erased"))
-        return;
-    g_autofree char *limit = isinf(at_most) ? g_strdup("any") : g_strdup_printf("%.0fms", ceil(at_most * 1000));
-    g_string_append_printf(words, " (the clients cannot rule it out; to permit it, add '%s: %s' to 'harm')", kind->key,
-                           limit);
+    if (kind == harm_kind_named("downtime") || kind == harm_kind_named("erased"))
+        g_string_append_printf(words, " (the clients cannot rule it out; to permit it, add '%s: any' to 'harm')",
+                               kind->key);
 }
 
 /* `kind` is the worst one under the limit. */
@@ -134,7 +117,7 @@ static void review_add(struct review *review, const struct scenario_expectation 
     else
         g_string_append_printf(review->words, "%s: %s", name->name, amount);
     if (tally->most[0] == 0)
-        remedy_append(review->words, kind, tally->most[1]);
+        remedy_append(review->words, kind);
     review->exceeded += verdict == OUTCOME_FAILED;
     review->cut |= range.cut;
 }
