@@ -491,8 +491,8 @@ uint64_t producers_cut(const struct node *node, uint16_t queue);
 void producers_set_cut(struct step *step, uint16_t queue, uint64_t place); /* one output */
 /* Whether a message of its producer has entered with this sequence number, or with a later one. */
 bool producers_cover(const struct node *node, uint16_t queue, const struct message *message);
-void producers_recover(struct node *node, const struct record *record);                        /* of any kind */
-void producers_pin(struct node *node, uint16_t queue); /* instead of the pin of a VIEW record */
+void producers_recover(struct node *node, const struct record *record); /* of any kind */
+void producers_pin(struct node *node, uint16_t queue);                  /* instead of the pin of a VIEW record */
 void producers_checkpoint(struct step *step, uint16_t queue);
 void producers_clear(struct node *node, uint16_t queue);
 

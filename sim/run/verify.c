@@ -22,7 +22,7 @@ struct verifier {
     const struct world *world;
     struct inspector *inspector; /* NULL: none */
     struct mismatch breach;      /* the first one of the present action; MISMATCH_NONE: none */
-    void *scratch; /* zero; as long as the largest node */
+    void *scratch;               /* zero; as long as the largest node */
     uint64_t scratch_bytes;
     struct watched watched[]; /* by actor */
 };

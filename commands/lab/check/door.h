@@ -12,10 +12,10 @@ struct checked {
     const struct scenario *scenario;
     const struct world_shape *shape;
     struct check_result result;
-    struct world_snapshot *start; /* the first state; NULL: a new world */
+    struct world_snapshot *start;      /* the first state; NULL: a new world */
     struct property_set broken_before; /* of check_start() */
-    struct property_set expected; /* see properties_expected() */
-    bool running;                 /* `result` has only the rounds and traces so far */
+    struct property_set expected;      /* see properties_expected() */
+    bool running;                      /* `result` has only the rounds and traces so far */
     gint64 began_us;
     double seconds;
 };
