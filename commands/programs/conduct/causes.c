@@ -216,6 +216,9 @@ static const struct {
      "aio-pika 10.2",
      {NULL, "publisher_confirms=True", "delivery_mode=aio_pika.DeliveryMode.PERSISTENT", "no_ack=False"}},
     {"amqplib", "amqplib 2.4", {NULL, "connection.createConfirmChannel()", "{persistent: true}", "{noAck: false}"}},
+    {"AMQP 0.9.1 Client",
+     "amqp091-go 1.17",
+     {NULL, "channel.Confirm(false)", "DeliveryMode: amqp.Persistent", "autoAck = false"}},
     {"Bunny", "Bunny 2.19", {NULL, "channel.confirm_select", "persistent: true", "manual_ack: true"}},
 };
 
