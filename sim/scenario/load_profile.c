@@ -306,14 +306,14 @@ static bool names_a_client(const struct tree_node *root, const char *section)
 }
 
 /* A real broker gets the profile of its version only after the load. If the scenario is invalid without a profile, that
- * of the newest version stands in until then. NULL: none is needed. */
+ * of the newest version stands in until then. NULL: none is needed, as in the test of a program. */
 static const struct profile *profile_standing_in(const struct loading *loading, const struct tree_node *root)
 {
     const char *name = text_under(tree_get(root, "broker"), "name");
     const struct profile *const *profile = broker_profiles;
     while (*profile && (!name || g_ascii_strcasecmp((*profile)->title, name) != 0))
         profile++;
-    if (!*profile || tree_get(root, "profile") || tree_get(root, "model"))
+    if (!*profile || loading->served || tree_get(root, "profile") || tree_get(root, "model"))
         return NULL;
     g_autoptr(GPtrArray) problems = NULL;
     struct tree_node *bare = tree_copy(root);
