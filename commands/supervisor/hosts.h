@@ -76,6 +76,7 @@ struct host_traffic {
     uint32_t last_peer;      /* of the connection that was used last */
     int32_t last_writer;     /* the process of the last TRAFFIC_FILED */
     bool paused;             /* by a write since the last look */
+    uint64_t stream;         /* ... its thread << 32 | its descriptor */
     char written[1024];      /* ... and the beginning of its bytes */
 };
 

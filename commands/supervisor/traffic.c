@@ -121,6 +121,7 @@ void traffic_wrote(struct tree *tree, const struct thread *thread, bool to_file)
     char *text = watch->traffic.written;
     size_t count = MIN(thread->call.argument[2], sizeof watch->traffic.written - 1);
     text[memory_read(thread->id, thread->call.argument[1], text, count) ? count : 0] = '\0';
+    watch->traffic.stream = (uint64_t)thread->id << 32 | (uint32_t)thread->call.argument[0];
     watch->traffic.paused = true;
     processes_pause(tree, thread->process->host, true);
 }

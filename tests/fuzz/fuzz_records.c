@@ -12,8 +12,10 @@ static void output_tell(const uint8_t *data, size_t size)
 {
     struct run_story *story = run_story_new(-1);
     struct json json = json_result(NULL);
-    run_story_hear(story, 1, (const char *)data, size / 2);
-    run_story_hear(story, 2, (const char *)data + size / 2, size - size / 2);
+    struct news first = {.time_ns = 1, .kind = NEWS_OUTPUT, .bytes = (uint32_t)(size / 2)};
+    struct news second = {.time_ns = 2, .kind = NEWS_OUTPUT, .thread = *data % 2, .bytes = (uint32_t)(size - size / 2)};
+    run_story_hear(story, &first, (const char *)data);
+    run_story_hear(story, &second, (const char *)data + size / 2);
     run_story_json(&json, story, &(struct guest_end){.how = GUEST_EXITED, .time_ns = 3});
     g_autofree char *text = json_finish(&json), *problem = NULL;
     g_autoptr(json_object) tree = stored_json_parse(text, &problem);

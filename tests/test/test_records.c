@@ -116,9 +116,19 @@ static void a_mistake_behind_another_one_is_named(void **state)
 
 /* ---- stories ---- */
 
+static void hear_from(struct run_story *story, int64_t time_s, int32_t thread, const char *text)
+{
+    struct news news = {.time_ns = time_s * NS_PER_S,
+                        .kind = text != NULL ? NEWS_OUTPUT : NEWS_ENDED,
+                        .process = thread,
+                        .thread = thread,
+                        .bytes = text != NULL ? (uint32_t)strlen(text) : 0};
+    run_story_hear(story, &news, text);
+}
+
 static void hear(struct run_story *story, int64_t time_s, const char *text)
 {
-    run_story_hear(story, time_s * NS_PER_S, text, strlen(text));
+    hear_from(story, time_s, 1, text);
 }
 
 /* Frees the story. The lines are separated by '|'. */
@@ -147,6 +157,19 @@ static void lines_that_differ_only_in_numbers_are_counted(void **state)
     assert_string_equal(lines, "job 7f3a done (and 2 like it until 3.000 s)|lost \\xFF|bye|");
 }
 
+static void each_process_has_its_own_line_until_it_ends(void **state)
+{
+    (void)state;
+    struct run_story *story = run_story_new(-1);
+    hear_from(story, 1, 7, "sent \033[");
+    hear_from(story, 2, 8, "got ");
+    hear_from(story, 3, 7, "0ma\nlast");
+    hear_from(story, 4, 7, NULL);
+    hear_from(story, 5, 8, "b\n");
+    assert_string_equal(run_story_output(story), "     3.000  sent a\n     4.000  last\n     5.000  got b\n");
+    run_story_free(story);
+}
+
 static void a_long_output_keeps_its_beginning_and_its_end(void **state)
 {
     (void)state;
@@ -172,6 +195,7 @@ int main(void)
         cmocka_unit_test(a_finding_is_classic_only_if_no_run_with_quorum_queues_has_it),
         cmocka_unit_test(a_mistake_behind_another_one_is_named),
         cmocka_unit_test(lines_that_differ_only_in_numbers_are_counted),
+        cmocka_unit_test(each_process_has_its_own_line_until_it_ends),
         cmocka_unit_test(a_long_output_keeps_its_beginning_and_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -28,7 +28,7 @@ struct beside {
     struct host_traffic traffic;
     uint64_t awaited;   /* bit per enum event_kind */
     GArray *happenings; /* that triggers.c has not read yet */
-    GString *line;      /* the last writes, if they have ended no line */
+    GHashTable *lines;  /* host_traffic.stream -> the last writes, if they have ended no line */
     bool held;          /* a write has paused it */
     bool disturbed;     /* a fault has begun since its last new connection */
     bool reaped;        /* the first process of the command has ended */
@@ -138,7 +138,7 @@ struct beside *beside_new(struct cluster *cluster)
                               .environment = environment_new(cluster, cluster->plan->program),
                               .ledger = open(LEDGER, O_RDONLY | O_CREAT | O_CLOEXEC, 0666),
                               .happenings = g_array_new(FALSE, FALSE, sizeof(struct happening)),
-                              .line = g_string_new(NULL),
+                              .lines = g_hash_table_new_full(NULL, NULL, NULL, g_free),
                               .kill_ns = NS_NEVER};
     ports_forward(cluster, beside->host);
     return beside;
@@ -229,14 +229,17 @@ static bool write_reports_work(const struct beside *beside)
     const struct scenario *scenario = beside->cluster->scenario;
     const char *const patterns[] = {"(?i)^\\s*(done|once)[ \t]+\\S", served_ledger_pattern(scenario, SIGN_DONE),
                                     served_ledger_pattern(scenario, SIGN_ONCE)};
-    GString *line = g_string_append(beside->line, beside->traffic.written);
+    gpointer stream = GSIZE_TO_POINTER(beside->traffic.stream);
+    const char *earlier = g_hash_table_lookup(beside->lines, stream);
+    g_autofree char *line = g_strconcat(earlier != NULL ? earlier : "", beside->traffic.written, NULL);
     bool reports = false;
-    if (strchr(line->str, '\n') == NULL && line->len < sizeof beside->traffic.written)
+    if (strchr(line, '\n') == NULL && strlen(line) < sizeof beside->traffic.written) {
+        g_hash_table_insert(beside->lines, stream, g_steal_pointer(&line));
         return false;
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(patterns); i++)
-        reports |=
-            patterns[i] != NULL && g_regex_match_simple(patterns[i], line->str, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
-    g_string_truncate(line, 0);
+        reports |= patterns[i] != NULL && g_regex_match_simple(patterns[i], line, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
+    g_hash_table_remove(beside->lines, stream);
     return reports;
 }
 

@@ -233,7 +233,7 @@ struct watcher {
     void (*published)(void *context, const struct publication *publication, uint32_t queues);
     void (*missed)(void *context, const char *virtual_host, const char *name, bool is_exchange);
     void (*noted)(void *context, int64_t time_ns, const char *text, bool of_fault);
-    void (*dialled)(void *context, uint16_t port); /* in virtual time: the program connects to any address */
+    news_listener *heard; /* in virtual time, until crashq ends the command */
     /* Between two turns of the program. False: the scenario ends now. */
     bool (*turned)(void *context, const struct stage *stage, struct gateway *gateway);
     /* Returns the exit status. */

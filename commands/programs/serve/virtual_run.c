@@ -38,13 +38,11 @@ bool virtual_run_valid(const struct virtual_run *run, const struct scenario *sce
 static void news_note(void *context, const struct news *news, const char *bytes)
 {
     const struct virtual_run *run = context;
-    struct traffic_news traffic;
-    if (news->kind == NEWS_TRAFFIC && run->watcher != NULL) {
-        memcpy(&traffic, bytes, sizeof traffic);
-        run->watcher->dialled(run->watcher->context, traffic.port);
-    }
-    if (run->roster != NULL)
-        roster_hear(run->roster, news, bytes);
+    if (run->roster == NULL)
+        return;
+    roster_hear(run->roster, news, bytes);
+    if (run->watcher != NULL)
+        run->watcher->heard(run->watcher->context, news, bytes);
 }
 
 static void limit_note(void *context, const char *reason)

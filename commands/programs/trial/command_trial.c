@@ -53,10 +53,16 @@ static void trial_noted(void *context, int64_t time_ns, const char *text, bool o
     protocol_noted(&trial->protocol, text);
 }
 
-static void trial_dialled(void *context, uint16_t port)
+static void trial_heard(void *context, const struct news *news, const char *bytes)
 {
-    if (port != SERVER_PORT)
-        protocol_dialled(&((struct trial *)context)->protocol, port);
+    struct trial *trial = context;
+    struct traffic_news traffic;
+    run_story_hear(trial->story, news, bytes);
+    if (news->kind != NEWS_TRAFFIC)
+        return;
+    memcpy(&traffic, bytes, sizeof traffic);
+    if (traffic.port != SERVER_PORT)
+        protocol_dialled(&trial->protocol, traffic.port);
 }
 
 static bool trial_turned(void *context, const struct stage *stage, struct gateway *gateway)
@@ -229,7 +235,7 @@ static int trial_main(const void *parsed)
                           .survey = survey_new(),
                           .story = run_story_new(STDERR_FILENO)};
     struct watcher watcher = {trial_recorded, trial_published, trial_missed, trial_noted,
-                              trial_dialled,  trial_turned,    trial_judged, &trial};
+                              trial_heard,    trial_turned,    trial_judged, &trial};
     struct serve_options serve = options->serve;
     serve.tree = trial.tree;
     serve.server.watcher = &watcher;

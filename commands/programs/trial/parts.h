@@ -67,10 +67,10 @@ void run_story_noted(struct run_story *story, int64_t time_ns, const char *text,
 /* A fault begins; the ledger gets a line. run_story_recorded() needs neither. */
 void run_story_struck(struct run_story *story, int64_t time_ns);
 void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign);
-/* Reads the new output, which gets this time. */
+/* Reads the new output, which gets this time. The file does not tell its writers apart. */
 void run_story_listen(struct run_story *story, int64_t now_ns);
-/* Takes bytes in place of the file. */
-void run_story_hear(struct run_story *story, int64_t now_ns, const char *bytes, size_t count);
+/* Takes the news of the supervisor. From the first one on, the story no longer reads the file. */
+void run_story_hear(struct run_story *story, const struct news *news, const char *bytes);
 
 /* Adds the steps that only the verdict can tell. */
 void run_story_judged(struct run_story *story, const struct conduct *conduct);

@@ -21,6 +21,7 @@
 #define LEVEL_BYTES 60 /* of a line of a log, in which its level stands */
 #define OUTPUT_BYTES_MAX (256U << 10)
 #define ENTRIES_MAX 5000
+#define WRITERS_MAX 64   /* with an incomplete line */
 #define BROKER_REPEATS 2 /* such a line is shown so often; the second one may be the recovery */
 
 enum source { OF_FAULT, OF_BROKER, OF_OUTPUT, SOURCES };
@@ -40,12 +41,21 @@ struct entry {
     uint64_t traffic[COUNTS];
 };
 
+/* Python writes the words of one print() one by one, so each thread has its own line in each stream. */
+struct writer {
+    int32_t process, thread;
+    uint32_t stream;
+    GString *line;
+    bool in_escape; /* a sequence for the terminal, such as a colour */
+};
+
 struct run_story {
     int output;
     off_t read_bytes, freed_bytes;
-    GString *line, *kept; /* the incomplete line; the output */
-    char *last;           /* the last line that it could show */
-    bool in_escape;       /* a sequence for the terminal, such as a colour */
+    bool has_news;   /* it gets the output from the supervisor, and not from the file */
+    GArray *writers; /* with an incomplete line, the oldest first */
+    GString *kept;   /* the output */
+    char *last;      /* the last line that it could show */
     GArray *entries;
     GHashTable *shapes; /* a line without its numbers -> the number of its entries << 16 | the index of the last one */
     guint counting;     /* 1 + the entry that counts messages; 0: none */
@@ -58,11 +68,17 @@ static void entry_clear(gpointer entry)
     g_free(((struct entry *)entry)->text);
 }
 
+static void writer_clear(gpointer writer)
+{
+    g_string_free(((struct writer *)writer)->line, TRUE);
+}
+
 struct run_story *run_story_new(int output)
 {
     struct run_story *story = g_new0(struct run_story, 1);
     story->output = output;
-    story->line = g_string_new(NULL);
+    story->writers = g_array_new(FALSE, FALSE, sizeof(struct writer));
+    g_array_set_clear_func(story->writers, writer_clear);
     story->kept = g_string_new(NULL);
     story->entries = g_array_new(FALSE, FALSE, sizeof(struct entry));
     g_array_set_clear_func(story->entries, entry_clear);
@@ -73,7 +89,7 @@ struct run_story *run_story_new(int output)
 
 void run_story_free(struct run_story *story)
 {
-    g_string_free(story->line, TRUE);
+    g_array_unref(story->writers);
     g_free(story->last);
     g_string_free(story->kept, TRUE);
     g_array_unref(story->entries);
@@ -254,10 +270,13 @@ static char *line_shortened(const char *text)
     return g_string_free(line, FALSE);
 }
 
-static void line_end(struct run_story *story, int64_t now_ns)
+static void line_end(struct run_story *story, struct writer *writer, int64_t now_ns)
 {
-    g_autofree char *text = text_escaped(g_strchomp(story->line->str), "");
-    g_string_truncate(story->line, 0);
+    writer->in_escape = false;
+    if (writer->line->len == 0)
+        return;
+    g_autofree char *text = text_escaped(g_strchomp(writer->line->str), "");
+    g_string_truncate(writer->line, 0);
     g_string_append_printf(story->kept, "%10.3f  %s\n", (double)now_ns / NS_PER_S, text);
     if (story->kept->len > (size_t)2 * OUTPUT_BYTES_MAX)
         g_string_erase(story->kept, 0, strchr(story->kept->str + OUTPUT_BYTES_MAX, '\n') + 1 - story->kept->str);
@@ -268,28 +287,67 @@ static void line_end(struct run_story *story, int64_t now_ns)
     entry_add(story, now_ns, OF_OUTPUT, story->last);
 }
 
-void run_story_hear(struct run_story *story, int64_t now_ns, const char *bytes, size_t count)
+static struct writer *writer_at(const struct run_story *story, guint index)
 {
-    for (const char *at = bytes; at < bytes + count; at++) {
-        if (*at == '\n' || *at == '\r') {
-            story->in_escape = false;
-            if (story->line->len > 0)
-                line_end(story, now_ns);
-        } else if (story->in_escape || *at == '\033') {
-            story->in_escape = !g_ascii_isalpha(*at);
-        } else if (story->line->len < LINE_BYTES_MAX) {
-            g_string_append_c(story->line, *at == '\t' || *at == '\0' ? ' ' : *at);
-        }
+    return &g_array_index(story->writers, struct writer, index);
+}
+
+static void writer_end(struct run_story *story, guint index, int64_t now_ns)
+{
+    line_end(story, writer_at(story, index), now_ns);
+    g_array_remove_index(story->writers, index);
+}
+
+/* Returns its index. */
+static guint writer_need(struct run_story *story, const struct news *news)
+{
+    for (guint i = 0; i < story->writers->len; i++)
+        if (writer_at(story, i)->thread == news->thread && writer_at(story, i)->stream == news->value)
+            return i;
+    if (story->writers->len == WRITERS_MAX)
+        writer_end(story, 0, news->time_ns);
+    struct writer writer = {
+        .process = news->process, .thread = news->thread, .stream = news->value, .line = g_string_new(NULL)};
+    return g_array_append_val(story->writers, writer)->len - 1;
+}
+
+static void output_take(struct run_story *story, const struct news *news, const char *bytes)
+{
+    guint index = writer_need(story, news);
+    struct writer *writer = writer_at(story, index);
+    story->read_bytes += news->bytes;
+    for (const char *at = bytes; at < bytes + news->bytes; at++) {
+        if (*at == '\n' || *at == '\r')
+            line_end(story, writer, news->time_ns);
+        else if (writer->in_escape || *at == '\033')
+            writer->in_escape = !g_ascii_isalpha(*at);
+        else if (writer->line->len < LINE_BYTES_MAX)
+            g_string_append_c(writer->line, *at == '\t' || *at == '\0' ? ' ' : *at);
+    }
+    if (writer->line->len == 0 && !writer->in_escape)
+        g_array_remove_index(story->writers, index);
+}
+
+void run_story_hear(struct run_story *story, const struct news *news, const char *bytes)
+{
+    story->has_news = true;
+    if (news->kind == NEWS_OUTPUT)
+        output_take(story, news, bytes);
+    for (guint i = 0; news->kind == NEWS_ENDED && i < story->writers->len;) {
+        if (writer_at(story, i)->process == news->process)
+            writer_end(story, i, news->time_ns);
+        else
+            i++;
     }
 }
 
 void run_story_listen(struct run_story *story, int64_t now_ns)
 {
     char bytes[READ_BYTES];
-    for (ssize_t count = READ_BYTES; count == READ_BYTES;) {
+    for (ssize_t count = READ_BYTES; count == READ_BYTES && !story->has_news;) {
         count = pread(story->output, bytes, sizeof bytes, story->read_bytes);
-        story->read_bytes += MAX(count, 0);
-        run_story_hear(story, now_ns, bytes, (size_t)MAX(count, 0));
+        if (count > 0)
+            output_take(story, &(struct news){.time_ns = now_ns, .bytes = (uint32_t)count}, bytes);
     }
     if (story->read_bytes - story->freed_bytes > (off_t)2 * OUTPUT_BYTES_MAX) {
         story->freed_bytes = story->read_bytes - OUTPUT_BYTES_MAX;
@@ -365,8 +423,8 @@ void run_story_json(struct json *json, struct run_story *story, const struct gue
 {
     if (end->how == GUEST_EXITED) /* otherwise the rest answers the signal that has ended the run */
         run_story_listen(story, end->time_ns);
-    if (story->line->len > 0)
-        line_end(story, end->time_ns);
+    while (story->writers->len > 0)
+        writer_end(story, 0, end->time_ns);
     if (end->status != 0)
         last_words_add(story, end->time_ns);
     g_array_sort(story->entries, entry_compare);

@@ -220,8 +220,8 @@ static void news_read(struct reading *reading, struct news news, const struct li
         note_read(reading, note);
     else if (news.kind != NEWS_OUTPUT || has_begun)
         roster_hear(reading->roster, &news, bytes);
-    if (news.kind == NEWS_OUTPUT && has_begun)
-        run_story_hear(reading->sights->story, reading->now_ns, bytes, news.bytes);
+    if (has_begun)
+        run_story_hear(reading->sights->story, &news, bytes);
 }
 
 struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to)
