@@ -2,6 +2,7 @@
 #include <math.h>
 
 #include "analysis/report/parts.h"
+#include "analysis/text/say.h"
 #include "analysis/text/words.h"
 
 enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
@@ -161,7 +162,10 @@ static void setting_answer(const struct subject *subject, struct json_object *te
             chapter, BLOCK_ANSWER,
             "Not tested: the recovery in %.0f run%s, in which the command ended first. Let it work for some minutes.",
             ended, plural_ending(ended));
-    if (field_is(test, "losses_tested", "false"))
+    if (field(test, "ledger_problem") != NULL)
+        chapter_add(chapter, BLOCK_ANSWER, "Not tested: the work in the ledger, because %s.",
+                    field_text(test, "ledger_problem"));
+    else if (field_is(test, "losses_tested", "false"))
         chapter_add(
             chapter, BLOCK_ANSWER,
             "Losses were not tested, because crashq does not see the messages of a real broker. Let the program print "
@@ -356,4 +360,45 @@ void chapter_of_test(struct subject *subject)
         finding_add(subject, finding, i + 1, true);
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++)
         finding_add(subject, finding, i + 1, false);
+}
+
+/* ---- the folder of one finding beside a real broker ---- */
+
+/* Reads the result above the folder into the subject, which needs subject_close(). NULL: an error was printed. */
+static struct json_object *finding_open(struct subject *subject, const char *directory, guint *ret_number)
+{
+    g_autofree char *whole = g_canonicalize_filename(directory, NULL), *folder = g_path_get_basename(whole);
+    const char *list = g_str_has_prefix(folder, "undecided") ? "test.undecided" : "test.findings";
+    subject->wishes.directory = subject->directory = g_path_get_dirname(whole);
+    subject->result = stored_json_tree(subject->directory, subject->status);
+    struct json_object *finding;
+    for (*ret_number = 1; (finding = field_item(subject->result, list, *ret_number - 1)) != NULL; ++*ret_number)
+        if (field_is(finding, "folder", folder))
+            return finding;
+    cli_say(stderr, "crashq: %s is a finding of a test, and needs the result.json in the folder above it\n", directory);
+    subject_fail(subject, EXIT_USAGE);
+    return NULL;
+}
+
+struct chapter *chapter_of_finding(const char *directory, int *ret_status)
+{
+    struct subject subject = {.status = ret_status};
+    guint number = 0;
+    struct json_object *finding = finding_open(&subject, directory, &number);
+    if (finding != NULL) {
+        subject.chapter = chapter_new();
+        subject.chapter->verbose = true;
+        finding_add(&subject, finding, number, g_str_has_prefix(field_text(finding, "folder"), "finding"));
+    }
+    subject_close(&subject);
+    return subject.chapter;
+}
+
+char *finding_command(const char *directory, int *ret_status)
+{
+    struct subject subject = {.status = ret_status};
+    struct json_object *finding = finding_open(&subject, directory, &(guint){0});
+    char *line = finding != NULL ? repeat_line(&subject, finding) : NULL;
+    subject_close(&subject);
+    return line;
 }

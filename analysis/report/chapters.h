@@ -48,6 +48,11 @@ struct chapter *chapter_of_shard(const char *scenario, guint number, guint shard
 /* The same for `crashq live --against`, whose JSON has only the member `live`. */
 struct chapter *chapter_of_prediction(const char *json);
 
+/* Both need a directory for which real_finding_is() holds. NULL: an error was printed, and *ret_status is the exit
+ * status. The caller frees the command line that repeats the finding; it ends with the word COMMAND. */
+struct chapter *chapter_of_finding(const char *directory, int *ret_status);
+char *finding_command(const char *directory, int *ret_status);
+
 /* ---- for the kinds of results ---- */
 
 struct subject {

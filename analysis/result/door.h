@@ -86,7 +86,10 @@ bool result_is_real(struct json_object *result);
 
 /* Whether this is a live result, or the directory of one of its runs. */
 bool live_result_is(const char *directory);
-/* Loads its scenario, and sets the directory of the run, which the caller frees. NULL: an error was printed. */
+/* Whether this is the folder of a finding of `crashq test --broker`. It has no result and no reproducer of its own. */
+bool real_finding_is(const char *directory);
+/* Loads the scenario of a live result, and sets the directory of the run, which the caller frees. NULL: an error was
+ * printed. */
 struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status);
 
 /* ---- over_runs.c ---- */

@@ -48,6 +48,12 @@ bool live_result_is(const char *directory)
            (directory_has(directory, MEASURED_FILE) || directory_has(directory, LIVE_HISTORY_FILE));
 }
 
+bool real_finding_is(const char *directory)
+{
+    return directory_has(directory, "output.txt") && directory_has(directory, "scenario.yaml") &&
+           !directory_has(directory, "repro.yaml") && !directory_has(directory, "result.json");
+}
+
 struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status)
 {
     bool of_run = directory_has(directory, LIVE_HISTORY_FILE), io_error = false;

@@ -218,6 +218,18 @@ static char *variant_with_repro(const char *directory)
     return first;
 }
 
+static void test_refuse(const char *directory, struct json_object *result)
+{
+    const char *list = field_count(result, "test.findings") > 0 ? "test.findings" : "test.undecided";
+    const char *folder = field_text_or_null(field_item(result, list, 0), "folder");
+    if (folder != NULL)
+        cli_say(stderr, "crashq: %s holds a test. Choose one of its findings, such as %s/%s\n", directory, directory,
+                folder);
+    else
+        cli_say(stderr, "crashq: %s holds a test, which stores a run only for a finding. 'crashq report' shows it\n",
+                directory);
+}
+
 /* False: the directory holds a result without a reproducer; an error names the alternative. */
 static gboolean directory_repeats(const char *directory)
 {
@@ -238,6 +250,8 @@ static gboolean directory_repeats(const char *directory)
     if (field(result, "messages.attempted") != NULL || field_count(result, "traces") > 0)
         cli_say(stderr, "crashq: %s/repro.yaml is missing. Restore the file, or repeat the command that wrote it\n",
                 directory);
+    else if (field(result, "test") != NULL)
+        test_refuse(directory, result);
     else if (variant != NULL)
         cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
     else if (field_is(result, "verdict", LIVE_NOT_JUDGED))

@@ -92,6 +92,11 @@ static void verdict_migrate(struct json_object *result)
 
 struct json_object *stored_json_tree(const char *directory, int *ret_status)
 {
+    if (real_finding_is(directory)) {
+        cli_say(stderr, "crashq: %s is one finding of a test. Give the folder above it\n", directory);
+        *ret_status = EXIT_USAGE;
+        return NULL;
+    }
     g_autofree char *path = g_build_filename(directory, "result.json", NULL);
     g_autofree char *text = stored_read(path, ret_status);
     g_autofree char *problem = NULL;

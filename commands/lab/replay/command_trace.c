@@ -282,6 +282,24 @@ static int trace_live(const struct trace_options *options)
     return status;
 }
 
+static int trace_finding(const struct trace_options *options)
+{
+    const char *directory = options->files->pdata[0];
+    if (options->files->len > 1 || options->around != NULL || options->only != NULL || options->all ||
+        (options->as != NULL && !g_str_equal(options->as, trace_format_names[TRACE_TEXT]))) {
+        cli_say(stderr,
+                "crashq: %s is a finding beside a real broker, so it has only a story: give no message and no option. "
+                "Its output.txt and the logs of its nodes have more\n",
+                directory);
+        return EXIT_USAGE;
+    }
+    int status = EXIT_HELD;
+    struct chapter *chapter = chapter_of_finding(directory, &status);
+    if (chapter != NULL)
+        chapter_print(chapter);
+    return status;
+}
+
 static int trace_main(const void *parsed)
 {
     const struct trace_options *options = parsed;
@@ -291,6 +309,8 @@ static int trace_main(const void *parsed)
     }
     if (live_result_is(options->files->pdata[0]))
         return trace_live(options);
+    if (real_finding_is(options->files->pdata[0]))
+        return trace_finding(options);
     struct stored_run run;
     int status = stored_run_open(&run, options->files->pdata[0]);
     if (status == EXIT_HELD)

@@ -5,6 +5,7 @@
 
 #include "analysis/report/door.h"
 #include "analysis/result/json.h"
+#include "commands/programs/conduct/door.h"
 #include "commands/study/experiment/door.h"
 #include "commands/study/folder/door.h"
 #include "sim/scenario/profile.h"
@@ -41,6 +42,16 @@ static void texts_json(struct json *json, const char *key, const GPtrArray *text
     json_close(json, ']');
 }
 
+/* NULL: the run has no such problem. */
+static const char *problem_text(struct json_object *answer, const char *key)
+{
+    struct json_object *problem;
+    for (guint i = 0; (problem = field_item(answer, "problems", i)) != NULL; i++)
+        if (field_is(problem, "key", key))
+            return field_text(problem, "text");
+    return NULL;
+}
+
 struct json_object *program_described(const struct rig *rig, const struct traits *traits, guint standard)
 {
     struct json_object *answer = traits->answer;
@@ -69,6 +80,7 @@ struct json_object *program_described(const struct rig *rig, const struct traits
     json_bool(&json, "receives", field_number(answer, "deliveries") > 0);
     json_bool(&json, "kept_writes", field_is(answer, "kept_writes", "true"));
     json_bool(&json, "ledger", field_number(answer, "ledger") > 0);
+    json_string(&json, "ledger_problem", problem_text(answer, REMARK_OF_PATTERN));
     json_bool(&json, "losses_tested",
               rig->scenario->broker.name == NULL ||
                   (field_number(answer, "wanted") > 0 && field_number(answer, "done") > 0));
@@ -366,11 +378,10 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     json_close(&json, '}');
     runs_with_json(&json, summary);
     texts_json(&json, "limits", limits, NULL);
-    members_copy(&json, summary->program,
-                 "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
-                 "receives ledger losses_tested "
-                 "broker heartbeat "
-                 "ends_after only kept_writes serve_options");
+    members_copy(
+        &json, summary->program,
+        "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
+        "receives ledger ledger_problem losses_tested broker heartbeat ends_after only kept_writes serve_options");
     json_close(&json, '}');
     return json_finish(&json);
 }

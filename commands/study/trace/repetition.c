@@ -7,10 +7,28 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
+/* Only the program can repeat its run beside a real broker. No file has its command line, which can hold a password. */
+static int finding_refuse(const char *directory)
+{
+    int status = EXIT_HELD;
+    g_autofree char *command = finding_command(directory, &status);
+    if (command == NULL)
+        return status;
+    cli_say(stderr,
+            "crashq: %s is a finding beside a real broker. Its faults are already reduced, and 'crashq trace' tells "
+            "its story. No file has the command line of your program. To repeat it, put that in place of COMMAND:\n",
+            directory);
+    cli_say(stderr, "  %s\n", command);
+    return EXIT_USAGE;
+}
+
 int stored_run_change(struct stored_run *run, const char *path, const char *const *sets)
 {
     int status = EXIT_USAGE;
-    *run = (struct stored_run){.repro = repro_load(path, &status)};
+    *run = (struct stored_run){0};
+    if (real_finding_is(path))
+        return finding_refuse(path);
+    run->repro = repro_load(path, &status);
     if (run->repro == NULL)
         return status;
     bool changes = sets != NULL && *sets != NULL;
