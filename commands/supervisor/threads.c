@@ -229,10 +229,11 @@ static bool thread_sleeps(const struct thread *thread, long *ret_call)
     return *text != 'r' && strchr("St", thread_look(thread).state) != NULL;
 }
 
-/* Returns when the thread does not run any more. `may_sleep`: it will stop after its sleep. */
+/* Returns when the thread does not run any more. `may_sleep`: it will stop after its sleep. A short timeout makes the
+ * kernel set the timer of the processor, which is slow. So a call without a duration, such as stat(), gets none. */
 static void thread_await(struct tree *tree, struct thread *thread, bool may_sleep)
 {
-    int64_t first_used_ns = -1, wait_ns = may_sleep ? FIRST_LOOK_NS : LOOK_NS;
+    int64_t first_used_ns = -1, wait_ns = may_sleep && thread->free_calls == 0 ? FIRST_LOOK_NS : LOOK_NS;
     int64_t spin_ns = tree->options->alone ? HOST_SPIN_NS : SPIN_NS;
     for (int asleep = 0; thread->state == THREAD_RUNNING;) {
         if (report_await(tree, thread, wait_ns) || tree_output_forward(tree, thread))
