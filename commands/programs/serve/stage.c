@@ -155,7 +155,7 @@ void stage_publish(struct stage *stage, uint32_t wire, struct frame *frame, cons
         input->address = likeness.address;
     }
     input->frame = *frame;
-    if (publication->dead || stage->unbinds == 0)
+    if (publication->dead || !publication->guarded || stage->unbinds == 0)
         input_route(stage, &publication->address);
     if (publication->dead && letter_cycles(stage, &publication->address))
         input->frame.flags |= FRAME_NEGATIVE;

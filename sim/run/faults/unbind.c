@@ -1,10 +1,12 @@
 /* unbind: the messages of the real program reach no queue, as when the owner of a queue deletes it and declares it
- * again. The host of the program routes its messages, so the simulator has nothing to do. */
+ * again. Only a publisher that chooses the flag `mandatory` has said that it copes with this, so the fault spares the
+ * others. The host of the program routes its messages, so the simulator has nothing to do. */
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 
 static const struct key unbind_keys[] = {
-    {IN_FAULT, "unbind", KEY_OWN, .line = "the messages that the program publishes reach no queue"},
+    {IN_FAULT, "unbind", KEY_OWN,
+     .line = "the broker returns the messages for which the program chooses the flag mandatory"},
     {.name = NULL},
 };
 
