@@ -202,7 +202,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
     if (runs < asked || field_is(result, "unfinished", "true")) {
         g_autofree char *of = runs < asked ? g_strdup_printf(" of %.0f", asked) : g_strdup("");
         const struct page_block *cut =
-            chapter_add(chapter, BLOCK_ANSWER, "The command ended %safter %.0f%s runs. The result covers only these.",
+            chapter_add(chapter, BLOCK_ANSWER, "crashq ended %safter %.0f%s runs. The result covers only these.",
                         runs < asked ? "" : "early, ", runs, of);
         chapter_case(chapter, OUTCOME_UNTESTED, cut->text, "all runs finished");
     }
