@@ -106,14 +106,17 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
             "Messages were lost with a node in %.0f run%s, by the program or by the broker, as may-lose permits.",
             unexplained, plural_ending(unexplained));
     if (lost > 0)
-        chapter_harm(subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
-                     "The broker lost confirmed messages in %.0f run%s, as a classic or temporary queue may. A durable "
-                     "quorum queue prevents that, and --set expect.lost=0 makes it a finding.",
-                     lost, plural_ending(lost));
+        chapter_harm(
+            subject->chapter, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+            "The broker lost confirmed messages in %.0f run%s, as a classic or temporary queue may. A durable "
+            "quorum queue prevents that, and --set expect.lost=0 --set expect.messages.unprocessed=0 makes it a "
+            "finding.",
+            lost, plural_ending(lost));
     if (permitted > 0)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "In %.0f run%s, messages were lost that may-lose or the ledger does not miss.", permitted,
-                    plural_ending(permitted));
+                    "In %.0f run%s, messages were lost without harm: their work was done or never wanted, or may-lose "
+                    "permits the loss.",
+                    permitted, plural_ending(permitted));
     if (twice > 0 && !field_is(test, "ledger", "true"))
         chapter_harm(
             subject->chapter, ranks ? SEVERITY_DUPLICATED : SEVERITY_NONE,

@@ -15,6 +15,8 @@ struct tale {
     bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
     bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose;
     uint32_t lost, twice; /* the number of a message */
+    uint32_t more_lost;   /* so many after it */
+    int64_t fault_ms;     /* its length, if it is not 500 ms. The connections then stay */
     const char *broker;
     /* From tale_judge() */
     GArray *sightings, *processes;
@@ -48,8 +50,10 @@ static void fault_tell(const struct tale *tale)
     struct sighting fault = {MS(FAULT_MS), SEEN_FAULT_BEGINS, .flags = tale->fault, .value = tale->fault == CRASH};
     g_array_append_val(tale->sightings, fault);
     fault.kind = SEEN_FAULT_ENDS;
-    fault.time_ns = MS(FAULT_MS + 500);
+    fault.time_ns = MS(FAULT_MS + (tale->fault_ms != 0 ? tale->fault_ms : 500));
     g_array_append_val(tale->sightings, fault);
+    if (tale->fault_ms != 0)
+        return;
     int64_t broken_ms = tale->notices_late ? BACK_MS - 1 : FAULT_MS + 1;
     see(tale, broken_ms, SEEN_BROKEN, SENDER, SENDER);
     log_on(tale, BACK_MS, SENDER, 10 + SENDER);
@@ -66,8 +70,8 @@ static void fault_tell(const struct tale *tale)
 static void message_tell(const struct tale *tale, uint32_t number)
 {
     int64_t ms = (int64_t)number * GAP_MS;
-    uint32_t offset = ms > FAULT_MS ? 10 : 0;
-    if (ms > FAULT_MS && ms <= BACK_MS) {
+    uint32_t offset = ms > FAULT_MS && tale->fault_ms == 0 ? 10 : 0;
+    if (ms > FAULT_MS && ms <= MAX(BACK_MS, FAULT_MS + tale->fault_ms)) {
         if (tale->sends_blindly)
             note(tale, ms, SENDER, SIGN_WANT, number);
         return;
@@ -86,7 +90,7 @@ static void message_tell(const struct tale *tale, uint32_t number)
         see(tale, ms + 4, SEEN_SENT, WORKER, offset + WORKER);
     if (number > LAST && tale->keeps_failing)
         see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
-    if (number == tale->lost || (number > LAST && tale->worker != RESUMES))
+    if (number - tale->lost <= tale->more_lost || (number > LAST && tale->worker != RESUMES))
         return;
     see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
     note(tale, ms + 4, WORKER, tale->twice != 0 ? SIGN_ONCE : SIGN_DONE, number);
@@ -205,10 +209,22 @@ static void the_fault_tells_who_has_lost_an_answered_message(void **state)
     tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml"}, OUTCOME_UNTESTED,
               "cannot tell whether the program or the broker");
     tale_ends((struct tale){.fault = CRASH, .lost = BACK_MS / GAP_MS + 1, .broker = "/mosquitto.yaml"}, OUTCOME_FAILED,
-              "while its consumer was away");
+              "before its consumer was back at work");
     tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml", .may_lose = true}, OUTCOME_HELD,
               "lost in the failure of a node");
     tale_ends((struct tale){.fault = RESET, .lost = 400}, OUTCOME_FAILED, "No fault was active");
+}
+
+static void a_loss_after_the_fault_was_not_on_its_way(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
+    tale_ends(tale, OUTCOME_FAILED,
+              "in 'sender'). The broker answered, and the worker was connected. Most likely the ids");
+    tale.fault = CRASH;
+    tale_ends(tale, OUTCOME_FAILED, "it subscribes again later");
+    tale = (struct tale){.fault = RESET, .fault_ms = 20000, .lost = (FAULT_MS + 20000) / GAP_MS + 1};
+    tale_ends(tale, OUTCOME_FAILED, "does not expire during an absence");
 }
 
 static void the_bytes_before_a_kill_order_the_causes_of_a_loss(void **state)
@@ -252,6 +268,7 @@ int main(void)
         cmocka_unit_test(a_sender_that_never_gets_its_answer_has_stalled),
         cmocka_unit_test(a_want_without_an_answer_is_the_loss_of_the_sender),
         cmocka_unit_test(the_fault_tells_who_has_lost_an_answered_message),
+        cmocka_unit_test(a_loss_after_the_fault_was_not_on_its_way),
         cmocka_unit_test(the_bytes_before_a_kill_order_the_causes_of_a_loss),
         cmocka_unit_test(a_worker_that_keeps_failing_is_not_told_to_subscribe_first),
         cmocka_unit_test(an_absence_begins_with_the_fault_and_not_when_the_program_notices_it),

@@ -11,6 +11,10 @@
     "If the redelivery timer of the broker is longer than this wait, use --set program.patience=TIME."
 #define OTHER_NAME "its session or consumer has another name after each start"
 #define NO_REDELIVERY "it never claims its pending messages, or a delivery limit forbids a second delivery"
+#define OUTBOX                                                                                                         \
+    "Accept work only after the answer of the broker. Or keep it on disk until that answer has come, and send the "    \
+    "rest after each start."
+#define RESUME_PLACE "after its last acknowledged message, and not at the newest one"
 #define STOPPED_ONE "process has stopped working"
 #define STOPPED_MANY "processes have stopped working"
 #define KILLED_ONE "message was not done after the program was ended and started again"
@@ -99,6 +103,8 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_RESENDS_SOME] = {.remedy =
                                 "It sends some messages again, but not all. Keep each one until its own confirm has "
                                 "come, and send all others again after a reconnection."},
+    [CAUSE_NO_OUTBOX] = {.mistake = "no outbox",
+                         "Its process was ended before the confirm, and had the message only in memory. " OUTBOX},
     [CAUSE_NOT_PERSISTENT] = {.mistake = "not persistent",
                               "Its queue is durable, but its messages are not: publish them with "
                               "delivery-mode 2.",
@@ -114,6 +120,9 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_EARLY_ACK] = {.mistake = ACKNOWLEDGES_EARLY,
                          "Acknowledge a message only when its work is done: not before it, and "
                          "not after an error."},
+    [CAUSE_ACK_BEFORE_OUTPUT] = {.mistake = ACKNOWLEDGES_EARLY,
+                                 "It published the result, and acknowledged its input before that result was safe. "
+                                 "Acknowledge only after the confirm of the result, and not if it was returned."},
     [CAUSE_SKIPS_REDELIVERY] =
         {.mistake = "skips a redelivery",
          "It skipped a redelivery whose work was never done. If it marks ids as seen, store the mark together with the "
@@ -146,16 +155,29 @@ const struct cause_row cause_rows[CAUSES] = {
                              UNANSWERED_ONE,
                              UNANSWERED_MANY},
     [CAUSE_KEPT_IN_MEMORY] = {.mistake = AWAITS_NO_ANSWER,
-                              "The message was still in its memory when it ended. Report a message as sent only after "
-                              "the answer of the broker, and flush the client before the exit.",
+                              "The message was only in its memory when it ended. " OUTBOX
+                              " Flush the client before an exit.",
                               UNANSWERED_ONE,
                               UNANSWERED_MANY},
     [CAUSE_SUBSCRIBER_AWAY] = {.mistake = "not durable",
                                "Most likely its subscription does not outlast its connection: use a queue, a stream "
-                               "with a named consumer or a persistent session. If it has one, check that the name is "
-                               "the same at each start, and that the broker stores it.",
-                               "message arrived while its consumer was away, and the program never got it",
-                               "messages arrived while their consumer was away, and the program never got them"},
+                               "with a named consumer or a persistent session. If it has one, check that it does not "
+                               "expire during an absence, that its name is the same at each start, that the broker "
+                               "stores it, and that it goes on " RESUME_PLACE ".",
+                               "message arrived before its consumer was back at work, and was never done",
+                               "messages arrived before their consumer was back at work, and were never done"},
+    [CAUSE_IDS_BEGIN_AGAIN] = {.mistake = "ids begin again",
+                               "The broker answered, and the worker was connected. Most likely the ids or sequence "
+                               "numbers of the sender begin again at each start, so new messages count as duplicates: "
+                               "make them unique across starts. Otherwise the worker must go on " RESUME_PLACE ".",
+                               "message was sent after a restart of the program, and was never done",
+                               "messages were sent after a restart of the program, and were never done"},
+    [CAUSE_RESUMES_LATE] = {.mistake = "not durable",
+                            "The broker answered, and the worker was connected. Most likely its subscription ended "
+                            "with the fault, and it subscribes again later. Use one that outlasts any absence, and go "
+                            "on " RESUME_PLACE ".",
+                            "message was sent after the fault was over, and was never done",
+                            "messages were sent after the fault was over, and were never done"},
     [CAUSE_ON_ITS_WAY] = {.mistake = ACKNOWLEDGES_EARLY,
                           "Possible causes: the broker takes a delivery for done, as with automatic acknowledgements "
                           "or a session that ends with its connection; " NO_REDELIVERY ". " REDELIVERY_TIMER,

@@ -373,8 +373,19 @@ bool queue_may_lose(const struct scenario *scenario, uint32_t queue)
     return false;
 }
 
+/* Whether a fault ended the process before it could publish again. */
+static bool sender_was_ended(const struct conduct *conduct, const struct session *session)
+{
+    return session != NULL &&
+           (session->killed || (process_record(conduct, session->process)->dismissed &&
+                                process_record(conduct, session->process)->ended_ns <= conduct->follow->disturbed_ns &&
+                                process_of(conduct->follow, session)->last_published_ns <= session->ended_ns));
+}
+
 static enum deed_cause loss_explain(const struct conduct *conduct, enum deed deed, const struct message *message)
 {
+    if (deed == DEED_UNANSWERED && sender_was_ended(conduct, publish_at(conduct, message->sequence)->session))
+        return CAUSE_NO_OUTBOX;
     if (deed != DEED_TRANSIENT)
         return deed == DEED_NO_CONFIRM ? CAUSE_NO_CONFIRMS : deed == DEED_AUTO_ACK ? CAUSE_AUTO_ACK : CAUSE_UNKNOWN;
     if ((publish_at(conduct, message->sequence)->flags & IS_PERSISTENT) != 0)
@@ -397,10 +408,11 @@ static bool publish_is_unheard(const struct conduct *conduct, const struct publi
            !g_hash_table_contains(routed, GUINT_TO_POINTER(publish->address));
 }
 
-/* A program that still runs may yet send a message again. `publish` is NULL for a simulated message. */
-static void loss_add(struct conduct *conduct, enum deed cause, const struct message *message,
-                     const struct publish *publish)
+/* A program that still runs may yet send a message again. A simulated message has no publish. */
+void messages_loss_add(struct conduct *conduct, enum deed cause, const struct message *message)
 {
+    const struct publish *publish =
+        message->producer == conduct->shape->guest ? publish_at(conduct, message->sequence) : NULL;
     struct instance loss = {
         .weight = OUTCOME_FAILED, .time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
     if (cause == DEED_BROKER || cause == DEED_UNROUTABLE) {
@@ -430,7 +442,7 @@ static void publish_is_gone(void *context, const struct message *message)
     enum deed cause = messages_loss_cause(conduct, message);
     if (message->producer != conduct->shape->guest) {
         if (cause != DEEDS)
-            loss_add(conduct, cause, message, NULL);
+            messages_loss_add(conduct, cause, message);
         return;
     }
     const struct publish *publish = publish_at(conduct, message->sequence);
@@ -448,7 +460,7 @@ static void publish_is_gone(void *context, const struct message *message)
         return;
     if (!queue_may_lose(conduct->shape->scenario, message->route))
         original->flags |= IS_COUNTED;
-    loss_add(conduct, cause, message, publish);
+    messages_loss_add(conduct, cause, message);
 }
 
 static struct instance note_of(const struct conduct *conduct, uint32_t sequence)

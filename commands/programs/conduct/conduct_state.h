@@ -153,6 +153,7 @@ void messages_free(struct messages_seen *messages);
 void messages_observed(struct conduct *conduct, const struct history_event *event);
 /* Why a message that is gone was lost; DEEDS: a simulated one, which the program has not lost. */
 enum deed messages_loss_cause(const struct conduct *conduct, const struct message *message);
+void messages_loss_add(struct conduct *conduct, enum deed cause, const struct message *message);
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct conduct *conduct);
 

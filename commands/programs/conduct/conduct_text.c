@@ -52,9 +52,9 @@ static const struct deed_row {
          "publishers waited for a confirm for minutes, without heartbeats",
          "TCP does not notice a frozen node. Turn heartbeats on, or limit each wait for a confirm and "
          "then drop the connection."},
-    [DEED_BROKER] = {"lost_after_confirm", "message was lost after its confirm",
-                     "messages were lost after their confirms",
-                     "A publisher cannot prevent this. 'expect: {lost: 0}' makes it fail the run."},
+    [DEED_BROKER] =
+        {"lost_after_confirm", "message was lost after its confirm", "messages were lost after their confirms",
+         "A publisher cannot prevent this. 'expect: {program.lost_after_confirm: 0}' makes it fail the run."},
     [DEED_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
                          "messages reached no queue, and the broker dropped them silently",
                          "With the flag 'mandatory', the broker returns such messages."},
@@ -68,8 +68,8 @@ static const struct deed_row {
     [DEED_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
                               "connections were lost and never replaced",
                               "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
-    [DEED_PERMITTED] = {"lost_as_permitted", "message was lost that may-lose or the ledger does not miss",
-                        "messages were lost that may-lose or the ledger does not miss", NULL},
+    [DEED_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
+                        "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
     [DEED_CONSUMER_STALLED] =
         {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
          "Acknowledge each delivery on the channel that it came from. Do not swallow errors, or requeue for ever."},

@@ -30,6 +30,7 @@ enum fate_flag {
     FATE_REMOVED = 4,  /* by a rule, a purge or a reject */
     FATE_DISOWNED = 8, /* it was nacked, or rejected without requeue */
     FATE_EARLY = 16,   /* it was acknowledged before the first fault */
+    FATE_DELIVERED = 32,
 };
 
 enum coverage { COVERS_NONE, COVERS_PART, COVERS_ALL }; /* of the work of a queue, by the ledger */
@@ -145,8 +146,10 @@ static void guest_observed(const struct follow *follow, const struct history_eve
     bool rejected = seen->kind == OBSERVE_ACKED && (seen->flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) == FRAME_NEGATIVE;
     if (rejected || (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0)) {
         fate_of(book, &seen->message)->flags |= FATE_DISOWNED;
-    } else if (seen->kind == OBSERVE_DELIVERED && (seen->flags & FRAME_REDELIVERED) != 0) {
-        fate_of(book, &seen->message)->receiver = follow->session;
+    } else if (seen->kind == OBSERVE_DELIVERED) {
+        struct fate *fate = fate_of(book, &seen->message);
+        fate->flags |= FATE_DELIVERED;
+        fate->receiver = (seen->flags & FRAME_REDELIVERED) != 0 ? follow->session : fate->receiver;
     } else if (seen->kind == OBSERVE_ATTEMPTED || seen->kind == OBSERVE_COMPLETED) {
         struct fate *fate = fate_of(book, &seen->message);
         *(seen->kind == OBSERVE_ATTEMPTED ? &fate->published_ns : &fate->acknowledged_ns) = event->time_ns;
@@ -309,6 +312,17 @@ static bool fate_is_skipped(const struct conduct *conduct, const struct fate *fa
            (!fate->receiver->killed || fate->receiver->lost_ns - fate->acknowledged_ns > patience_ns(conduct));
 }
 
+/* The last message of the same work is the result of this one, if it went to another queue. */
+static enum deed_cause acknowledgement_explain(const struct conduct *conduct, const struct fate *fate)
+{
+    const struct work_book *book = conduct->follow->book;
+    const struct fate *last = fate_find(book, &work_at(book, fate->work)->example);
+    if (fate->work != 0 && last != NULL && last != fate && last->acknowledged_ns == NS_NEVER &&
+        last->published_ns <= fate->acknowledged_ns && last->message.route != fate->message.route)
+        return CAUSE_ACK_BEFORE_OUTPUT;
+    return fate_is_skipped(conduct, fate) ? CAUSE_SKIPS_REDELIVERY : CAUSE_UNKNOWN;
+}
+
 static void acknowledged_judge(struct conduct *conduct, const enum coverage *coverage, bool catches_up)
 {
     const struct work_book *book = conduct->follow->book;
@@ -325,10 +339,27 @@ static void acknowledged_judge(struct conduct *conduct, const enum coverage *cov
         work->reported = fate->work != 0;
         struct instance open = {
             .time_ns = fate->acknowledged_ns, .message = fate->message, .work = work->listed ? fate->work : 0};
-        open.cause = fate_is_skipped(conduct, fate) ? CAUSE_SKIPS_REDELIVERY : CAUSE_UNKNOWN;
+        open.cause = acknowledgement_explain(conduct, fate);
         open_add(conduct, DEED_ACKNOWLEDGED, open,
                  catches_up && open.time_ns >= overtaken_ns ? NS_NEVER
                                                             : ns_later(open.time_ns, patience_short_ns(conduct)));
+    }
+}
+
+/* A delivered message does not count as lost. But its work is lost if the queue drops it before the acknowledgement. */
+static void unfinished_judge(struct conduct *conduct)
+{
+    const struct work_book *book = conduct->follow->book;
+    for (guint i = 0; i < book->fates->len; i++) {
+        const struct fate *fate = &g_array_index(book->fates, struct fate, i);
+        struct work_item *work = work_at(book, fate->work);
+        if (fate->flags != FATE_DELIVERED || fate->published_ns == NS_NEVER || fate->acknowledged_ns != NS_NEVER ||
+            !work_is_open(work) || work->reported)
+            continue;
+        enum deed deed = messages_loss_cause(conduct, &fate->message);
+        work->reported = deed == DEED_BROKER || deed == DEED_TRANSIENT;
+        if (work->reported)
+            messages_loss_add(conduct, deed, &fate->message);
     }
 }
 
@@ -357,6 +388,7 @@ void work_judge(struct conduct *conduct)
     book->reliable = book->has_wants && (matched || open_count == 0) && !conduct->ledger.overflows;
     conduct->ledger.unmatched = !matched && open_count > 0 && unknown > 0;
     acknowledged_judge(conduct, coverage, catches_up);
+    unfinished_judge(conduct);
     /* Messages without a known id can account for as much work as there are of them. */
     uint64_t accounted = matched ? 0 : unknown;
     for (guint i = 0; i < book->work->len; i++) {

@@ -71,6 +71,18 @@ static bool call_was_dead(const struct sight *sight, const struct call *call, in
     return false;
 }
 
+/* A frozen worker keeps its connections, but the broker may end its subscription. */
+static bool program_was_frozen(const struct sight *sight, int64_t time_ns)
+{
+    for (guint i = 0; i < sight->outages->len; i++) {
+        const struct seen_fault *outage = outage_at(sight, i);
+        if (outage->flags == STRIKES_PROGRAM && outage->ended_ns - outage->began_ns >= SUBSCRIBING_NS &&
+            outage->began_ns < time_ns && time_ns - SUBSCRIBING_NS < outage->ended_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Whether the worker, or the process that it has replaced, could get a message at this time. */
 static bool worker_was_present(const struct sight *sight, int64_t time_ns)
 {
@@ -79,7 +91,7 @@ static bool worker_was_present(const struct sight *sight, int64_t time_ns)
         bool is_settled = call->opened_ns < sight->struck_ns || call->opened_ns <= time_ns - SUBSCRIBING_NS;
         if (is_settled && call->opened_ns <= time_ns && call->ended_ns > time_ns && is_worker(sight, call->process) &&
             !call_was_dead(sight, call, time_ns))
-            return true;
+            return !program_was_frozen(sight, time_ns);
     }
     return false;
 }
@@ -136,23 +148,44 @@ static enum deed_cause kill_explain(const struct sight *sight, const struct erra
     return CAUSE_KILLED_AT_WORK;
 }
 
-static struct blame blame_find(const struct sight *sight, const struct errand *errand)
+/* Work that was wanted one after the other, and never done. */
+struct gap {
+    guint last;   /* its number */
+    bool is_late; /* the gap begins after the last fault, and lasts until the worker has long been connected */
+};
+
+static struct gap gap_from(const struct sight *sight, guint first)
+{
+    guint last = first;
+    while (last + 1 < sight->errands->len && errand_at(sight, last + 1)->wanted_ns != NS_NEVER &&
+           errand_at(sight, last + 1)->done_ns == NS_NEVER)
+        last++;
+    return (struct gap){last, errand_at(sight, first)->wanted_ns > sight->disturbed_ns &&
+                                  worker_was_present(sight, errand_at(sight, last)->wanted_ns)};
+}
+
+static struct blame blame_find(const struct sight *sight, const struct errand *errand, struct gap gap)
 {
     uint32_t faults = faults_reaching(sight, errand->wanted_ns);
     struct passage passage = passage_of(sight, errand);
     bool arrived = message_has_arrived(sight, errand, &passage);
+    bool is_late =
+        arrived && sight->habit != WITHOUT_ANSWER && ((faults & BY_NODE) == 0 || broker_is_safe(sight)) && gap.is_late;
+    bool was_ended = sight->habit == BEFORE_ANSWER ? (faults & BY_END) != 0 : faults == BY_END && !passage.sent;
     if (faults == 0)
         return (struct blame){DEED_WANTED, CAUSE_DROPPED};
     if (!arrived && sight->habit == AFTER_ANSWER)
         return (struct blame){DEED_UNANSWERED, CAUSE_ERROR_IGNORED};
+    if (is_late)
+        return (faults & BY_END) != 0 ? (struct blame){DEED_WANTED, CAUSE_IDS_BEGIN_AGAIN}
+                                      : (struct blame){DEED_TRANSIENT, CAUSE_RESUMES_LATE};
     if (arrived && nodes_had_recovered(sight, errand->wanted_ns) && !worker_was_present(sight, errand->wanted_ns) &&
         ((faults & BY_NODE) == 0 || sight->habit != WITHOUT_ANSWER))
         return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
     if ((faults & BY_NODE) != 0 && sight->habit != WITHOUT_ANSWER && !broker_is_safe(sight))
         return (struct blame){DEED_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER};
     if (!arrived || ((faults & BY_NODE) != 0 && sight->habit == WITHOUT_ANSWER))
-        return (struct blame){DEED_NO_CONFIRM,
-                              faults == BY_END && !passage.sent ? CAUSE_KEPT_IN_MEMORY : CAUSE_NO_ANSWER_AWAITED};
+        return (struct blame){DEED_NO_CONFIRM, was_ended ? CAUSE_KEPT_IN_MEMORY : CAUSE_NO_ANSWER_AWAITED};
     if ((faults & BY_NODE) != 0)
         return (struct blame){DEED_TRANSIENT, CAUSE_NOT_STORED};
     if (!worker_was_present(sight, errand->wanted_ns))
@@ -187,11 +220,11 @@ static struct frontier frontier_find(const struct sight *sight)
 }
 
 /* The broker may still deliver a message again that has reached it, if the run has ended soon after the fault. */
-static void loss_add(const struct sight *sight, guint number, bool is_passed)
+static void loss_add(const struct sight *sight, guint number, struct gap gap, bool is_passed)
 {
     struct conduct *conduct = sight->conduct;
     const struct errand *errand = errand_at(sight, number);
-    struct blame blame = blame_find(sight, errand);
+    struct blame blame = blame_find(sight, errand, gap);
     bool of_sender = blame.deed == DEED_NO_CONFIRM || blame.deed == DEED_UNANSWERED;
     bool exited = conduct->end->how == GUEST_EXITED;
     int64_t waited_ns = conduct->end->time_ns - sight->disturbed_ns;
@@ -205,16 +238,17 @@ static void loss_add(const struct sight *sight, guint number, bool is_passed)
     const char *detail = NULL;
     if (blame.deed == DEED_ACKNOWLEDGED || blame.deed == DEED_AUTO_ACK)
         detail = conduct_keep(conduct, g_strdup_printf("crashq waited %.0f s for a redelivery", in_seconds(waited_ns)));
-    deed_add(conduct, blame.deed,
-             (struct instance){.weight = is_permitted ? OUTCOME_HELD
-                                         : is_certain ? OUTCOME_FAILED
-                                                      : OUTCOME_UNTESTED,
-                               .time_ns = errand->wanted_ns,
-                               .message.route = UINT16_MAX,
-                               .work = number,
-                               .process = of_sender ? errand->sender : sight->worker,
-                               .cause = blame.cause,
-                               .detail = detail});
+    deed_add(
+        conduct, blame.deed,
+        (struct instance){.weight = is_permitted ? OUTCOME_HELD
+                                    : is_certain ? OUTCOME_FAILED
+                                                 : OUTCOME_UNTESTED,
+                          .time_ns = errand->wanted_ns,
+                          .message.route = UINT16_MAX,
+                          .work = number,
+                          .process = of_sender || blame.cause == CAUSE_IDS_BEGIN_AGAIN ? errand->sender : sight->worker,
+                          .cause = blame.cause,
+                          .detail = detail});
 }
 
 /* Work that was wanted before the first finished one may have preceded the subscription. */
@@ -225,6 +259,7 @@ void losses_judge(const struct sight *sight)
     int64_t end_ns = conduct->end->time_ns, waits_ns = NS_NEVER;
     bool exited = conduct->end->how == GUEST_EXITED, is_busy = !exited && frontier.oldest_ns != NS_NEVER;
     conduct->ledger.unmatched = conduct->ledger.wanted > 0 && conduct->ledger.done > 0 && frontier.first_ns == NS_NEVER;
+    struct gap gap = {0};
     for (guint number = 1; number < sight->errands->len && frontier.first_ns != NS_NEVER; number++) {
         const struct errand *errand = errand_at(sight, number);
         if (errand->wanted_ns == NS_NEVER || errand->done_ns != NS_NEVER || errand->wanted_ns < frontier.first_ns ||
@@ -235,7 +270,8 @@ void losses_judge(const struct sight *sight)
         struct passage passage = passage_of(sight, errand);
         if (!is_passed && message_has_arrived(sight, errand, &passage))
             waits_ns = MIN(waits_ns, errand->wanted_ns);
-        loss_add(sight, number, is_passed);
+        gap = number > gap.last ? gap_from(sight, number) : gap;
+        loss_add(sight, number, gap, is_passed);
     }
     if (waits_ns == NS_NEVER || sight->outages->len == 0)
         return;

@@ -16,6 +16,7 @@ enum need {
     NEEDS_LEADER,
     NEEDS_WORK,
     NEEDS_WANTS,
+    NEEDS_OWN_WORK,
     NEEDS_FAULTS,
     NEEDS_ALARMS,
     NEEDS_ACKS,
@@ -78,6 +79,8 @@ static const struct failure_row {
     /* The program starts again when its node is back. */
     {"both-die", "its node loses power for 2 s, and the program is killed in between", NEEDS_WANTS,
      .faults = {{"power-off", AIM_NODE, .length_s = 2}, {"kill", AIM_PROGRAM, 15, .after_ms = 500}}},
+    {"all-die", "all machines lose power during a task, also that of the program", NEEDS_OWN_WORK,
+     .faults = {{"power-off", AIM_ALL, 5, .cue = AT_WORKING}, {"kill", AIM_PROGRAM, 15, .cue = AT_WORKING}}},
     {"scenario", "the faults of the scenario", .need = NEEDS_FAULTS},
 };
 
@@ -112,6 +115,10 @@ static const char *need_unmet(enum need need, const struct rig *rig, const struc
         return traits->wants && g_str_equal(traits->usual.event, "published")
                    ? NULL
                    : "a publisher that writes 'want' to the ledger";
+    case NEEDS_OWN_WORK: /* beside a real broker, an early acknowledgement would look like a loss of the broker */
+        return rig->broker != NULL                            ? "crashq's own broker"
+               : need_unmet(NEEDS_WANTS, rig, traits) != NULL ? need_unmet(NEEDS_WANTS, rig, traits)
+                                                              : need_unmet(NEEDS_WORK, rig, traits);
     case NEEDS_FAULTS:
         return rig->scenario->fault_count > 0 ? NULL : "a scenario with faults";
     case NEEDS_ALARMS:

@@ -165,7 +165,7 @@ static void numbers_json(struct json *json, const struct experiment *experiment)
     json_bool(json, "drained", conduct->end->time_ns >= experiment->scenario->duration_ns);
     json_unsigned(json, "published", conduct->messages);
     json_unsigned(json, "deliveries", conduct->deliveries);
-    json_number(json, "lost", result_value(result, "messages.lost"));
+    json_number(json, "lost", MAX(result_value(result, "messages.lost"), (double)conduct->deeds[DEED_BROKER].count));
 }
 
 static void expectations_json(struct json *json, const char *key, const struct experiment *experiment, bool held)

@@ -91,6 +91,44 @@ def stage():
     forever(session)
 
 
+def pipeline(*habits):
+    """A sender, a relay and a worker. Only the sender chooses `mandatory`, which is correct. With `eager`, the relay
+    acknowledges without the confirm of its result. With `transient`, the sender's messages are not persistent."""
+    import pika
+    global URLS
+    URLS = itertools.repeat(os.environ["AMQP_URL"])
+    ids = (f"{os.getpid()}-{n}" for n in itertools.count())
+
+    def declared(channel):
+        for queue in "orders", "invoices":
+            channel.queue_declare(queue, durable=True)
+        return channel
+
+    def send(channel):
+        declared(channel).confirm_delivery()
+        for id in ids:
+            properties = pika.BasicProperties(delivery_mode=1 if "transient" in habits else 2, message_id=id)
+            channel.basic_publish("", "orders", id, properties, mandatory=True)
+            sys.stdout.write(f"sent {id}\n")
+            time.sleep(2)
+
+    def relay(channel):
+        if "eager" not in habits:
+            channel.confirm_delivery()
+        for method, properties, body in declared(channel).consume("orders"):
+            time.sleep(1)
+            channel.basic_publish("", "invoices", body, pika.BasicProperties(delivery_mode=2, message_id=properties.message_id))
+            channel.basic_ack(method.delivery_tag)
+
+    def work(channel):
+        for method, properties, _ in declared(channel).consume("invoices"):
+            sys.stdout.write(f"got {properties.message_id}\n")
+            channel.basic_ack(method.delivery_tag)
+
+    for role in send, relay, work:
+        threading.Thread(target=forever, args=[role]).start()
+
+
 def kombu_app(role):
     """The sender retries, but has no confirms."""
     from kombu import Connection, Queue
