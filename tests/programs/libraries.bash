@@ -1,11 +1,14 @@
-# Functions that install the pinned client libraries into the folders python, recipes, node and jars of $cache. Usage: . libraries.bash
+# Functions that install the pinned client libraries into the folders python, recipes, rhea, node and jars of $cache.
+# Usage: . libraries.bash
 programs=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 export cache=${XDG_CACHE_HOME:-$HOME/.cache}/crashq/programs
 
 pip_install() { python3 -m pip install -q --disable-pip-version-check --no-deps --target . -r "$1"; }
 for_python() { pip_install "$programs/python/requirements.txt"; }
 for_recipes() { pip_install "$programs/recipes/requirements.txt"; }
-for_node() { cp "$programs"/node/package{,-lock}.json . && npm ci --ignore-scripts --no-audit --no-fund --loglevel error; }
+npm_install() { cp "$1"/package{,-lock}.json . && npm ci --ignore-scripts --no-audit --no-fund --loglevel error; }
+for_rhea() { npm_install "$programs/recipes"; }
+for_node() { npm_install "$programs/node"; }
 for_jars() {
   mvn -B -q -f "$programs/java/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$PWD"
 }
