@@ -31,6 +31,7 @@ struct run {
     size_t from, read;
     uint64_t transfers;
     bool is_over; /* nothing more is read */
+    bool is_done; /* the last turn has ended, so the tree ends by itself */
     bool too_busy;
     struct live_census census, earlier; /* at its end, and at the end of the turn before it */
 };
@@ -237,13 +238,15 @@ static void turn_end(struct run *run, const struct live_log *log, struct live_ce
 {
     run->earlier = run->census;
     run->census = census;
+    run->is_done = run->answers->len + 1 == run->scenarios->len;
     char *answer = run->shares ? turn_answer(run, log, NULL) : NULL;
     run->is_over = answer == NULL;
     if (answer != NULL)
         g_ptr_array_add(run->answers, answer);
 }
 
-/* The news alone decides where the reading ends, and not the moment of this call. */
+/* The news alone decides where the reading ends, and not the moment of this call. A tree that is done is not killed,
+ * because the kernel would then give its processor time to no parent. */
 static bool run_goes_on(void *context, const struct live_log *log)
 {
     struct run *run = context;
@@ -264,7 +267,7 @@ static bool run_goes_on(void *context, const struct live_log *log)
     }
     run->too_busy |= !run->is_over && log->news_overflow && run->read == log->news_bytes;
     run->is_over |= run->too_busy;
-    return !run->is_over && !cli_interrupted();
+    return (!run->is_over || run->is_done) && !cli_interrupted();
 }
 
 /* False: an error was printed. */
