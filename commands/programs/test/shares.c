@@ -36,11 +36,12 @@ static bool plan_restarts_program(const struct plan *plan)
     return restarts;
 }
 
-/* The nodes need a setting for an alarm. A delay after a line of the ledger aims at one moment of the learnt run. */
+/* The nodes need a setting for an alarm. A delay after a line of the ledger aims at one moment of the learnt run. A
+ * restart can be harmless only because it is late: a broker forgets the first ids of a program after some minutes. */
 static bool plan_may_share(const struct plan *plan)
 {
     const struct planned_fault *first = plan->faults;
-    return !plan->of_file &&
+    return !plan->of_file && !plan_restarts_program(plan) &&
            (plan->count == 0 || (!g_str_equal(first->action, "alarm") &&
                                  !(g_str_equal(first->moment.event, "acknowledged") && first->moment.after_ns > 0)));
 }
@@ -52,30 +53,24 @@ static void share_join(struct share *share, struct plan *plan)
     g_array_append_val(share->plans, *plan);
 }
 
-/* A program that has restarted may use the ids of its ledger again, so such a failure is the last one of its run. */
 void plans_share(struct rig *rig, const struct traits *traits, GArray *plans)
 {
     struct plan *all = (struct plan *)(void *)plans->data;
-    guint lasts = 0, others = 0;
+    guint sharing = 0;
     if (!field_is(traits->answer, "survey.steady", "true") || traits->is_real)
         return;
     for (guint i = 0; i < plans->len; i++)
-        if (plan_may_share(&all[i]))
-            ++*(plan_restarts_program(&all[i]) ? &lasts : &others);
-    guint count = MAX(MIN(lasts, others), (others + TURNS_MAX - 1) / TURNS_MAX), next = 0;
+        sharing += plan_may_share(&all[i]);
     rig->shares = g_ptr_array_new_with_free_func(share_free);
-    while (rig->shares->len < count) {
+    while (rig->shares->len * TURNS_MAX < sharing) {
         struct share *share = g_new0(struct share, 1);
         g_mutex_init(&share->mutex);
         share->plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
         g_ptr_array_add(rig->shares, share);
     }
-    for (guint i = 0; i < plans->len && count > 0; i++)
-        if (plan_may_share(&all[i]) && !plan_restarts_program(&all[i]))
-            share_join(rig->shares->pdata[next++ % count], &all[i]);
-    for (guint i = 0, used = 0; i < plans->len && used < count; i++)
-        if (plan_may_share(&all[i]) && plan_restarts_program(&all[i]))
-            share_join(rig->shares->pdata[used++], &all[i]);
+    for (guint i = 0, next = 0; i < plans->len; i++)
+        if (plan_may_share(&all[i]))
+            share_join(rig->shares->pdata[next++ % rig->shares->len], &all[i]);
 }
 
 static struct json_object *share_run(struct rig *rig, const struct traits *traits, const struct share *share)
