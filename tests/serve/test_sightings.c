@@ -13,7 +13,7 @@ struct tale {
     uint32_t fault;
     enum worker worker;
     bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
-    bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose;
+    bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose, polls;
     uint32_t lost, twice; /* the number of a message */
     uint32_t more_lost;   /* so many after it */
     int64_t fault_ms;     /* its length, if it is not 500 ms. The connections then stay */
@@ -83,7 +83,7 @@ static void message_tell(const struct tale *tale, uint32_t number)
         return;
     if (!tale->awaits_no_answer)
         see(tale, ms + 2, SEEN_RECEIVED, SENDER, offset + SENDER);
-    note(tale, ms + 2, SENDER, SIGN_WANT, number);
+    note(tale, ms + (tale->polls ? 40 : 2), SENDER, SIGN_WANT, number);
     if (number == tale->lost && tale->gets_lost_one)
         see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
     if (number == tale->lost && tale->acknowledges_early)
@@ -223,6 +223,8 @@ static void a_loss_after_the_fault_was_not_on_its_way(void **state)
               "in 'sender'). The broker answered, and the worker was connected. Most likely the ids");
     tale.fault = CRASH;
     tale_ends(tale, OUTCOME_FAILED, "it subscribes again later");
+    tale = (struct tale){.fault = RESET, .lost = (BACK_MS + 7000) / GAP_MS};
+    tale_ends(tale, OUTCOME_FAILED, "a delivery limit forbids");
     tale = (struct tale){.fault = RESET, .fault_ms = 20000, .lost = (FAULT_MS + 20000) / GAP_MS + 1};
     tale_ends(tale, OUTCOME_FAILED, "does not expire during an absence");
 }
@@ -233,6 +235,8 @@ static void the_bytes_before_a_kill_order_the_causes_of_a_loss(void **state)
     struct tale tale = {.fault = KILL, .lost = LAST, .gets_lost_one = true};
     tale_ends(tale, OUTCOME_FAILED, "waited 114 s for a redelivery. The worker sent nothing");
     tale_ends(tale, OUTCOME_FAILED, "--set program.patience=");
+    tale.polls = true;
+    tale_ends(tale, OUTCOME_FAILED, "The worker sent nothing");
     tale.acknowledges_early = true;
     tale_ends(tale, OUTCOME_FAILED, "most likely it acknowledges");
 }

@@ -4,7 +4,7 @@
 #include <glib.h>
 
 #define RECONNECT "reconnect"
-#define ACKNOWLEDGES_EARLY "acknowledges early"
+#define NOT_DELIVERED_AGAIN "not delivered again"
 #define AWAITS_NO_ANSWER "awaits no answer"
 #define SUPERVISED " If a supervisor restarts your program, put that loop into the command."
 #define REDELIVERY_TIMER                                                                                               \
@@ -114,13 +114,13 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_SHARED_CHANNEL] = {.mistake = "shared channel",
                               "Its threads share a channel, so their frames and confirms get mixed. "
                               "Give each thread its own connection and channel."},
-    [CAUSE_AUTO_ACK] = {.mistake = ACKNOWLEDGES_EARLY,
+    [CAUSE_AUTO_ACK] = {.mistake = NOT_DELIVERED_AGAIN,
                         "Turn automatic acknowledgements off, and acknowledge each message after its work.",
                         .setting = SETTING_MANUAL_ACK},
-    [CAUSE_EARLY_ACK] = {.mistake = ACKNOWLEDGES_EARLY,
+    [CAUSE_EARLY_ACK] = {.mistake = NOT_DELIVERED_AGAIN,
                          "Acknowledge a message only when its work is done: not before it, and "
                          "not after an error."},
-    [CAUSE_ACK_BEFORE_OUTPUT] = {.mistake = ACKNOWLEDGES_EARLY,
+    [CAUSE_ACK_BEFORE_OUTPUT] = {.mistake = NOT_DELIVERED_AGAIN,
                                  "It published the result, and acknowledged its input before that result was safe. "
                                  "Acknowledge only after the confirm of the result, and not if it was returned."},
     [CAUSE_SKIPS_REDELIVERY] =
@@ -178,25 +178,25 @@ const struct cause_row cause_rows[CAUSES] = {
                             "on " RESUME_PLACE ".",
                             "message was sent after the fault was over, and was never done",
                             "messages were sent after the fault was over, and were never done"},
-    [CAUSE_ON_ITS_WAY] = {.mistake = ACKNOWLEDGES_EARLY,
+    [CAUSE_ON_ITS_WAY] = {.mistake = NOT_DELIVERED_AGAIN,
                           "Possible causes: the broker takes a delivery for done, as with automatic acknowledgements "
                           "or a session that ends with its connection; " NO_REDELIVERY ". " REDELIVERY_TIMER,
-                          "message was on its way to the consumer when the connection ended, and was not done",
-                          "messages were on their way to the consumer when the connection ended, and were not done"},
+                          "message was lost on its way to the consumer, when its connection had failed",
+                          "messages were lost on their way to the consumer, when its connection had failed"},
     [CAUSE_KILLED_AT_WORK] =
-        {.mistake = ACKNOWLEDGES_EARLY,
+        {.mistake = NOT_DELIVERED_AGAIN,
          "Possible causes: it acknowledges, commits or removes a message before the work; " OTHER_NAME
          "; " NO_REDELIVERY ". " REDELIVERY_TIMER,
          KILLED_ONE,
          KILLED_MANY},
     [CAUSE_ANSWERED_EARLY] =
-        {.mistake = ACKNOWLEDGES_EARLY,
+        {.mistake = NOT_DELIVERED_AGAIN,
          "The worker sent bytes between the delivery and its end, so most likely it acknowledges or commits before the "
          "work: do so after it, and not automatically. Other causes: " OTHER_NAME "; " NO_REDELIVERY
          ". " REDELIVERY_TIMER,
          KILLED_ONE,
          KILLED_MANY},
-    [CAUSE_NOT_REDELIVERED] = {.mistake = "not redelivered",
+    [CAUSE_NOT_REDELIVERED] = {.mistake = NOT_DELIVERED_AGAIN,
                                "The worker sent nothing between the delivery and its end, not even an acknowledgement. "
                                "Possible causes: " NO_REDELIVERY "; " OTHER_NAME
                                "; the delivery itself removes the message, as a pop or a mode without acknowledgements "

@@ -28,7 +28,7 @@ static const struct deed_row {
     [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
                          "messages got no confirm, were never sent again and were lost",
                          "Its confirm cannot come after its connection or channel has ended. Keep each message until "
-                         "its confirm, and send it again on the new channel."},
+                         "its confirm, and send it again after each error, without a limit on the attempts."},
     [DEED_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
                         "confirmed messages were only in memory and were lost",
                         "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
@@ -275,7 +275,8 @@ static const char *mistake_name(const struct conduct *conduct, enum deed deed)
     const char *mistake = cause_rows[first->cause].mistake;
     if (deed == DEED_DIED)
         return conduct_keep(conduct, g_strconcat("death of ", process_record(conduct, first->process)->name, NULL));
-    return mistake != NULL ? mistake : deed_rows[deed].key;
+    bool gives_up = deed == DEED_NACKED || deed == DEED_UNANSWERED || (deed == DEED_WANTED && conduct->shape != NULL);
+    return mistake != NULL ? mistake : gives_up ? "gives up a message" : deed_rows[deed].key;
 }
 
 /* The death that ends the command is the failure of that command. */

@@ -312,15 +312,20 @@ static bool fate_is_skipped(const struct conduct *conduct, const struct fate *fa
            (!fate->receiver->killed || fate->receiver->lost_ns - fate->acknowledged_ns > patience_ns(conduct));
 }
 
-/* The last message of the same work is the result of this one, if it went to another queue. */
-static enum deed_cause acknowledgement_explain(const struct conduct *conduct, const struct fate *fate)
+/* The last message of the same work is the result of this one, if it went to another queue. NULL: it has none. */
+static const struct fate *fate_result(const struct work_book *book, const struct fate *fate)
 {
-    const struct work_book *book = conduct->follow->book;
     const struct fate *last = fate_find(book, &work_at(book, fate->work)->example);
-    if (fate->work != 0 && last != NULL && last != fate && last->acknowledged_ns == NS_NEVER &&
-        last->published_ns <= fate->acknowledged_ns && last->message.route != fate->message.route)
-        return CAUSE_ACK_BEFORE_OUTPUT;
-    return fate_is_skipped(conduct, fate) ? CAUSE_SKIPS_REDELIVERY : CAUSE_UNKNOWN;
+    bool is_result = fate->work != 0 && last != NULL && last->acknowledged_ns == NS_NEVER &&
+                     last->published_ns <= fate->acknowledged_ns && last->message.route != fate->message.route;
+    return is_result ? last : NULL;
+}
+
+/* Whether this message, which is in no queue, had a confirm, and nobody has rejected it. */
+static bool fate_was_dropped(const struct conduct *conduct, const struct fate *fate)
+{
+    enum deed deed = messages_loss_cause(conduct, &fate->message);
+    return (deed == DEED_BROKER || deed == DEED_TRANSIENT) && (fate->flags & (FATE_DISOWNED | FATE_REMOVED)) == 0;
 }
 
 static void acknowledged_judge(struct conduct *conduct, const enum coverage *coverage, bool catches_up)
@@ -336,10 +341,17 @@ static void acknowledged_judge(struct conduct *conduct, const enum coverage *cov
         conduct->ledger.unlisted += coverage[fate->message.route] == COVERS_PART;
         if (coverage[fate->message.route] != COVERS_ALL)
             continue;
+        const struct fate *result = fate_result(book, fate);
+        if (result != NULL && fate_was_dropped(conduct, result)) { /* the acknowledgement was right */
+            work->wanted_ns = MIN(work->wanted_ns, fate->acknowledged_ns);
+            continue;
+        }
         work->reported = fate->work != 0;
         struct instance open = {
             .time_ns = fate->acknowledged_ns, .message = fate->message, .work = work->listed ? fate->work : 0};
-        open.cause = acknowledgement_explain(conduct, fate);
+        open.cause = result != NULL                   ? CAUSE_ACK_BEFORE_OUTPUT
+                     : fate_is_skipped(conduct, fate) ? CAUSE_SKIPS_REDELIVERY
+                                                      : CAUSE_UNKNOWN;
         open_add(conduct, DEED_ACKNOWLEDGED, open,
                  catches_up && open.time_ns >= overtaken_ns ? NS_NEVER
                                                             : ns_later(open.time_ns, patience_short_ns(conduct)));
@@ -354,12 +366,10 @@ static void unfinished_judge(struct conduct *conduct)
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         struct work_item *work = work_at(book, fate->work);
         if (fate->flags != FATE_DELIVERED || fate->published_ns == NS_NEVER || fate->acknowledged_ns != NS_NEVER ||
-            !work_is_open(work) || work->reported)
+            !work_is_open(work) || work->reported || !fate_was_dropped(conduct, fate))
             continue;
-        enum deed deed = messages_loss_cause(conduct, &fate->message);
-        work->reported = deed == DEED_BROKER || deed == DEED_TRANSIENT;
-        if (work->reported)
-            messages_loss_add(conduct, deed, &fate->message);
+        work->reported = true;
+        messages_loss_add(conduct, messages_loss_cause(conduct, &fate->message), &fate->message);
     }
 }
 

@@ -103,7 +103,10 @@ static void want_read(struct reading *reading, struct errand *errand, guint inde
     int64_t now_ns = sighting_at(reading->sight, index)->time_ns;
     errand->sender = line_writer(reading->sight, index);
     struct sender *sender = sender_of(reading, errand->sender);
-    bool prompt = sender->answered_ns != 0 && now_ns - sender->answered_ns <= ADJACENT_NS;
+    /* Some clients poll for their answers, so the line can come late. */
+    int64_t soon_ns = MAX(ADJACENT_NS, sender->wanted_ns != 0 ? (now_ns - sender->wanted_ns) / 4 : 0);
+    bool prompt = sender->answered_ns != 0 && now_ns - sender->answered_ns <= soon_ns;
+    errand->answered_ns = sender->answered_ns;
     errand->wanted_ns = now_ns;
     errand->line = index;
     errand->answered = prompt || sender->answered_ns > sender->wanted_ns;

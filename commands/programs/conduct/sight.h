@@ -27,6 +27,7 @@ struct call {
 
 struct errand {                 /* a piece of work */
     int64_t wanted_ns, done_ns; /* its last line `want`, and its first line `done`; NS_NEVER: none */
+    int64_t answered_ns;        /* the last answer to its sender before that `want` */
     guint line;                 /* the index of that `want` among the sightings */
     uint32_t sender, once;
     bool answered; /* the broker answered its sender between the previous `want` and this one */

@@ -25,7 +25,8 @@ struct passage {
 static guint passage_start(const struct sight *sight, const struct errand *errand)
 {
     guint first = errand->line;
-    while (first > 0 && sighting_at(sight, first - 1)->time_ns >= errand->wanted_ns - ADJACENT_NS)
+    int64_t began_ns = sight->habit == AFTER_ANSWER && errand->answered ? errand->answered_ns : errand->wanted_ns;
+    while (first > 0 && sighting_at(sight, first - 1)->time_ns >= began_ns - ADJACENT_NS)
         first--;
     return first;
 }
@@ -151,7 +152,7 @@ static enum deed_cause kill_explain(const struct sight *sight, const struct erra
 /* Work that was wanted one after the other, and never done. */
 struct gap {
     guint last;   /* its number */
-    bool is_late; /* the gap begins after the last fault, and lasts until the worker has long been connected */
+    bool is_late; /* several losses begin after the last fault, and last until the worker has long been connected */
 };
 
 static struct gap gap_from(const struct sight *sight, guint first)
@@ -160,7 +161,7 @@ static struct gap gap_from(const struct sight *sight, guint first)
     while (last + 1 < sight->errands->len && errand_at(sight, last + 1)->wanted_ns != NS_NEVER &&
            errand_at(sight, last + 1)->done_ns == NS_NEVER)
         last++;
-    return (struct gap){last, errand_at(sight, first)->wanted_ns > sight->disturbed_ns &&
+    return (struct gap){last, last > first && errand_at(sight, first)->wanted_ns > sight->disturbed_ns &&
                                   worker_was_present(sight, errand_at(sight, last)->wanted_ns)};
 }
 

@@ -93,7 +93,8 @@ def stage():
 
 def pipeline(*habits):
     """A sender, a relay and a worker. Only the sender chooses `mandatory`, which is correct. With `eager`, the relay
-    acknowledges without the confirm of its result. With `transient`, the sender's messages are not persistent."""
+    acknowledges without the confirm of its result. With `transient`, the sender's messages are not persistent.
+    With `volatile`, those of the relay are not, and the worker is slow."""
     import pika
     global URLS
     URLS = itertools.repeat(os.environ["AMQP_URL"])
@@ -117,11 +118,13 @@ def pipeline(*habits):
             channel.confirm_delivery()
         for method, properties, body in declared(channel).consume("orders"):
             time.sleep(1)
-            channel.basic_publish("", "invoices", body, pika.BasicProperties(delivery_mode=2, message_id=properties.message_id))
+            channel.basic_publish("", "invoices", body, pika.BasicProperties(
+                delivery_mode=1 if "volatile" in habits else 2, message_id=properties.message_id))
             channel.basic_ack(method.delivery_tag)
 
     def work(channel):
         for method, properties, _ in declared(channel).consume("invoices"):
+            time.sleep(0.8 if "volatile" in habits else 0)
             sys.stdout.write(f"got {properties.message_id}\n")
             channel.basic_ack(method.delivery_tag)
 
