@@ -20,6 +20,7 @@
  *   COPY_END      COPY           LAST                                          index
  *   COPY_PRODUCER COPY_PRODUCER                            sequence            producer     first
  *   SESSIONS      SESSIONS       NEGATIVE: doubted                             missed       unmet        order
+ *                                FIRST: discarded
  *
  *   quorum (models/node/raft_io.h describes the frames of Raft; BEGIN and KEEP are as above)
  *   COPY_OFFER    COPY_OFFERED                                                 start.index  start.term
@@ -210,7 +211,8 @@ void passive_encode(const struct passive_message *message, uint16_t queue, struc
         break;
     case PASSIVE_SESSIONS:
         ret_frame->kind = FRAME_SESSIONS;
-        ret_frame->flags = message->sessions.doubted ? FRAME_NEGATIVE : 0;
+        ret_frame->flags = (uint8_t)((message->sessions.doubted ? FRAME_NEGATIVE : 0) |
+                                     (message->sessions.discarded ? FRAME_FIRST : 0));
         ret_frame->tag = message->sessions.missed;
         ret_frame->hint = message->sessions.unmet;
         ret_frame->view.data_index = message->sessions.order;
@@ -286,6 +288,7 @@ bool passive_decode(const struct frame *frame, struct passive_message *ret_messa
         ret_message->sessions = (struct passive_sessions){.missed = (uint16_t)frame->tag,
                                                           .unmet = (uint16_t)frame->hint,
                                                           .doubted = has_flag(frame, FRAME_NEGATIVE),
+                                                          .discarded = has_flag(frame, FRAME_FIRST),
                                                           .order = frame->view.data_index};
         break;
     case FRAME_FILL:

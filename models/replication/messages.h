@@ -120,6 +120,7 @@ struct passive_sessions {
     uint16_t missed; /* of a controller, bit per node: its session is over */
     uint16_t unmet;  /* ... it has not connected since the controller's boot, and still has time */
     bool doubted;    /* the sender may have lost messages in a crash */
+    bool discarded;  /* ... it has discarded a damaged log, and has no copy yet */
     uint64_t order;  /* of a controller, see INPUT_SESSIONS */
 };
 

@@ -25,11 +25,11 @@ enum damage_stage {
 /* A replica after a damaged log. It repairs itself like one that lost its disk, and counts the replicas that share its
  * fate. All zero at other times. */
 struct damage {
-    uint16_t forgot;  /* bit per other node that has said that it has forgotten its votes */
-    uint16_t blank;   /* passive: ... that it has no history */
-    uint8_t stage;    /* enum damage_stage */
-    uint8_t reported; /* a loss, since the boot */
-    uint8_t reserved[2];
+    uint16_t forgot;    /* bit per other node that has said that it has forgotten its votes */
+    uint16_t blank;     /* passive: ... that it has no history */
+    uint8_t stage;      /* enum damage_stage */
+    uint8_t reported;   /* a loss, since the boot */
+    uint16_t discarded; /* fencing, also at a sound node: bit per connected node with `discarded` in its SESSIONS */
 };
 
 static inline void damage_report_loss(struct step *step, uint16_t queue, struct damage *damage)
@@ -42,7 +42,7 @@ static inline void damage_report_loss(struct step *step, uint16_t queue, struct 
 static inline void damage_report_repair(struct step *step, uint16_t queue, struct damage *damage)
 {
     step_report(step, (enum observation_kind)OBSERVE_REPAIRED, queue);
-    *damage = (struct damage){0};
+    *damage = (struct damage){.discarded = damage->discarded};
 }
 
 /* Most functions correspond to those of replication.h. */

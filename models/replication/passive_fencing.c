@@ -25,6 +25,10 @@
  * controller knows no logs, so the winner can have an empty disk. The other replicas then discard their messages. If
  * the host tells no order, the partition waits for all members, and prefers the last leader.
  *
+ * A node that has discarded a damaged log knows of its loss, unlike a node with a new disk, and tells the others. It
+ * does not count as the member that was fenced last. The confirms have waited for all members of the recorded set, so
+ * the member before it is as safe a leader.
+ *
  * Nothing is confirmed while fewer than `min_in_sync` replicas are in sync. So the replicas that leave such a set still
  * have all confirmed messages, and stay eligible (KIP-966). With min_in_sync 2:
  *
@@ -46,6 +50,12 @@ static uint16_t node_bit(uint32_t node)
 static bool is_controller(const struct node *node, uint16_t which)
 {
     return (nodes_controlling(node) >> which & 1) != 0;
+}
+
+static uint16_t nodes_discarded(const struct node *node, const struct replica *replica)
+{
+    bool own = replica->damage.stage != DAMAGE_NONE && replica->history.last.term == 0;
+    return (uint16_t)(replica->damage.discarded | (uint32_t)own << node->node);
 }
 
 static void sessions_tell(struct node *node, uint16_t queue)
@@ -121,6 +131,7 @@ void fencing_peer(struct node *node, uint16_t queue, uint16_t peer, enum peer_ev
         extension->said[peer].missed = extension->said[peer].unmet = 0;
         extension->untold &= (uint16_t)~node_bit(peer);
         replica_at(node, queue)->doubted &= (uint16_t)~node_bit(peer);
+        replica_at(node, queue)->damage.discarded &= (uint16_t)~node_bit(peer);
     }
     fencing_count(node, queue);
 }
@@ -134,19 +145,22 @@ void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struc
     if (!is_controller(node, node->node))
         fencing_order_learn(node, sessions->order);
     replica->doubted = (uint16_t)((replica->doubted & ~node_bit(peer)) | sessions->doubted << peer);
+    replica->damage.discarded = (uint16_t)((replica->damage.discarded & ~node_bit(peer)) | sessions->discarded << peer);
     fencing_count(node, queue);
     lead_note_caught_up(node, queue, peer);
 }
 
 bool fencing_tell(struct node *node, uint16_t queue, uint16_t peer, struct passive_sessions *ret_sessions)
 {
+    const struct replica *replica = replica_at(node, queue);
     struct extension *extension = extension_at(node, queue);
     if (!(extension->untold & node_bit(peer)))
         return false;
     extension->untold &= (uint16_t)~node_bit(peer);
     *ret_sessions = (struct passive_sessions){.missed = extension->said[node->node].missed,
                                               .unmet = extension->said[node->node].unmet,
-                                              .doubted = (replica_at(node, queue)->doubted >> node->node & 1) != 0,
+                                              .doubted = (replica->doubted >> node->node & 1) != 0,
+                                              .discarded = (nodes_discarded(node, replica) >> node->node & 1) != 0,
                                               .order = is_controller(node, node->node) ? order_known(node) : 0};
     return true;
 }
@@ -330,6 +344,8 @@ static uint32_t members_fenced_last(const struct node *node, const struct replic
     if ((left & ~(uint32_t)(replica->fenced | replica->doubted)) != 0 || order_known(node) == 0 ||
         (left & nodes_unregistered(node, replica) & ~(uint32_t)replica->fenced) != 0)
         return 0;
+    if ((left & ~(uint32_t)nodes_discarded(node, replica)) != 0)
+        left &= ~(uint32_t)nodes_discarded(node, replica);
     for (; count > 0 && left != 0; count--) {
         uint32_t latest = (uint32_t)__builtin_ctz(left);
         for (uint32_t which = 0; which < node->nodes; which++)

@@ -113,6 +113,7 @@ static struct members passive_members(const struct passive_message *message)
         MEMBER(&list, message->sessions.missed, ANY);
         MEMBER(&list, message->sessions.unmet, ANY);
         MEMBER(&list, message->sessions.doubted, 1);
+        MEMBER(&list, message->sessions.discarded, 1);
         MEMBER(&list, message->sessions.order, ANY);
         break;
     }
