@@ -170,10 +170,11 @@ void producers_pin(struct node *node, uint16_t queue)
         log_pin(node, queue, node->log.start);
 }
 
+/* A record that a compaction has moved raises no number, because a copy may have lowered that number since. */
 void producers_recover(struct node *node, const struct record *record)
 {
     producers_pin(node, record->queue);
-    if (record->kind == RECORD_MESSAGE)
+    if (record->kind == RECORD_MESSAGE && !(record->flags & RECORD_REPEATED))
         producers_entered(node, record->queue, &record->message);
     if (record->kind == RECORD_PRODUCER)
         sequences_set(node, record->queue,
