@@ -148,7 +148,9 @@ static void votes_judge(const struct inspection *inspection, uint64_t term)
 {
     const struct inspected_replica *replica = inspection->replica;
     uint32_t votes = (replica->votes_term == term ? replica->votes : 0) | 1U << inspection->actor;
-    JUDGE(inspection, VOTES_ELECT, is_majority_of(votes, voters_of(inspection)), term, voters_of(inspection), votes);
+    bool enough =
+        is_raft(inspection) ? is_raft_majority(inspection, votes) : is_majority_of(votes, voters_of(inspection));
+    JUDGE(inspection, VOTES_ELECT, enough, term, voters_of(inspection), votes);
     vote_judge(inspection, term, inspection->actor);
 }
 

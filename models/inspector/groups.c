@@ -1,7 +1,7 @@
 /* The coordinator of a group. Its answers must agree with the notes in its log, and with the frames of its members.
  *
- * The inspector cannot see whether the coordinator has taken a frame while it was behind with its work. It then errs
- * to the side of the coordinator: it knows too many members, and has heard them too early. */
+ * The inspector cannot see whether the coordinator has taken a frame while it was behind with its work. It then makes
+ * the assumptions that raise no alarm: a removed member is still a member, and a late frame has renewed no session. */
 #include "models/inspector/inside.h"
 
 #define PARTITION_SHIFT 48
@@ -41,7 +41,7 @@ static uint64_t stored_generation(const struct inspection *inspection)
     return note_find(inspection, NOTE_GENERATION, 0)->note.generation;
 }
 
-/* A coordinator that stops can begin again with the stored members, without a report. */
+/* During an orderly stop, a coordinator can reload the stored members without an observation. */
 static bool is_current(const struct inspection *inspection, const struct frame *request)
 {
     bool known = object_find(inspection, &inspection->replica->group.members, request->hint) != NULL;
@@ -172,7 +172,7 @@ static void expulsion_judge(const struct inspection *inspection, const struct ob
               (uint64_t)config->poll_ns, (uint64_t)(now_ns - begun_ns), seen->connection);
 }
 
-/* A late report can be about a member that has joined again since. */
+/* A deferred observation can name a member that has joined again since. */
 void groups_expelled(const struct inspection *inspection, const struct observation *seen)
 {
     struct omap *members = &inspection->replica->group.members;

@@ -8,7 +8,7 @@
  *   groups.c     the coordinator of a group
  *   readings.c   the members of a group
  *
- * All that the inspector knows of a node ends with a crash. At the boot, it reads the log of the node itself.
+ * The inspector forgets its knowledge of a node at a crash. At the boot, it reads the log of that node.
  *
  * A position is a term (upper half) and an index (lower half). A spot is a place in the log of a node: the end of a
  * record, in units of the shortest one. */
@@ -89,7 +89,7 @@ struct inspected_node {
     uint8_t reserved[9];
 };
 
-/* As the last VIEW or RAFT_VOTE record has it. */
+/* The term, vote and view of the last VIEW or RAFT_VOTE record. */
 struct ballot {
     struct view view;
     uint64_t term;
@@ -142,7 +142,7 @@ struct inspected_replica {
     };
 };
 
-/* Another node, as a replica has heard it. */
+/* The last request for a vote and the last acknowledgement that a replica has received from another node. */
 struct inspected_peer {
     struct view asked; /* its last request for a vote in a passive queue */
     uint64_t asked_term;
@@ -168,9 +168,9 @@ struct inspector {
     struct arena arena;
     struct inspector_config config;
     uint32_t node_table, replica_table, peer_table, lineage_table, member_table;
+    uint16_t amnesia; /* bit per node that has lost its log. A term can then have two leaders */
     uint8_t full;
-    uint8_t amnesia; /* a node has lost its log, so a term can have two leaders */
-    uint8_t reserved[10];
+    uint8_t reserved[9];
 };
 
 /* The step that is being judged. The last four members follow its input and outputs. */
@@ -182,7 +182,7 @@ struct inspection {
     uint16_t actor;
     bool replays; /* the records are those of the disk */
     bool behind;  /* the outputs may be those of work that an earlier step has put off */
-    bool prompt;  /* neither that, nor has a frame to a client waited for its window */
+    bool prompt;  /* not `behind`, and no frame to a client has waited for its window */
     uint16_t queue;
     const struct queue_config *config;
     struct inspected_replica *replica;
@@ -259,6 +259,12 @@ static inline bool is_majority_of(uint32_t nodes, uint32_t voters)
     return 2 * bits_count(nodes & voters) > bits_count(voters);
 }
 
+/* A Raft group can remove a node that has lost its log from its members for a while. */
+static inline bool is_raft_majority(const struct inspection *inspection, uint32_t nodes)
+{
+    return is_majority_of(nodes, replicas_of(inspection) & (nodes | ~(uint32_t)inspection->inspector->amnesia));
+}
+
 static inline struct inspected_peer *peer_of(const struct inspection *inspection, uint32_t peer)
 {
     const struct inspector *inspector = inspection->inspector;
@@ -289,11 +295,12 @@ void ballots_role(const struct inspection *inspection, const struct observation 
 
 void records_received(const struct inspection *inspection, const struct frame *frame);
 void records_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
-void records_written(const struct inspection *inspection, const struct record *record, uint32_t spot); /* first */
+/* Must be called before the other functions that see the record. */
+void records_written(const struct inspection *inspection, const struct record *record, uint32_t spot);
 void records_observed(const struct inspection *inspection, const struct observation *seen);
 void records_trimmed(struct inspection *inspection, uint32_t spot);
 void records_stepped(const struct inspection *inspection);
-bool index_is_safe(const struct inspection *inspection, uint64_t index); /* as far as the queue demands */
+bool index_is_safe(const struct inspection *inspection, uint64_t index); /* by the fsync policy */
 
 void leaders_received(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
 void leaders_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);

@@ -132,7 +132,7 @@ static void node_forget(struct inspection *inspection, bool forgot)
     omap_clear(&inspector->arena, &inspection->node->needed);
     omap_clear(&inspector->arena, &inspection->node->blocked);
     *inspection->node = (struct inspected_node){0};
-    inspector->amnesia |= forgot;
+    inspector->amnesia |= (uint16_t)((uint32_t)forgot << inspection->actor);
 }
 
 static void node_boot(struct inspection *inspection)

@@ -2,8 +2,8 @@
  *
  * The oracle sees the harm of a bug, which may need three more faults. The inspector sees its cause: a vote that is not
  * on the disk yet, or a commit of an old generation. It compares the outputs of a step with the earlier inputs and
- * records of the same actor, and with the true state of its disk. So its rules hold under all faults, whatever the
- * queue promises. rules.c has their table.
+ * records of the same actor, and with the true state of its disk. So its rules hold under all faults, and also for
+ * a queue whose settings permit a loss. rules.c has their table.
  *
  * Its state is a block without pointers, which begins with a struct arena. If the block is full, it judges no more. */
 #ifndef CRASHQ_INSPECTOR_H

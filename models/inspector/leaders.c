@@ -56,7 +56,7 @@ void answer_judge(const struct inspection *inspection, const struct made *made)
     own_record_judge(inspection, made);
     if (is_raft(inspection)) {
         uint32_t holders = raft_holders(inspection, made->position);
-        JUDGE(inspection, ANSWER_REPLICATED, is_majority_of(holders, replicas_of(inspection)), made->position,
+        JUDGE(inspection, ANSWER_REPLICATED, is_raft_majority(inspection, holders), made->position,
               replicas_of(inspection), holders);
     } else if (is_replicated(inspection) && inspection->config->confirm_after != CONFIRM_AFTER_PRIMARY &&
                inspection->config->fall_back_ns == 0) {
@@ -152,8 +152,8 @@ static void commit_judge(const struct inspection *inspection, const struct frame
     if (commit <= replica->told)
         return;
     if (replica->first_entry >> 32 == frame->term && commit >= replica->first_entry)
-        JUDGE(inspection, COMMIT_MAJORITY, is_majority_of(raft_holders(inspection, commit), replicas_of(inspection)),
-              commit, raft_holders(inspection, commit));
+        JUDGE(inspection, COMMIT_MAJORITY, is_raft_majority(inspection, raft_holders(inspection, commit)), commit,
+              raft_holders(inspection, commit));
     else
         JUDGE(inspection, COMMIT_OWN_TERM, replica->told >> 32 != frame->term, frame->term, message.commit);
     replica->told = commit;

@@ -109,7 +109,8 @@ static void retention_judge(const struct inspection *inspection, const struct ob
               (uint64_t)age_ns, seen->value - 1, removed->message);
 }
 
-/* A leader with half a copy, or without its transient records, closes the gaps. A report of SPANS can come late. */
+/* A leader that has half a copy, or has lost transient records, gives new offsets to the records behind a gap.
+ * OBSERVE_SPANS can be deferred until a later term. */
 void offsets_observed(const struct inspection *inspection, const struct observation *seen)
 {
     struct inspected_replica *replica = inspection->replica;
@@ -146,7 +147,7 @@ static void watermark_judge(const struct inspection *inspection, const struct nu
     JUDGE(inspection, WATERMARK, (members & ~holders) == 0, position_of(record->term, record->index), members, holders);
 }
 
-/* A folded record has no name. */
+/* The frame of a folded record has no producer and sequence number, so only its term is compared. */
 static void record_judge(const struct inspection *inspection, uint16_t slot, const struct frame *frame)
 {
     static const struct numbered none;

@@ -1,4 +1,4 @@
-/* A member of a group commits what it has processed: never more, and all of it before it gives a partition up in a
+/* A member of a group commits only processed records. It commits all of them before it gives a partition up in a
  * rebalance or an orderly stop. Otherwise the next owner skips records, or processes them again. */
 #include "models/inspector/inside.h"
 

@@ -1,6 +1,6 @@
 /* A node and its log: a crash or a power loss at any moment must leave a log that keeps the node's promises.
  *
- * Each record that holds a message or a ballot is needed until a later one takes its place: a moved copy, the next
+ * Each record that holds a message or a ballot is needed until a later record replaces it: a moved copy, the next
  * ballot, or in a replicated queue the removal. A trim may take the record only when that later one is safe. */
 #include "models/contract/quorum_entry.h"
 #include "models/inspector/inside.h"
@@ -23,7 +23,7 @@ static void indexes_forget(const struct inspection *inspection, uint64_t first, 
         omap_remove(arena, &inspection->replica->unsafe, first);
 }
 
-/* The record replaces those of higher indexes. So spots rise with indexes, and one look decides. */
+/* The record replaces those of higher indexes. So spots rise with indexes, and index_is_safe() tests only one spot. */
 static void index_written(const struct inspection *inspection, uint64_t index, uint32_t spot)
 {
     struct arena *arena = &inspection->inspector->arena;
@@ -44,7 +44,7 @@ bool index_is_safe(const struct inspection *inspection, uint64_t index)
            promise_is_safe(inspection, spot);
 }
 
-/* A former leader may acknowledge its own operations early. No one relies on that before the new term has begun. */
+/* A former leader may acknowledge its own operations early. The new leader ignores that until its term begins. */
 void records_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame)
 {
     if (frame->kind == FRAME_RAFT_APPENDED || (frame->kind == FRAME_SHIPPED && frame->hint == frame->term))

@@ -70,6 +70,8 @@ static void partition_observed(struct judgement *judgement)
     struct topic_view *view = topic_view(judgement->oracle, seen->queue);
     uint64_t start = seen->kind == OBSERVE_SPANS ? seen->position : seen->kind == OBSERVE_TRIMMED ? seen->value : 0;
     view->start = start > view->start ? start : view->start;
+    if (seen->kind == OBSERVE_SPANS) /* also of a lower term: after the loss of all disks, the terms begin again */
+        view->probe = (struct probe){0};
     if (seen->tag < view->term)
         return;
     view->term = seen->tag;
@@ -79,7 +81,6 @@ static void partition_observed(struct judgement *judgement)
         partition_was_trimmed(judgement, view);
     } else {
         view->end = seen->value;
-        view->probe = (struct probe){0};
         truncation_led(judgement);
     }
 }

@@ -155,6 +155,20 @@ static void what_is_missing_when_all_is_quiet_is_a_violation(void **state)
     check_result_clear(&result);
 }
 
+/* A trace without actions could not be replayed. */
+static void a_breach_in_the_first_state_is_reported_without_a_trace(void **state)
+{
+    (void)state;
+    struct check_result result = toy_checked((struct toy){.quiet_breaks = 1}, PLAIN);
+    assert_int_equal(properties_first(result.broken_at_start), PROPERTY_DELIVERED);
+    assert_int_equal(result.trace_count, 0);
+    check_result_clear(&result);
+    result = toy_checked((struct toy){.work = 1, .quiet_breaks = 2}, PLAIN);
+    assert_false(properties_any(result.broken_at_start));
+    assert_int_equal(violation_of(&result)->length, 1);
+    check_result_clear(&result);
+}
+
 static void a_full_block_truncates_and_the_rest_is_explored(void **state)
 {
     (void)state;
@@ -428,6 +442,7 @@ int main(void)
         cmocka_unit_test(a_breach_counts_although_the_next_observation_of_its_step_is_harmless),
         cmocka_unit_test(picks_made_on_the_way_are_part_of_a_trace),
         cmocka_unit_test(what_is_missing_when_all_is_quiet_is_a_violation),
+        cmocka_unit_test(a_breach_in_the_first_state_is_reported_without_a_trace),
         cmocka_unit_test(a_full_block_truncates_and_the_rest_is_explored),
         cmocka_unit_test(a_budget_of_states_stops_only_what_exceeds_it),
         cmocka_unit_test(memory_off_counts_the_same_states),
