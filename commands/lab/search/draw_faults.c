@@ -6,6 +6,7 @@
  *     flapping  one link or node fails briefly, many times in quick succession
  *     ambush    one fault at several occurrences of an event, such as an election, an fsync or a copy
  *     chase     a connection fails at each of several successive elections or changes of the in-sync set
+ *     unrest    a member or its coordinator fails at each of several successive changes of a group
  *
  * Kinds, their targets and keys, and events come from their tables, so new ones take part. */
 #include "commands/lab/search/drawing.h"
@@ -87,7 +88,7 @@ static const char *targets_range(const struct drawing *drawing, const struct fau
         if (pick == 0 && (kind->targets & FAULT_PRODUCERS) != 0)
             return "producer <producer>|producer <producer> 1";
         if ((pick == 1 || pick == 2) && (kind->targets & FAULT_CONSUMERS) != 0)
-            return "consumer <consumer>|consumer <consumer> 1";
+            return "consumer <consumer>|consumer <member>";
         if (pick > 2 && (kind->targets & FAULT_NODES) != 0)
             return alone ? "<node>" : NODES_RANGE;
     }
@@ -284,8 +285,18 @@ static bool event_can_happen(const struct drawing *drawing, uint32_t kind)
         [EVENT_LAGGING] = "lag-timeout",
         [EVENT_DOUBTED] = "fencing",
         [EVENT_COMPLETE] = "fencing",
+        [EVENT_TRIMMED] = "retention",
+        [EVENT_EXPELLED] = "session-timeout",
+        [EVENT_REBALANCED] = "session-timeout",
+        [EVENT_ASSIGNED] = "session-timeout",
+        [EVENT_OFFSET_RESET] = "session-timeout",
+        [EVENT_REVOKED] = "session-timeout",
+        [EVENT_COMMITTED] = "session-timeout",
+        [EVENT_POLL_TIMEOUT] = "poll-timeout",
+        [EVENT_SESSION_TIMEOUT] = "session-timeout",
     };
-    return event_rows[kind].triggers != 0 && (needed[kind] == NULL || setting_occurs(drawing->root, needed[kind]));
+    return event_rows[kind].triggers != 0 && (needed[kind] == NULL || setting_occurs(drawing->root, needed[kind]) ||
+                                              setting(drawing->root, "profile") != NULL);
 }
 
 /* Faults at random times meet the events of messages often enough, and elections and copies seldom. Few scenarios have
@@ -317,7 +328,8 @@ static void ambush_draw(const struct plan *plan, uint64_t path)
     const struct fault_kind *kind = kind_draw(plan, path, false);
     const struct event_row *event = event_draw(plan->drawing, &dice);
     bool there = dice_below(&dice, 2) == 0 && (event->triggers & kind->targets & FAULT_NODES) != 0;
-    bool frequent = event->about == ABOUT_MESSAGE || event == &event_rows[EVENT_FSYNC_STARTED];
+    bool frequent = event->about == ABOUT_MESSAGE || event == &event_rows[EVENT_FSYNC_STARTED] ||
+                    event == &event_rows[EVENT_COMMITTED];
     uint64_t faults = range_number(&dice, 2, 10), nth[NODES_MAX] = {0};
     for (uint32_t i = 0; i < faults; i++) {
         uint32_t node = there ? dice_below(&dice, drawing_nodes(plan->drawing)) : 0;
@@ -335,24 +347,44 @@ static void ambush_draw(const struct plan *plan, uint64_t path)
     }
 }
 
+/* All members are ranges. */
+struct pursuit {
+    const char *events, *actions, *links, *actors;
+};
+
 /* The next change begins while the frames of this one are on their way. It needs another fault to begin. */
-static void chase_draw(const struct plan *plan, uint64_t path)
+static void pursuit_draw(const struct plan *plan, const struct pursuit *pursuit, uint64_t path)
 {
     struct stream dice = drawing_dice(plan->drawing, path);
-    g_autofree char *event = drawing_text(plan->drawing, "2*in-sync|2*elected|follows|candidate", &dice);
+    g_autofree char *event = drawing_text(plan->drawing, pursuit->events, &dice);
     uint64_t nth = range_number(&dice, 1, 6), faults = range_number(&dice, 3, 12);
     for (uint32_t i = 0; i < faults; i++) {
-        const struct fault_kind *kind = kind_named(plan, "3*disconnect|2*cut", &dice);
+        const struct fault_kind *kind = kind_named(plan, pursuit->actions, &dice);
         uint64_t own = path_below(path, "fault", i);
         struct tree_node *fault = fault_new(own), *when = fault_new(own);
         text_put(when, "event", g_strdup(event));
         text_put(when, "nth", g_strdup_printf("%" G_GUINT64_FORMAT, nth + i));
         tree_put(fault, "when", when);
         fault_key_draw(plan, fault, "after", own);
-        fault_add(plan, fault, kind,
-                  kind->scope == FAULT_OF_LINK ? "leader of <queue> <-> all|" PAIRS_RANGE : "leader of <queue>|random",
-                  own);
+        fault_add(plan, fault, kind, kind->scope == FAULT_OF_LINK ? pursuit->links : pursuit->actors, own);
     }
+}
+
+static void chase_draw(const struct plan *plan, uint64_t path)
+{
+    static const struct pursuit chase = {"2*in-sync|2*elected|follows|candidate", "3*disconnect|2*cut",
+                                         "leader of <queue> <-> all|" PAIRS_RANGE, "leader of <queue>|random"};
+    pursuit_draw(plan, &chase, path);
+}
+
+/* It has no power loss, which would end the promises about offsets. */
+static void unrest_draw(const struct plan *plan, uint64_t path)
+{
+    static const struct pursuit unrest = {"3*rebalanced|2*expelled|2*revoked|2*assigned|committed",
+                                          "3*kill|3*stop|2*disconnect|pause|2*cut",
+                                          "consumer <member> -> all|all -> consumer <member>|leader of <group> <-> all",
+                                          "consumer <member>|leader of <group>"};
+    pursuit_draw(plan, &unrest, path);
 }
 
 /* False: the theme has no such storm, or this scenario goes without it. */
@@ -361,7 +393,8 @@ static bool theme_storm_draw(const struct plan *plan, const struct theme_storm *
     static const struct {
         const char *name;
         void (*draw)(const struct plan *, uint64_t);
-    } patterns[] = {{"rotation", rotation_draw}, {"flapping", flapping_draw}, {"chase", chase_draw}};
+    } patterns[] = {
+        {"rotation", rotation_draw}, {"flapping", flapping_draw}, {"chase", chase_draw}, {"unrest", unrest_draw}};
     struct stream dice = drawing_dice(plan->drawing, path);
     g_autofree char *action = storm->action != NULL ? drawing_text(plan->drawing, storm->action, &dice) : NULL;
     if (action == NULL)

@@ -107,10 +107,11 @@ static char *selector_text(const char *before, const char *name)
     return g_strconcat(before, quote, name, quote, NULL);
 }
 
+/* The partitions and groups of a log have leaders of their own. */
 static char *leader_text(struct sketch *sketch)
 {
     const struct scenario *scenario = sketch->shape->scenario;
-    const struct scenario_queue *queue = &scenario->queues[dice_below(&sketch->dice, scenario->queue_count)];
+    const struct scenario_queue *queue = &scenario->queues[dice_below(&sketch->dice, scenario_queue_total(scenario))];
     return queue->replication == REPLICATION_PASSIVE ? selector_text("leader of ", queue->name)
                                                      : selector_text("", scenario->nodes[queue->first].name);
 }

@@ -60,6 +60,85 @@ const struct theme_range kafka_logs[] = {
     {0},
 };
 
+/* One log without settings that would only hide its promises. */
+#define PLAIN_LOG                                                                                                      \
+    {IN_SCENARIO, "model", "-"}, {IN_SCENARIO, "queues", "1"}, {IN_SCENARIO, "exchanges", "0"},                        \
+        {IN_SCENARIO, "producers", "3*1|2"}, {IN_SCENARIO, "faults", "4*0|1"}, {IN_DRAIN, "heal", "-"},                \
+        {IN_CLUSTER, "verify", "true"}, {IN_CLUSTER, "partition-handling", "-"}, {IN_CLUSTER, "fencing", "-|true"},    \
+        {IN_DETECTOR, "timeout", "<200..500>ms"}, {IN_NETWORK, "latency", "-|2*exponential(<1..5>ms)"},                \
+        {IN_DISK, "fsync", "-|exponential(<1..5>ms)"}, {IN_QUEUE, "kind", "log"}, {IN_QUEUE, "confirm-after", "-"},    \
+        {IN_QUEUE, "fall-back-after", "-"}, {IN_QUEUE, "catch-up", "-"}, {IN_PRODUCER, "idempotent", "-|2*auto"},      \
+        {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"}, {IN_RECONNECT, "backoff", "<5..20>ms..<50..200>ms"},          \
+        {IN_CONSUMER, "heartbeat-interval", "<100..300>ms"}, {IN_CONSUMER, "session-timeout", "<500..2500>ms"},        \
+        {IN_CONSUMER, "commit-interval", "-|5*<100..1500>ms"},                                                         \
+    {                                                                                                                  \
+        IN_CONSUMER, "ack", "3*-|auto"                                                                                 \
+    }
+
+/* Groups that rebalance all the time, with fast and slow members. Their log keeps its history, so all promises about
+ * offsets and owners apply. */
+const struct theme_range kafka_groups[] = {
+    PLAIN_LOG,
+    {IN_SCENARIO, "duration", "<5..14>s"},
+    {IN_SCENARIO, "consumers", "2*1|3*2|3"},
+    {IN_CLUSTER, "nodes", "2*1|2|4*3"},
+    {IN_QUEUE, "partitions", "-|2*2|2*3|2*<4..7>"},
+    {IN_QUEUE, "replication", "-|3*passive"},
+    {IN_QUEUE, "fsync", "-"},
+    {IN_ELECTION, "kind", "-"},
+    {IN_PRODUCER, "messages", "<100..400>"},
+    {IN_CONSUMER, "count", "2*1|2*2|3"},
+    {IN_CONSUMER, "group", "-|5*a|b"},
+    {IN_CONSUMER, "poll-timeout", "-|2*<400..2500>ms"},
+    {IN_CONSUMER, "service", "-|2*exponential(<2..40>ms)|2*exponential(<40..400>ms)"},
+    {IN_FAULT, "every", "exponential(<600..3000>ms)"},
+    {IN_FAULT, "for", "<200..3500>ms"},
+    {IN_FAULT, "restart", "exponential(<20..2000>ms)"},
+    {0},
+};
+
+/* Retention removes many segments, under changing leaders and behind members that are away. */
+const struct theme_range kafka_retention[] = {
+    PLAIN_LOG,
+    {IN_SCENARIO, "duration", "<4..12>s"},
+    {IN_SCENARIO, "consumers", "0|3*1|2"},
+    {IN_CLUSTER, "nodes", "1|2|4*3"},
+    {IN_QUEUE, "partitions", "3*-|2"},
+    {IN_QUEUE, "replication", "-|5*passive"},
+    {IN_RETENTION, "time", "-|2*<100..3000>ms"},
+    {IN_RETENTION, "size", "-|<1..20>KiB"},
+    {IN_RETENTION, "segment-time", "-|2*<50..2000>ms"},
+    {IN_RETENTION, "check", "-|3*<50..400>ms"},
+    {IN_CONSUMER, "count", "2*1|2"},
+    {IN_FAULT, "every", "exponential(<500..2500>ms)"},
+    {IN_FAULT, "for", "<300..3000>ms"},
+    {IN_FAULT, "restart", "exponential(<20..1500>ms)"},
+    {0},
+};
+
+/* New leaders lack records that members have read, after unclean elections or power losses. A member can miss several
+ * terms. */
+const struct theme_range kafka_truncations[] = {
+    PLAIN_LOG,
+    {IN_SCENARIO, "duration", "<5..14>s"},
+    {IN_SCENARIO, "consumers", "2*1|2"},
+    {IN_CLUSTER, "nodes", "1|2|6*3"},
+    {IN_QUEUE, "partitions", "3*-|2"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "replicas", "-|2*2"},
+    {IN_QUEUE, "min-in-sync", "-"},
+    {IN_QUEUE, "fsync", "-|2*never"},
+    {IN_ELECTION, "kind", "-|3*unclean"},
+    {IN_ELECTION, "on-suspect", "uniform(<1..50>ms..<100..300>ms)"},
+    {IN_ELECTION, "on-disconnect", "-|uniform(<1..50>ms..<100..300>ms)"},
+    {IN_RETRY, "timeout", "never|<300..1000>ms"},
+    {IN_CONSUMER, "count", "2*1|2"},
+    {IN_FAULT, "every", "exponential(<800..3000>ms)"},
+    {IN_FAULT, "for", "<500..4000>ms"},
+    {IN_FAULT, "restart", "exponential(<20..1500>ms)"},
+    {0},
+};
+
 /* Kafka as its profiles have it, but faster: sessions at an active controller, and clients that ask for metadata. Some
  * runs are long and keep their faults, so that clients must get along without a broker. */
 const struct theme_range kafka_sessions[] = {

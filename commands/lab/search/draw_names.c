@@ -15,7 +15,7 @@ const struct tree_node *setting(const struct tree_node *map, const char *key)
     return map != NULL && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
 }
 
-static const char *setting_text(const struct tree_node *map, const char *key)
+const char *setting_text(const struct tree_node *map, const char *key)
 {
     const struct tree_node *value = setting(map, key);
     return value != NULL && value->kind == TREE_TEXT ? value->text : "";
@@ -91,15 +91,58 @@ int64_t drawing_duration_ns(const struct drawing *drawing)
     return ns - drawing->calm_ns;
 }
 
-/* Appends the name of an entry. In a selector, a name with blanks needs quotes. */
-static bool entry_append(const struct drawing *drawing, const char *section, uint32_t number, GString *to)
+/* The name of an entry, followed by its mapping. NULL: the section has no entry. */
+static struct tree_node **entry_at(const struct drawing *drawing, const char *section, uint32_t number)
 {
     uint32_t count = drawing_entries(drawing, section);
-    if (count == 0)
+    return count > 0 ? (struct tree_node **)&setting(drawing->root, section)->items->pdata[2 * (number % count)] : NULL;
+}
+
+/* Appends the name of an entry. In a selector, a name with blanks needs quotes. `part` can be NULL. */
+static bool entry_append(struct tree_node *const *entry, const char *part, GString *to)
+{
+    if (entry == NULL)
         return false;
-    const struct tree_node *name = setting(drawing->root, section)->items->pdata[2 * (number % count)];
-    const char *quote = to->len > 0 && strchr(name->text, ' ') != NULL ? "\"" : "";
-    g_string_append_printf(to, "%s%s%s", quote, name->text, quote);
+    const char *quote = to->len > 0 && strchr(entry[0]->text, ' ') != NULL ? "\"" : "";
+    g_string_append_printf(to, "%s%s%s%s", quote, entry[0]->text, part != NULL ? part : "", quote);
+    return true;
+}
+
+/* The group of a consumer. Of an ordinary queue, it is the queue itself, whose leader serves the consumer. */
+static bool group_append(const struct drawing *drawing, uint32_t number, GString *to)
+{
+    struct tree_node **consumer = entry_at(drawing, "consumers", number);
+    for (uint32_t i = 0; consumer != NULL && i < drawing_entries(drawing, "queues"); i++) {
+        struct tree_node **queue = entry_at(drawing, "queues", i);
+        if (!setting_is(consumer[1], "queue", queue[0]->text))
+            continue;
+        const char *group = setting_text(consumer[1], "group");
+        g_autofree char *part = g_strconcat("/", *group != '\0' ? group : "group", NULL);
+        return entry_append(queue, setting_is(queue[1], "kind", "log") ? part : NULL, to);
+    }
+    return false;
+}
+
+/* Each partition and each group of a log has a leader of its own, so a selector names any of them. */
+static bool queue_append(const struct drawing *drawing, uint32_t number, struct stream *dice, GString *to)
+{
+    struct tree_node **queue = entry_at(drawing, "queues", number);
+    if (queue == NULL || to->len == 0 || !setting_is(queue[1], "kind", "log"))
+        return entry_append(queue, NULL, to);
+    if (dice_below(dice, 4) == 0 && group_append(drawing, dice_below(dice, UINT32_MAX), to))
+        return true;
+    uint32_t partition = dice_below(dice, setting_count(queue[1], "partitions", UINT16_MAX));
+    g_autofree char *part = partition > 0 ? g_strdup_printf("/%u", partition) : NULL;
+    return entry_append(queue, part, to);
+}
+
+/* One client of a group of consumers. */
+static bool member_append(const struct drawing *drawing, uint32_t number, struct stream *dice, GString *to)
+{
+    struct tree_node **consumer = entry_at(drawing, "consumers", number);
+    if (!entry_append(consumer, NULL, to))
+        return false;
+    g_string_append_printf(to, " %u", 1 + dice_below(dice, setting_count(consumer[1], "count", UINT16_MAX)));
     return true;
 }
 
@@ -151,12 +194,16 @@ static bool name_append(const void *context, const char *name, struct stream *di
     const struct drawing *drawing = context;
     uint32_t any = dice_below(dice, UINT32_MAX);
     if (g_str_equal(name, "queue"))
-        return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry, to);
+        return queue_append(drawing, dice_below(dice, 6) == 0 ? any : drawing->entry, dice, to);
     if (g_str_equal(name, "next-queue"))
-        return entry_append(drawing, "queues", dice_below(dice, 6) == 0 ? any : drawing->entry + 1, to);
+        return queue_append(drawing, dice_below(dice, 6) == 0 ? any : drawing->entry + 1, dice, to);
+    if (g_str_equal(name, "group"))
+        return group_append(drawing, any, to);
+    if (g_str_equal(name, "member"))
+        return member_append(drawing, any, dice, to);
     if (g_str_equal(name, "exchange") || g_str_equal(name, "producer") || g_str_equal(name, "consumer")) {
         g_autofree char *section = g_strconcat(name, "s", NULL);
-        return entry_append(drawing, section, any, to);
+        return entry_append(entry_at(drawing, section, any), NULL, to);
     }
     g_autofree char *text = g_str_equal(name, "node")    ? drawing_node_name(drawing, any % drawing_nodes(drawing))
                             : abbreviation(name) != NULL ? drawing_text(drawing, abbreviation(name), dice)

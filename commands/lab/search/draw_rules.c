@@ -327,6 +327,20 @@ static bool kind_lacks(const struct context *context, const struct key *key)
     return placed && g_strv_contains(refused, key->name) && is_of_log(context, key->place);
 }
 
+/* The members of a group must agree on some keys. NULL: this is another key, or the first consumer of its group. */
+static const struct tree_node *first_of_group(const struct context *context, const struct key *key)
+{
+    if (key->place != IN_CONSUMER || !(g_str_equal(key->name, "assignment") || g_str_equal(key->name, "new-group")))
+        return NULL;
+    for (uint32_t i = 0; i < context->drawing->entry; i++) {
+        const struct tree_node *other = setting(context->drawing->root, "consumers")->items->pdata[2 * i + 1];
+        if (setting_is(other, "queue", setting_text(context->map, "queue")) &&
+            setting_is(other, "group", setting_text(context->map, "group")))
+            return other;
+    }
+    return NULL;
+}
+
 static bool detector_lacks(const struct key *key, const struct tree_node *map)
 {
     const struct tree_node *word = setting(map, "kind");
@@ -342,6 +356,9 @@ char *rules_range(const struct drawing *drawing, const struct key *key, const st
     if ((key->with != NULL && !key_belongs(key, map)) || (key->kinds != 0 && detector_lacks(key, map)) ||
         key_loses(drawing, key, map, path) || kind_lacks(&context, key))
         return NULL;
+    const struct tree_node *first = first_of_group(&context, key);
+    if (first != NULL)
+        return *setting_text(first, key->name) != '\0' ? g_strdup(setting_text(first, key->name)) : NULL;
     g_autofree char *themed = theme_range(drawing, key);
     for (size_t i = 0; i < G_N_ELEMENTS(rules); i++)
         if (rules[i].place == key->place && (rules[i].key == NULL || g_str_equal(rules[i].key, key->name)) &&

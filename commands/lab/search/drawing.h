@@ -13,7 +13,7 @@ struct theme_range {
     const char *key, *range; /* the key "*" stands for all keys of the place that no earlier row names */
 };
 struct theme_storm {
-    /* Ranges. No action: no storm. No targets: any. The action can also be rotation, flapping or chase. */
+    /* Ranges. No action: no storm. No targets: any. The action can also be rotation, flapping, chase or unrest. */
     const char *action, *targets;
 };
 struct theme {
@@ -53,6 +53,7 @@ char *drawing_text(const struct drawing *drawing, const char *range, struct stre
 uint32_t drawing_count(const struct drawing *drawing, const char *range, struct stream *dice);
 /* The value of a key. NULL: there is no mapping or no such key. */
 const struct tree_node *setting(const struct tree_node *map, const char *key);
+const char *setting_text(const struct tree_node *map, const char *key); /* "": it is missing, or no text */
 bool setting_is(const struct tree_node *map, const char *key, const char *text);
 uint8_t drawing_model(const struct drawing *drawing); /* as in struct scenario */
 uint32_t drawing_nodes(const struct drawing *drawing);
@@ -69,8 +70,8 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 
 const struct theme *theme_draw(const struct drawing *drawing);
 /* draw_kafka.c */
-extern const struct theme_range kafka_fences[], kafka_logs[], kafka_sessions[], kafka_shortages[], kafka_absences[],
-    kafka_failovers[];
+extern const struct theme_range kafka_fences[], kafka_logs[], kafka_groups[], kafka_retention[], kafka_truncations[],
+    kafka_sessions[], kafka_shortages[], kafka_absences[], kafka_failovers[];
 /* draw_checks.c: they end with the weight 0 */
 extern const struct theme check_themes[];
 /* The ranges of all these themes, for the keys that they do not name. */
