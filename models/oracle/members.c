@@ -6,6 +6,7 @@
  *   prefetch                a poll returns at most poll-records
  *   consumer-timeout        a member is removed, or gives up, after its session or poll timeout, and not before */
 #include "models/oracle/topics.h"
+#include "models/oracle/unread.h"
 
 /* A member and the partition that it reports about. */
 struct reading {
@@ -296,6 +297,11 @@ void members_observed(struct judgement *judgement)
 
 /* ---- reviews ---- */
 
+bool oracle_has_unread(const struct oracle *oracle, uint16_t queue, uint32_t group)
+{
+    return share_view(oracle, queue, group)->reached < topic_view(oracle, queue)->end;
+}
+
 /* A busy member can leave a partition unread while it works on its other ones. */
 static bool share_is_idle(const struct judgement *judgement, uint16_t queue, uint16_t group, uint32_t number)
 {
@@ -304,7 +310,7 @@ static bool share_is_idle(const struct judgement *judgement, uint16_t queue, uin
     bool busy = topic_promises(judgement, queue, PROPERTY_REDELIVERY_CAUSE)
                     ? share->owner != 0 && member_view(oracle, share->owner)->busy
                     : topic_view(oracle, group)->busy;
-    return !share->moved && !busy && share->reached < topic_view(oracle, queue)->end &&
+    return !share->moved && !busy && oracle_has_unread(oracle, queue, number) &&
            topic_promises(judgement, queue, PROPERTY_DELIVERED) && topic_is_led(judgement, queue);
 }
 

@@ -7,8 +7,8 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/run/step_sorts.h"
 #include "sim/run/simulator_state.h"
+#include "sim/run/step_sorts.h"
 #include "sim/run/verify.h"
 #include "sim/run/watchers.h"
 #include "sim/run/wires.h"
@@ -303,22 +303,37 @@ bool simulator_try(struct simulator *sim, struct action action)
 
 /* ---- the end ---- */
 
+/* After the last fault, the members of a group get this time to return and to rebalance. */
+#define GROUPS_REST_NS (4 * NS_PER_S)
+
+struct progress_count {
+    const struct simulator *sim;
+    bool members_rest; /* their heartbeats and commits, which never end, do not count */
+    uint64_t count;
+};
+
+static bool timer_is_routine(const struct world_shape *shape, uint32_t actor, uint32_t timer)
+{
+    return !shape_is_node(shape, actor) && client_is_member(&shape->client[actor - shape->node_count]) &&
+           timer != TIMER_SERVICE;
+}
+
 static void due_count_progress(void *context, const struct due *due)
 {
-    const struct simulator *sim = ((void **)context)[0];
-    uint64_t *progress = ((void **)context)[1];
+    struct progress_count *progress = context;
+    const struct simulator *sim = progress->sim;
     bool timeout = due->kind == DUE_APPLY && due->argument == ACTION_TIMER &&
-                   shape_timer_is_timeout(sim->shape, due->actor, due->connection);
+                   (shape_timer_is_timeout(sim->shape, due->actor, due->connection) ||
+                    (progress->members_rest && timer_is_routine(sim->shape, due->actor, due->connection)));
     bool token = due->kind == DUE_APPLY || due->kind == DUE_SERVE || due->kind == DUE_ARRIVE;
     if (due->kind < BEHAVIOUR_COUNT ? behaviours[due->kind]->progresses : token && !timeout && !due_is_void(sim, due))
-        ++*progress;
+        progress->count++;
 }
 
 /* Whether every actor is up and only time-outs can still happen. */
-static bool simulator_quiet(struct simulator *sim)
+static bool simulator_quiet(struct simulator *sim, bool members_rest)
 {
-    uint64_t progress = 0;
-    void *context[2] = {sim, &progress};
+    struct progress_count progress = {.sim = sim, .members_rest = members_rest};
     for (uint32_t actor = 0; actor < sim->shape->actor_count; actor++)
         if (!world_actor_up(sim->world, actor) || sim->host_slots[actor].pauses > 0 ||
             sim->host_slots[actor].work.under_way || behaviours_delay(sim, actor))
@@ -326,14 +341,14 @@ static bool simulator_quiet(struct simulator *sim)
     for (uint32_t lane = 0; lane < 2 * sim->shape->connection_count; lane++)
         if (sim->lanes[lane].cuts > 0 || sim->lanes[lane].retransmitting)
             return false;
-    event_queue_foreach(&sim->queue, due_count_progress, context);
-    return progress == 0 && !world_has_suspicion(sim->world);
+    event_queue_foreach(&sim->queue, due_count_progress, &progress);
+    return progress.count == 0 && !world_has_suspicion(sim->world);
 }
 
 static void simulator_end(struct simulator *sim)
 {
     const struct world_effects *effects;
-    if (simulator_quiet(sim)) {
+    if (simulator_quiet(sim, false)) {
         sim->totals.pending = PROPERTIES_NONE;
         world_judge_quiet(sim->world, &effects);
         simulator_observe(sim, effects);
@@ -350,7 +365,7 @@ static void simulator_end(struct simulator *sim)
 static void idle_end(void *context)
 {
     struct simulator *sim = context;
-    if (simulator_quiet(sim) && world_is_settled(sim->world))
+    if (simulator_quiet(sim, sim->now_ns - sim->totals.disturbed_ns >= GROUPS_REST_NS) && world_is_settled(sim->world))
         simulator_end(sim);
 }
 

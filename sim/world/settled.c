@@ -3,11 +3,25 @@
 #include <string.h>
 
 #include "models/base/host_kept.h"
+#include "models/oracle/unread.h"
 #include "sim/world/inside.h"
+
+static bool groups_have_unread(const struct world *world)
+{
+    for (uint32_t queue = 0; queue < scenario_queue_total(world->shape->scenario); queue++) {
+        const struct topic_config *topic = &world->shape->queue[queue].topic;
+        for (uint32_t group = 0; topic->role == TOPIC_PARTITION && group < topic->groups; group++)
+            if (oracle_has_unread(world->monitor, (uint16_t)queue, group))
+                return true;
+    }
+    return false;
+}
 
 /* A judgement changes only the monitor. */
 bool world_is_settled(struct world *world)
 {
+    if (groups_have_unread(world))
+        return false;
     uint32_t monitor = shape_part_monitor(world->shape);
     uint64_t bytes = world_used_bytes(world, monitor);
     void *before = memcpy(host_take(bytes), world->monitor, bytes);

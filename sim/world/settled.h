@@ -3,7 +3,8 @@
 
 #include "sim/world/world.h"
 
-/* Whether world_judge_quiet() would find nothing broken and nothing open. The state stays as it is. */
+/* Whether all groups have read their logs, and world_judge_quiet() would find nothing broken and nothing open. The
+ * state stays as it is. */
 bool world_is_settled(struct world *world);
 
 #endif

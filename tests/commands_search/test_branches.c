@@ -180,6 +180,20 @@ static void an_idle_run_ends_early_but_not_while_a_message_waits_for_a_timeout(v
     assert_in_range(ended_s[1], 1, 100);
 }
 
+static void a_run_with_a_group_ends_early_but_not_while_records_are_unread(void **state)
+{
+    struct world_shape *shape = failure_shape(
+        scenario_of("{duration: 2s, drain: {for: 200s}, queues: {q: {kind: log}}, producers: {p: {queue: q, rate: "
+                    "20/s}}, consumers:"
+                    " {c: {queue: q, session-timeout: 20s}}, faults: [{at: 1s, kill: consumer c, restart: 100ms}]}"));
+    (void)state;
+    struct run_result *early = run_one_searched(shape, 1, G_MAXUINT64, true, NULL);
+    assert_in_range(early->totals.simulated_ns / NS_PER_S, 20, 30);
+    assert_true(result_value(early, "messages.consumed") == result_value(early, "messages.attempted"));
+    run_result_free(early);
+    shape_unref(shape);
+}
+
 static void measures_assert_equal(const struct measures *one, const struct measures *other)
 {
     assert_int_equal(measures_count(one), measures_count(other));
@@ -226,6 +240,7 @@ int main(void)
         cmocka_unit_test(a_stem_repeats_its_trunk_and_a_future_its_ordinary_scenario),
         cmocka_unit_test(a_run_is_not_saved_beyond_the_limit_of_memory),
         cmocka_unit_test(an_idle_run_ends_early_but_not_while_a_message_waits_for_a_timeout),
+        cmocka_unit_test(a_run_with_a_group_ends_early_but_not_while_records_are_unread),
         cmocka_unit_test(a_repetition_from_the_saved_beginning_has_the_measures_of_one_from_the_start),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

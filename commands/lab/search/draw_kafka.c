@@ -60,25 +60,38 @@ const struct theme_range kafka_logs[] = {
     {0},
 };
 
-/* One log without settings that would only hide its promises. */
-#define PLAIN_LOG                                                                                                      \
-    {IN_SCENARIO, "model", "-"}, {IN_SCENARIO, "queues", "1"}, {IN_SCENARIO, "exchanges", "0"},                        \
-        {IN_SCENARIO, "producers", "3*1|2"}, {IN_SCENARIO, "faults", "4*0|1"}, {IN_DRAIN, "heal", "-"},                \
-        {IN_CLUSTER, "verify", "true"}, {IN_CLUSTER, "partition-handling", "-"}, {IN_CLUSTER, "fencing", "-|true"},    \
-        {IN_DETECTOR, "timeout", "<200..500>ms"}, {IN_NETWORK, "latency", "-|2*exponential(<1..5>ms)"},                \
-        {IN_DISK, "fsync", "-|exponential(<1..5>ms)"}, {IN_QUEUE, "kind", "log"}, {IN_QUEUE, "confirm-after", "-"},    \
-        {IN_QUEUE, "fall-back-after", "-"}, {IN_QUEUE, "catch-up", "-"}, {IN_PRODUCER, "idempotent", "-|2*auto"},      \
-        {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"}, {IN_RECONNECT, "backoff", "<5..20>ms..<50..200>ms"},          \
-        {IN_CONSUMER, "heartbeat-interval", "<100..300>ms"}, {IN_CONSUMER, "session-timeout", "<500..2500>ms"},        \
-        {IN_CONSUMER, "commit-interval", "-|5*<100..1500>ms"},                                                         \
-    {                                                                                                                  \
-        IN_CONSUMER, "ack", "3*-|auto"                                                                                 \
-    }
+/* The common ranges of the next three themes: one log, without settings that would only take promises away. */
+const struct theme_range plain_log[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "queues", "1"},
+    {IN_SCENARIO, "exchanges", "0"},
+    {IN_SCENARIO, "producers", "3*1|2"},
+    {IN_SCENARIO, "faults", "4*0|1"},
+    {IN_DRAIN, "heal", "-"},
+    {IN_CLUSTER, "verify", "true"},
+    {IN_CLUSTER, "partition-handling", "-"},
+    {IN_CLUSTER, "fencing", "-|true"},
+    {IN_DETECTOR, "timeout", "<200..500>ms"},
+    {IN_NETWORK, "latency", "-|2*exponential(<1..5>ms)"},
+    {IN_DISK, "fsync", "-|exponential(<1..5>ms)"},
+    {IN_QUEUE, "kind", "log"},
+    {IN_QUEUE, "confirm-after", "-"},
+    {IN_QUEUE, "fall-back-after", "-"},
+    {IN_QUEUE, "catch-up", "-"},
+    {IN_PRODUCER, "idempotent", "-|2*auto"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_RECONNECT, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_CONSUMER, "heartbeat-interval", "<100..300>ms"},
+    {IN_CONSUMER, "session-timeout", "<500..2500>ms"},
+    {IN_CONSUMER, "commit-interval", "-|5*<100..1500>ms"},
+    {IN_CONSUMER, "connect-timeout", "1s"},
+    {IN_CONSUMER, "ack", "3*-|auto"},
+    {0},
+};
 
 /* Groups that rebalance all the time, with fast and slow members. Their log keeps its history, so all promises about
  * offsets and owners apply. */
 const struct theme_range kafka_groups[] = {
-    PLAIN_LOG,
     {IN_SCENARIO, "duration", "<5..14>s"},
     {IN_SCENARIO, "consumers", "2*1|3*2|3"},
     {IN_CLUSTER, "nodes", "2*1|2|4*3"},
@@ -99,7 +112,6 @@ const struct theme_range kafka_groups[] = {
 
 /* Retention removes many segments, under changing leaders and behind members that are away. */
 const struct theme_range kafka_retention[] = {
-    PLAIN_LOG,
     {IN_SCENARIO, "duration", "<4..12>s"},
     {IN_SCENARIO, "consumers", "0|3*1|2"},
     {IN_CLUSTER, "nodes", "1|2|4*3"},
@@ -119,7 +131,6 @@ const struct theme_range kafka_retention[] = {
 /* New leaders lack records that members have read, after unclean elections or power losses. A member can miss several
  * terms. */
 const struct theme_range kafka_truncations[] = {
-    PLAIN_LOG,
     {IN_SCENARIO, "duration", "<5..14>s"},
     {IN_SCENARIO, "consumers", "2*1|2"},
     {IN_CLUSTER, "nodes", "1|2|6*3"},

@@ -20,6 +20,7 @@ struct theme {
     uint32_t weight;
     const struct theme_range *ranges; /* NULL, or ends with a NULL key */
     struct theme_storm storms[2];
+    const struct theme_range *common; /* NULL, or for the keys that `ranges` does not name */
 };
 
 struct drawing {
@@ -70,8 +71,8 @@ int64_t drawing_duration_ns(const struct drawing *drawing);
 
 const struct theme *theme_draw(const struct drawing *drawing);
 /* draw_kafka.c */
-extern const struct theme_range kafka_fences[], kafka_logs[], kafka_groups[], kafka_retention[], kafka_truncations[],
-    kafka_sessions[], kafka_shortages[], kafka_absences[], kafka_failovers[];
+extern const struct theme_range kafka_fences[], kafka_logs[], plain_log[], kafka_groups[], kafka_retention[],
+    kafka_truncations[], kafka_sessions[], kafka_shortages[], kafka_absences[], kafka_failovers[];
 /* draw_checks.c: they end with the weight 0 */
 extern const struct theme check_themes[];
 /* The ranges of all these themes, for the keys that they do not name. */

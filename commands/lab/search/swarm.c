@@ -71,7 +71,7 @@ static bool problems_learn(struct drawing *drawing, GPtrArray *problems)
 }
 
 /* The oracle judges liveness only after the time that recovery may take, and each dead node can delay a client. So a
- * drawn drain grows with that time. */
+ * drawn drain grows with that time. A group gets even more patience, which begins with the first calm review. */
 static void drain_extend(struct tree_node *root, struct scenario *scenario)
 {
     const struct tree_node *length = setting(setting(root, "drain"), "for");
@@ -79,7 +79,11 @@ static void drain_extend(struct tree_node *root, struct scenario *scenario)
         return;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     int64_t down = scenario->heal ? 0 : (scenario->node_count - 1) / 2;
-    int64_t needed_s = MIN((shape->recovery_ns / NS_PER_S + 1) * (1 + down) * 5 / 2, DRAIN_S_MAX);
+    int64_t recovery_s = shape->recovery_ns / NS_PER_S + 1, needed_s = recovery_s * (1 + down) * 5 / 2;
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++)
+        if (shape->queue[queue].topic.role == TOPIC_GROUP)
+            needed_s = MAX(needed_s, shape->queue[queue].topic.patience_ns / NS_PER_S + 2 * recovery_s);
+    needed_s = MIN(needed_s, DRAIN_S_MAX);
     shape_free(shape);
     if (needed_s * NS_PER_S <= scenario->drain_ns)
         return;
