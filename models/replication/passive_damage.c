@@ -35,7 +35,7 @@ void damage_hear(struct replica *replica, uint16_t peer, bool forgot, const stru
 {
     struct damage *damage = &replica->damage;
     uint16_t others = (uint16_t) ~(1U << peer);
-    if (damage->stage == DAMAGE_NONE)
+    if (damage->stage == DAMAGE_NONE && !replica->disk_lost)
         return;
     damage->forgot = (uint16_t)((damage->forgot & others) | (uint32_t)forgot << peer);
     damage->blank = (uint16_t)((damage->blank & others) | (uint32_t)(last->term == 0) << peer);

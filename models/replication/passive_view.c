@@ -122,6 +122,17 @@ void view_learn(struct step *step, uint16_t queue, const struct passive_view *vi
     replica_changed(node, queue);
 }
 
+/* The others have ignored the view of this node while its disk counted as lost. A replica without a history may have
+ * no other source for that view. */
+static void view_offer(struct node *node, uint16_t queue, uint32_t peers)
+{
+    struct replica *replica = replica_at(node, queue);
+    for (uint16_t peer = 0; peer < node->nodes; peer++)
+        if (((replica->settings.replicas & peers) >> peer & 1) && !replica_follows(replica, peer))
+            remote_notify(node, queue, peer, NOTICE_JOIN);
+    replica->damage.blank = replica->damage.forgot = 0;
+}
+
 void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struct position *last)
 {
     struct node *node = step->node;
@@ -139,6 +150,8 @@ void view_reported(struct step *step, uint16_t queue, uint16_t peer, const struc
         blank = false;
         damage_judge(step, queue);
         damage_terms_known(node, queue);
+    } else {
+        view_offer(node, queue, blank ? 0 : replica->damage.blank);
     }
     replica->disk_lost = 0;
     follower->reported = follower->reported_data = 0;
