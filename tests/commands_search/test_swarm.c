@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "commands/lab/search/guide.h"
+#include "commands/lab/search/parts.h"
 #include "commands/lab/search/range.h"
 #include "commands/lab/search/swarm.h"
 #include "models/base/units.h"
@@ -251,6 +252,21 @@ static void the_next_round_prefers_relatives_of_a_seed_with_a_rare_mark(void **s
     assert_in_range(fresh + of_rare, 950, 1000);
 }
 
+static void a_small_check_leaves_a_schedule_without_an_end(G_GNUC_UNUSED void **state)
+{
+    static const char text[] = "queues: {q: {dead-letter: {queue: q}}}\n"
+                               "producers: {p: {queue: q, rate: 1/s}}\n"
+                               "consumers: {c: {queue: q, reject: {poison-every: 1, requeue: false}}}\n"
+                               "check: {messages: 1}\n";
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *scenario = scenario_load_bytes("circle.yaml", text, strlen(text), NULL, &problems);
+    struct small_check *check = small_check_run(scenario, SMALL_CHECK_STATES_MAX);
+    assert_string_equal(check->checked.result.truncated_by, "the limit of the hunt");
+    assert_in_range(check->checked.result.depth, 1000, 1500);
+    small_check_free(check);
+    scenario_free(scenario);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -264,6 +280,7 @@ int main(void)
         cmocka_unit_test(fixed_keys_stay_and_the_others_suit_them),
         cmocka_unit_test(a_relative_keeps_most_settings),
         cmocka_unit_test(the_next_round_prefers_relatives_of_a_seed_with_a_rare_mark),
+        cmocka_unit_test(a_small_check_leaves_a_schedule_without_an_end),
     };
     return cmocka_run_group_tests(tests, scenarios_draw, scenarios_free);
 }

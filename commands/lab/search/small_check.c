@@ -5,6 +5,10 @@
 #include "commands/lab/replay/door.h"
 #include "sim/scenario/load.h"
 
+/* Some worlds never rest, for example with a dead letter that circles. The search then follows one endless schedule,
+ * whose states grow, and never reaches a fault. */
+#define DEPTH_MAX 1000
+
 struct search {
     struct small_check *check;
     guint64 states, states_max;
@@ -21,7 +25,8 @@ static const char *search_stop(void *context)
     search->check->interrupted = cli_interrupted();
     if (search->check->interrupted)
         return "interruption";
-    return search->states > search->states_max ? "the limit of the hunt" : NULL;
+    bool enough = search->states > search->states_max || search->check->checked.result.depth > DEPTH_MAX;
+    return enough ? "the limit of the hunt" : NULL;
 }
 
 static void search_run(struct search *search)
