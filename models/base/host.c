@@ -136,7 +136,8 @@ void host_give(void *memory)
 
 static _Thread_local struct {
     void *range; /* NULL: none */
-    uint64_t bytes, dirty_bytes;
+    uint64_t bytes, dirty_bytes; /* of the last reservation */
+    bool repeats;                /* the reservation before it had the same sizes */
 } kept;
 static pthread_key_t kept_key; /* releases it at the end of the thread */
 
@@ -154,6 +155,11 @@ static void kept_key_create(void)
         host_out_of_memory();
 }
 
+bool host_keeping_pays(uint64_t bytes)
+{
+    return kept.repeats && kept.bytes == bytes;
+}
+
 void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -168,8 +174,11 @@ void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes)
 
 void *host_reserve_kept(uint64_t bytes, uint64_t dirty_bytes)
 {
-    if (kept.bytes != bytes || kept.dirty_bytes != dirty_bytes)
+    kept.repeats = kept.bytes == bytes && kept.dirty_bytes == dirty_bytes;
+    if (!kept.repeats)
         kept_release(NULL);
+    kept.bytes = bytes;
+    kept.dirty_bytes = dirty_bytes;
     void *range = kept.range != NULL ? kept.range : host_reserve(bytes);
     kept.range = NULL;
     return range;

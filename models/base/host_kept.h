@@ -2,8 +2,11 @@
 #ifndef CRASHQ_BASE_HOST_KEPT_H
 #define CRASHQ_BASE_HOST_KEPT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
+/* Whether the thread has reserved this size twice in a row, and so will probably need it again. */
+bool host_keeping_pays(uint64_t bytes);
 /* Releases a range that is zero again behind its first `dirty_bytes`. Each thread keeps the last one with its pages. */
 void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes);
 /* As host_reserve(), but the first `dirty_bytes` are undefined. A kept range of these sizes saves the page faults. */

@@ -31,7 +31,7 @@ static void a_run_leaves_nothing_to_the_next_one(void **state)
     for (uint32_t nodes = 1; nodes <= 3; nodes += 2) {
         struct history_totals fresh = totals_of(1, nodes, false);
         for (uint64_t seed = 2; seed < 10; seed++)
-            totals_of(seed, nodes, true);
+            totals_of(seed, nodes, seed > 2); /* only a size that comes twice is kept */
         struct history_totals again = totals_of(1, nodes, true);
         assert_true(digest_equal(fresh.fingerprint, again.fingerprint));
         assert_memory_equal(fresh.exercised, again.exercised, sizeof fresh.exercised);
