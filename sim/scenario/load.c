@@ -136,7 +136,8 @@ static void scenario_read(struct loading *loading, const struct tree_node *writt
     const struct tree_node *root = filled ? filled : written;
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
-    if (valid && (scenario->broker.name || (!loading->bare && (scenario->profile || !loading->problems.point))))
+    bool fills = loading->filled || (!loading->bare && (scenario->profile || !loading->problems.point));
+    if (valid && (scenario->broker.name || fills))
         scenario->tree = explain_fill(scenario, root);
     if (valid && !loading->bare && scenario->profile)
         scenario->evidence = evidence_find(scenario, root, scenario->tree, loading->served);
@@ -571,6 +572,11 @@ struct scenario *scenario_load_bare(const char *file, const struct tree_node *ro
                                     GPtrArray **ret_problems)
 {
     return tree_load(file, root, sets, (struct loading){.bare = true}, ret_problems);
+}
+
+struct scenario *scenario_load_filled(const char *file, const struct tree_node *root, GPtrArray **ret_problems)
+{
+    return tree_load(file, root, NULL, (struct loading){.bare = true, .filled = true}, ret_problems);
 }
 
 struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,

@@ -60,6 +60,8 @@ struct scenario *scenario_load_tree(const char *file, const struct tree_node *ro
  * unused keys. */
 struct scenario *scenario_load_bare(const char *file, const struct tree_node *root, const char *const *sets,
                                     GPtrArray **ret_problems);
+/* As scenario_load_bare(), but with the `tree`, which has all defaults. */
+struct scenario *scenario_load_filled(const char *file, const struct tree_node *root, GPtrArray **ret_problems);
 /* As scenario_load_tree() and scenario_load_bytes(), but the producer `program` stands for the real clients of `crashq
  * serve`. Only then can faults aim at its processes, its nodes and its events as a consumer. */
 struct scenario *scenario_load_served(const char *file, const struct tree_node *root, const char *const *sets,

@@ -24,6 +24,7 @@ struct loading {
     bool profiled;                  /* the scenario, a variant or a combination names a profile or a client */
     bool served;                    /* the producer `program` stands for the real clients of `crashq serve` */
     bool bare;                      /* see scenario_load_bare() */
+    bool filled;                    /* ... but with its `tree` */
 };
 
 /* ---- bind.c ---- */

@@ -16,15 +16,17 @@ enum { CASES_MAX = 4 };
 
 struct cases {
     int messages[CASES_MAX]; /* that the producer sends; negative: the scenario is invalid */
+    const char *queues[CASES_MAX]; /* the keys of the queue, or NULL */
     double attempted[CASES_MAX];
     guint refused;
 };
 
 static struct tree_node *case_tree(void *context, guint index)
 {
-    return edit_value("{name: case%u, duration: 2s, queues: {q: {}},"
+    const struct cases *cases = context;
+    return edit_value("{name: case%u, duration: 2s, queues: {q: {%s}},"
                       " producers: {p: {queue: q, every: 10ms, messages: %d}}}",
-                      index, ((struct cases *)context)->messages[index]);
+                      index, cases->queues[index] != NULL ? cases->queues[index] : "", cases->messages[index]);
 }
 
 static void case_read(void *context, guint index, G_GNUC_UNUSED const struct experiment *experiment,
@@ -64,6 +66,18 @@ static void cases_that_differ_only_in_their_names_run_once_for_each_seed(G_GNUC_
     assert_int_equal(cases.refused, 2);
 }
 
+static void the_order_of_keys_and_written_defaults_make_no_further_run(G_GNUC_UNUSED void **state)
+{
+    g_autofree char *directory = g_dir_make_tmp(NULL, NULL);
+    struct cases cases = {.messages = {3, 3, 3, 3},
+                          .queues = {"max-length: 9, ttl: 1s", "ttl: 1s, max-length: 9",
+                                     "ttl: 1s, max-length: 9, durable: true", "ttl: 2s, max-length: 9"}};
+    assert_int_equal(command_run(&cases, 4, directory, false, EXIT_INTERRUPTED), 4);
+    assert_true(cases.attempted[1] == 6 && cases.attempted[2] == 6);
+    assert_int_equal(command_run(&cases, 4, directory, true, EXIT_HELD), 0);
+    result_remove_tree(directory);
+}
+
 static void a_resumed_command_finds_its_runs_in_any_order(G_GNUC_UNUSED void **state)
 {
     g_autofree char *directory = g_dir_make_tmp(NULL, NULL);
@@ -80,6 +94,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cases_that_differ_only_in_their_names_run_once_for_each_seed),
+        cmocka_unit_test(the_order_of_keys_and_written_defaults_make_no_further_run),
         cmocka_unit_test(a_resumed_command_finds_its_runs_in_any_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

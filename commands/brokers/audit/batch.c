@@ -15,11 +15,21 @@ struct batches {
     char **digests;            /* ... by case */
     guint *parts;              /* ... in the journal. Two digests can get one part, so each text begins with its key */
     GMutex mutex;              /* protects the following members */
-    GHashTable *texts;         /* key of a run -> its run_record_text() */
+    GHashTable *texts;         /* run_identity() -> the line of that run in the journal */
     guint64 text_bytes, simulated;
 };
 
 /* ---- one run ---- */
+
+/* Frees the tree. */
+static char *digest_new(struct tree_node *tree)
+{
+    tree_remove(tree, "name");
+    tree_remove(tree, "description");
+    g_autofree char *text = tree_yaml(tree);
+    tree_free(tree);
+    return g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
+}
 
 struct case_run {
     struct tree_node *tree;
@@ -29,7 +39,7 @@ struct case_run {
     guint64 seed;
     char *key; /* "DIGEST SEED " */
     struct run_result *run;
-    char *text; /* NULL: the run was not simulated */
+    char *line; /* the key and the run_record_text(); NULL: the journal has it already */
 };
 
 static struct case_run *record_new(const struct batches *batches, const struct task *task)
@@ -38,7 +48,7 @@ static struct case_run *record_new(const struct batches *batches, const struct t
     guint index = (guint)(task->number % batch->cases);
     struct case_run *record = g_new0(struct case_run, 1);
     record->tree = batch->tree(batch->context, index);
-    record->scenario = scenario_load_bare(batch->file, record->tree, NULL, &record->problems);
+    record->scenario = scenario_load_filled(batch->file, record->tree, &record->problems);
     if (record->scenario == NULL)
         return record;
     record->experiment = experiment_new(record->scenario);
@@ -50,7 +60,7 @@ static struct case_run *record_new(const struct batches *batches, const struct t
 static void record_free(void *data)
 {
     struct case_run *record = data;
-    g_free(record->text);
+    g_free(record->line);
     run_result_free(record->run);
     g_free(record->key);
     experiment_free(record->experiment);
@@ -68,7 +78,15 @@ static struct case_run *record_finished(struct case_run *record)
     return record;
 }
 
-static void record_simulate(struct batches *batches, struct case_run *record)
+/* A plan comes from rewritten files, so it spells the settings of its probes in another way. With all defaults, their
+ * scenarios are equal. */
+static char *run_identity(const struct case_run *record)
+{
+    g_autofree char *digest = digest_new(tree_copy(record->scenario->tree));
+    return g_strdup_printf("%s %" G_GUINT64_FORMAT, digest, record->seed);
+}
+
+static void record_simulate(struct batches *batches, struct case_run *record, const char *identity)
 {
     struct experiment *experiment = record->experiment;
     gint64 cut_ns;
@@ -78,13 +96,23 @@ static void record_simulate(struct batches *batches, struct case_run *record)
     if (experiment->names == NULL)
         experiment->names = measure_names_new(record->run->measures);
     record->run->measures = measures_compact(record->run->measures, experiment->names, experiment->scenario);
-    record->text = run_record_text(experiment, record->run);
+    g_autofree char *text = run_record_text(experiment, record->run);
+    record->line = g_strconcat(record->key, text, NULL);
     g_mutex_lock(&batches->mutex);
     batches->simulated++;
-    batches->text_bytes += strlen(record->text);
-    if (batches->text_bytes <= REMEMBERED_BYTES_MAX && !g_hash_table_contains(batches->texts, record->key))
-        g_hash_table_insert(batches->texts, g_strdup(record->key), g_strdup(record->text));
+    batches->text_bytes += strlen(record->line);
+    if (batches->text_bytes <= REMEMBERED_BYTES_MAX && !g_hash_table_contains(batches->texts, identity))
+        g_hash_table_insert(batches->texts, g_strdup(identity), g_strdup(record->line));
     g_mutex_unlock(&batches->mutex);
+}
+
+/* The keys of equal runs have the same length. */
+static void record_remember(struct case_run *record, const char *line)
+{
+    const char *text = line + strlen(record->key);
+    record->run = run_record_read(record->experiment, record->seed, text);
+    if (record->run != NULL && !g_str_has_prefix(line, record->key))
+        record->line = g_strconcat(record->key, text, NULL);
 }
 
 static void *record_perform(void *context, const struct task *task)
@@ -93,22 +121,22 @@ static void *record_perform(void *context, const struct task *task)
     struct case_run *record = record_new(batches, task);
     if (record->scenario == NULL)
         return record;
+    g_autofree char *identity = run_identity(record);
     g_mutex_lock(&batches->mutex);
-    const char *text = g_hash_table_lookup(batches->texts, record->key);
+    const char *line = g_hash_table_lookup(batches->texts, identity);
     g_mutex_unlock(&batches->mutex);
-    record->run = text != NULL ? run_record_read(record->experiment, record->seed, text) : NULL;
+    if (line != NULL)
+        record_remember(record, line);
     if (record->run == NULL)
-        record_simulate(batches, record);
+        record_simulate(batches, record, identity);
     return record_finished(record);
 }
 
-/* A shard needs a line for an invalid case, too. The journal has a remembered run already. */
+/* A shard needs a line for an invalid case, too. */
 static char *record_write(G_GNUC_UNUSED void *batches, G_GNUC_UNUSED const struct task *task, const void *data)
 {
     const struct case_run *record = data;
-    if (record->scenario == NULL)
-        return g_strdup("");
-    return record->text != NULL ? g_strconcat(record->key, record->text, NULL) : NULL;
+    return g_strdup(record->scenario == NULL ? "" : record->line);
 }
 
 static void *record_read(void *batches, const struct task *task, const char *text)
@@ -143,15 +171,6 @@ static char *batch_progress(void *batches, guint64 done, guint64 whole)
 {
     return g_strdup_printf("%s: %" G_GUINT64_FORMAT " of about %" G_GUINT64_FORMAT " runs",
                            ((struct batches *)batches)->batch->title, done, whole);
-}
-
-static char *digest_new(struct tree_node *tree)
-{
-    tree_remove(tree, "name");
-    tree_remove(tree, "description");
-    g_autofree char *text = tree_yaml(tree);
-    tree_free(tree);
-    return g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
 }
 
 static struct work batch_begin(struct batches *batches, const struct batch *batch)

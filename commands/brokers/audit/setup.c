@@ -14,7 +14,7 @@ static void change_clear(void *change)
 
 struct setup *setup_new(const char *file, struct tree_node *tree, const char *label, GPtrArray **ret_problems)
 {
-    struct scenario *scenario = scenario_load_tree(file, tree, NULL, ret_problems);
+    struct scenario *scenario = scenario_load_bare(file, tree, NULL, ret_problems);
     if (scenario == NULL) {
         tree_free(tree);
         return NULL;
@@ -50,7 +50,7 @@ static bool sets_apply(struct setup *setup, const char *const *sets)
     struct problems problems;
     problems_init(&problems, setup->scenario->file);
     struct tree_node *tree = source_read(text, strlen(text), sets, &problems);
-    struct scenario *scenario = problems_any(&problems) ? NULL : scenario_load_tree(problems.file, tree, sets, &notes);
+    struct scenario *scenario = problems_any(&problems) ? NULL : scenario_load_bare(problems.file, tree, sets, &notes);
     problems_clear(&problems);
     if (scenario == NULL) {
         tree_free(tree);

@@ -28,7 +28,7 @@ static struct setup *setup_steady(const struct scenario *whole, const struct tre
         g_ptr_array_add(notes, g_strdup("'variants' and 'vary' are left out: choose with --only or --set"));
     edit_remove(tree, "faults check expect variants vary");
     if (kinds_reduce(tree, whole, kinds)) {
-        reduced = scenario_load_tree(whole->file, tree, NULL, ret_problems);
+        reduced = scenario_load_bare(whole->file, tree, NULL, ret_problems);
         if (reduced == NULL) {
             tree_free(tree);
             return NULL;
