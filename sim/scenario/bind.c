@@ -23,6 +23,8 @@ bool bind_is_map(struct loading *loading, const struct tree_node *node, const ch
 
 const char *bind_text(struct loading *loading, const struct tree_node *node, const char *name)
 {
+    if (node->kind == TREE_TEXT && !tree_null(node) && (!node->block || g_str_equal(name, "description")))
+        return node->text;
     g_autofree char *shown = problem_shown(name);
     if (node->kind != TREE_TEXT)
         problem_add(&loading->problems, node->at, "'%s' takes a single value, not a %s", shown,
@@ -32,13 +34,11 @@ const char *bind_text(struct loading *loading, const struct tree_node *node, con
                     "'%s' has no value, because '#' starts a comment in YAML: put \"#\" in quotes", shown);
     else if (tree_null(node))
         problem_add(&loading->problems, node->at, "'%s' has no value", shown);
-    else if (node->block && !g_str_equal(name, "description"))
+    else
         problem_add(
             &loading->problems, node->at,
             "'>' and '|' start a multi-line text in YAML, which only 'description' accepts: write \"> 1\" in quotes, "
             "or 'more than 1'");
-    else
-        return node->text;
     return NULL;
 }
 
@@ -210,7 +210,7 @@ static bool number_word(const struct key *key, const char *text, uint64_t *ret)
     *ret = 0;
     if (key->zero && g_str_equal(text, key->zero))
         return true;
-    if (!key->words)
+    if (!key->words || !strstr(key->words, text))
         return false;
     g_auto(GStrv) words = g_strsplit(key->words, "|", -1);
     for (guint i = 0; words[i]; i++)

@@ -112,9 +112,11 @@ void damage_check(struct loading *loading, struct place at)
 void load_model(struct loading *loading, const struct tree_node *root)
 {
     struct scenario *scenario = loading->scenario;
-    unused_note(loading, IN_CLUSTER, tree_get(root, "cluster"));
-    unused_note_named(loading, IN_QUEUE, tree_get(root, "queues"));
-    unused_note_named(loading, IN_PRODUCER, tree_get(root, "producers"));
+    if (!loading->bare) {
+        unused_note(loading, IN_CLUSTER, tree_get(root, "cluster"));
+        unused_note_named(loading, IN_QUEUE, tree_get(root, "queues"));
+        unused_note_named(loading, IN_PRODUCER, tree_get(root, "producers"));
+    }
     if (scenario->model != MODEL_BROKER)
         row_check(loading, root);
     if (!scenario_tables.models[scenario->model].facts.fixed_queues)

@@ -25,12 +25,14 @@ static uint32_t event_read(struct loading *loading, const struct tree_node *node
     uint32_t kind = 0;
     if (!text)
         return scenario_tables.event_count;
-    struct nearest nearest = {.text = text};
-    for (; kind < scenario_tables.event_count && !g_str_equal(scenario_tables.events[kind].name, text); kind++)
-        if (scenario_tables.events[kind].triggers != 0)
-            nearest_offer(&nearest, scenario_tables.events[kind].name);
+    while (kind < scenario_tables.event_count && !g_str_equal(scenario_tables.events[kind].name, text))
+        kind++;
     if (kind < scenario_tables.event_count && scenario_tables.events[kind].triggers != 0)
         return kind;
+    struct nearest nearest = {.text = text};
+    for (uint32_t other = 0; other < kind; other++)
+        if (scenario_tables.events[other].triggers != 0)
+            nearest_offer(&nearest, scenario_tables.events[other].name);
     g_autofree char *shown = problem_shown(text), *all = events_text(loading->served);
     if (kind < scenario_tables.event_count)
         problem_add(&loading->problems, node->at, "a fault cannot wait for the event '%s', only for %s", shown, all);

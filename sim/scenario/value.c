@@ -319,13 +319,16 @@ char *value_bool(const char *text, bool *ret)
 
 char *value_word(const char *text, const char *words, uint8_t *ret_index)
 {
-    g_auto(GStrv) all = g_strsplit(words, "|", -1);
-    for (uint8_t i = 0; all[i]; i++) {
-        if (g_str_equal(all[i], text)) {
+    const char *word = words;
+    for (uint8_t i = 0; *word != '\0'; i++) {
+        size_t length = strcspn(word, "|");
+        if (strncmp(word, text, length) == 0 && text[length] == '\0') {
             *ret_index = i;
             return NULL;
         }
+        word += length + (word[length] == '|');
     }
+    g_auto(GStrv) all = g_strsplit(words, "|", -1);
     g_autoptr(GString) allowed = g_string_new(NULL);
     for (uint8_t i = 0; all[i]; i++)
         g_string_append_printf(allowed, "%s%s", i == 0 ? "" : !all[i + 1] ? " or " : ", ", all[i]);
