@@ -189,7 +189,7 @@ static bool omap_nearest(const struct arena *block, const struct omap *map, uint
     if (map->root == 0)
         return false;
     const struct node *leaf = leaf_near(block, map, key);
-    if (leaf->key != key)
+    if (leaf->key != key && (key != 0 || side == 0)) /* the bits of 0 lead to the lowest leaf */
         leaf = leaf_beside(block, map, key, highest_difference(leaf->key, key), side);
     if (leaf == NULL)
         return false;

@@ -30,6 +30,7 @@ static bool variate_scales(const struct variate *variate)
 static int64_t row_value_q16(const struct quantiles_row *row, int64_t position)
 {
     int64_t sum = row->terms[QUANTILES_TERMS - 1];
+#pragma GCC unroll 8
     for (int i = QUANTILES_TERMS - 2; i >= 0; i--)
         sum = row->terms[i] + (int64_t)((int128)sum * (position - i * POINT) >> 64);
     return sum;

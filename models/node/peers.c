@@ -97,6 +97,8 @@ void peers_arm(struct peers *peers, struct outputs *outputs)
         alone |= peer->open == 0 && peer->attempt == 0;
         trying |= peer->attempt != 0;
     }
+    if (!alone && !trying && !peers->connecting && !peers->attempting)
+        return;
     peers_arm_timer(outputs, BROKER_TIMER_CONNECT, alone, &peers->connecting);
     peers_arm_timer(outputs, BROKER_TIMER_ATTEMPT, trying, &peers->attempting);
 }

@@ -221,7 +221,7 @@ void durability_appended(struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
     struct oracle *oracle = judgement->oracle;
-    bool again = message_live(oracle, &seen->message) != NULL && copy_is_published(judgement);
+    bool again = copy_is_published(judgement) && message_live(oracle, &seen->message) != NULL;
     struct live *live = live_make(oracle, &seen->message);
     if (live == NULL)
         return;

@@ -12,6 +12,7 @@
  *
  * The leader serves clients meanwhile. If it forgets a change before it could send it, the copy begins again, with
  * COPY_KEEP for the places that were copied. At the end, the follower removes the messages at all other places. */
+#include "models/base/inlining.h"
 #include "models/replication/quorum_roster.h"
 
 /* ---- the leader ---- */
@@ -146,15 +147,12 @@ static void next_part(const struct node *node, uint16_t queue, uint16_t peer, st
     }
 }
 
-bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer)
+NOT_INLINED
+static bool copy_send(struct step *step, uint16_t queue, uint16_t peer, bool offers)
 {
     struct node *node = step->node;
     struct quorum *quorum = quorum_at(node, queue);
     struct raft *raft = quorum_raft(node, quorum);
-    uint64_t applied;
-    bool offers = raft_needs_copy(raft, peer, &applied);
-    if (!offers && quorum->outgoing[peer].phase < COPY_WANTED && quorum->incoming.phase != COPY_OFFERED)
-        return false;
     struct raft_view view = raft_view(raft, &node->pool.arena);
     struct quorum_message message = {.term = view.term};
     if (offers) {
@@ -173,6 +171,15 @@ bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer)
     }
     quorum_encode(&message, queue, frame_for_peer(step, peer));
     return true;
+}
+
+bool quorum_copy_send(struct step *step, uint16_t queue, uint16_t peer)
+{
+    const struct quorum *quorum = quorum_at(step->node, queue);
+    uint64_t applied;
+    bool offers = raft_needs_copy(quorum_raft(step->node, quorum), peer, &applied);
+    return (offers || quorum->outgoing[peer].phase >= COPY_WANTED || quorum->incoming.phase == COPY_OFFERED) &&
+           copy_send(step, queue, peer, offers);
 }
 
 /* ---- the follower ---- */

@@ -310,10 +310,13 @@ void replication_finish(struct step *step)
             mode_of(node, queue)->syncing(node, queue);
     if (!node->clustered)
         return;
-    node->election = election_arm(step, BROKER_TIMER_ELECTION, WORK_SEEK, node->election, node->election_anew);
-    node->suspicion = election_arm(step, BROKER_TIMER_SUSPICION, WORK_SUSPECT, node->suspicion, false);
+    if (work_exists(node, WORK_SEEK) || node->election)
+        node->election = election_arm(step, BROKER_TIMER_ELECTION, WORK_SEEK, node->election, node->election_anew);
+    if (work_exists(node, WORK_SUSPECT) || node->suspicion)
+        node->suspicion = election_arm(step, BROKER_TIMER_SUSPICION, WORK_SUSPECT, node->suspicion, false);
     node->election_anew = 0;
-    ship_arm(step);
+    if (work_exists(node, WORK_DELAY) || node->ship_armed_ns != 0)
+        ship_arm(step);
 }
 
 /* ---- questions ---- */

@@ -419,15 +419,16 @@ FLATTENED
 void network_arrive(struct simulator *sim, const struct due *due)
 {
     struct lane *lane = lane_of(sim, due->connection, due->end);
-    bool provokes_reset = (lane->forgotten || (due->end == 0 && is_orphan(sim, due->connection))) &&
-                          due->generation == sim->generations[due->connection];
-    if ((!provokes_reset && due_is_void(sim, due)) || network_holds_up(sim, due))
+    bool unknown = lane->forgotten || (due->end == 0 && is_orphan(sim, due->connection));
+    bool provokes_reset = unknown && due->generation == sim->generations[due->connection];
+    bool passes = !unknown && !lane_is_cut(sim, due) && !lane->retransmitting;
+    if ((!provokes_reset && due_is_void(sim, due)) || (!passes && network_holds_up(sim, due)))
         return;
     lane_heard(sim, lane, due->actor);
     lane->ended |= due->argument == ACTION_NOTICE && notice_is_real(sim, due);
     struct due next = *due;
     next.kind = DUE_SERVE;
-    station_serve(sim, &next);
+    (provokes_reset ? station_serve : station_admit)(sim, &next);
 }
 
 /* The frames that were held up arrive in their order: first the opening, then the frames, then the notice. */

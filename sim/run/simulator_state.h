@@ -266,6 +266,7 @@ void heartbeat_released(struct simulator *sim, uint32_t connection, unsigned end
 
 /* station.c */
 void station_serve(struct simulator *sim, const struct due *due); /* waits for the CPU, then applies */
+void station_admit(struct simulator *sim, const struct due *due); /* the same for a token that is not void */
 void station_apply(struct simulator *sim, const struct due *due);
 void station_worked(struct simulator *sim, uint32_t actor);      /* its current work is done */
 void station_wait(struct simulator *sim, const struct due *due); /* waits for the end of the actor's pause */

@@ -92,12 +92,11 @@ bool due_of_connection(const struct due *due)
 
 bool due_is_void(const struct simulator *sim, const struct due *due)
 {
-    if (due_of_connection(due) && due->generation != sim->generations[due->connection])
-        return true;
     if (due->argument == ACTION_DELIVER) /* a reset or a crash may have removed the frame */
-        return world_frames_under_way(sim->world, due->connection, due->end) == 0;
+        return due->generation != sim->generations[due->connection] ||
+               world_frames_under_way(sim->world, due->connection, due->end) == 0;
     if (due_of_connection(due))
-        return false;
+        return due->generation != sim->generations[due->connection];
     return due->argument != ACTION_BOOT && due->argument != ACTION_RESTART &&
            due->generation != sim->host_slots[due->actor].generation;
 }
@@ -161,10 +160,14 @@ static bool station_holds(struct simulator *sim, const struct due *due)
 
 void station_serve(struct simulator *sim, const struct due *due)
 {
+    if (!due_is_void(sim, due))
+        station_admit(sim, due);
+}
+
+void station_admit(struct simulator *sim, const struct due *due)
+{
     struct due next = *due;
     next.kind = DUE_APPLY;
-    if (due_is_void(sim, due))
-        return;
     if (sim->host_slots[due->actor].pauses > 0) {
         station_wait(sim, due);
         return;

@@ -73,7 +73,7 @@ static bool shortcut_pass_on(struct shortcut *way, uint32_t index)
     } else {
         output_perform(&way->cascade.context, world_block(world, way->self), way->self, output, &way->effects);
     }
-    if (is_node)
+    if (is_node && output->kind != OUTPUT_APPEND && output->kind != OUTPUT_FSYNC)
         wire_output(&way->cascade.context, way->self, world->outputs, index, world->effects.outputs, &way->effects);
     return shortcut_drain(way);
 }
