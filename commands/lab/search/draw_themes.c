@@ -311,6 +311,30 @@ static const struct theme_range deadlines[] = {
     {0},
 };
 
+/* Busy nodes stop in good order, while they have messages and acknowledgements that are not on their disks. */
+static const struct theme_range maintenance[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "duration", "<2..6>s"},
+    {IN_SCENARIO, "queues", "1|2"},
+    {IN_SCENARIO, "exchanges", "0"},
+    {IN_SCENARIO, "faults", "2*0|1"},
+    {IN_CLUSTER, "nodes", "1|2|4*3"},
+    {IN_CLUSTER, "fencing", "-|true"},
+    {IN_CLUSTER, "verify", "true"},
+    {IN_NETWORK, "latency", "exponential(<1..10>ms)"},
+    {IN_DISK, "fsync", "-|exponential(<1..10>ms)"},
+    {IN_QUEUE, "replication", "2*-|3*passive|quorum"},
+    {IN_QUEUE, "confirm-after", "-"},
+    {IN_QUEUE, "fsync", "-|{}|2*never"},
+    {IN_QUEUE, "ack-buffer", "-|3*{}"},
+    {IN_PRODUCER, "rate", "<50..300>/s"},
+    {IN_PRODUCER, "every", "<3..20>ms"},
+    {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
+    {IN_FAULT, "every", "exponential(<300..1500>ms)"},
+    {IN_FAULT, "restart", "exponential(<10..500>ms)"},
+    {0},
+};
+
 /* A minority leaves for good, and the load goes on for long enough to show a client that hangs. */
 static const struct theme_range farewells[] = {
     {IN_SCENARIO, "duration", "<40..80>s"},
@@ -366,6 +390,7 @@ static const struct theme themes[] = {
      .storms = {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
     {2, deadlines,
      .storms = {{"clock-jump|clock-drift", NULL}, {"kill|stop|clock-jump|clock-drift", "leader of <queue>"}}},
+    {3, maintenance, .storms = {{"stop", "2*random|leader of <queue>"}, {"power-off|2*-", "random"}}},
     {4, rivals, .storms = {{"rotation", NULL}}},
     {3, flaps, .storms = {{"flapping", NULL}, {"chase|flapping", NULL}}},
     {3, dissent, .storms = {{"rotation|kill|power-off|disconnect", "random"}, {"flapping|2*-", NULL}}},
