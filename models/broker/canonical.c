@@ -252,6 +252,8 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
     ret_node->log.asked = ret_node->log.synced = 0;
     for (; canonical.slot < broker_of(node)->connections; canonical.slot++) {
         struct connection *connection = connection_at(ret_node, canonical.slot);
+        if (connection->channels == 0 && connection->unsent.first == 0)
+            continue;
         chain_move(&canonical, &connection->channels, UNITS_OF(struct channel), channel_moved);
         mover_list(mover, &connection->unsent, UNITS_OF(struct buffered), unsent_moved, &canonical);
     }

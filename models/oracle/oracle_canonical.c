@@ -74,7 +74,7 @@ static void copy_map(const struct oracle *from, const struct omap *map, uint64_t
 {
     uint64_t key = 0;
     uint32_t value;
-    for (; omap_ceiling(&from->arena, map, key, &key, &value); key++)
+    for (uint32_t left = map->count; left > 0 && omap_ceiling(&from->arena, map, key, &key, &value); left--, key++)
         CHECK(omap_put(&to->arena, ret_map, key - below, value));
 }
 
@@ -120,7 +120,7 @@ static void copy_unacked(const struct oracle *from, const struct omap *map, uint
 {
     uint64_t tag = 0;
     uint32_t at;
-    for (; omap_ceiling(&from->arena, map, tag, &tag, &at); tag++) {
+    for (uint32_t left = map->count; left > 0 && omap_ceiling(&from->arena, map, tag, &tag, &at); left--, tag++) {
         uint32_t place = arena_take(&to->arena, 1);
         CHECK(place != 0 && omap_put(&to->arena, ret_map, tag - below, place));
         *(struct unacked_delivery *)arena_at(&to->arena, place) =

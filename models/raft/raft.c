@@ -301,6 +301,14 @@ uint64_t raft_take_marks(struct raft *raft)
     return marks.words[0];
 }
 
+/* Clears the fields that no later step reads. */
+static void raft_drop_unread(struct raft *raft)
+{
+    raft->marks = (struct marks){0};
+    if (raft->phase != RAFT_PHASE_MISSES && raft->phase != RAFT_PHASE_UNDOES)
+        raft->possible = 0;
+}
+
 void raft_canonical(const struct raft *raft, const struct arena *block, struct raft *ret_raft, struct arena *ret_block)
 {
     struct ring entries = ret_raft->log.entries;
@@ -308,7 +316,7 @@ void raft_canonical(const struct raft *raft, const struct arena *block, struct r
     memcpy(ret_raft, raft, sizeof *raft + raft->nodes * sizeof raft->peers[0]);
     ret_raft->log.entries = entries;
     ret_raft->log.doublings = doublings & 0x7fu;
-    ret_raft->marks = (struct marks){0};
+    raft_drop_unread(ret_raft);
     for (uint32_t i = 0; i < raft->log.entries.count; i++) {
         raft_log_grow(&ret_raft->log, ret_block);
         struct raft_entry *copy = ring_push(ret_block, &ret_raft->log.entries);
@@ -318,6 +326,6 @@ void raft_canonical(const struct raft *raft, const struct arena *block, struct r
 
 void raft_move(struct mover *mover, struct raft *raft)
 {
-    raft->marks = (struct marks){0};
+    raft_drop_unread(raft);
     mover_ring(mover, &raft->log.entries);
 }

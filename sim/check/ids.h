@@ -37,6 +37,7 @@ static inline uint32_t ids_hash(const void *bytes, size_t length)
 {
     const unsigned char *at = bytes;
     uint64_t sum = length, key = DIGEST_K0;
+#pragma GCC unroll 8
     for (; length >= 16; at += 16, length -= 16, key += DIGEST_K1)
         sum += digest_mix(digest_load(at) ^ key, digest_load(at + 8) ^ DIGEST_K1);
     for (uint32_t word; length >= sizeof word; at += sizeof word, length -= sizeof word, key += DIGEST_K1) {

@@ -1,5 +1,7 @@
 #include "sim/check/offers.h"
 
+#include <string.h>
+
 #include "models/base/check.h"
 
 #define ROOM_FIRST 16
@@ -83,7 +85,7 @@ static void offers_insert(struct offers *offers, struct offer offer)
     offers->faults += offer.order < ORDER_FAULT;
 }
 
-uint32_t offers_put(struct offers_lister *lister, uint32_t part, const void *block)
+static uint32_t offers_list(struct offers_lister *lister, uint32_t part, const void *block)
 {
     const struct world_shape *shape = lister->catalogue->shape;
     uint32_t count = lister_fill(lister, part, block);
@@ -97,4 +99,19 @@ uint32_t offers_put(struct offers_lister *lister, uint32_t part, const void *blo
         if (!is_impossible_fault(lister, &lister->offered[i]))
             offers_insert(offers, offer_of(lister->catalogue, &lister->offered[i], part, block));
     return intern_put(lister->lists, offers, offers_bytes(offers->count));
+}
+
+uint32_t offers_put(struct offers_lister *lister, uint32_t part, const void *block)
+{
+    struct recent_offers wanted = {.part = part};
+    uint64_t bytes = part_offering_bytes(lister->catalogue->shape, part);
+    if (bytes > sizeof wanted.head)
+        return offers_list(lister, part, block);
+    memcpy(wanted.head, block, bytes);
+    struct recent_offers *recent = &lister->recent[(ids_hash(block, bytes) + part) % RECENT_OFFERS];
+    if (recent->list == 0 || recent->part != part || memcmp(recent->head, wanted.head, sizeof wanted.head) != 0) {
+        wanted.list = offers_list(lister, part, block);
+        *recent = wanted;
+    }
+    return recent->list;
 }

@@ -31,6 +31,14 @@ struct offers {
 };
 _Static_assert(sizeof(struct offers) == 16, "no padding in stored structs");
 
+/* The offers of all blocks of a part that begin with the same part_offering_bytes(). */
+struct recent_offers {
+    uint32_t part;
+    uint32_t list; /* 0: the entry is empty */
+    uint8_t head[56];
+};
+#define RECENT_OFFERS 512u
+
 /* The buffers of one thread. */
 struct offers_lister {
     struct catalogue *catalogue;
@@ -39,6 +47,7 @@ struct offers_lister {
     struct offers *sorted;
     uint32_t room;  /* of both */
     uint32_t empty; /* bits of the budgets that are exhausted from the start */
+    struct recent_offers recent[RECENT_OFFERS]; /* by hash */
 };
 
 void offers_lister_init(struct offers_lister *lister, struct catalogue *catalogue, struct intern *lists);

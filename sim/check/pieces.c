@@ -3,7 +3,7 @@
 #include <string.h>
 
 #define PIECES_MAX (UINT64_C(1) << 30)
-#define BATCH 32 /* pieces whose cache misses overlap */
+#define BATCH 32 /* pieces whose cache misses overlap; a bit each */
 
 void pieces_init(struct pieces *pieces, struct memory *memory)
 {
@@ -28,6 +28,7 @@ typedef uint64_t two_words __attribute__((vector_size(16)));
 static inline bool pieces_equal(const uint8_t *one, const uint8_t *other)
 {
     two_words differences = {0};
+#pragma GCC unroll 8
     for (size_t at = 0; at < PIECE_BYTES; at += sizeof differences) {
         two_words a, b;
         memcpy(&a, one + at, sizeof a);
@@ -64,15 +65,16 @@ void pieces_put(struct pieces *pieces, struct stretch *own, const uint8_t *block
                 struct pieces_hint hint, uint32_t *ret_ids)
 {
     for (uint32_t first = 0; first < count; first += BATCH) {
-        uint32_t changed[BATCH], hashes[BATCH], changes = 0;
+        uint32_t changed[BATCH], hashes[BATCH], changes = 0, differ = 0;
         for (uint32_t i = first; i < count && i < first + BATCH; i++) {
             ret_ids[i] = i < hint.count ? hint.ids[i] : 0;
-            changed[changes] = i;
-            changes += i >= hint.count || !pieces_equal(piece_at(pieces, hint.ids[i]), block + (size_t)i * PIECE_BYTES);
+            bool same = i < hint.count && pieces_equal(piece_at(pieces, ret_ids[i]), block + (size_t)i * PIECE_BYTES);
+            differ |= (uint32_t)!same << (i - first);
         }
-        for (uint32_t i = 0; i < changes; i++) {
-            hashes[i] = ids_hash(block + (size_t)changed[i] * PIECE_BYTES, PIECE_BYTES);
-            ids_prefetch(&pieces->ids, hashes[i]);
+        for (; differ != 0; differ &= differ - 1, changes++) {
+            changed[changes] = first + (uint32_t)__builtin_ctz(differ);
+            hashes[changes] = ids_hash(block + (size_t)changed[changes] * PIECE_BYTES, PIECE_BYTES);
+            ids_prefetch(&pieces->ids, hashes[changes]);
         }
         for (uint32_t i = 0; i < changes; i++)
             pieces_prefetch(pieces, ids_guess(&pieces->ids, hashes[i]));

@@ -1,6 +1,7 @@
 #include "sim/check/successor.h"
 
 #include "models/base/check.h"
+#include "models/base/inlining.h"
 
 #define DEPTH_MAX 64 /* nesting of effects; real cascades nest a few levels */
 
@@ -9,37 +10,40 @@ static uint32_t tuple_disk_of(const uint32_t *tuple, const struct world_shape *s
     return part < shape->node_count ? tuple[shape_part_disk(shape, part)] : 0;
 }
 
-/* Only the first step of the acting node can be interrupted by a crash. Its query is kept for successor_cuts(). */
-static uint32_t acting_cut(struct successor *successor, const struct memo_query *query)
+/* Finds or executes a step that needs more than its edge. */
+NOT_INLINED
+static uint32_t step_query(struct successor *successor, struct stepper *stepper, struct known_input first, uint32_t cut)
 {
-    successor->acting_content = query->content;
-    successor->acting_input = query->input;
-    successor->acting_disk = query->disk;
-    successor->acting_picks_from = successor->picks_used;
-    return successor->cut;
-}
-
-/* `number` is the step at the end of the edge of the input; 0: none. */
-static uint32_t step_find(struct successor *successor, struct stepper *stepper, struct known_input first,
-                          uint32_t number)
-{
-    const struct memo *memo = stepper->memo;
     struct memo_query query = {
         .content = successor->tuple[first.part],
         .input = first.input,
-        .disk = tuple_disk_of(successor->tuple, memo->contents->shape, first.part),
+        .cut = cut,
+        .disk = tuple_disk_of(successor->tuple, stepper->memo->contents->shape, first.part),
         .picks = successor->picks + successor->picks_used,
         .pick_count = successor->pick_count - successor->picks_used,
     };
+    uint32_t picks_used, number = memo_find(stepper, &query, &picks_used);
+    successor->picks_used += picks_used;
+    return number;
+}
+
+/* `number` is the step at the end of the edge of the input; 0: none. Only the first step of the acting node can be
+ * interrupted by a crash. Its query is kept for successor_cuts(). */
+static inline uint32_t step_find(struct successor *successor, struct stepper *stepper, struct known_input first,
+                                 uint32_t number)
+{
+    const struct memo *memo = stepper->memo;
     bool acts = first.part == successor->actor && successor->acting_step == 0;
-    if (acts)
-        query.cut = acting_cut(successor, &query);
-    /* The most frequent case: a stored step that needs neither disk nor picks. */
-    if (number == 0 || query.cut != 0 || memo->always_execute || memo_at(memo, number)->kind != STEP_DONE) {
-        uint32_t picks_used;
-        number = memo_find(stepper, &query, &picks_used);
-        successor->picks_used += picks_used;
+    uint32_t cut = acts ? successor->cut : 0;
+    if (acts) {
+        successor->acting_content = successor->tuple[first.part];
+        successor->acting_input = first.input;
+        successor->acting_disk = tuple_disk_of(successor->tuple, memo->contents->shape, first.part);
+        successor->acting_picks_from = successor->picks_used;
     }
+    /* The most frequent case is a stored step that needs neither disk nor picks. */
+    if (number == 0 || cut != 0 || memo->always_execute || memo_at(memo, number)->kind != STEP_DONE)
+        number = step_query(successor, stepper, first, cut);
     if (acts)
         successor->acting_step = number;
     return number;
@@ -55,8 +59,8 @@ static void successor_move(struct successor *successor, const struct memo *memo,
 static bool successor_follow(struct successor *successor, struct stepper *stepper, struct known_input first,
                              uint32_t number, unsigned depth);
 
-static inline bool successor_step(struct successor *successor, struct stepper *stepper, struct known_input first,
-                                  unsigned depth)
+static inline __attribute__((always_inline)) bool
+successor_step(struct successor *successor, struct stepper *stepper, struct known_input first, unsigned depth)
 {
     uint64_t edge = memo_edge(stepper->memo, successor->tuple[first.part], first.input);
     if ((edge & EDGE_PLAIN) == 0)

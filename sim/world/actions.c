@@ -356,6 +356,15 @@ uint32_t part_offers(const struct world_shape *shape, uint32_t part, const void 
     return (uint32_t)list.count;
 }
 
+uint64_t part_offering_bytes(const struct world_shape *shape, uint32_t part)
+{
+    if (part < shape->actor_count)
+        return sizeof(struct actor);
+    if (part >= shape_part_connection(shape, 0) && part < shape_part_monitor(shape))
+        return sizeof(struct connection);
+    return part == shape_part_monitor(shape) ? 0 : part_block_bytes(shape, part);
+}
+
 /* ---- beyond one part ---- */
 
 static bool cut_allowed(const struct world_shape *shape, const struct action *action, const struct budget *budget)

@@ -342,6 +342,7 @@ void part_compact(const struct world_shape *shape, uint32_t part, void *block, v
 {
     if (part < shape->actor_count && ((const struct actor *)block)->up && actor_is_canonical(shape, part)) {
         void *core = actor_core(block);
+        scratch = actor_core(scratch); /* some processors copy slowly between nearly equal offsets in a page */
         uint64_t bytes = actor_core_bytes(shape, part), was_bytes = arena_used_bytes(core);
         if (shape_is_node(shape, part))
             shape->model->canonical(core, NULL, 0, scratch, bytes);

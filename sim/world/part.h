@@ -196,6 +196,8 @@ uint32_t action_actor(const struct world_shape *shape, const struct action *acti
  * world. Returns the number of actions, of which it writes at most `room`. */
 uint32_t part_offers(const struct world_shape *shape, uint32_t part, const void *block, struct action *ret_actions,
                      uint32_t room);
+/* The number of bytes at the beginning of the block on which its offers and all facts about them depend. */
+uint64_t part_offering_bytes(const struct world_shape *shape, uint32_t part);
 /* Whether an offered action may happen, given the block of the budgets. `node_up`: whether action_node() is up. */
 bool action_allowed(const struct world_shape *shape, const struct action *action, const void *budget_block,
                     bool node_up);

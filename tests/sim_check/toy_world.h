@@ -249,6 +249,11 @@ uint32_t action_node(const struct world_shape *shape, const struct action *actio
     return action->kind == ACTION_CRASH || action->cut ? NODE : UINT32_MAX;
 }
 
+uint64_t part_offering_bytes(const struct world_shape *shape, uint32_t part)
+{
+    return part_block_bytes(shape, part);
+}
+
 uint32_t part_frames(const void *connection_block, unsigned end)
 {
     (void)connection_block, (void)end;
