@@ -44,9 +44,10 @@ struct check_options {
      * otherwise pass for a consequence of faults. */
     struct property_set expected_without_faults;
     bool rounds_only;     /* do not try to explore the whole world first */
+    bool walks_off;       /* store every state (walk.h) */
     bool stop_at_finding; /* every broken property ends the search, not only a promised one */
 
-    /* Callbacks; each may be NULL. `visited` is called for each new state of the world, `progress` after about every
+    /* Callbacks; each may be NULL. `visited` is called at least once for each state, `progress` after about every
      * 65,536 expanded states, `covered` after each round, and `found` for the first trace to each property. */
     void (*visited)(void *context, struct digest fingerprint);
     void (*progress)(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth);
@@ -68,12 +69,13 @@ enum check_verdict {
 struct check_result {
     enum check_verdict verdict;
     const char *truncated_by; /* "states", "memory", "a connection's capacity", ...; NULL: not truncated */
-    uint64_t states, transitions;
-    uint64_t largest_level;  /* the most states that were expanded at one depth */
+    uint64_t states;          /* that were stored, or remembered by walks (walk.h) */
+    uint64_t transitions;
+    uint64_t largest_level;  /* the most stored states that were expanded at one depth */
     uint64_t steps_executed; /* steps of parts that were executed; a bundle counts once */
     uint64_t parts_interned; /* different contents of parts */
     uint64_t collisions;     /* different states with equal fingerprints; counted only with `exact` */
-    uint32_t depth;          /* of the deepest state, in actions from the start */
+    uint32_t depth;          /* of the deepest stored state, in actions from the start */
     uint64_t bytes;          /* memory in use at the end of the largest search */
     /* The probability that two states had equal fingerprints, so that one was not explored: n^2 / 2^129. */
     double omission_probability;

@@ -23,6 +23,7 @@ void contents_init(struct contents *contents, struct catalogue *catalogue)
     steady_init(&contents->bodies, contents->memory, sizeof(uint32_t), BODY_UNITS_MAX);
     intern_init(&contents->anchors, contents->memory);
     intern_init(&contents->offers, contents->memory);
+    CHECK(pthread_mutex_init(&contents->lock, NULL) == 0);
 }
 
 void contents_clear(struct contents *contents)
@@ -33,6 +34,7 @@ void contents_clear(struct contents *contents)
     steady_clear(&contents->bodies);
     intern_clear(&contents->anchors);
     intern_clear(&contents->offers);
+    pthread_mutex_destroy(&contents->lock);
 }
 
 static size_t body_bytes(uint64_t length)
@@ -109,6 +111,26 @@ static uint32_t anchors_put(struct contents *contents, uint32_t part, const uint
     return intern_put(&contents->anchors, found, (size_t)count * sizeof *found);
 }
 
+static struct digest digest_of(const struct contents_writer *writer, uint32_t part, const uint8_t *block)
+{
+    return digest_at(part_canonical_digest(writer->contents->shape, part, block, writer->scratch), part);
+}
+
+void contents_add_fingerprint(struct contents_writer *writer, uint32_t content, uint8_t *block)
+{
+    struct contents *contents = writer->contents;
+    struct content *known = contents_at(contents, content);
+    uint32_t used = contents_read(contents, content, block), anchors = anchors_put(contents, known->body->part, block);
+    struct digest digest = digest_of(writer, known->body->part, block);
+    memset(block, 0, used);
+    pthread_mutex_lock(&contents->lock);
+    if (known->anchors == 0) {
+        known->digest = digest;
+        known->anchors = anchors;
+    }
+    pthread_mutex_unlock(&contents->lock);
+}
+
 static uint32_t number_of(uint32_t index, const struct offers *offers)
 {
     uint32_t order = offers->unordered > 0 ? CONTENT_ORDER_NONE - (uint32_t)offers->list[0].order : 0;
@@ -124,8 +146,10 @@ static uint32_t content_create(struct contents_writer *writer, uint32_t part, co
     struct content *content = contents_at(contents, index);
     content->body = body_keep(writer);
     content->offers = offers_put(&writer->lister, part, block);
-    content->anchors = anchors_put(contents, part, block);
-    content->digest = digest_at(part_canonical_digest(contents->shape, part, block, writer->scratch), part);
+    if (!writer->walks) {
+        content->digest = digest_of(writer, part, block);
+        atomic_init(&content->anchors, anchors_put(contents, part, block));
+    }
     return number_of(index, contents_offers(contents, index));
 }
 

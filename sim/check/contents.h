@@ -21,8 +21,9 @@ _Static_assert(CONTENT_ORDER_NONE < 1 << (32 - CONTENT_ORDER_SHIFT), "the order 
 
 struct content {
     _Atomic uint64_t edges[CONTENT_EDGES]; /* of the memo; 0: none, here and behind */
-    struct digest digest;                  /* of its struct part_fingerprint */
-    uint32_t anchors, offers;              /* ids in the lists: equal ones have equal ids */
+    struct digest digest;                  /* of its struct part_fingerprint; valid if it has `anchors` */
+    _Atomic uint32_t anchors;              /* id in the lists, equal for equal ones; 0: only walks have met it */
+    uint32_t offers;                       /* id in the lists */
     const struct content_body *body;
 };
 _Static_assert(sizeof(struct content) == CACHE_LINE_BYTES, "a look at a content costs one cache miss");
@@ -44,6 +45,7 @@ struct contents {
     struct steady bodies;  /* uint32_t */
     struct intern anchors; /* lists of struct part_anchor */
     struct intern offers;  /* struct offers */
+    pthread_mutex_t lock;  /* for a fingerprint that is added later */
 };
 
 struct contents_writer {
@@ -51,6 +53,7 @@ struct contents_writer {
     struct stretch known, bodies, pieces;
     struct offers_lister lister;
     uint64_t created;
+    bool walks;                /* its thread walks (walk.h), so new contents need no fingerprint */
     struct content_body *body; /* of the prepared content */
     uint32_t hash;             /* ... */
     uint32_t unchanged;        /* ... its number, if it equals the similar content; else 0 */
@@ -67,6 +70,8 @@ void contents_writer_clear(struct contents_writer *writer);
 void contents_prepare(struct contents_writer *writer, uint32_t part, const uint8_t *block, uint32_t before);
 /* The number of the prepared content. Other work between the two calls hides a cache miss. */
 uint32_t contents_put(struct contents_writer *writer, const uint8_t *block);
+/* Adds the fingerprint to a content that a walk has made. `block` is zeroed, also on return. */
+void contents_add_fingerprint(struct contents_writer *writer, uint32_t content, uint8_t *block);
 /* Writes a content into a zeroed block, and returns its used bytes. */
 uint32_t contents_read(const struct contents *contents, uint32_t content, uint8_t *ret_block);
 

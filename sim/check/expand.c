@@ -21,18 +21,29 @@ struct expansion {
     const uint32_t *tuple;
     const uint32_t *active; /* the parts that offer more than faults, in their order */
     uint32_t active_count;
+    uint32_t first_order;      /* the lowest content_order() of a part */
+    bool unordered;            /* a part has CONTENT_UNORDERED */
     const struct offer *usual; /* NULL: nothing is pending */
 };
 
-static void expansion_begin(struct expansion *expansion, struct worker *worker, uint32_t state, uint32_t *active)
+static void expansion_begin(struct expansion *expansion, struct worker *worker, const uint32_t *tuple, uint32_t *active)
 {
     struct explorer *explorer = worker->explorer;
-    const uint32_t *tuple = states_tuple(&explorer->states, state);
-    uint32_t count = 0;
-    for (uint32_t part = 0, parts = explorer->shape->part_count; part < parts; part++) { /* without a branch */
-        active[count] = part;
-        count += tuple[part] >= CONTENT_INDEXES;
+    uint32_t count = 0, highest = 0, joined = 0;
+    for (uint32_t first = 0, parts = explorer->shape->part_count; first < parts; first += 64) {
+        uint64_t bits = 0; /* so that no branch and no address depends on a single part */
+#pragma GCC unroll 4
+        for (uint32_t part = parts - first < 64 ? parts : first + 64; part-- > first;)
+            bits = 2 * bits + (tuple[part] >= CONTENT_INDEXES);
+        for (; bits != 0; bits &= bits - 1) {
+            uint32_t part = first + (uint32_t)__builtin_ctzll(bits);
+            highest = tuple[part] > highest ? tuple[part] : highest;
+            joined |= tuple[part];
+            active[count++] = part;
+        }
     }
+    expansion->first_order = content_order(highest);
+    expansion->unordered = (joined & CONTENT_UNORDERED) != 0;
     expansion->worker = worker;
     expansion->explorer = explorer;
     expansion->tuple = tuple;
@@ -167,7 +178,7 @@ static void note_transition(struct worker *worker, const struct successor *succe
     candidate->link.parent = state;
     candidate->link.action = action;
     candidate->stepped = successor->stepped;
-    if (++chunk->candidate_count - chunk->looked_up == LOOK_UP_BATCH)
+    if (++chunk->candidate_count - chunk->looked_up == LOOK_UP_BATCH && !worker->stepper.writer.walks)
         worker_look_up(worker);
 }
 
@@ -421,11 +432,7 @@ static const struct offer *find_usual_up_to(const struct expansion *expansion, s
 static const struct offer *find_usual(const struct expansion *expansion, struct usual_search wanted)
 {
     const struct explorer *explorer = expansion->explorer;
-    uint32_t first = CONTENT_ORDER_NONE;
-    for (uint32_t at = 0; at < expansion->active_count; at++) {
-        uint32_t order = content_order(expansion->tuple[expansion->active[at]]);
-        first = order < first ? order : first;
-    }
+    uint32_t first = expansion->first_order;
     if (first == CONTENT_ORDER_NONE)
         return NULL;
     const struct offer *usual = explorer->rules.disks_last ? NULL : find_usual_up_to(expansion, wanted, first);
@@ -457,7 +464,8 @@ struct pass {
 static void pass_step(const struct pass *pass, const struct offer *offer, uint32_t turn, bool whole, bool cut)
 {
     struct step step = {.state = pass->state, .action = offer->action, .turn = turn, .whole = whole, .cut = cut};
-    struct successor successor = {.cut = 0};
+    static const struct successor none; /* copying is faster than clearing */
+    struct successor successor = none;
     if (whole || cut)
         expand_picked(pass->expansion, &successor, &step);
 }
@@ -524,14 +532,11 @@ static void expand_state(struct expansion *expansion, uint32_t state, uint32_t c
     bool faults = cost >= rules->fault_cost || (pass.turn & TURN_FAULT_FOLLOWS) != 0;
     if (!reorderings && pass.usual != NULL)
         expand_offer(&pass, pass.usual);
-    /* Nodes restart at any time, connections end suspicions, and disks are damaged. */
-    bool all = reorderings || faults || scenario_keeps_suspects(explorer->shape->scenario) ||
-               explorer->shape->oracle.damages;
-    uint32_t parts = all ? explorer->shape->part_count : explorer->shape->node_count;
     faults = faults && (!rules->reduced || (pass.turn & TURN_FAULT_FOLLOWS) != 0); /* see expand_with_modes() */
-    for (uint32_t at = 0; at < (faults ? parts : expansion->active_count); at++) {
+    uint32_t parts = reorderings || expansion->unordered ? expansion->active_count : 0;
+    for (uint32_t at = 0; at < (faults ? explorer->shape->part_count : parts); at++) {
         uint32_t part = faults ? at : expansion->active[at];
-        if (part >= parts || (!reorderings && !faults && (expansion->tuple[part] & CONTENT_UNORDERED) == 0))
+        if (!reorderings && !faults && (expansion->tuple[part] & CONTENT_UNORDERED) == 0)
             continue;
         const struct offers *content = part_content(expansion, part);
         uint32_t end = faults ? content->count : content->faults;
@@ -542,20 +547,23 @@ static void expand_state(struct expansion *expansion, uint32_t state, uint32_t c
         expand_quiet(expansion, state);
 }
 
-void worker_expand(struct worker *worker, uint32_t first, uint32_t count, uint32_t cost)
+void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, const uint32_t *numbers, uint32_t count,
+                          uint32_t cost)
 {
     struct explorer *explorer = worker->explorer;
     struct expansion group[GROUP_STATES];
     struct scout_path paths[GROUP_STATES];
     uint32_t parts = explorer->shape->part_count, path_count = 0;
     CHECK(count <= GROUP_STATES);
-    scout_states(&explorer->contents, &explorer->states, first, count);
+    bool scouts = numbers != NULL; /* a walk has just made its tuples */
+    if (scouts)
+        scout_states(&explorer->contents, tuples, count, explorer->states.width);
     for (uint32_t i = 0; i < count; i++)
-        expansion_begin(&group[i], worker, first + i, worker->active + (size_t)i * parts);
+        expansion_begin(&group[i], worker, tuples[i], worker->active + (size_t)i * parts);
     for (uint32_t i = 0; i < count; i++) {
         group[i].usual =
             find_usual(&group[i], (struct usual_search){.last_timer = group[i].tuple[parts] % TURN_TIMERS});
-        if (group[i].usual == NULL || cost != 0)
+        if (group[i].usual == NULL || cost != 0 || !scouts)
             continue;
         const struct known_action *usual = catalogue_at(&explorer->catalogue, group[i].usual->action);
         paths[path_count++] =
@@ -563,7 +571,7 @@ void worker_expand(struct worker *worker, uint32_t first, uint32_t count, uint32
     }
     scout_run(&explorer->memo, paths, path_count);
     for (uint32_t i = 0; i < count && !worker->chunk->stop; i++)
-        expand_state(&group[i], first + i, cost);
+        expand_state(&group[i], numbers != NULL ? numbers[i] : 0, cost);
 }
 
 /* ---- the start (check.from: settled) ---- */
@@ -573,15 +581,14 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
 {
     struct explorer *explorer = worker->explorer;
     struct expansion expansion;
-    expansion_begin(&expansion, worker, state, worker->active);
+    expansion_begin(&expansion, worker, states_tuple(&explorer->states, state), worker->active);
     const struct offer *usual = find_usual(
         &expansion, (struct usual_search){.last_timer = *last_timer, .settling = true}); /* nothing is published */
     if (usual == NULL)
         return false;
     uint32_t action = usual->action;
-    const struct action *known = &catalogue_at(&explorer->catalogue, action)->action;
-    if (known->kind == ACTION_TIMER)
-        *last_timer = known->actor * TIMERS_MAX + known->argument + 1;
+    if (catalogue_at(&explorer->catalogue, action)->action.kind == ACTION_TIMER)
+        *last_timer = timer_turn(explorer, usual);
     struct successor successor = {.tuple = ret_tuple};
     do { /* the first option of each choice */
         successor.pick_count = successor.kind == SUCCESSOR_NEEDS_PICK ? successor.pick_count + 1 : 0;

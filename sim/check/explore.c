@@ -96,6 +96,11 @@ static void explorer_conclude(struct explorer *explorer, bool complete, struct c
     explorer_sum_exercised(explorer, result);
 }
 
+static size_t group_bytes(const struct world_shape *shape)
+{
+    return (shape->part_count + 1 + TUPLE_SUMMANDS) * sizeof(uint32_t) * GROUP_STATES;
+}
+
 static void explorer_open(struct explorer *explorer, const struct world_shape *shape,
                           const struct check_options *options)
 {
@@ -115,6 +120,7 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
         worker->explorer = explorer;
         stepper_init(&worker->stepper, &explorer->memo);
         worker->active = memory_allocate(memory, shape->part_count * sizeof *worker->active * GROUP_STATES);
+        worker->walked = memory_allocate(memory, group_bytes(shape));
         worker->anchored = memory_allocate(memory, shape->part_count * sizeof *worker->anchored);
         worker->part_fingerprints = memory_allocate(memory, shape->part_count * sizeof *worker->part_fingerprints);
         worker->lowest = memory_allocate(memory, shape_space_count(shape) * sizeof *worker->lowest);
@@ -128,6 +134,7 @@ static void worker_close(struct worker *worker)
                 worker->explorer->shape->part_count * sizeof *worker->part_fingerprints);
     memory_free(memory, worker->anchored, worker->explorer->shape->part_count * sizeof *worker->anchored);
     memory_free(memory, worker->active, worker->explorer->shape->part_count * sizeof *worker->active * GROUP_STATES);
+    memory_free(memory, worker->walked, group_bytes(worker->explorer->shape));
     stepper_clear(&worker->stepper);
     memory_free(memory, worker->lowest, shape_space_count(worker->explorer->shape) * sizeof *worker->lowest);
 }

@@ -1,5 +1,6 @@
 /* The state of a check, shared by explore.c (the searches of a check), search.c (levels and rounds), wave.c (waves and
- * threads), expand.c (the transitions out of a state) and trace.c (the list of actions that leads to a state).
+ * threads), walk.c (the ends of the schedules), expand.c (the transitions out of a state) and trace.c (the list of
+ * actions that leads to a state).
  *
  * Each transition has a cost. The usual action of a state and all choices inside its step are free, and so are
  * restarts. Actions out of order and faults cost something. The search visits all states of cost 0, then those of cost
@@ -13,7 +14,7 @@
 #include "sim/check/scout.h"
 #include "sim/check/states.h"
 #include "sim/check/successor.h"
-#include "sim/check/visited.h"
+#include "sim/check/walk.h"
 
 /* A schedule is explored with fewer orders after its last fault: there, an action out of order must concern the same
  * node or client as the usual action. All other orders differ only in how the work of different actors is interleaved,
@@ -84,6 +85,7 @@ struct worker { /* a thread */
     struct chunk *chunk; /* that it computes */
     struct stepper stepper;
     uint32_t *active; /* buffer for GROUP_STATES lists of parts */
+    uint32_t *walked; /* ... and tuples */
     /* buffers for the fingerprint of a state */
     struct part_fingerprint *anchored;                 /* one for each part */
     const struct part_fingerprint **part_fingerprints; /* ... */
@@ -104,6 +106,7 @@ struct explorer {
     struct search_rules rules;
     struct visited visited;
     struct states states;
+    struct walks walks;
     uint32_t first; /* the first state that is explored; those before it are the start (check.from: settled) */
     bool faultless; /* no fault has happened in the states of this level */
     bool stop;
@@ -120,6 +123,12 @@ struct explorer {
     uint64_t exercised_by_octet[PROPERTY_OCTETS][UINT8_MAX + 1];
 };
 
+/* The states of the current search: the stored ones, and those that its walks remember. */
+static inline uint64_t explorer_states(const struct explorer *explorer)
+{
+    return explorer->states.count + explorer->walks.states;
+}
+
 /* A wave whose successors by transitions of this cost belong to the next wave. */
 struct source {
     struct wave wave;
@@ -133,6 +142,8 @@ struct wave_work {
     struct source sources[SOURCES_MAX];
     uint32_t source_count, depth;
     uint64_t states, chunks;
+    bool walking; /* the threads walk, and do not compute chunks */
+    bool walked;  /* walks have covered the futures of the states of the source that pass walk_begins_at() */
     _Alignas(CACHE_LINE_BYTES) pthread_mutex_t lock;
     pthread_cond_t added; /* a chunk is free again */
     uint64_t chunk_next;  /* to be computed */
@@ -149,8 +160,11 @@ void wave_open(struct wave_work *work, struct explorer *explorer);
 void wave_close(struct wave_work *work);
 /* Computes the next wave from the sources. */
 void wave_run(struct wave_work *work);
-/* The work of one thread on it. */
-void wave_expand(void *wave_work, uint32_t member);
+/* Lets all threads, or only the calling one, walk or compute chunks until nothing is left. */
+void wave_share(struct wave_work *work, bool walking, bool shared);
+void explorer_count_tested(struct explorer *explorer, const struct chunk *chunk);
+/* Counts expanded states, and calls options.progress() and options.stop() when they are due. */
+void explorer_report_progress(struct explorer *explorer, uint32_t states, uint64_t wave, uint32_t depth);
 /* Adds a state to the last wave, unless it was visited. */
 void explorer_add(struct explorer *explorer, const struct candidate *candidate, const uint32_t *tuple);
 /* Ends the search. `reason` is NULL if it is a trace. */
@@ -161,10 +175,15 @@ bool search_run(struct wave_work *work, const struct search_rules *rules);
 /* The most faults that a schedule can contain; CHECK_UNLIMITED: any number. */
 uint32_t faults_most(const struct world_shape *shape);
 
+/* walk.c: whether no fault can follow. */
+bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);
+
 /* expand.c */
 #define GROUP_STATES SCOUT_PATHS_MAX
-/* Adds the successors of at most GROUP_STATES states by transitions of this cost to the worker's chunk. */
-void worker_expand(struct worker *worker, uint32_t first, uint32_t count, uint32_t cost);
+/* Adds the successors of at most GROUP_STATES states by transitions of this cost to the worker's chunk. `numbers`
+ * are those of the states; NULL in a walk. */
+void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, const uint32_t *numbers, uint32_t count,
+                          uint32_t cost);
 /* Looks up the successors of the chunk that were not looked up yet. */
 void worker_look_up(struct worker *worker);
 /* Makes the next state of the start: the usual one, as long as no client publishes. False: the start is over. */

@@ -90,6 +90,15 @@ void stepper_clear(struct stepper *stepper);
 /* The number of the content in these `bytes` bytes of `part`. */
 uint32_t memo_content(struct stepper *stepper, uint32_t part, const void *used, uint64_t bytes);
 
+/* A content with its share of the fingerprint. */
+static inline const struct content *memo_fingerprinted(struct stepper *stepper, uint32_t content)
+{
+    const struct content *known = contents_at(stepper->memo->contents, content);
+    if (__builtin_expect(atomic_load_explicit(&known->anchors, memory_order_acquire) == 0, 0))
+        contents_add_fingerprint(&stepper->writer, content, stepper->block);
+    return known;
+}
+
 /* Returns the number of the step. Its kind is NEEDS_PICK if there are too few picks, otherwise DONE or FAILED. If its
  * edge is plain, the number is valid only until the next call. */
 uint32_t memo_find(struct stepper *stepper, const struct memo_query *query, uint32_t *ret_picks_used);

@@ -47,6 +47,7 @@ struct offers_lister {
     struct offers *sorted;
     uint32_t room;  /* of both */
     uint32_t empty; /* bits of the budgets that are exhausted from the start */
+
     struct recent_offers recent[RECENT_OFFERS]; /* by hash */
 };
 

@@ -2,12 +2,12 @@
 
 #define ROUNDS 2 /* a connection or a disk, and then an actor */
 
-void scout_states(const struct contents *contents, const struct states *states, uint32_t first, uint32_t count)
+void scout_states(const struct contents *contents, const uint32_t *const *tuples, uint32_t count, uint32_t width)
 {
     const struct content *known = contents_at(contents, 0);
-    uint32_t parts = contents->shape->part_count, width = states->width;
-    for (uint32_t state = first; state < first + count; state++) {
-        const uint32_t *tuple = states_tuple(states, state);
+    uint32_t parts = contents->shape->part_count;
+    for (uint32_t state = 0; state < count; state++) {
+        const uint32_t *tuple = tuples[state];
 #pragma GCC unroll 4
         for (uint32_t part = 0; part < parts; part++)
             __builtin_prefetch(known + tuple[part] % CONTENT_INDEXES);

@@ -5,7 +5,6 @@
 #define CRASHQ_CHECK_SCOUT_H
 
 #include "sim/check/memo.h"
-#include "sim/check/states.h"
 
 #define SCOUT_PATHS_MAX 16
 
@@ -15,7 +14,7 @@ struct scout_path {
 };
 
 /* Loads the contents of these states, and as many tuples behind them. */
-void scout_states(const struct contents *contents, const struct states *states, uint32_t first, uint32_t count);
+void scout_states(const struct contents *contents, const uint32_t *const *tuples, uint32_t count, uint32_t width);
 /* Follows each input to the step of an actor. It overwrites the paths. */
 void scout_run(const struct memo *memo, struct scout_path *paths, uint32_t count);
 

@@ -68,6 +68,7 @@ static void ends_report(struct explorer *explorer)
         struct check_trace *trace = &result->traces[result->trace_count++];
         CHECK(result->trace_count <= CHECK_TRACES_MAX);
         trace_rebuild(explorer, &explorer->ends[i], trace);
+        explorer->walks.paused = false;
         if (explorer->options->found != NULL)
             explorer->options->found(explorer->options->context, trace);
     }
@@ -88,6 +89,7 @@ static void level_run(struct wave_work *work, uint32_t level)
             break;
         if (explorer->result->largest_level < work->states)
             explorer->result->largest_level = work->states;
+        work->walked = work->states > 0 && walks_run(work);
         states_begin_wave(states);
         if (work->states > 0)
             wave_run(work);
@@ -192,7 +194,7 @@ static struct check_round round_of(const struct explorer *explorer, uint32_t lev
         .reorderings = rules->reordering_cost == 0 ? rules->reorderings_max : level,
         .slow_disks = rules->disks_last,
         .reduced = rules->reduced && (rules->reordering_cost > 0 || rules->reorderings_max > 0),
-        .states = explorer->states.count,
+        .states = explorer_states(explorer),
         .transitions = explorer->result->transitions,
     };
     if (level == ALL_LEVELS)
@@ -230,6 +232,7 @@ static void search_open(struct explorer *explorer, const struct search_rules *ru
     explorer->world_full = false;
     visited_init(&explorer->visited, &explorer->memory, options->fingerprint_bits ? options->fingerprint_bits : 128,
                  options->exact);
+    walks_open(&explorer->walks, &explorer->memory);
     states_init(&explorer->states, &explorer->memory, explorer->shape->part_count + 1 + TUPLE_SUMMANDS);
 }
 
@@ -285,7 +288,8 @@ static void search_close(struct explorer *explorer)
 {
     if (explorer->memory.bytes > explorer->result->bytes)
         explorer->result->bytes = explorer->memory.bytes;
-    explorer->result->states += explorer->states.count;
+    explorer->result->states += explorer_states(explorer);
+    walks_close(&explorer->walks);
     states_clear(&explorer->states);
     visited_clear(&explorer->visited);
 }

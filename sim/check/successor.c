@@ -59,8 +59,8 @@ static void successor_move(struct successor *successor, const struct memo *memo,
 static bool successor_follow(struct successor *successor, struct stepper *stepper, struct known_input first,
                              uint32_t number, unsigned depth);
 
-static inline __attribute__((always_inline)) bool
-successor_step(struct successor *successor, struct stepper *stepper, struct known_input first, unsigned depth)
+static INLINED bool successor_step(struct successor *successor, struct stepper *stepper, struct known_input first,
+                                   unsigned depth)
 {
     uint64_t edge = memo_edge(stepper->memo, successor->tuple[first.part], first.input);
     if ((edge & EDGE_PLAIN) == 0)

@@ -74,7 +74,7 @@ bool visited_reserve(struct visited *visited, uint64_t more)
     if (wanted <= room / 4 * 3)
         return true;
     while (wanted > room / 4 * 3)
-        room += room / 2;
+        room += visited->doubles ? room : room / 2;
     uint64_t slot_bytes = sizeof *visited->table->slots + (visited->states != NULL ? sizeof *visited->states : 0);
     if (!memory_fits(visited->memory, room * slot_bytes))
         return false;

@@ -25,6 +25,7 @@ struct visited {
     struct visited_table *table;
     uint32_t *states; /* state of each slot; NULL unless numbered */
     struct digest mask;
+    bool doubles; /* the table grows in larger steps, which takes less time and more memory */
     _Alignas(CACHE_LINE_BYTES) uint64_t count;
 };
 

@@ -58,6 +58,8 @@ static struct digest worker_distances(struct worker *worker, const uint32_t *tup
 
 struct digest worker_fingerprint(struct worker *worker, uint32_t *tuple)
 {
+    for (uint32_t part = 0; part < worker->explorer->shape->part_count; part++)
+        memo_fingerprinted(&worker->stepper, tuple[part]);
     struct summands summands = {.distances = worker_distances(worker, tuple)};
     digest_u128 sum = 0;
     for (uint32_t part = 0; part < worker->explorer->shape->part_count; part++)
@@ -78,7 +80,7 @@ static struct digest worker_fingerprint_after(struct worker *worker, const uint3
     bool same = true;
     for (; stepped != 0; stepped &= stepped - 1)
         for (uint32_t part = (uint32_t)__builtin_ctzll(stepped); part < parts; part += 64) {
-            const struct content *now = contents_at(&explorer->contents, tuple[part]);
+            const struct content *now = memo_fingerprinted(&worker->stepper, tuple[part]);
             const struct content *then = contents_at(&explorer->contents, before[part]);
             sum += wide(now->digest) - wide(then->digest);
             same = same && now->anchors == then->anchors;
@@ -168,7 +170,7 @@ void explorer_add(struct explorer *explorer, const struct candidate *candidate, 
             explorer->result->collisions++;
         return;
     }
-    if (explorer->result->states + states->count == explorer->rules.states_max) { /* of all searches together */
+    if (explorer->result->states + explorer_states(explorer) == explorer->rules.states_max) { /* of all searches */
         explorer_stop(explorer, "states");
         return;
     }
@@ -177,11 +179,14 @@ void explorer_add(struct explorer *explorer, const struct candidate *candidate, 
         explorer->options->visited(explorer->options->context, tuple_fingerprint(explorer, tuple));
 }
 
-static void count_exercised(struct explorer *explorer, const struct tested *tested)
+void explorer_count_tested(struct explorer *explorer, const struct chunk *chunk)
 {
+    for (uint32_t at = 0; at < chunk->tested_count; at++) {
+        const struct tested *tested = &chunk->tested[at];
 #pragma GCC unroll 8
-    for (unsigned i = 0; i < PROPERTY_OCTETS; i++)
-        explorer->exercised_by_octet[i][properties_octet(tested->properties, i)] += tested->times;
+        for (unsigned i = 0; i < PROPERTY_OCTETS; i++)
+            explorer->exercised_by_octet[i][properties_octet(tested->properties, i)] += tested->times;
+    }
 }
 
 /* Keeps the first end for each property, and for a failed CHECK. */
@@ -208,8 +213,7 @@ static void chunk_add(struct explorer *explorer, struct chunk *chunk)
         visited_prefetch(&explorer->visited, chunk->candidates[i].key);
     for (uint32_t i = 0; i < chunk->candidate_count && !explorer->stop; i++)
         explorer_add(explorer, &chunk->candidates[i], chunk->tuples + (uint64_t)i * width);
-    for (uint32_t i = 0; i < chunk->tested_count; i++)
-        count_exercised(explorer, &chunk->tested[i]);
+    explorer_count_tested(explorer, chunk);
     for (uint32_t i = 0; i < chunk->end_count; i++)
         end_add(explorer, &chunk->ends[i]);
     explorer->result->transitions += chunk->transitions;
@@ -218,7 +222,7 @@ static void chunk_add(struct explorer *explorer, struct chunk *chunk)
         explorer_stop(explorer, NULL);
 }
 
-static void explorer_report_progress(struct explorer *explorer, uint32_t states, uint64_t wave, uint32_t depth)
+void explorer_report_progress(struct explorer *explorer, uint32_t states, uint64_t wave, uint32_t depth)
 {
     const struct check_options *options = explorer->options;
     uint64_t before = explorer->expanded;
@@ -226,7 +230,7 @@ static void explorer_report_progress(struct explorer *explorer, uint32_t states,
     if (explorer->expanded / STOP_EVERY == before / STOP_EVERY)
         return;
     if (options->progress != NULL && explorer->expanded / PROGRESS_EVERY != before / PROGRESS_EVERY)
-        options->progress(options->context, explorer->result->states + explorer->states.count,
+        options->progress(options->context, explorer->result->states + explorer_states(explorer),
                           explorer->result->transitions, wave, depth);
     const char *reason = options->stop != NULL ? options->stop(options->context) : NULL;
     if (reason != NULL)
@@ -236,6 +240,8 @@ static void explorer_report_progress(struct explorer *explorer, uint32_t states,
 /* ---- one wave ---- */
 
 #define CHUNKS_EACH 4u /* for each thread, so that it need not wait until its last chunk was added */
+
+static void wave_work_on(void *context, uint32_t member);
 
 void wave_open(struct wave_work *work, struct explorer *explorer)
 {
@@ -249,7 +255,7 @@ void wave_open(struct wave_work *work, struct explorer *explorer)
     }
     pthread_mutex_init(&work->lock, NULL);
     pthread_cond_init(&work->added, NULL);
-    work->crew = crew_new(explorer->worker_count, wave_expand, work);
+    work->crew = crew_new(explorer->worker_count, wave_work_on, work);
 }
 
 static void chunk_close(struct explorer *explorer, struct chunk *chunk)
@@ -281,6 +287,23 @@ static void chunk_clear(struct chunk *chunk)
     chunk->stop = false;
 }
 
+/* Expands the states `from` to before `to` of a source. */
+static void worker_expand_source(struct worker *worker, const struct source *source, bool walked, uint32_t from,
+                                 uint32_t to)
+{
+    const uint32_t *tuples[GROUP_STATES];
+    uint32_t numbers[GROUP_STATES];
+    while (from < to && !worker->chunk->stop) {
+        uint32_t count = 0;
+        for (; from < to && count < GROUP_STATES; from++) {
+            numbers[count] = source->wave.first + from;
+            tuples[count] = states_tuple(&worker->explorer->states, numbers[count]);
+            count += !walked || !walk_begins_at(worker->explorer, tuples[count]);
+        }
+        worker_expand_tuples(worker, tuples, numbers, count, source->cost);
+    }
+}
+
 /* Expands the states `from` to before `to` of the wave, counted over all its sources. */
 static void worker_expand_range(struct worker *worker, const struct wave_work *work, uint64_t from, uint64_t to)
 {
@@ -290,9 +313,9 @@ static void worker_expand_range(struct worker *worker, const struct wave_work *w
     for (uint32_t i = 0; i < work->source_count; i++) {
         const struct source *source = &work->sources[i];
         uint64_t end = to < before + source->wave.count ? to : before + source->wave.count;
-        for (uint64_t at = from > before ? from : before; at < end && !worker->chunk->stop; at += GROUP_STATES)
-            worker_expand(worker, source->wave.first + (uint32_t)(at - before),
-                          end - at < GROUP_STATES ? (uint32_t)(end - at) : GROUP_STATES, source->cost);
+        uint64_t begin = from > before ? from : before;
+        if (begin < end)
+            worker_expand_source(worker, source, work->walked, (uint32_t)(begin - before), (uint32_t)(end - before));
         before += source->wave.count;
     }
     worker_look_up(worker);
@@ -344,10 +367,8 @@ static void work_give(struct wave_work *work, struct chunk *chunk, uint64_t numb
     pthread_mutex_unlock(&work->lock);
 }
 
-void wave_expand(void *context, uint32_t member)
+static void wave_expand(struct wave_work *work, struct worker *worker)
 {
-    struct wave_work *work = context;
-    struct worker *worker = &work->explorer->workers[member];
     uint64_t number;
     while ((worker->chunk = work_take(work, &number)) != NULL) {
         uint64_t from = number * CHUNK_STATES;
@@ -357,14 +378,33 @@ void wave_expand(void *context, uint32_t member)
     }
 }
 
+static void wave_work_on(void *context, uint32_t member)
+{
+    struct wave_work *work = context;
+    struct worker *worker = &work->explorer->workers[member];
+    if (!work->walking) {
+        wave_expand(work, worker);
+        return;
+    }
+    worker->chunk = &work->chunks_all[member]; /* all chunks are free */
+    chunk_clear(worker->chunk);
+    walks_work(work, worker);
+}
+
+void wave_share(struct wave_work *work, bool walking, bool shared)
+{
+    work->walking = walking;
+    if (shared && work->explorer->worker_count > 1)
+        crew_work(work->crew);
+    else
+        wave_work_on(work, 0);
+    memory_settle(&work->explorer->memory);
+}
+
 void wave_run(struct wave_work *work)
 {
     work->chunk_next = work->chunk_added = 0;
     work->chunks = (work->states + CHUNK_STATES - 1) / CHUNK_STATES;
-    if (work->states >= WAVE_SHARED && work->explorer->worker_count > 1)
-        crew_work(work->crew);
-    else
-        wave_expand(work, 0);
+    wave_share(work, false, work->states >= WAVE_SHARED);
     CHECK(work->chunk_added == work->chunk_next);
-    memory_settle(&work->explorer->memory);
 }
