@@ -86,30 +86,6 @@ static uint32_t *chunk_spare_tuple(struct worker *worker)
     return chunk->tuples + (uint64_t)chunk->candidate_count * explorer->states.width;
 }
 
-/* Removes the successors that were visited before this wave. */
-void worker_look_up(struct worker *worker)
-{
-    struct chunk *chunk = worker->chunk;
-    uint32_t width = worker->explorer->states.width;
-    worker_make_keys(worker);
-    if (worker->explorer->options->exact) {
-        chunk->looked_up = chunk->candidate_count; /* all of them are compared */
-        return;
-    }
-    uint32_t kept = chunk->looked_up;
-    for (uint32_t i = chunk->looked_up; i < chunk->candidate_count; i++) {
-        if (visited_has(&worker->explorer->visited, chunk->candidates[i].key))
-            continue;
-        if (kept < i) {
-            chunk->candidates[kept] = chunk->candidates[i];
-            memcpy(chunk->tuples + (uint64_t)kept * width, chunk->tuples + (uint64_t)i * width,
-                   width * sizeof(uint32_t));
-        }
-        kept++;
-    }
-    chunk->looked_up = chunk->candidate_count = kept;
-}
-
 static void chunk_note_tested(struct worker *worker, struct property_set properties)
 {
     struct chunk *chunk = worker->chunk;

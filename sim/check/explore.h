@@ -184,16 +184,14 @@ bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);
  * are those of the states; NULL in a walk. */
 void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, const uint32_t *numbers, uint32_t count,
                           uint32_t cost);
-/* Looks up the successors of the chunk that were not looked up yet. */
-void worker_look_up(struct worker *worker);
 /* Makes the next state of the start: the usual one, as long as no client publishes. False: the start is over. */
 bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, uint32_t *ret_tuple,
                    struct state_link *ret_link);
 
 /* world_fingerprint() of a state; also stores its summands in the tuple. */
 struct digest worker_fingerprint(struct worker *worker, uint32_t *tuple);
-/* Computes the keys of the successors that were not looked up yet. By now, their contents have reached the cache. */
-void worker_make_keys(struct worker *worker);
+/* Looks up the successors of the chunk that were not looked up yet. */
+void worker_look_up(struct worker *worker);
 /* The key of a state in the visited set: the fingerprint of the world, and the last number of the tuple. */
 struct digest worker_key(const struct worker *worker, struct digest fingerprint, const uint32_t *tuple);
 /* A world in the first state. */

@@ -91,7 +91,8 @@ static struct digest worker_fingerprint_after(struct worker *worker, const uint3
     return tuple_seal(explorer, tuple, &summands);
 }
 
-void worker_make_keys(struct worker *worker)
+/* By now, the contents of the successors have reached the cache. */
+static void worker_make_keys(struct worker *worker)
 {
     const struct explorer *explorer = worker->explorer;
     struct chunk *chunk = worker->chunk;
@@ -103,6 +104,30 @@ void worker_make_keys(struct worker *worker)
     }
     for (uint32_t i = chunk->looked_up; i < chunk->candidate_count; i++)
         visited_prefetch(&explorer->visited, chunk->candidates[i].key);
+}
+
+/* Removes the successors that were visited before this wave. */
+void worker_look_up(struct worker *worker)
+{
+    struct chunk *chunk = worker->chunk;
+    uint32_t width = worker->explorer->states.width;
+    worker_make_keys(worker);
+    if (worker->explorer->options->exact) {
+        chunk->looked_up = chunk->candidate_count; /* all of them are compared */
+        return;
+    }
+    uint32_t kept = chunk->looked_up;
+    for (uint32_t i = chunk->looked_up; i < chunk->candidate_count; i++) {
+        if (visited_has(&worker->explorer->visited, chunk->candidates[i].key))
+            continue;
+        if (kept < i) {
+            chunk->candidates[kept] = chunk->candidates[i];
+            memcpy(chunk->tuples + (uint64_t)kept * width, chunk->tuples + (uint64_t)i * width,
+                   width * sizeof(uint32_t));
+        }
+        kept++;
+    }
+    chunk->looked_up = chunk->candidate_count = kept;
 }
 
 /* ---- comparing states in full ---- */
