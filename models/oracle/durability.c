@@ -93,7 +93,9 @@ static void live_forget(struct oracle *oracle, struct client_view *producer, con
                   queue_state(oracle, queue)->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     bool confirmed =
         (live->flags & LIVE_CONFIRMED) != 0 && !(quorum && seqset_has(&oracle->arena, &producer->delivered, sequence));
-    if ((!confirmed || sequence >= ONE_DEATH) && (live->flags & LIVE_DONE) == 0 && sequence > producer->forgotten)
+    /* A copy of a lost message can still be on its way to a follower, with its count of failed deliveries. */
+    bool may_return = !confirmed || sequence >= ONE_DEATH || live->failures > 0;
+    if (may_return && (live->flags & LIVE_DONE) == 0 && sequence > producer->forgotten)
         producer->forgotten = sequence;
     live_end(oracle, producer, sequence);
 }

@@ -110,14 +110,17 @@ static void record_polled(const struct reading *reading)
                       seen->tag == share->position, MISMATCH(OFFSET, reading->actor, share->position, seen->tag));
         share->position = seen->tag + 1;
     }
-    if (observer_view(judgement)->config.auto_ack)
-        record_settled(reading);
+    if (!observer_view(judgement)->config.auto_ack)
+        return;
+    reading->member->commits = judgement->oracle->config.reviews && reading->config->commits_manually;
+    record_settled(reading);
 }
 
 static void record_processed(const struct reading *reading)
 {
     struct judgement *judgement = reading->judgement;
     reading->member->batch--;
+    reading->member->commits = 0;
     if (judgement->seen->kind == OBSERVE_COMPLETED)
         no_duplicate_completed(judgement);
     else
@@ -346,7 +349,8 @@ static void group_review(struct judgement *judgement, uint16_t number)
     view->reviewed_ns = judgement->circumstances->now_ns;
 }
 
-/* A member in a long poll holds a rebalance up, until its poll timeout. */
+/* A member in a long poll holds a rebalance up, until its poll timeout. That timeout does not run out while the
+ * member waits for a commit. */
 static void member_review(struct judgement *judgement, uint32_t client)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -360,7 +364,7 @@ static void member_review(struct judgement *judgement, uint32_t client)
     view->alive |= !member->down;
     view->busy |= member->busy != 0;
     view->waits |= member->batch > 0 && member->polled_ns <= view->reviewed_ns;
-    if (member->batch > 0 && !is_expelled(member) &&
+    if (member->batch > 0 && !member->commits && !is_expelled(member) &&
         (judgement->seen->flags & (REVIEW_MEMBERS | REVIEW_DISTURBED)) == 0 &&
         topic_promises(judgement, config->queue, PROPERTY_REDELIVERY_CAUSE))
         topic_judge(judgement, group, oracle->config.nodes + client, PROPERTY_CONSUMER_TIMEOUT,

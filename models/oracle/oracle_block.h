@@ -193,7 +193,7 @@ struct client_view {
     struct omap confirms;        /* sequence -> bit per replica that has confirmed this unfinished message */
     /* producer */
     uint64_t attempted;     /* highest sequence number */
-    uint64_t forgotten;     /* highest sequence number of a message that was lost before its confirm */
+    uint64_t forgotten;     /* highest sequence number of a message that was lost, but can return */
     uint64_t delivered_max; /* highest sequence number that was delivered */
     struct seqset delivered, settled;
     struct omap live; /* sequence -> struct live */

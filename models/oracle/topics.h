@@ -59,7 +59,8 @@ struct member_view {
     uint32_t batch;              /* records that it has polled and not processed */
     uint16_t heard_by;
     uint8_t busy; /* only in runs: a poll since the last review was full, so its records may wait for each other */
-    uint8_t down;
+    uint8_t down : 1;
+    uint8_t commits : 7; /* only in runs: it commits its poll before it processes a record, and has not begun */
 };
 static_assert(sizeof(struct topic_view) == 96 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
               "no padding in stored structs");

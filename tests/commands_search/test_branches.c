@@ -83,7 +83,8 @@ static void a_restored_run_has_the_fingerprint_and_the_verdicts_of_the_run_from_
 static bool actors_are_alike(const struct world_shape *one, const struct world_shape *other)
 {
     return memcmp(one->queue, other->queue, scenario_queue_total(one->scenario) * sizeof *one->queue) == 0 &&
-           memcmp(one->client, other->client, one->client_count * sizeof *one->client) == 0;
+           memcmp(one->client, other->client, one->client_count * sizeof *one->client) == 0 &&
+           one->counts_crashes == other->counts_crashes;
 }
 
 /* The stem goes on after each future, so a later one would show what an earlier one has left behind. */
