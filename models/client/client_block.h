@@ -1,6 +1,6 @@
 /* The memory of a client, and the functions of its files. Private to this folder.
  *
- *   struct client | links | dedupe window | messages
+ *   struct client | links | messages, and the keys of the dedupe window
  *
  * A link is a sequence of connections, one at a time. A client has a single link, to the node that serves, or with
  * active replication one link to each replica.
@@ -21,8 +21,8 @@
 #include <stddef.h>
 
 #include "models/base/arena.h"
+#include "models/base/list.h"
 #include "models/base/omap.h"
-#include "models/base/ring.h"
 #include "models/client/client.h"
 
 struct outgoing_ref {
@@ -135,14 +135,19 @@ struct client {
     struct held_ref discard; /* messages of lost connections, whose memory is freed step by step */
     struct held_list orphans;
     struct omap known;  /* dedupe window: key -> 1 */
-    struct ring window; /* the same keys, oldest first */
+    struct list window; /* the same keys, oldest first: struct known_key */
+};
+
+struct known_key {
+    uint32_t next, reserved;
+    uint64_t key;
 };
 
 static_assert(sizeof(struct outgoing_copy) == 32, "no padding in stored structs");
 static_assert(sizeof(struct held) == 48, "no padding in stored structs");
 static_assert(sizeof(struct link) == 64, "no padding in stored structs");
 static_assert(sizeof(struct client_config) == 192, "no padding in stored structs");
-static_assert(sizeof(struct client) == 48 + 192 + 16 + 32 + 28 + 12 + 40, "no padding in stored structs");
+static_assert(sizeof(struct client) == 48 + 192 + 16 + 32 + 28 + 12 + 16, "no padding in stored structs");
 static_assert(CLIENT_TIMERS <= TIMERS_MAX, "a timer of each kind per link");
 
 #define UNITS_OF(type) ((uint32_t)(sizeof(type) / UNIT_BYTES))

@@ -213,6 +213,6 @@ void client_canonical(const struct client *client, const struct anchor *anchors,
     canonical_discard(client, ret_client);
     if (client_is_member(&client->config))
         member_canonical(client, ret_client);
-    for (uint32_t i = 0; i < client->window.count; i++)
-        dedupe_remember(ret_client, *(const uint64_t *)ring_item(&client->arena, &client->window, i));
+    for (uint32_t at = client->window.first; at != 0; at = *list_link(&client->arena, at))
+        dedupe_remember(ret_client, ((const struct known_key *)arena_at(&client->arena, at))->key);
 }

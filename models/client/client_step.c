@@ -4,7 +4,7 @@
 
 #include "models/client/client_block.h"
 
-/* Memory for one entry of the dedupe window: one unit in the ring, and two in the map. */
+/* Memory for one entry of the dedupe window: one unit in the list, and two in the map. */
 #define KEY_UNITS 3u
 
 static uint32_t config_links(const struct client_config *config)
@@ -47,8 +47,6 @@ void client_lay_out(struct client *client, const struct client_config *config, u
     CHECK(client->link_table != 0);
     if (client_is_member(config))
         CHECK(arena_reserve(&client->arena, (uint32_t)(member_bytes(&config->member) / UNIT_BYTES)) != 0);
-    if (config->dedupe_window > 0)
-        CHECK(ring_init(&client->arena, &client->window, 1, config->dedupe_window));
 }
 
 void client_init(struct client *client, const struct client_config *config, uint64_t block_bytes)

@@ -69,12 +69,15 @@ void dedupe_remember(struct client *client, uint64_t key)
     struct arena *arena = &client->arena;
     if (client->config.dedupe_window == 0 || omap_get(arena, &client->known, key) != 0)
         return;
-    if (client->window.count == client->window.capacity) {
-        omap_remove(arena, &client->known, *(const uint64_t *)ring_item(arena, &client->window, 0));
-        ring_pop(arena, &client->window);
+    if (client->known.count == client->config.dedupe_window) {
+        uint32_t oldest = list_pop(arena, &client->window);
+        omap_remove(arena, &client->known, ((const struct known_key *)arena_at(arena, oldest))->key);
+        arena_give(arena, oldest, UNITS_OF(struct known_key));
     }
-    CHECK(omap_put(arena, &client->known, key, 1));
-    *(uint64_t *)ring_push(arena, &client->window) = key;
+    uint32_t at = arena_take(arena, UNITS_OF(struct known_key));
+    CHECK(at != 0 && omap_put(arena, &client->known, key, 1));
+    ((struct known_key *)arena_at(arena, at))->key = key;
+    list_push(arena, &client->window, at);
 }
 
 /* ---- acks ---- */

@@ -216,7 +216,7 @@ static void consumer_output(struct shadow *shadow, struct shadow_link *link, con
 
 /* ---- the end of a step ---- */
 
-/* Each entry of its dedupe window has a leaf and a branch in a map. */
+/* Each entry of its dedupe window has an item in a list, and a leaf and a branch in a map. */
 static void idleness_verify(struct shadow *shadow)
 {
     uint64_t known = shadow->consumer.processed.count;
@@ -224,7 +224,7 @@ static void idleness_verify(struct shadow *shadow)
     duplicates_drop(shadow);
     DEMAND(task_first(shadow) == NULL, "a consumer is not idle while it has a message");
     if (shadow->link->acks_due == 0 && (shadow->config->ack_every <= 1 || shadow->link->state != SHADOW_OPEN))
-        DEMAND(shadow_units(shadow) == 2 * known - (known > 0) + MESSAGE_UNITS * shadow->consumer.withheld.count,
+        DEMAND(shadow_units(shadow) == 3 * known - (known > 0) + MESSAGE_UNITS * shadow->consumer.withheld.count,
                "a consumer frees its finished messages");
 }
 
