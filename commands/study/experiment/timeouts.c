@@ -210,7 +210,7 @@ static struct scenario *scenario_with(const struct search *search, const struct 
         *ret_beats_faster = attempt > 0;
         suspects_write(beats, search->beats->len, *ret_beats_faster);
         suspects_write(suspects, count, true);
-        changed = scenario_load_tree(search->scenario->file, search->tree, NULL, &problems);
+        changed = scenario_load_bare(search->scenario->file, search->tree, NULL, &problems);
     }
     suspects_write(beats, search->beats->len, false);
     suspects_write(suspects, count, false);
