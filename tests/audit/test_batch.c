@@ -15,7 +15,7 @@
 enum { CASES_MAX = 4 };
 
 struct cases {
-    int messages[CASES_MAX]; /* that the producer sends; negative: the scenario is invalid */
+    int messages[CASES_MAX];       /* that the producer sends; negative: the scenario is invalid */
     const char *queues[CASES_MAX]; /* the keys of the queue, or NULL */
     double attempted[CASES_MAX];
     guint refused;

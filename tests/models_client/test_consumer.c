@@ -407,6 +407,16 @@ static void what_the_window_knows_is_acked_without_work(void **state)
     host_free(host);
 }
 
+static void a_large_window_takes_memory_only_for_its_keys(void **state)
+{
+    (void)state;
+    struct host *host = dedupe_host(100000);
+    host_deliver(host, 1, 4, 0);
+    host_fire(host, TIMER_SERVICE);
+    assert_in_range(arena_used_bytes((const struct arena *)(const void *)host->client), 0, 2000);
+    host_free(host);
+}
+
 static void a_copy_that_waits_while_its_twin_is_worked_on_is_known_afterwards(void **state)
 {
     (void)state;
@@ -506,6 +516,7 @@ int main(void)
         cmocka_unit_test(a_consumer_without_room_gives_its_connection_up),
         cmocka_unit_test(what_the_window_knows_is_acked_without_work),
         cmocka_unit_test(a_copy_that_waits_while_its_twin_is_worked_on_is_known_afterwards),
+        cmocka_unit_test(a_large_window_takes_memory_only_for_its_keys),
         cmocka_unit_test(the_window_forgets_the_oldest),
         cmocka_unit_test(messages_of_two_producers_or_epochs_are_never_the_same),
         cmocka_unit_test(an_automatic_ack_remembers_too_and_skips_what_is_known),
