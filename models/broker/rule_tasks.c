@@ -43,11 +43,21 @@ static bool has_come(const struct step *step, const struct rule_state *state, in
     return at_ms <= step_ms(step) || at_ms <= state->rung_ms;
 }
 
+/* Failed dead letters are published again only when the node has finished its earlier work. Otherwise a round that
+ * takes longer than the wait would follow the last one at once, and the node would never replicate or deliver. */
+static bool retry_is_due(const struct step *step, const struct rule_state *state)
+{
+    bool busy = broker_of(step->node)->continues || step->in->kind == INPUT_CONTINUE;
+    return state->retry_ms != 0 && has_come(step, state, state->retry_ms) && !busy;
+}
+
 /* A leader that cannot act needs no timer: WORK_SERVE tells when it can again. */
 void rules_schedule(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct rule_state *state = rule_state_at(node, queue);
+    if (state->retry_ms != 0 && state->retry_ms <= step_ms(step))
+        state->retry_ms = step_ms(step) + 1;
     state->due_ms = state->rung_ms = 0;
     if (leadership_at(node, queue)->stage == LEAD_SERVING && leadership_at(node, queue)->accepts) {
         head_expires(step, queue, &state->due_ms);
@@ -248,7 +258,7 @@ enum rule_task rule_task_next(const struct step *step, uint16_t queue, const str
         return TASK_ANNOUNCE;
     if (head_expires(step, queue, &expiry_ms) && has_come(step, state, expiry_ms))
         return TASK_EXPIRE;
-    if (state->retry_ms != 0 && has_come(step, state, state->retry_ms))
+    if (retry_is_due(step, state))
         return TASK_RETRY;
     return ruling_can_pass(ruling_at(&node->pool, queue)) ? TASK_PASS : task_of_length(node, queue, next);
 }

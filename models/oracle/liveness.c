@@ -69,6 +69,13 @@ static bool link_waits(const struct link_view *link, uint32_t nodes)
     return link->open && (nodes >> link->slot / 2 & 1) != 0 && (link->unanswered.runs.count > 0 || link->held_back);
 }
 
+/* Whether each confirm waits for `fall-back-after`, because the last follower has left the in-sync set for good. */
+static bool queue_must_fall_back(const struct queue_state *state)
+{
+    return state->config.falls_back && state->config.confirm_after == CONFIRM_AFTER_ONE && !state->config.catch_up &&
+           bits_count(state->in_sync) < 2;
+}
+
 /* A publish for several queues needs the answer of each. Returns whether one of them may withhold it. */
 static bool producer_is_held_up(const struct oracle *oracle, const struct client_view *producer, uint32_t nodes,
                                 bool time_outs)
@@ -78,7 +85,7 @@ static bool producer_is_held_up(const struct oracle *oracle, const struct client
         const struct queue_state *state = queue_state(oracle, queue);
         if (!queue_works(oracle, state, nodes) || !queue_confirms(state, nodes) ||
             !properties_has(state->config.promised, PROPERTY_SERVES) ||
-            (time_outs && !queue_is_whole(oracle, queue, nodes)))
+            (time_outs && (!queue_is_whole(oracle, queue, nodes) || queue_must_fall_back(state))))
             return true;
     }
     return false;
@@ -120,7 +127,7 @@ static void link_at_rest(struct judgement *judgement, uint32_t client, const str
     bool whole = queue_is_whole(oracle, message.route, nodes), time_outs = judgement->seen->value != 0;
     const struct queue_state *state = message.route < oracle->config.queues ? queue_state(oracle, message.route) : NULL;
     bool works = state != NULL && queue_works(oracle, state, nodes) && queue_confirms(state, nodes) && !time_outs;
-    if (!link->open || (!whole && !works))
+    if (!link->open || (!whole && !works) || (time_outs && state != NULL && queue_must_fall_back(state)))
         return;
     judge_exercise(judgement, PROPERTY_SERVES);
     if (whole)
@@ -222,7 +229,6 @@ enum wait {
     WAIT_CONSUMER_AWAY = 4, /* a consumer is connected to a node that the leader does not reach */
     WAIT_DELIVERIES = 8,
     WAIT_PRODUCER_PARKED = 16, /* see liveness_parked() and producer_is_held_up() */
-    WAIT_CONSUMER_ACTIVE = 32, /* a single active consumer is at work, so the others get nothing */
 };
 
 static bool answers_wait(const struct oracle *oracle, uint32_t view, uint32_t nodes)
@@ -275,6 +281,24 @@ static bool producer_waits(const struct oracle *oracle, const struct client_view
     return false;
 }
 
+/* The leaders that owe an idle consumer their messages. A leader owes nothing while its single active consumer is at
+ * work. A replica of an active queue delivers only over its own connections, and has its own active consumer. */
+static uint32_t nodes_delivering(const struct oracle *oracle, uint16_t queue, uint32_t nodes)
+{
+    const struct queue_state *state = queue_state(oracle, queue);
+    bool active = state->config.replication == REPLICATION_ACTIVE;
+    uint32_t leaders = queue_leaders(state, active ? state->idle : nodes);
+    for (uint32_t client = 0; client < oracle->clients && state->config.single; client++) {
+        const struct client_view *consumer = client_view(oracle, client);
+        for (uint32_t i = 0; i < consumer->config.links && consumer->config.queue == queue; i++) {
+            const struct link_view *link = link_view(oracle, consumer, i);
+            if (consumer->config.kind == ORACLE_CONSUMER && link->unacked.count > 0)
+                leaders &= active ? ~(1u << link->slot / 2) : 0;
+        }
+    }
+    return leaders;
+}
+
 /* Deliveries wait only if a consumer is idle, so producers are asked about them in a second pass. */
 static void client_review(const struct oracle *oracle, uint32_t view, uint32_t nodes, bool second, bool held_up)
 {
@@ -292,16 +316,12 @@ static void client_review(const struct oracle *oracle, uint32_t view, uint32_t n
         state->waits |= WAIT_PRODUCER_PARKED;
     if (!second && !produces)
         state->idle |= consumer_idle_at(oracle, client, nodes);
-    if (!second && !produces && state->config.single && link->unacked.count > 0)
-        state->waits |= WAIT_CONSUMER_ACTIVE;
     if (state->idle != 0)
         state->waits |= WAIT_CONSUMER_IDLE;
     if (!second && !produces && consumer_is_away(state, oracle, client, nodes))
         state->waits |= WAIT_CONSUMER_AWAY;
-    /* A replica of an active queue delivers only over its own connections. */
-    uint32_t delivering = state->config.replication == REPLICATION_ACTIVE ? state->idle : nodes;
-    if (second && produces && idle && (state->waits & (WAIT_DELIVERIES | WAIT_CONSUMER_ACTIVE)) == 0 &&
-        producer_waits(oracle, client, queue_leaders(state, delivering)))
+    if (second && produces && idle && (state->waits & WAIT_DELIVERIES) == 0 &&
+        producer_waits(oracle, client, nodes_delivering(oracle, client->config.queue, nodes)))
         state->waits |= WAIT_DELIVERIES;
 }
 

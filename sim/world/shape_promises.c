@@ -351,14 +351,23 @@ static struct oracle_queue queue_promise(const struct scenario_queue *scenario, 
     };
 }
 
-/* A publish that gets no answer from one queue gets none for the others of its exchange. */
-static bool answers_may_lapse(const struct scenario *scenario, uint32_t number, const struct promise_question *question)
+/* In a check, a leader can also hand its queue over and live on. */
+static bool may_lose_leader(const struct world_shape *shape, uint32_t number, const struct promise_question *question)
 {
+    bool hands_over = shape_checks(shape) && shape->scenario->check.stops > 0 &&
+                      shape->scenario->queues[number].replication == REPLICATION_PASSIVE;
+    return question->crash || question->power_loss || question->suspicion || hands_over;
+}
+
+/* A publish that gets no answer from one queue gets none for the others of its exchange. */
+static bool answers_may_lapse(const struct world_shape *shape, uint32_t number, const struct promise_question *question)
+{
+    const struct scenario *scenario = shape->scenario;
     bool lapses = false;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         lapses |= scenario->queues[i].unavailable == UNAVAILABLE_NO_RESPONDERS &&
-                  (i == number || scenario->exchange_count > 0);
-    return lapses && (question->crash || question->power_loss || question->suspicion);
+                  (i == number || scenario->exchange_count > 0) && may_lose_leader(shape, i, question);
+    return lapses;
 }
 
 static void queue_promise_rules(struct world_shape *shape, uint32_t number, const struct asked *asked)
@@ -373,7 +382,7 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
     queue->limited = bounded && rules->overflow != OVERFLOW_DROP_HEAD;
     queue->passes_on = rules->dead_letters == DEAD_LETTERS_AT_LEAST_ONCE && (!bounded || queue->limited);
     queue->counts = (shape->oracle.audits ? rules->counted_requeues : 0) & 3u;
-    if (answers_may_lapse(shape->scenario, number, &asked->question))
+    if (answers_may_lapse(shape, number, &asked->question))
         properties_drop(&queue->promised, PROPERTIES(PROPERTY_ANSWERED, PROPERTY_SERVES));
     if (asked->second_hand)
         properties_drop(&queue->promised, of_publishes);
@@ -382,7 +391,9 @@ static void queue_promise_rules(struct world_shape *shape, uint32_t number, cons
         properties_remove(&queue->promised, PROPERTY_PREFETCH);
     if (shape->purpose == SHAPE_RUN)
         properties_join(&queue->promised, oracle_rule_promises(rules));
-    bool loses_leader = asked->question.suspicion || asked->question.crash || asked->question.power_loss;
+    bool loses_leader = may_lose_leader(shape, number, &asked->question);
+    if (queue->drops && loses_leader)
+        properties_remove(&queue->promised, PROPERTY_DURABILITY);
     if (shape->queue[number].continues && loses_leader)
         properties_drop(&queue->promised, PROPERTIES(PROPERTY_PREFETCH, PROPERTY_CONSUMER_TIMEOUT,
                                                      PROPERTY_ENQUEUED_ONCE, PROPERTY_REDELIVERY_CAUSE));
