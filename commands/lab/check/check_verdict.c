@@ -5,8 +5,11 @@
 #include "analysis/text/words.h"
 #include "commands/lab/check/door.h"
 #include "commands/lab/replay/door.h"
+#include "commands/study/runner/door.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
+
+enum { COMPARED_RUNS = 20, COMPARED_EVENTS = 1000000 }; /* at most, of all runs together */
 
 static bool is_about(const struct scenario *scenario, const struct scenario_expectation *expectation, uint32_t queue)
 {
@@ -59,6 +62,12 @@ static uint32_t faults_covered(const struct checked *checked)
     return most;
 }
 
+static bool runs_keep_messages(const struct world_shape *of_run, uint32_t queue)
+{
+    const struct oracle_queue *judged = &of_run->oracle_queue[queue];
+    return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early;
+}
+
 static bool hits_clients(const struct scenario_fault *fault)
 {
     return fault->kind->scope == FAULT_OF_ACTORS && fault->target.kind >= SELECT_PRODUCER;
@@ -92,9 +101,7 @@ static const struct scenario_fault *fault_deciding(const struct checked *checked
         if (hits_clients(&scenario->faults[i]) && scenario->faults[i].target.kind == SELECT_CONSUMER &&
             (fault_effects(&scenario->faults[i]) & FAULT_CRASHES) != 0)
             return &scenario->faults[i];
-    const struct oracle_queue *judged = &of_run->oracle_queue[queue];
-    return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early ? NULL
-                                                                                         : fault_uncovered(checked);
+    return runs_keep_messages(of_run, queue) ? NULL : fault_uncovered(checked);
 }
 
 /* ---- losses ---- */
@@ -149,6 +156,11 @@ static char *loss_undecided(const struct checked *checked, const struct world_sh
     if (!is_promised(checked, queue) && queues_mix(checked) != NULL)
         return g_strdup_printf("%s, so '%s' needs a check of each queue alone", queues_mix(checked), text);
     const struct scenario_fault *fault = fault_deciding(checked, of_run, queue);
+    if (fault == NULL && checked->run_loses && !runs_keep_messages(of_run, queue))
+        return g_strdup_printf("the search lost no message, but 'crashq run --seed %" G_GUINT64_FORMAT
+                               "' loses one, so '%s' was not tested. A search has no clock and few messages: raise "
+                               "check.timeouts, check.faults or check.messages, or use 'crashq hunt'",
+                               checked->losing_seed, text);
     if (fault == NULL)
         return NULL;
     return g_strdup_printf("the search does not cover the fault '%s', with which this configuration may lose messages, "
@@ -172,6 +184,35 @@ static char *losses_undecided(const struct checked *checked)
         }
     g_clear_pointer(&of_run, shape_free);
     return reason;
+}
+
+static bool loss_is_in_question(const struct scenario *scenario, const struct world_shape *of_run)
+{
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+            if (expectation_forbids_loss(&scenario->expectations[i]) &&
+                is_about(scenario, &scenario->expectations[i], queue) && !runs_keep_messages(of_run, queue))
+                return true;
+    return false;
+}
+
+void checked_compare_runs(struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    if (checked->result.verdict == CHECK_VIOLATION || scenario->broker.name != NULL)
+        return;
+    struct world_shape *of_run = shape_new(scenario, SHAPE_RUN);
+    guint64 left = loss_is_in_question(scenario, of_run) ? COMPARED_EVENTS : 0;
+    for (guint64 run = 0; run < COMPARED_RUNS && left > 0 && !checked->run_loses; run++) {
+        checked->losing_seed = scenario->seed + run;
+        struct engine_end end =
+            engine_simulate(of_run, &(struct simulator_options){.seed = checked->losing_seed},
+                            (struct engine_limits){.events = left, .last_ns = NS_NEVER, .may_cut = true});
+        checked->run_loses = end.totals.breaches[PROPERTY_DURABILITY] > 0;
+        left -= MIN(left, end.totals.events);
+        g_free(end.failure);
+    }
+    shape_free(of_run);
 }
 
 /* ---- the verdict ---- */

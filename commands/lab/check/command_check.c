@@ -202,6 +202,7 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     if (!check_start(scenario, &checked.start, &checked.broken_before))
         return EXIT_VACUOUS;
     checked_run(&checked, options);
+    checked_compare_runs(&checked);
     int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;
     int status = exit_worst(check_status(&checked), stored);
     g_autofree char *json = checked_json(&checked, TRUE);
