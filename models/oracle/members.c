@@ -91,8 +91,10 @@ static void record_polled(const struct reading *reading)
     const struct observation *seen = judgement->seen;
     struct share_view *share = reading->share;
     bool owns = share->owner == reading->actor;
-    if ((uint32_t)seen->position == 1)
+    if ((uint32_t)seen->position == 1) {
         reading->member->polled_ns = judgement->circumstances->now_ns;
+        reading->member->left = 0;
+    }
     reading->member->batch++;
     truncation_polled(judgement);
     if (seen->message.sequence != 0) {
@@ -239,6 +241,7 @@ static void member_abandons(const struct reading *reading)
     topic_judge(reading->judgement, reading->queue, reading->actor, PROPERTY_CONSUMER_TIMEOUT,
                 silent_ns >= reading->config->session_ns,
                 MISMATCH(ABANDONS_EARLY, (uint64_t)reading->config->session_ns, (uint64_t)silent_ns, reading->actor));
+    reading->member->left = reading->judgement->oracle->config.reviews != 0;
 }
 
 void members_observed(struct judgement *judgement)
@@ -350,7 +353,7 @@ static void group_review(struct judgement *judgement, uint16_t number)
 }
 
 /* A member in a long poll holds a rebalance up, until its poll timeout. That timeout does not run out while the
- * member waits for a commit. */
+ * member waits for a commit, or after it has ended its session. */
 static void member_review(struct judgement *judgement, uint32_t client)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -364,7 +367,7 @@ static void member_review(struct judgement *judgement, uint32_t client)
     view->alive |= !member->down;
     view->busy |= member->busy != 0;
     view->waits |= member->batch > 0 && member->polled_ns <= view->reviewed_ns;
-    if (member->batch > 0 && !member->commits && !is_expelled(member) &&
+    if (member->batch > 0 && !member->commits && !member->left && !is_expelled(member) &&
         (judgement->seen->flags & (REVIEW_MEMBERS | REVIEW_DISTURBED)) == 0 &&
         topic_promises(judgement, config->queue, PROPERTY_REDELIVERY_CAUSE))
         topic_judge(judgement, group, oracle->config.nodes + client, PROPERTY_CONSUMER_TIMEOUT,

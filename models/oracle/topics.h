@@ -60,7 +60,8 @@ struct member_view {
     uint16_t heard_by;
     uint8_t busy; /* only in runs: a poll since the last review was full, so its records may wait for each other */
     uint8_t down : 1;
-    uint8_t commits : 7; /* only in runs: it commits its poll before it processes a record, and has not begun */
+    uint8_t left : 1;    /* only in runs: it has ended its session since its last poll began */
+    uint8_t commits : 6; /* only in runs: it commits its poll before it processes a record, and has not begun */
 };
 static_assert(sizeof(struct topic_view) == 96 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
               "no padding in stored structs");
