@@ -3,7 +3,7 @@
  *   inspector.c  the step, and the boot of a node
  *   ballots.c    terms, votes, views and elections
  *   records.c    acknowledgements, copies, trims and orderly stops
- *   leaders.c    confirms, commit indexes, in-sync sets and hand-overs
+ *   leaders.c    confirms, commit indexes, in-sync sets, hand-overs and dead letters
  *   offsets.c    the leader of a partition: records, seeks and retention
  *   groups.c     the coordinator of a group
  *   readings.c   the members of a group
@@ -48,6 +48,7 @@ enum rule {
     RULE_COMMIT_OWN_TERM,
     RULE_JOINS_COMPLETE,
     RULE_SUCCESSOR_COMPLETE,
+    RULE_LETTERS_RESUMED,
     /* offsets.c */
     RULE_OFFSET_KEPT,
     RULE_WATERMARK,
@@ -65,6 +66,8 @@ enum rule {
     /* readings.c */
     RULE_COMMITS_PROCESSED,
     RULE_COMMITS_BEFORE_RELEASE,
+    /* inspector_omission() */
+    RULE_NOTHING_OMITTED,
     RULE_COUNT,
 };
 
@@ -125,6 +128,7 @@ struct inspected_replica {
     uint64_t made, confirmed;
     uint64_t first_entry; /* of the term of its last Raft entry */
     uint64_t told;        /* the highest commit index that it has sent */
+    struct omap letters;  /* place of a dead message -> the term in which it has last published its dead letter */
     union {
         struct {                 /* offsets.c */
             uint64_t term;       /* of its records; 0: it has not begun to lead */
@@ -304,7 +308,7 @@ bool index_is_safe(const struct inspection *inspection, uint64_t index); /* by t
 
 void leaders_received(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
 void leaders_sent(const struct inspection *inspection, uint16_t peer, const struct frame *frame);
-void leaders_observed(const struct inspection *inspection, const struct observation *seen);
+void leaders_observed(struct inspection *inspection, const struct observation *seen);
 void leaders_published(const struct inspection *inspection, uint16_t slot, const struct frame *frame);
 void leaders_confirmed(struct inspection *inspection, uint16_t slot, const struct frame *frame);
 void leaders_forget(const struct inspection *inspection); /* all publishes of the node */

@@ -125,6 +125,7 @@ static void node_forget(struct inspection *inspection, bool forgot)
             groups_forget(inspection);
         omap_clear(&inspector->arena, &inspection->replica->places);
         omap_clear(&inspector->arena, &inspection->replica->unsafe);
+        omap_clear(&inspector->arena, &inspection->replica->letters);
         *inspection->replica = (struct inspected_replica){.forgot = forgot};
         memset(peer_of(inspection, 0), 0, inspector->config.nodes * sizeof(struct inspected_peer));
     }

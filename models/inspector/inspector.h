@@ -42,6 +42,9 @@ void inspector_add_member(struct inspector *inspector, uint32_t actor, const str
 /* False: the step breaks a rule, and *ret_mismatch describes the first one. */
 bool inspector_step(struct inspector *inspector, const struct inspected_step *step, struct mismatch *ret_mismatch);
 
+/* For the judge of a producer, which has found that this message is neither sent nor given up in its turn. */
+struct mismatch inspector_omission(const struct message *message);
+
 /* The texts have the placeholders of analysis/story/mismatch_text.c. */
 struct inspector_rule {
     enum property property;

@@ -197,9 +197,39 @@ static void proposal_judge(const struct inspection *inspection, const struct obs
     JUDGE(inspection, JOINS_COMPLETE, lacking == 0, replica->confirmed, lacking);
 }
 
-void leaders_observed(const struct inspection *inspection, const struct observation *seen)
+/* The answer to a dead letter ends with its term. A quorum queue has committed the death, so the message stays dead,
+ * and each later term begins with the oldest dead messages again. A node that is behind can still publish a letter of
+ * an earlier term. */
+static void letter_published(struct inspection *inspection, const struct observation *seen)
 {
     struct inspected_replica *replica = inspection->replica;
+    const struct arena *arena = &inspection->inspector->arena;
+    bool judged = replica->leads && !inspection->behind;
+    uint32_t term;
+    inspection->subject = message_key(&seen->message);
+    for (uint64_t place = 0;
+         judged && omap_ceiling(arena, &replica->letters, place, &place, &term) && place < seen->value; place++)
+        JUDGE(inspection, LETTERS_RESUMED, term == replica->term, replica->term, term);
+    map_put(inspection, &replica->letters, seen->value, (uint32_t)replica->term);
+}
+
+/* A copy can revive a message if the queue has lost committed entries. */
+static void letters_observed(struct inspection *inspection, const struct observation *seen)
+{
+    struct arena *arena = &inspection->inspector->arena;
+    if (seen->kind == OBSERVE_DEAD_LETTERED && seen->value != 0)
+        letter_published(inspection, seen);
+    else if (seen->kind == OBSERVE_SETTLED || seen->kind == OBSERVE_DROPPED || seen->kind == OBSERVE_DISCARDED)
+        omap_remove(arena, &inspection->replica->letters, seen->value);
+    else if (seen->kind == OBSERVE_PLACED && seen->value == PLACED_BY_COPY)
+        omap_clear(arena, &inspection->replica->letters);
+}
+
+void leaders_observed(struct inspection *inspection, const struct observation *seen)
+{
+    struct inspected_replica *replica = inspection->replica;
+    if (!inspection->inspector->config.only_raft && is_raft(inspection))
+        letters_observed(inspection, seen);
     if (seen->kind == OBSERVE_ROLE)
         role_observed(inspection, seen);
     if (!replica->leads)

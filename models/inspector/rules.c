@@ -49,6 +49,8 @@ static const struct inspector_rule rules[RULE_COUNT] = {
         "%A proposed %s1 before that"),
     ROW(SUCCESSOR_COMPLETE, HAND_OVER, "%A hands %Q over to a replica that has all entries, up to %p0",
         "it chose %a1, which has not acknowledged them"),
+    ROW(LETTERS_RESUMED, DEAD_LETTER, "%A publishes the unconfirmed dead letters of %Q again in term %t0, in order",
+        "it published %M before an older one, which it last published in term %t1"),
     ROW(OFFSET_KEPT, LOG_MATCHING, "offset %n0 of %Q stays the message %m1 of term %t2",
         "%A sent another message or term at this offset to %a3"),
     ROW(WATERMARK, REPLICAS_AGREE, "a member gets %M when all replicas in sync (%s1) have %p0",
@@ -74,12 +76,23 @@ static const struct inspector_rule rules[RULE_COUNT] = {
         "it sent a commit of offset %n1"),
     ROW(COMMITS_BEFORE_RELEASE, REDELIVERY_CAUSE, "%A commits offset %n0 before it gives %Q up in good order",
         "its last commit was offset %n1"),
+    ROW(NOTHING_OMITTED, ANSWERED, "%A sends %M in its turn, until it has an answer or gives the message up",
+        "it passed the message over"),
 };
 #undef ROW
 
 const struct inspector_rule *inspector_rule(uint64_t kind)
 {
     return kind >= MISMATCH_KINDS && kind - MISMATCH_KINDS < RULE_COUNT ? &rules[kind - MISMATCH_KINDS] : NULL;
+}
+
+struct mismatch inspector_omission(const struct message *message)
+{
+    return (struct mismatch){.kind = MISMATCH_KINDS + (uint64_t)RULE_NOTHING_OMITTED,
+                             .message = message_key(message),
+                             .queue = message->route,
+                             .actor = (uint16_t)message->producer,
+                             .property = (uint8_t)rules[RULE_NOTHING_OMITTED].property};
 }
 
 void inspection_fail(const struct inspection *inspection, enum rule rule, const uint64_t values[MISMATCH_VALUES])

@@ -52,6 +52,16 @@ static void progress_verify(struct watched *watched, const struct arena *core, c
     DEMAND(watched->idle_steps <= core->top + disk_bytes, "an actor that continues its work gets somewhere");
 }
 
+static void client_verify(struct verifier *verifier, uint32_t actor, const void *core, const struct broker_input *in,
+                          const struct broker_output *outputs, uint32_t count)
+{
+    const struct client_config *config = &verifier->shape->client[actor - verifier->shape->node_count];
+    uint64_t omitted = shadow_step(&verifier->watched[actor].shadow, config, core, in, outputs, count);
+    if (omitted != 0 && verifier->breach.kind == MISMATCH_NONE)
+        verifier->breach =
+            inspector_omission(&(struct message){.producer = actor, .sequence = omitted, .route = config->queue});
+}
+
 static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const void *core,
                              const struct broker_input *in, const struct broker_output *outputs, uint32_t count)
 {
@@ -62,7 +72,7 @@ static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const
     if (shape_is_node(shape, actor)) {
         node_verify(verifier, watched, core);
     } else if (!client_is_member(&shape->client[actor - shape->node_count])) {
-        shadow_step(&watched->shadow, &shape->client[actor - shape->node_count], core, in, outputs, count);
+        client_verify(verifier, actor, core, in, outputs, count);
         return;
     }
     struct mismatch breach;

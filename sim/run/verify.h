@@ -4,7 +4,8 @@
  * covers the other tests, so a failed one ends the run like any other CHECK:
  *
  * - A node counts its objects again from time to time (`verify` of its model).
- * - Each step of another client must follow its settings (verify_client.h).
+ * - Each step of another client must follow its settings (verify_client.h). A message that a producer passes over
+ *   gets no answer, so this one failure breaks a property.
  * - An actor that asks to continue must get somewhere. */
 #ifndef CRASHQ_VERIFY_H
 #define CRASHQ_VERIFY_H

@@ -270,9 +270,11 @@ static void link_verify(struct shadow *shadow, uint32_t index)
     link->may_close = link->closed = false;
 }
 
-void shadow_step(struct shadow *shadow, const struct client_config *config, const struct arena *memory,
-                 const struct broker_input *in, const struct broker_output *outputs, uint32_t count)
+uint64_t shadow_step(struct shadow *shadow, const struct client_config *config, const struct arena *memory,
+                     const struct broker_input *in, const struct broker_output *outputs, uint32_t count)
 {
+    if (shadow->producer.omitted != 0)
+        return 0;
     if (in->kind == INPUT_BOOT)
         shadow_boot(shadow, config, memory);
     const struct shadow_role *role = role_of(shadow);
@@ -281,11 +283,15 @@ void shadow_step(struct shadow *shadow, const struct client_config *config, cons
     if (link != NULL)
         link->must_close = link->may_close;
     role->input(shadow, link);
-    for (uint32_t i = 0; i < count; i++)
+    for (uint32_t i = 0; i < count; i++) {
         role->output(shadow, output_verify(shadow, &outputs[i]), &outputs[i]);
+        if (shadow->producer.omitted != 0)
+            return shadow->producer.omitted;
+    }
     role->end(shadow);
     for (uint32_t index = 0; index < shadow->links; index++)
         link_verify(shadow, index);
+    return shadow->producer.omitted;
 }
 
 void shadow_free(struct shadow *shadow)

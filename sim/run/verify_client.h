@@ -52,6 +52,7 @@ struct shadow {
         uint64_t attempted, unfinished, flying, unreported;
         uint64_t marked, expired, timed; /* the messages of the timers, by sequence number */
         uint64_t batch_first, batch_bytes;
+        uint64_t omitted; /* the message that it has passed over. The shadow cannot follow it any further */
     } producer;
     struct {
         struct vector processed; /* uint64_t: the last ones are its dedupe window */
@@ -64,8 +65,9 @@ struct shadow {
     } consumer;
 };
 
-void shadow_step(struct shadow *shadow, const struct client_config *config, const struct arena *memory,
-                 const struct broker_input *in, const struct broker_output *outputs, uint32_t count);
+/* Returns the sequence number of a message that a producer has passed over in this step; 0: none. */
+uint64_t shadow_step(struct shadow *shadow, const struct client_config *config, const struct arena *memory,
+                     const struct broker_input *in, const struct broker_output *outputs, uint32_t count);
 void shadow_free(struct shadow *shadow);
 
 static inline bool shadow_is_armed(const struct shadow *shadow, uint32_t timer)

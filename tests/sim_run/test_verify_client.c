@@ -11,6 +11,7 @@ struct watched {
     /* It changes the outputs that the shadow sees, and returns whether it has done so. */
     bool (*falsify)(struct broker_output *output);
     unsigned falsified;
+    uint64_t omitted;
 };
 
 static void shadow_sees(void *context)
@@ -19,8 +20,8 @@ static void shadow_sees(void *context)
     struct host *host = watched->host;
     for (int i = 0; i < host->count && watched->falsify != NULL; i++)
         watched->falsified += watched->falsify(&host->outputs[i]);
-    shadow_step(&watched->shadow, &host->config, (const struct arena *)host->client, &watched->in, host->outputs,
-                (uint32_t)host->count);
+    watched->omitted |= shadow_step(&watched->shadow, &host->config, (const struct arena *)host->client, &watched->in,
+                                    host->outputs, (uint32_t)host->count);
 }
 
 /* The sentence that fails; NULL: none. */
@@ -36,7 +37,7 @@ static const char *first_failure(struct watched *watched, uint64_t seed, unsigne
         watched->in = traffic_step(&traffic, watched->host);
     shadow_free(&watched->shadow);
     host_free(watched->host);
-    return failure.fact;
+    return watched->omitted != 0 ? "a producer omits no message" : failure.fact;
 }
 
 static void the_shadow_accepts_each_step_of_each_kind_of_client(void **state)
@@ -105,11 +106,32 @@ static void the_shadow_notices_a_client_that_leaves_its_settings(void **state)
     }
 }
 
+static bool skip_a_message(struct broker_output *output)
+{
+    bool chosen = output->kind == OUTPUT_SEND && output->u.frame.kind == FRAME_PUBLISH;
+    output->u.frame.message.sequence += chosen;
+    return chosen;
+}
+
+static void a_message_that_is_skipped_is_an_omission(void **state)
+{
+    (void)state;
+    unsigned omissions = 0;
+    for (uint64_t seed = 0; seed < 60; seed++) {
+        struct watched watched = {.falsify = skip_a_message};
+        first_failure(&watched, seed, 1);
+        assert_int_equal(watched.omitted != 0, watched.falsified > 0);
+        omissions += watched.omitted != 0;
+    }
+    assert_true(omissions > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_shadow_accepts_each_step_of_each_kind_of_client),
         cmocka_unit_test(the_shadow_notices_a_client_that_leaves_its_settings),
+        cmocka_unit_test(a_message_that_is_skipped_is_an_omission),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -233,6 +233,19 @@ const struct theme_range kafka_shortages[] = {
     {0},
 };
 
+/* Without fencing, a reset shrinks the in-sync set only for a moment. So a shortage begins and ends between the
+ * publishes that a producer has in flight. The other ranges are those of kafka_shortages. */
+const struct theme_range brief_shortages[] = {
+    {IN_SCENARIO, "duration", "<3..6>s"},
+    {IN_CLUSTER, "nodes", "3"},
+    {IN_CLUSTER, "fencing", "-"},
+    {IN_QUEUE, "replicas", "2*2|3"},
+    {IN_PRODUCER, "idempotent", "-|3*auto"},
+    {IN_PRODUCER, "max-in-flight", "-|2*<2..5>"},
+    {IN_FAULT, "every", "exponential(<80..400>ms)"},
+    {0},
+};
+
 /* A broker, or only its link to the leader, stays away for longer than any recovery may take. */
 const struct theme_range kafka_absences[] = {
     {IN_SCENARIO, "model", "-"},

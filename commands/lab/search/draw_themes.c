@@ -106,6 +106,7 @@ static const struct theme_range congestion[] = {
     {IN_SIZES, "step-gap", "-|3*<1..10>ms"},
     {IN_NETWORK, "latency", "uniform(0s..<2..60>ms)"},
     {IN_QUEUE, "replication", "-|2*passive|6*quorum"},
+    {IN_QUEUE, "unavailable", "4*-|reject|2*no-responders"},
     {IN_PRODUCER, "rate", "<40..400>/s"},
     {IN_PRODUCER, "messages", "<80..300>"},
     {IN_CONSUMER, "prefetch", "-|<10..60>"},
@@ -216,7 +217,7 @@ static const struct theme_range spreads[] = {
     {IN_CLUSTER, "routing", "-|forward"},
     {IN_DETECTOR, "timeout", "<200..600>ms"},
     {IN_QUEUE, "replication", "-|passive|2*quorum"},
-    {IN_QUEUE, "unavailable", "6*-|5*reject|drop"},
+    {IN_QUEUE, "unavailable", "6*-|5*reject|drop|4*no-responders"},
     {IN_EXCHANGE, "type", "2*fanout|topic"},
     {IN_PRODUCER, "messages", "<20..150>"},
     {IN_RETRY, "backoff", "<5..20>ms..<50..200>ms"},
@@ -266,6 +267,21 @@ static const struct theme_range deaths[] = {
     {IN_FAULT, "every", "exponential(<300..2500>ms)"},
     {IN_FAULT, "for", "<300..1500>ms"},
     {IN_FAULT, "restart", "<1..20>ms|exponential(<20..1000>ms)"},
+    {0},
+};
+
+/* Leaders are deposed without a restart, and return while their publishes and dead letters have no answer. The other
+ * ranges are those of `deaths`. */
+static const struct theme_range comebacks[] = {
+    {IN_SCENARIO, "faults", "2*0|1"},
+    {IN_CLUSTER, "nodes", "3"},
+    {IN_CLUSTER, "routing", "-|forward"},
+    {IN_NETWORK, "latency", "exponential(<2..20>ms)"},
+    {IN_QUEUE, "replication", "passive|4*quorum"},
+    {IN_QUEUE, "unavailable", "2*-|reject|2*no-responders"},
+    {IN_DEAD_LETTER, "strategy", "-|4*at-least-once"},
+    {IN_PRODUCER, "messages", "<100..300>"},
+    {IN_FAULT, "every", "exponential(<300..1200>ms)"},
     {0},
 };
 
@@ -386,6 +402,8 @@ static const struct theme themes[] = {
     {2, trickles,
      .storms = {{"kill", "followers of <queue>|random"}, {"power-off", "followers of <queue>|random|all"}}},
     {4, deaths, .storms = {{"2*kill|2*power-off|disconnect|-", "random"}, {"cut|partition|pause|4*-", NULL}}},
+    {3, comebacks, .storms = {{"disconnect", "leader of <queue>"}, {"cut|2*-", "leader of <queue> <-> all"}},
+     .common = deaths},
     {3, precedence,
      .storms = {{"2*kill|stop|disconnect|-", "leader of <queue>|random"}, {"cut|kill|stall|alarm|3*-", NULL}}},
     {2, deadlines,
@@ -421,6 +439,8 @@ static const struct theme themes[] = {
     {1, kafka_failovers, .storms = {{"power-off|isolate|pause|cut", NULL}}},
     {3, kafka_shortages,
      .storms = {{"isolate|stop|kill", "followers of <queue>|random"}, {"power-off", "leader of <queue>|random"}}},
+    {2, brief_shortages, .storms = {{"disconnect", "followers of <queue>"}, {"disconnect|-", "producer <producer>"}},
+     .common = kafka_shortages},
     {1, kafka_absences, .storms = {{"cut", "leader of <queue> <-> random"}}},
     {1, kafka_absences, .storms = {{"kill|power-off", "random"}}},
     {.weight = 2, .ranges = farewells},
