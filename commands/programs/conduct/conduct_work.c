@@ -321,7 +321,7 @@ static const struct fate *fate_result(const struct work_book *book, const struct
     return is_result ? last : NULL;
 }
 
-/* Whether this message, which is in no queue, had a confirm, and nobody has rejected it. */
+/* Whether this message, which is in no queue, had a confirm and was not rejected. */
 static bool fate_was_dropped(const struct conduct *conduct, const struct fate *fate)
 {
     enum deed deed = messages_loss_cause(conduct, &fate->message);
