@@ -61,12 +61,28 @@ static void rebalance_review(struct step *step, uint16_t queue, int64_t at_ms)
     bell_want(&topics_of(step->node)->bell, topic->group.due_ms);
 }
 
+static bool commit_is_held(const struct node *node, uint16_t queue, const struct group_member *member)
+{
+    for (uint32_t at = leader_at(node, queue)->outbox.first; at != 0;) {
+        const struct buffered *item = object_at(node, at);
+        if (item->reply.kind == REPLY_STORED && item->reply.consumer == member->id &&
+            item->reply.stored.partition != OF_HEARTBEAT)
+            return true;
+        at = item->next;
+    }
+    return false;
+}
+
+/* A commit that waits in the outbox gets no answer after this, so it times out now. A member that has ended its own
+ * session sends no heartbeats, and would wait for ever. */
 static void member_expel(struct step *step, uint16_t queue, struct group_member *member, enum expulsion why)
 {
     struct topic *topic = group_at(step, queue);
     group_observe(step, queue, OBSERVE_EXPELLED, member->id, why);
     if (why != EXPELLED_LEFT && (member->owed || !topic->config.timed))
         member_tell(step, queue, member, member->owed ? GROUP_REFUSES : GROUP_FENCES);
+    if (why != EXPELLED_LEFT && commit_is_held(step->node, queue, member))
+        member_send(step, queue, member, (struct frame){.kind = FRAME_MOVED});
     if (group_remove(&step->node->pool, topic, member, step_ms(step)))
         rebalance_announce(step, queue);
 }
