@@ -85,6 +85,23 @@ static void partition_observed(struct judgement *judgement)
     }
 }
 
+/* Whether a member of the in-sync set is in a copy, or lacks more operations than its leader keeps. It acknowledges
+ * nothing until the copy is complete. */
+static bool member_needs_copy(const struct judgement *judgement, uint16_t queue)
+{
+    const struct queue_state *state = queue_state(judgement->oracle, queue);
+    if (state->config.replication != REPLICATION_PASSIVE || state->config.confirm_after == CONFIRM_AFTER_MAJORITY)
+        return false;
+    const struct history_view *histories = history_views(judgement->oracle, queue);
+    uint64_t newest = (uint32_t)histories[state->primary].last;
+    for (uint32_t left = state->in_sync & ~(1u << state->primary); left != 0 && newest != 0; left &= left - 1) {
+        uint64_t last = (uint32_t)histories[__builtin_ctz(left)].last;
+        if (last == 0 || last + judgement->circumstances->broker->operations_max < newest)
+            return true;
+    }
+    return false;
+}
+
 /* A record waits for the newest one of its segment, for the next check, and until enough replicas have it. */
 static void retention_review(struct judgement *judgement, uint16_t queue)
 {
@@ -99,7 +116,8 @@ static void retention_review(struct judgement *judgement, uint16_t queue)
     const struct queue_state *state = queue_state(judgement->oracle, queue);
     bool few =
         state->config.replication == REPLICATION_PASSIVE && bits_count(state->in_sync) < state->config.min_in_sync;
-    if (probe->offset == 0 || (!old && !full) || few || !topic_is_led(judgement, queue)) {
+    if (probe->offset == 0 || (!old && !full) || few || !topic_is_led(judgement, queue) ||
+        member_needs_copy(judgement, queue)) {
         probe->due_ns = 0;
         return;
     }
