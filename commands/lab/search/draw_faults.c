@@ -372,7 +372,7 @@ static void pursuit_draw(const struct plan *plan, const struct pursuit *pursuit,
 
 static void chase_draw(const struct plan *plan, uint64_t path)
 {
-    static const struct pursuit chase = {"2*in-sync|2*elected|follows|candidate", "3*disconnect|2*cut",
+    static const struct pursuit chase = {"3*in-sync|2*elected|follows|candidate", "3*disconnect|2*cut",
                                          "leader of <queue> <-> all|" PAIRS_RANGE, "leader of <queue>|random"};
     pursuit_draw(plan, &chase, path);
 }
