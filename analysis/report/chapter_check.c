@@ -67,11 +67,24 @@ static void found_add(const struct subject *subject, struct json_object *trace)
 
 char *actions_words(const char *text)
 {
-    g_autoptr(GRegex) power = g_regex_new(" cut [0-9]+ power( kept [0-9]+)?( torn [a-z]+)?", 0, 0, NULL);
-    g_autoptr(GRegex) crash = g_regex_new(" cut [0-9]+", 0, 0, NULL);
-    g_autofree char *valid = g_utf8_make_valid(text, -1);
-    g_autofree char *powered = g_regex_replace_literal(power, valid, -1, 0, ", cut short by a power-off", 0, NULL);
-    return g_regex_replace_literal(crash, powered, -1, 0, ", cut short by a crash", 0, NULL);
+    static const char *const rules[][2] = {
+        {" cut [0-9]+ power( kept [0-9]+)?( torn [a-z]+)?", ", cut short by a power-off"},
+        {" cut [0-9]+", ", cut short by a crash"},
+        {"( -|->)( \\S+) #2\\b", "\\1\\2"}, /* the slot of a connection */
+        {"\\bbreak (\\S+ - \\S+) keep 0 0\\b", "disconnect \\1"},
+        {"\\bbreak (\\S+) - (\\S+) keep 0 ([0-9]+)", "disconnect \\1 - \\2, \\3 in flight to \\2"},
+        {"\\bbreak (\\S+) - (\\S+) keep ([0-9]+) 0\\b", "disconnect \\1 - \\2, \\3 in flight to \\1"},
+        {"\\bbreak (\\S+ - \\S+) keep ([0-9]+) ([0-9]+)", "disconnect \\1, \\2 and \\3 in flight"},
+        {"\\b(timer \\S+) topics\\b", "\\1 group or retention"},
+        {"\\b(timer \\S+) rules\\b", "\\1 TTL, dead letter or lost node"},
+    };
+    char *words = g_utf8_make_valid(text, -1);
+    for (size_t i = 0; i < G_N_ELEMENTS(rules); i++) {
+        g_autoptr(GRegex) pattern = g_regex_new(rules[i][0], 0, 0, NULL);
+        g_autofree char *before = words;
+        words = g_regex_replace(pattern, before, -1, 0, rules[i][1], 0, NULL);
+    }
+    return words;
 }
 
 static void step_add(struct page_table *table, double first, double last, const char *action, const char *events)

@@ -93,21 +93,48 @@ static void checks_add(const struct subject *subject)
 }
 
 /* Earlier releases counted only the seeds with a loss. Their swarms counted none. */
+static double harm_seeds(struct json_object *risk, const struct harm_kind *kind)
+{
+    return kind == harm_kind_named("lost") ? field_number(risk, "runs_with_loss")
+                                           : field_number(field(risk, "runs_with_harm"), kind->key);
+}
+
 static void harms_add(const struct subject *subject)
 {
     struct json_object *risk = field(subject->result, "at_risk");
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        double seeds = kind == harm_kind_named("lost") ? field_number(risk, "runs_with_loss")
-                                                       : field_number(field(risk, "runs_with_harm"), kind->key);
-        if (seeds > 0)
-            chapter_harm(subject->chapter, kind->severity, "%s in %.0f of %s seeds.", kind->sentence, seeds,
-                         field_text(risk, "runs"));
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (harm_seeds(risk, kind) > 0)
+            chapter_harm(subject->chapter, kind->severity, "%s in %.0f of %s seeds.", kind->sentence,
+                         harm_seeds(risk, kind), field_text(risk, "runs"));
+}
+
+/* The settings of a swarm are drawn, so its harm says little: it takes one line, behind the findings. */
+static void drawn_harms_add(const struct subject *subject)
+{
+    struct chapter *chapter = subject->chapter;
+    struct json_object *risk = field(subject->result, "at_risk");
+    const struct harm_kind *worst = NULL;
+    for (guint i = 0; i < chapter->blocks->len; i++) {
+        struct page_block *block = chapter->blocks->pdata[i];
+        block->leads = block->kind == BLOCK_ANSWER;
     }
-    if (hunt_is_swarm(subject))
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "A swarm also draws settings that permit harm, so only a broken promise or a failed expectation "
-                    "fails a seed.%s",
-                    risk == NULL ? " This result does not record the harm." : "");
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        if (!(harm_seeds(risk, kind) > 0))
+            continue;
+        if (worst == NULL)
+            chapter_add(chapter, BLOCK_SECTION, "Harm with the drawn settings")->detail = true;
+        worst = worst == NULL || kind->severity > worst->severity ? kind : worst;
+        chapter->severities |= 1U << kind->severity;
+        chapter_add(chapter, BLOCK_TEXT, "%s in %.0f of %s seeds.", kind->sentence, harm_seeds(risk, kind),
+                    field_text(risk, "runs"));
+    }
+    g_autofree char *harm = worst == NULL ? g_strdup(risk == NULL ? " This result does not record the harm." : "")
+                                          : g_strdup_printf(" %s in %.0f of %s seeds.", worst->sentence,
+                                                            harm_seeds(risk, worst), field_text(risk, "runs"));
+    chapter_harm(chapter, worst != NULL ? worst->severity : SEVERITY_NONE,
+                 "A swarm also draws settings that permit harm, so only a broken promise or a failed expectation "
+                 "fails a seed.%s",
+                 harm);
 }
 
 static void missed_add(const struct subject *subject, const GPtrArray *marks)
@@ -174,8 +201,12 @@ void chapter_of_hunt(struct subject *subject)
     answers_add(subject, failed, undecided, causes);
     branches_add(subject);
     checks_add(subject);
-    harms_add(subject);
-    later_losses_answer_add(subject);
+    if (hunt_is_swarm(subject))
+        drawn_harms_add(subject);
+    else
+        harms_add(subject);
+    if (failed == 0) /* it qualifies a verdict that held */
+        later_losses_answer_add(subject);
     idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

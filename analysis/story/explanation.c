@@ -78,15 +78,22 @@ void explanation_mismatch(void *context, const struct mismatch *mismatch)
         explanation->mismatch = *mismatch;
 }
 
+/* The frames of an action follow its observations, and retention is judged before it has removed a whole segment. */
+static bool belongs_before_breach(const struct explanation *explanation, const struct event *event)
+{
+    bool retention = event->kind == EVENT_EXPIRED || event->kind == EVENT_DROPPED;
+    return event_is_step(event, STEP_VOTES) || event_is_step(event, STEP_ASKS) ||
+           (retention &&
+            message_key(&event->message) == mismatch_concern(explanation->shape, &explanation->mismatch).messages[0]);
+}
+
 void explanation_event(void *context, const struct event *event)
 {
     struct explanation *explanation = context;
-    if (explanation
-            ->ended) { /* the frames of an action follow its observations, but a vote belongs before its breach */
+    if (explanation->ended) {
         guint last = explanation->events->len - 1;
-        if (event_is_step(event, STEP_VOTES) || event_is_step(event, STEP_ASKS))
-            if (event->time_ns == event_at(explanation, last)->time_ns)
-                g_array_insert_vals(explanation->events, last, event, 1);
+        if (event->time_ns == event_at(explanation, last)->time_ns && belongs_before_breach(explanation, event))
+            g_array_insert_vals(explanation->events, last, event, 1);
         return;
     }
     if (event->kind == EVENT_BROKEN || event->kind == EVENT_LOST) {

@@ -21,6 +21,7 @@ struct story {
     bool hears_fsyncs;     /* otherwise no record is added, because it would wait forever */
     bool tells_fsyncs;     /* ... when they start */
     bool tells_waits;
+    bool in_fsync;         /* the current action completes one */
     GArray *held;          /* of struct event: a crash and its consequences, until the fault that caused it is known */
     struct role_seen *roles; /* by role_index() */
     uint32_t *stops;         /* by actor: 1 + the fault that is stopping it; 0: none */
@@ -114,17 +115,19 @@ static void tell_message(struct story *story, struct event event, const struct m
 static void record_add(struct story *story, const struct observation *seen)
 {
     struct waiting record = {.position = seen->position, .message = seen->message};
-    if (seen->position > 0 && story->hears_fsyncs)
+    if (seen->position > 0 && story->hears_fsyncs && !message_is_note(&seen->message))
         g_array_append_val(story->records[seen->actor], record);
 }
 
+/* A trim also advances the safe position, but its records never reach the disk. */
 static void tell_synced(struct story *story, const struct observation *seen)
 {
     GArray *records = story->records[seen->actor];
     guint synced = 0;
-    while (synced < records->len && g_array_index(records, struct waiting, synced).position <= seen->position)
-        tell_message(story, event_new(EVENT_WRITTEN, seen->actor),
-                     &g_array_index(records, struct waiting, synced++).message);
+    for (; synced < records->len && g_array_index(records, struct waiting, synced).position <= seen->position; synced++)
+        if (story->in_fsync)
+            tell_message(story, event_new(EVENT_WRITTEN, seen->actor),
+                         &g_array_index(records, struct waiting, synced).message);
     g_array_remove_range(records, 0, synced);
 }
 
@@ -281,6 +284,7 @@ void story_applied(struct story *story, int64_t time_ns, const struct action *ac
 {
     tell_held(story);
     story->time_ns = time_ns;
+    story->in_fsync = action->kind == ACTION_SYNCED;
     struct event event;
     if (event_of_action(story->shape, action, &event))
         tell(story, event);

@@ -347,6 +347,8 @@ static const char *event_pattern(const struct world_shape *shape, const struct e
 {
     if (event->kind == EVENT_KILLED && (event->value & CRASH_EXITED) != 0)
         return "stopped%f at its first disk error%d";
+    if (event->kind == EVENT_LEADERLESS && event->details.term != 0) /* see step_downs_raise() */
+        return "no longer leads %q";
     bool real = shape->guest != 0 && event->actor == shape->guest;
     if (event->kind == EVENT_KILLED && event->fault != UINT32_MAX && !real) {
         const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
@@ -365,5 +367,7 @@ char *event_text(const struct world_shape *shape, const struct event *event)
         else
             g_string_append_c(text, *at);
     }
+    if (event->kind != EVENT_PROTOCOL && event->details.before != 0) /* see open_waits_raise() */
+        g_string_append(text, "; no coordinator removes this session afterwards");
     return g_string_free(text, FALSE);
 }

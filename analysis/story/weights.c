@@ -314,6 +314,57 @@ static void reconnections_raise(const struct explanation *explanation, guint8 *w
     }
 }
 
+/* A leader that loses its role without a crash. The event receives the term that has ended. */
+static void step_downs_raise(const struct explanation *explanation, guint8 *weights)
+{
+    for (guint i = 0; i + 1 < explanation->events->len; i++) {
+        const struct event *elected = event_at(explanation, i);
+        if (elected->kind != EVENT_ELECTED || weights[i] == OMITTED)
+            continue;
+        for (guint later = i + 1; later + 1 < explanation->events->len; later++) {
+            struct event *event = &g_array_index(explanation->events, struct event, later);
+            if (event->actor != elected->actor)
+                continue;
+            if (event->kind == EVENT_KILLED || event->kind == EVENT_LOST_POWER)
+                break;
+            if (!event_ends(event, elected))
+                continue;
+            event->details.term = elected->value;
+            weight_raise(&weights[later], CIRCUMSTANCE);
+            break;
+        }
+    }
+}
+
+/* A group that stops reading has no further events, so the story names those that the coordinator has left open since
+ * the last rebalance: the last join of each member, and each ended session. Their `details.before` becomes 1. */
+static void open_waits_raise(const struct explanation *explanation, guint8 *weights)
+{
+    const struct world_shape *shape = explanation->shape;
+    g_autofree bool *member = g_new0(bool, shape->actor_count), *joins = g_new0(bool, shape->actor_count);
+    g_autofree bool *removed = g_new0(bool, shape->actor_count);
+    uint64_t group = explanation->mismatch.values[0];
+    for (guint i = 0; i < explanation->events->len; i++)
+        if (event_is_step(event_at(explanation, i), STEP_JOINS) && event_at(explanation, i)->queue == group)
+            member[event_at(explanation, i)->actor] = true;
+    for (guint i = explanation->events->len - 1; i-- > 0;) {
+        struct event *event = &g_array_index(explanation->events, struct event, i);
+        if (event->kind == EVENT_REBALANCED && event->queue == group)
+            return;
+        if (event->kind == EVENT_EXPELLED && event->peer < shape->actor_count)
+            removed[event->peer] = true;
+        if (event->actor >= shape->actor_count || !member[event->actor])
+            continue;
+        bool ends = event->kind == EVENT_SESSION_TIMEOUT || event->kind == EVENT_KILLED;
+        bool asks = event_is_step(event, STEP_JOINS) && !joins[event->actor];
+        joins[event->actor] |= asks;
+        if (asks || (ends && !removed[event->actor])) {
+            event->details.before = 1;
+            weights[i] = DECISIVE;
+        }
+    }
+}
+
 static bool leads_up(const struct explanation *explanation, const struct event *event)
 {
     uint32_t actor = explanation->mismatch.actor, queue = explanation->mismatch.queue;
@@ -322,6 +373,9 @@ static bool leads_up(const struct explanation *explanation, const struct event *
     bool named = client_is_named(explanation, event->actor) || client_is_named(explanation, event->peer);
     bool of_queue = event->queue == queue || (event->queue < scenario_queue_total(explanation->shape->scenario) &&
                                               is_of_log(explanation) && tells_of_counterpart(explanation, event));
+    if (event_rows[event->kind].about == ABOUT_MESSAGE && explanation->concern.messages[0] != 0 &&
+        !is_of_subject(explanation, event))
+        return false;
     if (is_of_members(explanation) && explanation->concern.clients[0] != 0)
         return of_queue && named && event->message.sequence == 0;
     return of_queue && (event->actor == actor || event->peer == actor) &&
@@ -354,6 +408,9 @@ bool explanation_weigh(const struct explanation *explanation, guint8 *ret_weight
     bool decisive = first != 0 || ret_weights[0] == DECISIVE;
     compactions_raise(explanation, ret_weights);
     reconnections_raise(explanation, ret_weights, first);
+    step_downs_raise(explanation, ret_weights);
+    if (explanation->mismatch.kind == MISMATCH_UNREAD)
+        open_waits_raise(explanation, ret_weights);
     if (inspector_rule(explanation->mismatch.kind) != NULL || is_of_members(explanation))
         lead_up_raise(explanation, ret_weights);
     return decisive;

@@ -368,8 +368,9 @@ static uint32_t events_of_role(const struct scenario *scenario, struct role_seen
     uint32_t count = 0;
     event.queue = seen->queue;
     event.value = seen->tag;
-    if (seen->value == ROLE_CANDIDATE && (scenario_fences_queue(scenario, &scenario->queues[seen->queue]) ||
-                                          scenario_role(scenario, seen->queue) != TOPIC_NONE))
+    const struct scenario_queue *queue = &scenario->queues[seen->queue];
+    bool of_log = scenario_role(scenario, seen->queue) != TOPIC_NONE;
+    if (seen->value == ROLE_CANDIDATE && (queue->unclean || scenario_fences_queue(scenario, queue) || of_log))
         known->claim = seen->position >> seen->actor & 1     ? CLAIM_IN_SYNC
                        : seen->connection >> seen->actor & 1 ? CLAIM_ELIGIBLE
                                                              : CLAIM_UNCLEAN;

@@ -277,6 +277,43 @@ static void retention_keeps_the_records_of_an_earlier_leader(void **state)
         "faults: [{at: 1s, kill: n1}]",
         step_with_old_records, PROPERTY_TTL);
     expect_text(story, "^expected orders keeps web.1/50 for 2 s, under any leader\n.*n1 killed.*n2 removes the", true);
+    expect_text(story, "n2 removed web.1/50 from orders with its segment.*ttl is broken", true);
+    expect_text(story, "web.1/(?!50)|n./0", false);
+}
+
+static int step_without_timer_of_groups(struct node *node, const struct broker_input *in,
+                                        struct broker_output *ret_outputs)
+{
+    return in->kind == INPUT_TIMER && in->timer == BROKER_TIMER_TOPICS ? 0 : broker_step(node, in, ret_outputs);
+}
+
+static void a_group_that_stands_still_is_told_with_its_open_join_and_its_dead_session(void **state)
+{
+    (void)state;
+    g_autofree char *story =
+        explained("duration: 2s\ndrain: {for: 60s}\nqueues: {orders: {kind: log}}\n" PRODUCER
+                  "consumers: {app: {queue: orders, session-timeout: 1s, heartbeat-interval: 100ms}}\n"
+                  "faults: [{at: 1s, kill: consumer app, restart: 100ms}]",
+                  step_without_timer_of_groups, PROPERTY_DELIVERED);
+    expect_text(story,
+                "app.1 killed[^\n]*; no coordinator removes this session afterwards\n.*"
+                "app.1 asks the coordinator n1 to join \\S+, which completes no rebalance afterwards\n",
+                true);
+}
+
+static int step_without_publishes(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
+{
+    return in->kind == INPUT_FRAME && in->frame.kind == FRAME_PUBLISH ? 0 : broker_step(node, in, ret_outputs);
+}
+
+static void a_leader_that_steps_down_is_told(void **state)
+{
+    (void)state;
+    g_autofree char *story = explained("duration: 60s\ncluster: {nodes: 2}\nqueues: {orders: {replication: passive}}\n"
+                                       "producers: {web: {queue: orders, every: 100ms, messages: 1}}\n"
+                                       "faults: [{at: 1s, kill: n2, restart: 1s}]",
+                                       step_without_publishes, PROPERTY_ANSWERED);
+    expect_text(story, "n1 leads orders.*n1 no longer leads orders\n", true);
 }
 
 static void each_kind_of_mismatch_has_words_with_its_values(void **state)
@@ -312,6 +349,8 @@ int main(void)
         cmocka_unit_test(a_trim_of_a_needed_record_is_told_as_a_compaction),
         cmocka_unit_test(a_wrong_assignment_is_told_with_the_coordinator_and_the_members),
         cmocka_unit_test(retention_keeps_the_records_of_an_earlier_leader),
+        cmocka_unit_test(a_group_that_stands_still_is_told_with_its_open_join_and_its_dead_session),
+        cmocka_unit_test(a_leader_that_steps_down_is_told),
         cmocka_unit_test(each_kind_of_mismatch_has_words_with_its_values),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

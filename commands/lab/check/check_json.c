@@ -84,11 +84,21 @@ static void json_fault_kinds(struct json *json, const struct checked *checked)
     json_close(json, ']');
 }
 
+/* Whether the run before the check has had all strikes of a fault. */
+static bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    if (scenario->check.from != CHECK_FROM_RUN || fault->when.given || fault->random != NULL || fault->kind->ways)
+        return false;
+    int64_t last_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
+    return last_ns < scenario->check.from_ns;
+}
+
 static void json_faults_left_out(struct json *json, const struct scenario *scenario)
 {
     json_open(json, "faults_left_out", '[');
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        json_string(json, NULL, scenario->faults[i].name);
+        if (!fault_precedes_check(scenario, &scenario->faults[i]))
+            json_string(json, NULL, scenario->faults[i].name);
     json_close(json, ']');
 }
 

@@ -110,14 +110,50 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
     chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
 }
 
-/* The story of the promise that the reduced scenario of a group breaks. */
+/* Adds "PATH: VALUE" for each key below `drawn` that is not fixed. */
+static void drawn_keys_collect(GPtrArray *keys, const struct tree_node *drawn, const struct tree_node *fixed,
+                               const char *path)
+{
+    if (drawn->kind != TREE_MAP && fixed == NULL) {
+        g_autofree char *value = tree_inline(drawn);
+        g_ptr_array_add(keys, g_strdup_printf("'%s: %s'", path, value));
+    }
+    for (guint i = 0; drawn->kind == TREE_MAP && i + 1 < drawn->items->len; i += 2) {
+        const char *key = ((const struct tree_node *)drawn->items->pdata[i])->text;
+        g_autofree char *below = g_strconcat(path, ".", key, NULL);
+        drawn_keys_collect(keys, drawn->items->pdata[i + 1], tree_get(fixed, key), below);
+    }
+}
+
+/* An expectation can fail because of a drawn setting. The reduction has removed those that make no difference. */
+static void drawn_keys_add(struct chapter *chapter, const char *directory, const struct tree_node *fixed)
+{
+    static const char *const parts[] = {"queues", "exchanges", "producers", "consumers", "cluster", "network"};
+    g_autofree char *file = g_build_filename(directory, "scenario.yaml", NULL);
+    g_autoptr(GPtrArray) problems = NULL, keys = g_ptr_array_new_with_free_func(g_free);
+    bool io_error = false;
+    struct tree_node *reduced = scenario_read_tree(file, NULL, NULL, &problems, &io_error);
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++)
+        if (tree_get(reduced, parts[i]) != NULL)
+            drawn_keys_collect(keys, tree_get(reduced, parts[i]), tree_get(fixed, parts[i]), parts[i]);
+    tree_free(reduced);
+    g_autofree char *list = list_words(keys);
+    if (keys->len > 0)
+        chapter_add(chapter, BLOCK_TEXT,
+                    "The reduced scenario keeps the drawn setting%s %s. If your system has other values, add them "
+                    "to your file.",
+                    plural_ending(keys->len), list);
+}
+
+/* The story of the promise that the reduced scenario of a group breaks. In a swarm, also that of an expectation. */
 static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt, const struct group *group)
 {
     int status = EXIT_HELD;
     g_autofree char *directory = group_directory(hunt, group);
     g_autofree char *parent = g_path_get_dirname(directory), *name = g_path_get_basename(directory);
     struct stored_run run = {0};
-    if (group->expected != NULL || hunt_is_real(hunt))
+    bool of_swarm = group->expected == NULL && hunt->swarm != NULL && !group_is_of_check(group);
+    if (group->expected != NULL || hunt_is_real(hunt) || of_swarm)
         status = stored_run_open(&run, directory);
     if (run.repro == NULL)
         return;
@@ -126,9 +162,12 @@ static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt,
     g_autofree char *failures = group_is_of_check(group) ? NULL : run_failures(subject.result);
     if (failures == NULL) {
         check_story_add(&subject);
-    } else if (run.scenario != NULL && *failures != '\0') {
+    } else if (run.scenario != NULL && *failures != '\0' &&
+               (!of_swarm || result_outcome(subject.result) == OUTCOME_FAILED)) {
         chapter_add(chapter, BLOCK_SECTION, "The reduced scenario");
         chapter_add(chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
+        if (of_swarm)
+            drawn_keys_add(chapter, directory, hunt->swarm->fixed);
         failure_stories_add(&subject, run.scenario, "");
     }
     subject_close(&subject);

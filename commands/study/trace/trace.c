@@ -39,6 +39,7 @@ struct selection {
     const struct trace_listener *listener;
     bool blind;            /* the copies on nodes are unknown */
     bool settled;          /* MESSAGE: it was delivered, removed or lost */
+    bool confirmed;        /* MESSAGE: a node has confirmed it */
     bool began;            /* the first event was selected */
     struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
     struct property_set broken; /* CLUSTER: the properties whose first breach was told */
@@ -92,6 +93,11 @@ static bool is_between_nodes(const struct world_shape *shape, const struct event
     return shape_is_node(shape, event->actor) && shape_is_node(shape, event->peer);
 }
 
+static bool in_sync_is_whole(const struct world_shape *shape, const struct event *event)
+{
+    return (shape->scenario->queues[event->queue].replicas & ~event->value) == 0;
+}
+
 /* Whether an event helps to understand what happened to the message. */
 static bool event_explains(struct selection *selection, const struct event *event)
 {
@@ -124,6 +130,8 @@ static bool event_explains(struct selection *selection, const struct event *even
     case EVENT_OFFSET_RESET:
     case EVENT_REVOKED:
         return of_queue;
+    case EVENT_IN_SYNC: /* a confirm does not wait for the other replicas */
+        return of_queue && !selection->confirmed && !selection->settled && !in_sync_is_whole(shape, event);
     case EVENT_EXPELLED:
     case EVENT_POLL_TIMEOUT:
     case EVENT_SESSION_TIMEOUT:
@@ -289,13 +297,29 @@ static void holders_note(struct selection *selection, const struct event *event)
 
 /* ---- the state before the first event ---- */
 
+/* The last in-sync set lasts, and so does the last lag-timeout while one of its followers is missing. */
+static bool in_sync_ends(const struct event *event, const struct event *earlier)
+{
+    bool replaces = event->kind == earlier->kind || event->kind == EVENT_ELECTED;
+    bool returns = event->kind == EVENT_IN_SYNC && (earlier->value & ~event->value) == 0;
+    return event->queue == earlier->queue && (replaces || returns);
+}
+
+static bool is_of_in_sync(const struct event *event)
+{
+    return event->kind == EVENT_IN_SYNC || event->kind == EVENT_LAGGING;
+}
+
 static void earlier_add(struct selection *selection, const struct event *event)
 {
     const struct trace_filter *filter = selection->filter;
-    for (guint i = selection->earlier->len; i > 0; i--)
-        if (event_ends(event, &g_array_index(selection->earlier, struct event, i - 1)))
+    for (guint i = selection->earlier->len; i > 0; i--) {
+        const struct event *earlier = &g_array_index(selection->earlier, struct event, i - 1);
+        if (is_of_in_sync(earlier) ? in_sync_ends(event, earlier) : event_ends(event, earlier))
             g_array_remove_index(selection->earlier, i - 1);
-    if (!event_lasts(event) || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
+    }
+    bool lasts = event_lasts(event) || (filter->scope == TRACE_MESSAGE && is_of_in_sync(event));
+    if (!lasts || (filter->scope == TRACE_MESSAGE && !event_explains(selection, event)))
         return;
     struct event earlier = *event;
     earlier.earlier = true;
@@ -351,6 +375,7 @@ static void selection_event(void *context, const struct event *event)
         }
         event_emit(selection, &told);
         selection->began = true;
+        selection->confirmed |= told.kind == EVENT_CONFIRMED;
         selection->settled |= told.kind == EVENT_DELIVERED || told.kind == EVENT_REMOVED || told.kind == EVENT_LOST;
     } else if (!selection->began) {
         earlier_add(selection, event);
