@@ -172,6 +172,8 @@ static void offset_reset(const struct reading *reading)
         MISMATCH(OFFSET, reading->actor, seen->position > view->start ? seen->position : view->start, seen->value));
     truncation_reset(reading->judgement);
     view->skips |= excused && reading->config->resets_to_latest;
+    if (excused && forwards && reading->config->resets_to_latest) /* another member may still read the gap */
+        properties_remove(&queue_state(reading->judgement->oracle, seen->queue)->config.promised, PROPERTY_FIFO);
     reach(reading->share, seen->value);
     if (reading->share->owner == reading->actor) {
         reading->share->position = seen->value;
