@@ -279,7 +279,7 @@ enum record_flag {
     RECORD_FLUSHED = 8,   /* VIEW: the log has all that the node has acknowledged, because it stops in good order */
     RECORD_UNDO = 8,      /* MESSAGE, SETTLE, FAILURE: it takes back entry `index` of a quorum queue */
     RECORD_GONE = 1,      /* MESSAGE: entry `index` of a quorum queue has removed it, and may not be committed */
-    RECORD_REPEATED = 2,  /* RAFT_ENTRY: it was performed at an earlier record */
+    RECORD_REPEATED = 2,  /* RAFT_ENTRY, and MESSAGE of a `numbered` queue: an earlier record had it */
     RECORD_COMMAND = 16,  /* RAFT_ENTRY: the entry is a published message */
     RECORD_TERM = 32,     /* RAFT_ENTRY: it is the first one of a leader, and has no command */
     RECORD_DETACHED = 64, /* VIEW: a power loss has taken records before it (OUTPUT_VIEWS), so its position is void */

@@ -36,7 +36,8 @@ struct queue {
     uint8_t delivery_limit; /* see struct queue_config */
     uint8_t indexed;        /* messages can be found by their place, for 32 bytes each */
     uint8_t lends;          /* holders are part of the replicated state. Needs `indexed` */
-    uint8_t ruled;          /* its messages and consumers pass through its ruling */
+    uint8_t ruled : 1;      /* its messages and consumers pass through its ruling */
+    uint8_t numbered : 7;   /* for the caller: it remembers the last message of each producer */
     uint8_t ranked : 1;     /* its messages have priorities */
     uint8_t gathers : 1;    /* no setting: the last command had `more` */
     uint8_t buffers_acks : 1, repeats_missed : 1, spares_timeouts : 1; /* for the caller; see struct queue_config */

@@ -110,6 +110,7 @@ static void passive_init(struct node *node, uint16_t queue, const struct broker_
         *extension_at(node, queue) = (struct extension){
             .session_ns = settings->session_ns, .lag_ns = settings->lag_ns, .remembered = settings->remembered};
     log_pin_size(node, queue, 1U + settings->remembered);
+    queue_at(node, queue)->numbered = settings->remembered != 0;
 }
 
 /* The newest VIEW contains the term, the vote, the view and the position of this node at that time. The numbered

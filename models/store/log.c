@@ -69,7 +69,7 @@ void log_append_entry(struct step *step, enum record_kind kind, struct entry_ref
         record.message = entry_copy(&node->pool, entry);
         record.message.failures = queue_status(queue_at(node, entry->queue), entry);
     }
-    if (kind == RECORD_MESSAGE && entry->record != 0) /* the message has entered at an earlier record */
+    if (kind == RECORD_MESSAGE && entry->record != 0 && queue_at(node, entry->queue)->numbered)
         record.flags |= RECORD_REPEATED;
     log_append(step, &record);
     if (kind != RECORD_MESSAGE)
