@@ -119,12 +119,29 @@ static void walks_keep_the_limit_of_states_and_cover_no_round_beyond_it(void **s
     check_result_clear(&result);
 }
 
+/* Without faults, the walks begin at the first state. They reach the limit, so the search repeats all their work. */
+static void undone_walks_leave_nothing_in_the_result(void **state)
+{
+    (void)state;
+    struct small_scenario small;
+    cluster_in_order(&small, 3, (struct scenario_check){.messages = 2, .states_max = 40});
+    small.queues[0].quorum = true;
+    small.queues[0].confirm_after = CONFIRM_AFTER_MAJORITY;
+    struct check_result walked = checked(&small, &(struct check_options){0});
+    struct check_result stored = checked(&small, &(struct check_options){.walks_off = true});
+    assert_string_equal(stored.truncated_by, "states");
+    assert_results_equal(&walked, &stored);
+    check_result_clear(&walked);
+    check_result_clear(&stored);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(walks_visit_the_same_states_and_give_the_same_traces),
         cmocka_unit_test(walks_give_the_same_result_with_any_number_of_threads),
         cmocka_unit_test(walks_keep_the_limit_of_states_and_cover_no_round_beyond_it),
+        cmocka_unit_test(undone_walks_leave_nothing_in_the_result),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
