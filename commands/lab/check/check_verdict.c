@@ -26,6 +26,29 @@ bool expectation_is_checked(const struct scenario *scenario, const struct scenar
     return false;
 }
 
+/* Whether a rule or a consumer can turn a message of this queue into a dead letter. */
+static bool makes_dead_letters(const struct scenario *scenario, uint32_t number)
+{
+    const struct scenario_queue *queue = &scenario->queues[number];
+    bool dies = scenario_queue_expires(queue);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        dies |= consumer->queue == number &&
+                (consumer->reject_ppm > 0 || consumer->poison_every > 0 || queue->delivery_limit > 0);
+    }
+    return dies && queue->rules.dead_letters != DEAD_LETTERS_NONE;
+}
+
+/* Whether a loss in this queue can fail the expectation. A dead letter counts for the queue that it came from. */
+static bool forbids_loss_in(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                            uint32_t queue)
+{
+    bool counts = is_about(scenario, expectation, queue);
+    for (uint32_t source = 0; scenario->queues[queue].receives_letters && source < scenario->queue_count; source++)
+        counts |= is_about(scenario, expectation, source) && makes_dead_letters(scenario, source);
+    return counts && expectation_forbids_loss(expectation);
+}
+
 /* ---- the faults of the scenario that the search leaves out ---- */
 
 /* The number of faults of a search that stand for this one; at most CHECK_IN_ROUNDS, which is any number. Nodes that do
@@ -153,6 +176,10 @@ static char *loss_undecided(const struct checked *checked, const struct world_sh
     const char *text = expectation->text, *unseen = loss_unseen(checked->scenario, queue);
     if (unseen != NULL)
         return g_strdup_printf("%s, so '%s' was not tested", unseen, text);
+    if (makes_dead_letters(checked->scenario, queue) && !checked->shape->oracle_queue[queue].passes_on)
+        return g_strdup_printf("the dead letters of %s can be lost on their way, which a check does not count, so '%s' "
+                               "was not tested. Use 'crashq hunt'",
+                               checked->scenario->queues[queue].name, text);
     if (!is_promised(checked, queue) && queues_mix(checked) != NULL)
         return g_strdup_printf("%s, so '%s' needs a check of each queue alone", queues_mix(checked), text);
     const struct scenario_fault *fault = fault_deciding(checked, of_run, queue);
@@ -177,7 +204,7 @@ static char *losses_undecided(const struct checked *checked)
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         for (uint32_t queue = 0; reason == NULL && queue < scenario->queue_count; queue++) {
             const struct scenario_expectation *expectation = &scenario->expectations[i];
-            if (!expectation_forbids_loss(expectation) || !is_about(scenario, expectation, queue))
+            if (!forbids_loss_in(scenario, expectation, queue))
                 continue;
             of_run = of_run != NULL ? of_run : shape_new(scenario, SHAPE_RUN);
             reason = loss_undecided(checked, of_run, expectation, queue);
@@ -190,8 +217,7 @@ static bool loss_is_in_question(const struct scenario *scenario, const struct wo
 {
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-            if (expectation_forbids_loss(&scenario->expectations[i]) &&
-                is_about(scenario, &scenario->expectations[i], queue) && !runs_keep_messages(of_run, queue))
+            if (forbids_loss_in(scenario, &scenario->expectations[i], queue) && !runs_keep_messages(of_run, queue))
                 return true;
     return false;
 }
@@ -252,6 +278,16 @@ static char *expectations_untested(const struct checked *checked)
                            properties_has(checked->expected, PROPERTY_DURABILITY) ? "lost: 0" : "");
 }
 
+#define OR_SMALLER ", or lower check.messages or check.restarts"
+
+static const char *limit_remedy(const char *limit)
+{
+    return g_str_equal(limit, "states")   ? ". Raise --states" OR_SMALLER
+           : g_str_equal(limit, "memory") ? ". Raise --memory" OR_SMALLER
+           : g_str_equal(limit, "time")   ? ". Raise check.for" OR_SMALLER
+                                          : "";
+}
+
 static char *checked_untested(const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
@@ -261,9 +297,7 @@ static char *checked_untested(const struct checked *checked)
                                property_name(properties_first(broken)));
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by,
-                               g_str_equal(result->truncated_by, "states")   ? ". Raise --states"
-                               : g_str_equal(result->truncated_by, "memory") ? ". Raise --memory"
-                                                                             : "");
+                               limit_remedy(result->truncated_by));
     char *reason = property_untested(checked);
     if (reason == NULL)
         reason = losses_undecided(checked);
