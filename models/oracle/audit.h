@@ -185,10 +185,11 @@ static inline bool node_seeks_leader(const struct oracle *oracle, uint16_t queue
            !queue_is_quorum(state);
 }
 
-/* Whether a node has no connection to the leader, seeks one, or is in an older term. */
+/* Whether a node has no connection to the leader, seeks one, or is in an older term. A leader that has given the node
+ * up can have ended since, while its last deliveries are still on their way. */
 static inline bool node_is_apart(const struct oracle *oracle, uint16_t queue, uint32_t node)
 {
-    return (audit_queue(oracle, queue)->apart >> node & 1) != 0 || node_seeks_leader(oracle, queue, node) ||
+    return (audit_queue(oracle, queue)->forsaken >> node & 1) != 0 || node_seeks_leader(oracle, queue, node) ||
            audit_replica(oracle, queue, node)->term < queue_state(oracle, queue)->epoch;
 }
 

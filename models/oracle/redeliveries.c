@@ -102,15 +102,13 @@ struct claim claim_new(const struct oracle *oracle, const struct observation *se
     const struct audit_end *end = audit_end(oracle, seen->actor, seen->connection);
     bool quorum = state->config.confirm_after == CONFIRM_AFTER_MAJORITY;
     bool kept = end->blocked != 0 && (quorum || state->config.forwards);
-    /* The node can still receive deliveries of a leader that has given it up, and has ended since. */
-    bool stale = (audit_queue(oracle, seen->queue)->forsaken >> seen->actor & 1) != 0;
     return (struct claim){
         .moment = kept ? end->blocked : audit_of(oracle)->moment,
         .tag = (uint32_t)seen->tag,
         .node = seen->actor,
         .slot = seen->connection,
         .failures = (uint8_t)seen->message.failures,
-        .fragile = kept || stale || (state->config.forwards && !quorum) || state->primary == seen->actor,
+        .fragile = kept || (state->config.forwards && !quorum) || state->primary == seen->actor,
         .inherited = quorum && audit_replica(oracle, seen->queue, seen->actor)->followed < state->epoch,
         .shared = node_is_apart(oracle, seen->queue, seen->actor),
     };

@@ -217,15 +217,18 @@ static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
     const struct fault_kind *kind = sim->scenario->faults[fault].kind;
     if (fault_signals_program(&sim->scenario->faults[fault]))
         return fault_hit_program(sim, fault, actor);
-    if (kind->effects & FAULT_CRASHES)
+    bool crashes_later = kind->disk == FAULT_FAILS_DISK; /* at its first error, so a boot goes on */
+    if ((kind->effects & FAULT_CRASHES) && !crashes_later)
         fault_ends_boot(sim, actor);
     if (sim->status != SIMULATOR_RUNNING)
         return false;
-    bool reached = world_actor_up(sim->world, actor) || kind->disk == FAULT_DAMAGES_DISK;
+    const struct action serve = {.kind = ACTION_SERVE, .actor = (uint16_t)actor};
+    bool reached = world_actor_up(sim->world, actor) || kind->disk == FAULT_DAMAGES_DISK ||
+                   (crashes_later && world_is_enabled(sim->world, &serve));
     if (!reached || (kind->begin != NULL && !kind->begin(sim, fault, actor)))
         return false;
     fault_started(sim, fault, actor, actor);
-    if ((kind->effects & FAULT_CRASHES) && kind->disk != FAULT_FAILS_DISK) {
+    if ((kind->effects & FAULT_CRASHES) && !crashes_later) {
         fault_wake(sim, actor);
         fault_end_of_process(sim, actor);
     }
