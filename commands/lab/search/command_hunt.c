@@ -90,15 +90,23 @@ static void message_add(GString *line, const char *directory)
     json_object_put(result);
 }
 
-/* Suggests a look at the most frequent cause that has a scenario. */
+/* Suggests a look at the most frequent cause that has a reduced scenario, or else a run of the first failed seed. */
 static void next_add(struct chapter *chapter, const struct hunt *hunt, const struct group *reduced)
 {
-    if (reduced == NULL && (!hunt_draws(hunt) || hunt->groups->len == 0)) {
+    const GPtrArray *files = hunt->request->input.files;
+    if (reduced == NULL && (hunt->groups->len == 0 || (!hunt_draws(hunt) && files->len == 0))) {
         struct subject subject = {.chapter = chapter, .wishes.directory = hunt->directory};
         next_command_add(&subject, "report", "", "report.html");
         return;
     }
     const struct group *first = &g_array_index(hunt->groups, struct group, 0);
+    if (reduced == NULL && !hunt_draws(hunt)) {
+        struct request one = *hunt->request;
+        one.seeds.runs = 1;
+        g_autofree char *command = request_command_line("run", &one, files->pdata[0], first->first);
+        chapter_labelled(chapter, BLOCK_CODE, "next", "%s", command);
+        return;
+    }
     const char *repeats = group_is_of_check(first) ? "crashq check" : "crashq run";
     g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : repeats);
     g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)

@@ -468,7 +468,16 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
     if (tree == NULL)
         return FALSE;
     const char *version = field_text(tree, "crashq");
+    guint64 asked = hunt->from;
     bool foreign = !g_str_equal(version, CRASHQ_VERSION), taken = state_take(hunt, tree);
+    if (taken && hunt->request->seeds.seed_given && hunt->from != asked) {
+        cli_say(stderr,
+                "crashq: the hunt in %s began with seed %" G_GUINT64_FORMAT ": resume it without --seed, or start a "
+                "new one with another --out\n",
+                hunt->directory, hunt->from);
+        *ret_status = EXIT_USAGE;
+        return FALSE;
+    }
     if (taken && foreign)
         cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
                 version);
