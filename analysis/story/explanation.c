@@ -133,9 +133,25 @@ static uint64_t waiting_find(const struct explanation *explanation, bool for_ans
     return oldest;
 }
 
+/* The first message that a member has passed over; 0: the mismatch is another one, or no node has sent the message. */
+static uint64_t passed_over_find(const struct explanation *explanation)
+{
+    const struct mismatch *mismatch = &explanation->mismatch;
+    bool skips = mismatch->kind == MISMATCH_COMMITS_EARLY || mismatch->kind == MISMATCH_BEGINS_BEYOND;
+    for (guint i = explanation->events->len; skips && i-- > 0;) {
+        const struct event *event = event_at(explanation, i);
+        if (event_is_step(event, STEP_SERVES) && event->queue == mismatch->queue &&
+            event->details.position == mismatch->values[1])
+            return message_key(&event->message);
+    }
+    return 0;
+}
+
 static void concern_complete(struct explanation *explanation)
 {
     struct concern *concern = &explanation->concern;
+    if (concern->messages[0] == 0)
+        concern->messages[0] = passed_over_find(explanation);
     if (concern->messages[0] == 0 && is_about(explanation, OF_ANSWERS, PROPERTY_DELIVERED))
         concern->messages[0] = waiting_find(explanation, explanation->property != PROPERTY_DELIVERED);
     bool of_entry = concern->index == 0 && is_about(explanation, OF_LOGS, OF_ANSWERS);

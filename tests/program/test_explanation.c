@@ -259,6 +259,23 @@ static void a_wrong_assignment_is_told_with_the_coordinator_and_the_members(void
                  "\\2 as coordinator, gives orders\\S* to \\1 at offset");
 }
 
+static void assign_one_more(struct broker_output *output)
+{
+    if (sends(output, FRAME_ASSIGNED) && output->u.frame.tag > 0)
+        output->u.frame.tag++;
+}
+
+static void a_skipped_offset_is_told_with_its_message(void **state)
+{
+    (void)state;
+    expect_cause("duration: 4s\nqueues: {orders: {kind: log}}\nproducers: {web: {queue: orders, every: 10ms}}\n"
+                 "consumers: {app: {queue: orders, commit: manual, service: 50ms, poll-records: 10, "
+                 "session-timeout: 1s, heartbeat-interval: 100ms}}\n"
+                 "faults: [{at: 1s, stop: consumer app, restart: 100ms}]",
+                 assign_one_more, PROPERTY_DELIVERED,
+                 "^expected app.1 takes orders over at offset (\\d+) or before.* to app.1, as offset \\1 of");
+}
+
 /* n1 leads first, and the wall clocks of its successors are a minute ahead. */
 static int step_with_old_records(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
 {
@@ -348,6 +365,7 @@ int main(void)
         cmocka_unit_test(a_commit_without_a_majority_needs_no_failover),
         cmocka_unit_test(a_trim_of_a_needed_record_is_told_as_a_compaction),
         cmocka_unit_test(a_wrong_assignment_is_told_with_the_coordinator_and_the_members),
+        cmocka_unit_test(a_skipped_offset_is_told_with_its_message),
         cmocka_unit_test(retention_keeps_the_records_of_an_earlier_leader),
         cmocka_unit_test(a_group_that_stands_still_is_told_with_its_open_join_and_its_dead_session),
         cmocka_unit_test(a_leader_that_steps_down_is_told),

@@ -15,12 +15,13 @@
 
 /* Bits of nodes. */
 struct copies {
-    uint32_t had;     /* have the message, or had it when they stopped */
+    uint32_t had;     /* have the message, had it when they stopped, or discarded it after its confirm */
     uint32_t written; /* have it on disk */
     uint32_t memory;  /* had it only in memory when they stopped */
     uint32_t removed;
     bool stored;  /* a node had the message at any time */
     bool entered; /* ... or it was published to this queue */
+    bool confirmed;
 };
 
 /* The value of the event of its loss. */
@@ -226,12 +227,13 @@ static void copies_note(struct copies *copies, const struct event *event, bool o
     }
     if (own && event->kind == EVENT_WRITTEN)
         copies->written |= node;
-    if (own && (event_removes(event) || event->kind == EVENT_DISCARDED))
+    if (own && (event_removes(event) || (event->kind == EVENT_DISCARDED && !copies->confirmed)))
         copies->had &= ~node;
     if (own && event_removes(event))
         copies->removed |= node;
     if (event->kind == EVENT_LOST_POWER)
         copies->memory |= node & ~copies->written;
+    copies->confirmed |= event->kind == EVENT_CONFIRMED;
 }
 
 static struct copies *copies_new(const struct world_shape *shape, const struct message *message)
@@ -259,9 +261,11 @@ static struct copies *copies_of(const struct selection *selection, const struct 
 
 static void all_copies_note(struct selection *selection, const struct event *event)
 {
-    if (message_same(&event->message, &selection->filter->message))
+    bool own = message_same(&event->message, &selection->filter->message);
+    if (own)
         copies_note(copies_of(selection, event), event, true);
-    for (uint32_t i = 0; event->kind == EVENT_LOST_POWER && i < scenario_queue_total(selection->shape->scenario); i++)
+    bool of_all = event->kind == EVENT_LOST_POWER || (own && event->kind == EVENT_CONFIRMED);
+    for (uint32_t i = 0; of_all && i < scenario_queue_total(selection->shape->scenario); i++)
         copies_note(&selection->copies[i], event, false);
 }
 
