@@ -85,6 +85,17 @@ static uint32_t faults_covered(const struct checked *checked)
     return most;
 }
 
+/* Whether the covered schedules have an early timeout, which is an action out of order, together with a fault. */
+static bool covers_early_timeout(const struct checked *checked)
+{
+    const struct check_result *result = &checked->result;
+    const struct scenario_check *bounds = &checked->scenario->check;
+    bool covers = result->verdict == CHECK_COMPLETE && bounds->faults > 0 && bounds->reorderings > 0;
+    for (uint32_t i = 0; i < result->round_count; i++)
+        covers |= result->rounds[i].faults > 0 && result->rounds[i].reorderings > 0;
+    return covers && bounds->timeouts > 0;
+}
+
 static bool runs_keep_messages(const struct world_shape *of_run, uint32_t queue)
 {
     const struct oracle_queue *judged = &of_run->oracle_queue[queue];
@@ -188,6 +199,12 @@ static char *loss_undecided(const struct checked *checked, const struct world_sh
                                "' loses one, so '%s' was not tested. A search has no clock and few messages: raise "
                                "check.timeouts, check.faults or check.messages, or use 'crashq hunt'",
                                checked->losing_seed, text);
+    if (fault == NULL && checked->shape->oracle_queue[queue].falls_back && !is_promised(checked, queue) &&
+        !covers_early_timeout(checked))
+        return g_strdup_printf("a loss after 'fall-back-after' needs an early timeout and a fault, which the search "
+                               "has not covered, so '%s' was not tested. Check with --set check.timeouts=1 "
+                               "--set check.faults=1 --set check.reorderings=1",
+                               text);
     if (fault == NULL)
         return NULL;
     return g_strdup_printf("the search does not cover the fault '%s', with which this configuration may lose messages, "
