@@ -32,7 +32,7 @@ bool retry_answer(struct step *step, uint16_t from, const struct request *reques
         publish_turn_back(step, request->queue, from);
     } else {
         repetition_observe(step, request->queue, message);
-        publish_answer(step, request, from, false, replication_repeat(node, request->queue));
+        publish_answer(step, request, from, false, replication_repeat(step, request->queue));
     }
     return true;
 }

@@ -171,13 +171,14 @@ struct candidate_state {
 /* Confirms that stop waiting for lagging followers (passive_fall_back.c). All zero without settings.fall_back_ns. */
 struct fall_back {
     int64_t deadline_ns; /* of the oldest confirm that waits for followers; 0: none does */
-    uint64_t published;  /* the last operation that added a message */
+    uint64_t published;  /* the last operation that added a message, or that the confirm of a repetition awaits */
     uint64_t replicated; /* the followers that a confirm needs have the operations up to here */
     uint64_t preserved;  /* leadership.relied when the risk began */
     uint8_t risk;        /* the last value of OBSERVE_AT_RISK */
     uint8_t expired;     /* since the last review: the deadline has passed */
     uint8_t advanced;    /* ... `replicated` has risen */
-    uint8_t reserved[5];
+    uint8_t reserved;
+    uint32_t repeated_us; /* when a repetition set `published`, like operation.made_us; 0: a message did */
 };
 
 /* The last operation of the leader at the last three checks of passive_lag.c. All zero while no follower is behind. */
@@ -541,8 +542,9 @@ void ship_arm(struct step *step);
 /* passive_verify.c */
 void passive_verify(const struct node *node, uint16_t queue);
 
-/* passive_fall_back.c. The first four need a leader with settings.fall_back_ns. */
+/* passive_fall_back.c. The first five need a leader with settings.fall_back_ns. */
 void fall_back_entered(struct step *step, uint16_t queue, struct operation *operation);
+void fall_back_repeated(struct step *step, uint16_t queue);
 uint64_t fall_back_committed(struct node *node, uint16_t queue, uint64_t replicated); /* for leadership.committed */
 /* The last confirmed operation that a change of the in-sync set must preserve. */
 uint64_t fall_back_relied(const struct node *node, uint16_t queue);

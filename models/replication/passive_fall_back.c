@@ -35,6 +35,19 @@ void fall_back_entered(struct step *step, uint16_t queue, struct operation *oper
 {
     operation->made_us = (uint32_t)now_us(step);
     fall_back_at(step->node, queue)->published = replica_at(step->node, queue)->history.last.index + 1;
+    fall_back_at(step->node, queue)->repeated_us = 0;
+    replica_changed(step->node, queue);
+}
+
+/* The confirm of a repeated publish waits for all operations, also those of an earlier leader. */
+void fall_back_repeated(struct step *step, uint16_t queue)
+{
+    struct fall_back *state = fall_back_at(step->node, queue);
+    uint64_t last = replica_at(step->node, queue)->history.last.index;
+    if (state->published == last)
+        return;
+    state->published = last;
+    state->repeated_us = (uint32_t)now_us(step);
     replica_changed(step->node, queue);
 }
 
@@ -57,8 +70,13 @@ uint64_t fall_back_relied(const struct node *node, uint16_t queue)
 
 /* ---- the lag ---- */
 
+static int64_t past_ns(const struct step *step, uint32_t us)
+{
+    return (now_us(step) - (uint32_t)((uint32_t)now_us(step) - us)) * NS_PER_US;
+}
+
 /* When the first publish behind an operation entered. If the history has forgotten it, the last deadline stays; without
- * one, the oldest known publish is used. */
+ * one, the oldest known publish is used. If none has entered, a repetition waits. */
 static int64_t publish_behind(const struct step *step, uint16_t queue, uint64_t index)
 {
     const struct node *node = step->node;
@@ -70,9 +88,9 @@ static int64_t publish_behind(const struct step *step, uint16_t queue, uint64_t 
     for (; index <= state->published; index++) {
         const struct operation *operation = operation_at(node, queue, index);
         if (operation->kind == OPERATION_ENTER && operation->term == replica_at(node, queue)->term)
-            return (now_us(step) - (uint32_t)((uint32_t)now_us(step) - operation->made_us)) * NS_PER_US;
+            return past_ns(step, operation->made_us);
     }
-    return step->in->now_ns;
+    return state->repeated_us != 0 ? past_ns(step, state->repeated_us) : step->in->now_ns;
 }
 
 static bool followers_are_close(const struct step *step, uint16_t queue)

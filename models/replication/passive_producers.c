@@ -75,8 +75,11 @@ enum sequence_order replication_sequence(const struct node *node, uint16_t queue
 }
 
 /* The place of the first copy is not known, so the confirm waits for all operations. */
-struct safety replication_repeat(struct node *node, uint16_t queue)
+struct safety replication_repeat(struct step *step, uint16_t queue)
 {
+    struct node *node = step->node;
+    if (replica_at(node, queue)->settings.fall_back_ns != 0)
+        fall_back_repeated(step, queue);
     struct safety safety = {.index = replica_at(node, queue)->history.last.index};
     if (!fsync_before_confirm(node->log.policy) || node->log.synced >= node->log.end)
         return safety;

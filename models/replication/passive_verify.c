@@ -33,8 +33,8 @@ static void fall_back_verify(const struct node *node, uint16_t queue)
     const struct leader_state *leader = as_leader(replica_at(node, queue));
     const struct leadership *leadership = leadership_at(node, queue);
     const struct fall_back *state = &leader->fall_back;
-    uint64_t published = last_publish(node, queue);
-    CHECK(published != 0 ? state->published == published : state->published < history_first(node, queue));
+    uint64_t published = state->published;
+    CHECK(last_publish(node, queue) <= published && published <= replica_at(node, queue)->history.last.index);
     if (work_next(node, WORK_REVIEW, queue) == queue)
         return;
     bool waits = published > state->replicated && published > leadership->relied;

@@ -77,7 +77,7 @@ enum sequence_order { SEQUENCE_NEXT, SEQUENCE_REPEATED, SEQUENCE_EARLY };
 /* `gap`: see FRAME_IDEMPOTENT. */
 enum sequence_order replication_sequence(const struct node *node, uint16_t queue, const struct message *message,
                                          uint32_t gap);
-struct safety replication_repeat(struct node *node, uint16_t queue); /* when all messages that have entered are safe */
+struct safety replication_repeat(struct step *step, uint16_t queue); /* when all messages that have entered are safe */
 
 /* Consumers. These four have an effect only if the queue replicates them.
  *
