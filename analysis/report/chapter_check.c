@@ -280,6 +280,16 @@ static void bounds_add(const struct subject *subject)
     chapter_add(subject->chapter, BLOCK_TEXT, "The bounds of the search were %s.", text->str);
 }
 
+/* The bounds that the lines of the rounds do not show. */
+static void load_add(const struct subject *subject)
+{
+    double messages = field_number(subject->result, "bounds.messages");
+    if (result_outcome(subject->result) < OUTCOME_FAILED && !isnan(messages))
+        chapter_labelled(subject->chapter, BLOCK_TEXT, "bounds", "%.0f message%s from each producer (check.messages)%s",
+                         messages, plural_ending(messages),
+                         field_is(subject->result, "bounds.faults", "0") ? ", and no fault (check.faults)" : "");
+}
+
 static void outcome_add(const struct subject *subject, const char *outcome)
 {
     g_autoptr(GString) names = g_string_new(NULL);
@@ -337,8 +347,8 @@ static void left_out_add(const struct subject *subject)
     bool decides = result_outcome(subject->result) == OUTCOME_UNTESTED;
     if (faults != NULL)
         chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "The check leaves out %s. It tries only the kinds of faults in its bounds, at any moment, "
-                    "and kills no client. Each node that fails counts as one fault.",
+                    "In place of %s, the check tries the kinds of faults in its bounds, at any moment. "
+                    "It kills no client, and each node that fails counts as one fault.",
                     faults);
     if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
         chapter_add(
@@ -366,6 +376,7 @@ void chapter_of_check(struct subject *subject)
     left_out_add(subject);
     chapter_add(chapter, BLOCK_SECTION, "Coverage")->page_only = true;
     rounds_add(subject);
+    load_add(subject);
     outcome_add(subject, "broken");
     outcome_add(subject, "held");
     outcome_add(subject, "untested");

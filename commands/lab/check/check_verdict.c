@@ -1,11 +1,13 @@
 /* The verdict of a check. It holds only if the search has tested each expectation. A search has no clock and counts
  * nothing, so the only expectation that it can test is that no message is lost. */
+#include "analysis/measures/expect.h"
 #include "analysis/measures/measures.h"
 #include "analysis/text/judgement.h"
 #include "analysis/text/words.h"
+#include "commands/cli/door.h"
 #include "commands/lab/check/door.h"
 #include "commands/lab/replay/door.h"
-#include "commands/study/runner/door.h"
+#include "commands/study/experiment/door.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
 
@@ -194,7 +196,7 @@ static char *loss_undecided(const struct checked *checked, const struct world_sh
     if (!is_promised(checked, queue) && queues_mix(checked) != NULL)
         return g_strdup_printf("%s, so '%s' needs a check of each queue alone", queues_mix(checked), text);
     const struct scenario_fault *fault = fault_deciding(checked, of_run, queue);
-    if (fault == NULL && checked->run_loses && !runs_keep_messages(of_run, queue))
+    if (fault == NULL && checked->run_loses)
         return g_strdup_printf("the search lost no message, but 'crashq run --seed %" G_GUINT64_FORMAT
                                "' loses one, so '%s' was not tested. A search has no clock and few messages: raise "
                                "check.timeouts, check.faults or check.messages, or use 'crashq hunt'",
@@ -230,30 +232,38 @@ static char *losses_undecided(const struct checked *checked)
     return reason;
 }
 
-static bool loss_is_in_question(const struct scenario *scenario, const struct world_shape *of_run)
+/* Whether a run fails an expectation that the search tests. A run that a limit has ended still has its messages on
+ * their way, so only the oracle can tell a loss in it. */
+static bool run_loses(const struct scenario *scenario, const struct run_result *result)
 {
-    for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-            if (forbids_loss_in(scenario, &scenario->expectations[i], queue) && !runs_keep_messages(of_run, queue))
-                return true;
+    if (result->failure != NULL)
+        return result->totals.breaches[PROPERTY_DURABILITY] > 0;
+    const struct measures *runs[] = {result->measures};
+    g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        if (one->verdict == OUTCOME_FAILED && expectation_is_checked(scenario, one->expectation))
+            return true;
+    }
     return false;
 }
 
 void checked_compare_runs(struct checked *checked)
 {
     const struct scenario *scenario = checked->scenario;
-    if (checked->result.verdict == CHECK_VIOLATION || scenario->broker.name != NULL)
+    bool asked = false;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        asked |= expectation_is_checked(scenario, &scenario->expectations[i]);
+    if (!asked || checked->result.verdict == CHECK_VIOLATION || scenario->broker.name != NULL)
         return;
     struct world_shape *of_run = shape_new(scenario, SHAPE_RUN);
-    guint64 left = loss_is_in_question(scenario, of_run) ? COMPARED_EVENTS : 0;
-    for (guint64 run = 0; run < COMPARED_RUNS && left > 0 && !checked->run_loses; run++) {
+    guint64 left = COMPARED_EVENTS;
+    for (guint64 run = 0; run < COMPARED_RUNS && left > 0 && !checked->run_loses && !cli_interrupted(); run++) {
         checked->losing_seed = scenario->seed + run;
-        struct engine_end end =
-            engine_simulate(of_run, &(struct simulator_options){.seed = checked->losing_seed},
-                            (struct engine_limits){.events = left, .last_ns = NS_NEVER, .may_cut = true});
-        checked->run_loses = end.totals.breaches[PROPERTY_DURABILITY] > 0;
-        left -= MIN(left, end.totals.events);
-        g_free(end.failure);
+        struct run_result *result = run_one_bounded(of_run, checked->losing_seed, left);
+        checked->run_loses = run_loses(scenario, result);
+        left -= MIN(left, result->totals.events);
+        run_result_free(result);
     }
     shape_free(of_run);
 }
