@@ -125,6 +125,7 @@ static uint64_t waiting_find(const struct explanation *explanation, bool for_ans
                                : kind == EVENT_DELIVERED || kind == EVENT_DISCARDED || event_removes(event);
         bool begins = for_answer ? kind == EVENT_PUBLISHED && (producer == 0 || event->actor == producer)
                                  : kind == EVENT_APPENDED || kind == EVENT_REQUEUED;
+        begins &= explanation->mismatch.kind != MISMATCH_UNREAD || event->queue == explanation->mismatch.queue;
         if (ends)
             g_hash_table_add(served, g_memdup2(&key, sizeof key));
         else if (begins && !g_hash_table_contains(served, &key))
