@@ -79,13 +79,15 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
 
 /* ---- the report ---- */
 
-/* The trace of a whole run shows losses and broken properties. A duplicate is only in the story of its message. */
+/* The trace of a whole run shows the losses of queues, and broken properties. A duplicate, or a message without a
+ * route, is only in its own story. */
 static void message_add(GString *line, const char *directory)
 {
     g_autofree char *file = g_build_filename(directory, "result.json", NULL);
     struct json_object *result = json_object_from_file(file);
     if (result_outcome(result) == OUTCOME_FAILED && field_count(result, "expectations") > 0 &&
-        !(field_number(result, "messages.lost") > 0) && *run_telling_message(result) != '\0')
+        !(field_number(result, "messages.lost") > 0 && durability_finding(result) != NULL) &&
+        *run_telling_message(result) != '\0')
         command_add(line, "", run_telling_message(result));
     json_object_put(result);
 }
