@@ -98,9 +98,9 @@ static bool covers_early_timeout(const struct checked *checked)
     return covers && bounds->timeouts > 0;
 }
 
-static bool runs_keep_messages(const struct world_shape *of_run, uint32_t queue)
+static bool keeps_messages(const struct world_shape *shape, uint32_t queue)
 {
-    const struct oracle_queue *judged = &of_run->oracle_queue[queue];
+    const struct oracle_queue *judged = &shape->oracle_queue[queue];
     return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early;
 }
 
@@ -137,20 +137,23 @@ static const struct scenario_fault *fault_deciding(const struct checked *checked
         if (hits_clients(&scenario->faults[i]) && scenario->faults[i].target.kind == SELECT_CONSUMER &&
             (fault_effects(&scenario->faults[i]) & FAULT_CRASHES) != 0)
             return &scenario->faults[i];
-    return runs_keep_messages(of_run, queue) ? NULL : fault_uncovered(checked);
+    return keeps_messages(of_run, queue) ? NULL : fault_uncovered(checked);
 }
 
 /* ---- losses ---- */
 
+static bool group_may_skip(const struct scenario *scenario, uint32_t queue)
+{
+    for (uint32_t i = 0; scenario->queues[queue].is_log && i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
+            return true;
+    return false;
+}
+
 /* Whether a loss in the queue would be a violation. */
 static bool is_promised(const struct checked *checked, uint32_t queue)
 {
-    const struct scenario *scenario = checked->scenario;
-    const struct oracle_queue *judged = &checked->shape->oracle_queue[queue];
-    for (uint32_t i = 0; scenario->queues[queue].is_log && i < scenario->consumer_count; i++)
-        if (scenario->consumers[i].queue == queue && scenario->consumers[i].member.resets_to_latest)
-            return false;
-    return properties_has(judged->promised, PROPERTY_DURABILITY) && !judged->risks_early;
+    return keeps_messages(checked->shape, queue) && !group_may_skip(checked->scenario, queue);
 }
 
 /* The search keeps only its first loss, so it does not know which queues can have one. And a node has one file for all
@@ -179,8 +182,25 @@ static const char *loss_unseen(const struct scenario *scenario, uint32_t number)
         if (scenario_producer_enters(&scenario->producers[i], number) && !scenario->producers[i].confirms)
             return "only a confirmed message can be lost, and a producer has no confirms";
     bool expires = queue->retention_bytes > 0 || (queue->retention_ns > 0 && queue->retention_ns < run_ns);
-    return queue->is_log && scenario->counts_all_losses && expires ? "a check counts no records that retention removes"
-                                                                   : NULL;
+    if (queue->is_log && expires && scenario->counts_all_losses)
+        return "a check counts no records that retention removes";
+    return expires && group_may_skip(scenario, number)
+               ? "a group with 'offset-reset: latest' skips records if retention overtakes it, which needs a clock"
+               : NULL;
+}
+
+/* A confirmed message without a route is lost, although no queue has broken a promise. */
+static char *route_missing(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    for (uint32_t i = 0; g_str_has_prefix(expectation->path, "messages.") && i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        if (producer->queue == SCENARIO_UNROUTABLE && !producer->mandatory && expectation_forbids_loss(expectation))
+            return g_strdup_printf("the messages of the producer %s reach no queue, so the broker drops each of them. "
+                                   "A check does not count that, so '%s' was not tested. Add a binding, or set "
+                                   "'mandatory: true'",
+                                   producer->name, expectation->text);
+    }
+    return NULL;
 }
 
 static char *loss_undecided(const struct checked *checked, const struct world_shape *of_run,
@@ -220,6 +240,8 @@ static char *losses_undecided(const struct checked *checked)
     const struct scenario *scenario = checked->scenario;
     struct world_shape *of_run = NULL;
     char *reason = NULL;
+    for (uint32_t i = 0; reason == NULL && i < scenario->expectation_count; i++)
+        reason = route_missing(scenario, &scenario->expectations[i]);
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         for (uint32_t queue = 0; reason == NULL && queue < scenario->queue_count; queue++) {
             const struct scenario_expectation *expectation = &scenario->expectations[i];
@@ -309,9 +331,11 @@ static char *expectations_untested(const struct checked *checked)
 
 static const char *limit_remedy(const char *limit)
 {
+    if (strstr(limit, "no room") != NULL || g_str_has_prefix(limit, "too many"))
+        return ". A producer may resend without end: limit its retry.attempts" OR_SMALLER;
     return g_str_equal(limit, "states")   ? ". Raise --states" OR_SMALLER
            : g_str_equal(limit, "memory") ? ". Raise --memory" OR_SMALLER
-           : g_str_equal(limit, "time")   ? ". Raise check.for" OR_SMALLER
+           : g_str_equal(limit, "time")   ? ". Raise --for" OR_SMALLER
                                           : "";
 }
 

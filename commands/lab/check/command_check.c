@@ -270,6 +270,12 @@ static bool states_parse(const char *name, const char *text, void *member)
     return option_number(name, text, G_MAXUINT64, &(guint64){0}) && option_append(name, set, member);
 }
 
+static bool for_parse(const char *name, const char *text, void *member)
+{
+    g_autofree char *set = g_strconcat("check.for=", text, NULL);
+    return option_append(name, set, member);
+}
+
 static const char about[] =
     "Tries every moment for a fault, instead of the times that the scenario sets under 'faults:'. First there is\n"
     "one fault, and everything else happens in its usual order. Then one action is out of order, then there are two\n"
@@ -288,6 +294,8 @@ static const struct option_row rows[] = {
     OPTIONS_NO_BROKER(request.input.sets),
     {"states", "N", "stop after N states; the same as --set check.states=N",
      REPEATED(states_parse, request.input.sets)},
+    {"for", "TIME", "search in rounds for this long, such as 10s; the same as --set check.for=TIME",
+     REPEATED(for_parse, request.input.sets)},
     {"memory", "SIZE", "use at most this much memory, such as 4GB (default: three quarters of the free memory)",
      PARSED(memory_parse, guint64, memory_bytes)},
     OPTION_JOBS(request.jobs),
