@@ -29,7 +29,9 @@ static int64_t expectation_broke_ns(const struct scenario *scenario, const struc
         if (g_str_has_suffix(path, counted[i].ending) && run_breach(result, counted[i].property)->time_ns != NS_NEVER)
             return run_breach(result, counted[i].property)->time_ns;
     const struct witness *witness = measures_witness(result->measures, path);
-    if (witness == NULL || g_str_has_suffix(path, "lost_after_delivery")) /* it can be due long before its loss */
+    bool of_letters =
+        g_str_has_suffix(path, "lost") && measures_get(result->measures, "messages.dead_letters_lost").value > 0;
+    if (witness == NULL || g_str_has_suffix(path, "lost_after_delivery") || of_letters) /* due long before the loss */
         return result->totals.simulated_ns;
     return witness->time_ns + scenario->window_ns;
 }
