@@ -146,7 +146,7 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                                    of_actor ? " " : "", reasons[skipped->reason]);
     }
     const struct scenario_trigger *when = &experiment->scenario->faults[fault].when;
-    return g_strdup_printf("its time%s%s%s did not come before the end of the %s", when->given ? " (" : "",
+    return g_strdup_printf("its %s%s%s did not come before the end of the %s", when->given ? "event (" : "time",
                            when->given ? when->text : "", when->given ? ")" : "",
                            experiment->scenario->heal ? "load phase" : "run");
 }
