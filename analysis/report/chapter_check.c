@@ -284,10 +284,15 @@ static void bounds_add(const struct subject *subject)
 static void load_add(const struct subject *subject)
 {
     double messages = field_number(subject->result, "bounds.messages");
-    if (result_outcome(subject->result) < OUTCOME_FAILED && !isnan(messages))
-        chapter_labelled(subject->chapter, BLOCK_TEXT, "bounds", "%.0f message%s from each producer (check.messages)%s",
-                         messages, plural_ending(messages),
-                         field_is(subject->result, "bounds.faults", "0") ? ", and no fault (check.faults)" : "");
+    double from_s = field_number(subject->result, "bounds.from");
+    if (result_outcome(subject->result) >= OUTCOME_FAILED || isnan(messages))
+        return;
+    chapter_labelled(subject->chapter, BLOCK_TEXT, "bounds",
+                     "at most %.0f message%s from each producer (check.messages)%s", messages, plural_ending(messages),
+                     field_is(subject->result, "bounds.faults", "0") ? ", and no fault (check.faults)" : "");
+    if (!isnan(from_s))
+        chapter_labelled(subject->chapter, BLOCK_TEXT, "start",
+                         "the state of one run at " MOMENT " (check.from); another seed reaches another state", from_s);
 }
 
 static void outcome_add(const struct subject *subject, const char *outcome)

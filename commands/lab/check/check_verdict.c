@@ -127,16 +127,20 @@ static const struct scenario_fault *fault_uncovered(const struct checked *checke
 }
 
 /* The fault that could lose a message of the queue, although the search lost none; NULL: there is none. The member of a
- * group can also commit what it has not processed. */
+ * group can also commit what it has not processed. For a consumer without acknowledgements, a disconnect of the search
+ * stands for each fault. */
 static const struct scenario_fault *fault_deciding(const struct checked *checked, const struct world_shape *of_run,
                                                    uint32_t queue)
 {
     const struct scenario *scenario = checked->scenario;
-    for (uint32_t i = 0; scenario->queues[queue].is_log && scenario->counts_all_losses && i < scenario->fault_count;
-         i++)
-        if (hits_clients(&scenario->faults[i]) && scenario->faults[i].target.kind == SELECT_CONSUMER &&
-            (fault_effects(&scenario->faults[i]) & FAULT_CRASHES) != 0)
-            return &scenario->faults[i];
+    bool commits = scenario->queues[queue].is_log && scenario->counts_all_losses;
+    bool unacknowledged = of_run->oracle_queue[queue].auto_ack && !keeps_messages(of_run, queue) &&
+                          (scenario->check.disconnects == 0 || faults_covered(checked) == 0);
+    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
+         fault++)
+        if (hits_clients(fault) && fault->target.kind == SELECT_CONSUMER &&
+            (unacknowledged || (commits && (fault_effects(fault) & FAULT_CRASHES) != 0)))
+            return fault;
     return keeps_messages(of_run, queue) ? NULL : fault_uncovered(checked);
 }
 
@@ -254,12 +258,25 @@ static char *losses_undecided(const struct checked *checked)
     return reason;
 }
 
-/* Whether a run fails an expectation that the search tests. A run that a limit has ended still has its messages on
- * their way, so only the oracle can tell a loss in it. */
-static bool run_loses(const struct scenario *scenario, const struct run_result *result)
+static bool loss_is_permitted(const struct world_shape *of_run)
 {
+    const struct scenario *scenario = of_run->scenario;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+            if (forbids_loss_in(scenario, &scenario->expectations[i], queue) && !keeps_messages(of_run, queue))
+                return true;
+    return false;
+}
+
+/* Whether a run has a loss that the search would count, or fails an expectation that the search tests. A run that a
+ * limit has ended still has its messages on their way, so its expectations say nothing. */
+static bool run_loses(const struct world_shape *of_run, const struct run_result *result)
+{
+    const struct scenario *scenario = of_run->scenario;
+    if (result->totals.breaches[PROPERTY_DURABILITY] > 0 && loss_is_permitted(of_run))
+        return true;
     if (result->failure != NULL)
-        return result->totals.breaches[PROPERTY_DURABILITY] > 0;
+        return false;
     const struct measures *runs[] = {result->measures};
     g_autoptr(GArray) judged = expect_judge(scenario, runs, &result->seed, 1);
     for (guint i = 0; i < judged->len; i++) {
@@ -283,7 +300,7 @@ void checked_compare_runs(struct checked *checked)
     for (guint64 run = 0; run < COMPARED_RUNS && left > 0 && !checked->run_loses && !cli_interrupted(); run++) {
         checked->losing_seed = scenario->seed + run;
         struct run_result *result = run_one_bounded(of_run, checked->losing_seed, left);
-        checked->run_loses = run_loses(scenario, result);
+        checked->run_loses = run_loses(of_run, result);
         left -= MIN(left, result->totals.events);
         run_result_free(result);
     }
