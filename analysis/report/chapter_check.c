@@ -288,8 +288,10 @@ static void load_add(const struct subject *subject)
     if (result_outcome(subject->result) >= OUTCOME_FAILED || isnan(messages))
         return;
     chapter_labelled(subject->chapter, BLOCK_TEXT, "bounds",
-                     "at most %.0f message%s from each producer (check.messages)%s", messages, plural_ending(messages),
-                     field_is(subject->result, "bounds.faults", "0") ? ", and no fault (check.faults)" : "");
+                     "at most %.0f message%s from each producer (check.messages)%s%s", messages,
+                     plural_ending(messages),
+                     field_is(subject->result, "bounds.timeouts", "0") ? ", no early timeout (check.timeouts)" : "",
+                     field_is(subject->result, "bounds.faults", "0") ? ", no fault (check.faults)" : "");
     if (!isnan(from_s))
         chapter_labelled(subject->chapter, BLOCK_TEXT, "start",
                          "the state of one run at " MOMENT " (check.from); another seed reaches another state", from_s);

@@ -110,6 +110,11 @@ static bool shares_a_log(const struct usage *usage, uint32_t queue)
 }
 
 /* Real nodes always watch each other, and a single broker of Kafka has a session with its own controller. */
+static bool has_no_rounds(const struct usage *usage, G_GNUC_UNUSED uint32_t index)
+{
+    return usage->scenario->check.faults != CHECK_IN_ROUNDS && usage->scenario->check.reorderings != CHECK_IN_ROUNDS;
+}
+
 static bool has_no_peers(const struct usage *usage, uint32_t cluster)
 {
     (void)cluster;
@@ -384,6 +389,7 @@ static const struct {
     {IN_CLUSTER, NULL, "controller-failover", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "handover-lag", NULL, has_no_sessions, no_sessions},
     {IN_CLUSTER, NULL, "boot-time", NULL, restarts_no_node, "no fault restarts a node"},
+    {IN_CHECK, NULL, "for", NULL, has_no_rounds, "a search with fixed faults and reorderings has no rounds to end"},
     {IN_CHECK, NULL, "stops", "0", has_no_peers, no_peers},
     {IN_CHECK, NULL, "suspicions", "0", has_no_peers, no_peers},
     {IN_CHECK, NULL, "reconnects", "0", has_no_peers, no_peers},

@@ -16,8 +16,7 @@ struct checked {
     struct property_set broken_before; /* of check_start() */
     struct property_set expected;      /* see properties_expected() */
     bool running;                      /* `result` has only the rounds and traces so far */
-    bool run_loses;                    /* of checked_compare_runs() */
-    guint64 losing_seed;
+    char losing_run[112];              /* of checked_compare_runs(): the options of a run with a loss, or "" */
     gint64 began_us;
     double seconds;
 };
@@ -25,7 +24,7 @@ struct checked {
 /* Whether a check can test an expectation of this kind. */
 bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
 /* A search has no clock and few messages, so it can miss a loss that needs a certain timing or load. After the search,
- * this looks for one in a few runs of the scenario. */
+ * this looks for one in a few runs of the scenario, with its own faults and with single crashes. */
 void checked_compare_runs(struct checked *checked);
 /* A list of struct judgement. */
 GArray *checked_judgements(const struct checked *checked);
