@@ -1,7 +1,8 @@
 #include "analysis/measures/outages.h"
 
+#include <string.h>
+
 #include "analysis/measures/measures_parts.h"
-#include "models/base/after_disconnect.h"
 #include "sim/world/models.h"
 
 /* ---- the minimum length ---- */
@@ -312,14 +313,38 @@ static void guest_observed(struct recorder *recorder, int64_t now_ns, const stru
     }
 }
 
-/* A consumer of an active queue subscribes at each replica, so it works on when it loses one of them. */
-static bool loss_is_partial(const struct recorder *recorder, const struct producer_record *consumer,
-                            const struct observation *seen)
+/* An ack tells the replica. A batch of acks can stay incomplete, so then the end of the processing counts, too. */
+static void replica_work_observed(struct producer_record *consumer, int64_t now_ns, const struct observation *seen)
 {
-    return seen->kind == OBSERVE_LOST && consumer->consumes != NULL &&
-           consumer->consumes->after_disconnect != AFTER_DISCONNECT_INTERRUPT &&
-           recorder->scenario->queues[consumer->consumes->queue].replication == REPLICATION_ACTIVE &&
-           (consumer->attached & ~(1U << seen->connection / 2U)) != 0;
+    if (seen->kind == OBSERVE_CRASHED) {
+        memset(consumer->from, 0, sizeof consumer->from);
+        return;
+    }
+    struct replica_work *from = &consumer->from[seen->connection / 2U];
+    bool finishes = seen->kind == OBSERVE_ACKED || consumer->consumes->ack_every > 1;
+    if (seen->kind == OBSERVE_DELIVERED)
+        *from = (struct replica_work){seen->message.sequence, seen->message.producer, now_ns};
+    else if (seen->kind == OBSERVE_LOST ||
+             (finishes && seen->message.sequence == from->sequence && seen->message.producer == from->producer))
+        from->sequence = 0;
+}
+
+/* A consumer of an active queue subscribes at each replica. When it loses one, it works on until it has finished the
+ * latest message that it still has from another one. Returns false if it has none. */
+static bool work_goes_on(struct producer_record *consumer)
+{
+    const struct replica_work *latest = NULL;
+    for (uint32_t node = 0; node < NODES_MAX; node++) {
+        const struct replica_work *from = &consumer->from[node];
+        bool has = from->sequence != 0 && (consumer->attached >> node & 1U) != 0;
+        if (has && (latest == NULL || from->received_ns >= latest->received_ns))
+            latest = from;
+    }
+    if (latest == NULL || consumer->work.sequence == 0)
+        return false;
+    consumer->work.sequence = latest->sequence;
+    consumer->work.producer = latest->producer;
+    return true;
 }
 
 void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
@@ -329,7 +354,11 @@ void outages_consumer(struct recorder *recorder, int64_t now_ns, const struct ob
         guest_observed(recorder, now_ns, seen);
     } else if (index >= recorder->producing && index < recorder->clients) {
         struct producer_record *consumer = &recorder->producers[index];
-        if (!loss_is_partial(recorder, consumer, seen))
+        bool active = consumer->consumes != NULL &&
+                      recorder->scenario->queues[consumer->consumes->queue].replication == REPLICATION_ACTIVE;
+        if (active)
+            replica_work_observed(consumer, now_ns, seen);
+        if (!active || seen->kind != OBSERVE_LOST || !work_goes_on(consumer))
             work_observed(&consumer->traffic->serving, &consumer->work, consumer->hangs > 0, now_ns, seen);
     }
 }

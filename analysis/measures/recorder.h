@@ -105,6 +105,12 @@ struct consumer_work {
     struct spare_time spare;
 };
 
+struct replica_work {  /* the last message that a consumer has received from one replica of an active queue */
+    uint64_t sequence; /* 0: it has finished or lost this message */
+    uint32_t producer;
+    int64_t received_ns;
+};
+
 struct serving { /* how a queue serves its clients; see outages.h */
     int64_t min_length_ns;
     bool asked;       /* a message came due after the warm-up */
@@ -218,6 +224,7 @@ struct producer_record {
     uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     struct consumer_work work;             /* of a consumer */
+    struct replica_work from[NODES_MAX];   /* ... of an active queue, by node */
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */
     GArray *drops;                         /* int64_t: all such times; NULL: none */
     bool failing;                          /* its last message was rejected or given up */
