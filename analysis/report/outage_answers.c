@@ -22,13 +22,19 @@ static struct value_range longest_range(struct json_object *result, struct json_
     return lasts ? (struct value_range){true, longest->most, INFINITY} : longest->range;
 }
 
-static void longest_append(GString *text, struct json_object *result, const char *side, double count,
-                           const struct over_runs *over, bool slow)
+static struct json_object *longest_outage(struct json_object *result, const char *side)
 {
     struct json_object *outage, *longest = NULL;
     for (guint i = 0; (outage = field_item(result, "summary.outages", i)) != NULL; i++)
         if (field_is(outage, "of", side) && (longest == NULL || outage_length(outage) > outage_length(longest)))
             longest = outage;
+    return longest;
+}
+
+static void longest_append(GString *text, struct json_object *result, const char *side, double count,
+                           const struct over_runs *over, bool slow)
+{
+    struct json_object *longest = longest_outage(result, side);
     g_autofree char *length = range_words(MEASURE_SECONDS, over->most, longest_range(result, longest, over));
     if (count == 1)
         g_string_append_printf(text, slow ? " was too slow for %s" : " had an outage of %s", length);
@@ -75,8 +81,12 @@ static bool backlog_was_served(struct json_object *result)
            summary_over(result, "messages.missing").sum == 0 && summary_over(result, "messages.expired").sum == 0;
 }
 
+/* The gaps begin with the first message after the warm-up, so they can miss an outage that began with earlier ones. */
 static void standstill_append(GString *text, struct json_object *result, double outage)
 {
+    double warm_up = field_number(result, "summary.settings.warm_up");
+    if (warm_up > 0 && field_number(longest_outage(result, "delivery"), "start") <= warm_up)
+        return;
     double gap = summary_over(result, "availability.delivery.max_gap").most;
     g_autofree char *time = value_words(MEASURE_SECONDS, gap);
     if (field(result, "summary.settings.logs") != NULL && gap < outage / 2)

@@ -17,6 +17,31 @@ static bool is_backlog(const struct scenario *scenario, const struct run_result 
     return !scenario->has_logs && result_value(run, "outage.publish.longest") == 0 && gap <= 1 && 10 * gap < outage;
 }
 
+/* A publish without a confirm has no latency, and neither has the time in which a real program is blocked. */
+static bool publishes_have_latencies(const struct scenario *scenario, uint32_t queue)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (!scenario->producers[i].confirms && scenario_producer_enters(&scenario->producers[i], queue))
+            return false;
+    return scenario->guest == NULL;
+}
+
+/* Whether the latencies show each wait of the outages. They omit the messages of the warm-up, whose waits begin when
+ * the warm-up ends. */
+static bool latencies_cover_outages(const struct scenario *scenario, const struct run_result *run, bool delivery)
+{
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++) {
+        const GArray *outages = measures_outages(run->measures, queue, delivery);
+        if (outages->len == 0)
+            continue;
+        if (scenario->warm_up_ns > 0 && g_array_index(outages, struct outage, 0).start_ns <= scenario->warm_up_ns)
+            return false;
+        if (!delivery && !publishes_have_latencies(scenario, queue))
+            return false;
+    }
+    return true;
+}
+
 /* The longest wait of a message, if all waits ended well, and the outage is a backlog or a series of much shorter
  * waits. Otherwise NAN. */
 static double slow_service(const struct experiment *experiment, const struct harm_kind *kind, double outage)
@@ -28,6 +53,8 @@ static double slow_service(const struct experiment *experiment, const struct har
         const struct run_result *run = experiment->results->pdata[i];
         double wait = result_value(run, delivery ? "latency.delivery.max" : "latency.confirm.max");
         if (isnan(wait) || result_value(run, "messages.missing") > 0 || result_value(run, "error_rate.publish") > 0)
+            return NAN;
+        if (!latencies_cover_outages(experiment->scenario, run, delivery))
             return NAN;
         slowest = fmax(slowest, wait);
         backlog = backlog && is_backlog(experiment->scenario, run, outage);
