@@ -211,6 +211,8 @@ static int trace_counterexample(struct trace_request *request, const struct acti
         return EXIT_USAGE;
     struct trace_source source = {.shape = request->shape, .actions = actions, .action_count = count, .start = start};
     source.property = property;
+    if (request->filter.scope == TRACE_SETTLED && start != NULL) /* its messages were published before */
+        request->filter.scope = TRACE_ALL;
     if (request->filter.scope == TRACE_SETTLED) /* which message is it about? */
         g_free(trace_play(&source, &(struct trace_filter){.scope = TRACE_ALL},
                           &(struct trace_listener){.event = failure_note, .context = &request->filter.message}));

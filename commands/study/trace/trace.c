@@ -498,6 +498,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
                  const struct trace_listener *listener)
 {
     struct player player = {.selection = {.shape = source->shape, .filter = filter, .listener = listener}};
+    player.selection.blind = source->start != NULL;
     player.selection.earlier = g_array_new(FALSE, FALSE, sizeof(struct event));
     player.selection.waiting = g_array_new(FALSE, FALSE, sizeof(struct event));
     player.selection.holders = g_hash_table_new(NULL, NULL);
