@@ -179,6 +179,8 @@ static const char *loss_unseen(const struct scenario *scenario, uint32_t number)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         if (scenario_producer_enters(&scenario->producers[i], number) && !scenario->producers[i].confirms)
             return "only a confirmed message can be lost, and a producer has no confirms";
+    for (uint32_t i = 0; i < scenario->fault_count; i++) /* a wrong clock can end any retention */
+        run_ns = scenario->faults[i].kind->clock != FAULT_CLOCK_RIGHT ? NS_NEVER : run_ns;
     bool expires = queue->retention_bytes > 0 || (queue->retention_ns > 0 && queue->retention_ns < run_ns);
     if (queue->is_log && expires && scenario->counts_all_losses)
         return "a check counts no records that retention removes";

@@ -43,6 +43,8 @@ static const char *check_stop(void *context)
     bool rounds = bounds->faults == CHECK_IN_ROUNDS || bounds->reorderings == CHECK_IN_ROUNDS;
     if (cli_interrupted())
         return "interruption";
+    if (properties_any(searching->checked->broken_before))
+        return "a breach before the start";
     return rounds && elapsed_us >= bounds->for_ns / 1000 ? "time" : NULL;
 }
 
