@@ -228,7 +228,6 @@ static struct scenario_expectation *expectation_add(struct loading *loading, con
         .condition = condition->kind,
         .low = condition->low,
         .high = condition->high,
-        .place = {name->at.line, name->at.column},
     };
     return &scenario->expectations[scenario->expectation_count - 1];
 }

@@ -453,7 +453,6 @@ struct scenario_expectation {
     uint8_t condition; /* enum scenario_condition */
     double low, high;  /* BETWEEN; NEAR: value and the half-width allowed, absolute */
     double *permits;   /* EXPECT_HARM: by scenario_tables.harms, the most that is permitted; NAN: not named */
-    struct scenario_place place;
 };
 
 /* Bounds of the model checker. */
@@ -500,7 +499,7 @@ struct scenario_program { /* how `crashq serve` judges the real program */
 #define SCENARIO_BROKERS "nats|kafka|rabbitmq"
 
 struct scenario_broker { /* a real one, which runs in virtual time */
-    char *name;          /* one of SCENARIO_BROKERS; NULL: the simulator runs the scenario */
+    char *name;          /* a name, or the path of a recipe; NULL: the simulator runs the scenario */
     char *dir;           /* absolute; NULL: the broker is on PATH */
     char **config;       /* lines of its own configuration, ending with NULL; or NULL */
 };
