@@ -205,7 +205,7 @@ static void nodes_read(struct reading *reading, const struct tree_node *nodes)
         recipe->nodes = nodes;
     }
     for (guint node = 0; recipe->nodes != NULL && node < recipe->node_count; node++)
-        texts_read(reading, nodes->items->pdata[node], "^(?!(node|data|address[0-9]*)$)" NAME_PATTERN "$",
+        texts_read(reading, recipe->nodes->items->pdata[node], "^(?!(node|data|address[0-9]*)$)" NAME_PATTERN "$",
                    "A variable is a word, such as 'role', but not node, data or address", OF_NOTHING);
 }
 
