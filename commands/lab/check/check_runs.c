@@ -1,6 +1,6 @@
-/* Compares a search that lost no message with runs, which have a clock and the whole load. */
+/* Compares a search that lost no message with runs, which have a clock and the whole load. The runs are short and
+ * ignore Ctrl-C, because a result without them could be stored as held. */
 #include "analysis/measures/expect.h"
-#include "commands/cli/door.h"
 #include "commands/lab/check/losses.h"
 #include "commands/study/experiment/door.h"
 #include "models/base/units.h"
@@ -43,7 +43,7 @@ static void own_faults_try(struct checked *checked)
 {
     const struct scenario *scenario = checked->scenario;
     guint64 left = EVENTS;
-    for (guint64 seed = scenario->seed; seed - scenario->seed < RUNS && left > 0 && !cli_interrupted(); seed++)
+    for (guint64 seed = scenario->seed; seed - scenario->seed < RUNS && left > 0; seed++)
         if (run_loses(scenario, seed, &left)) {
             g_snprintf(checked->losing_run, sizeof checked->losing_run, "--seed %" G_GUINT64_FORMAT, seed);
             return;
@@ -70,7 +70,7 @@ static void single_faults_try(struct checked *checked)
 {
     const struct scenario *scenario = checked->scenario;
     guint64 left = EVENTS;
-    for (guint run = 1; run <= STRUCK_RUNS && left > 0 && checked->losing_run[0] == '\0' && !cli_interrupted(); run++) {
+    for (guint run = 1; run <= STRUCK_RUNS && left > 0 && checked->losing_run[0] == '\0'; run++) {
         guint gaps = 1U << g_bit_storage(run);
         int64_t at_ns = scenario->duration_ns / gaps * (2 * run + 1 - gaps);
         g_autofree char *at = duration_text(at_ns - at_ns % NS_PER_MS);
