@@ -75,8 +75,7 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
 # Rooms: an archive each. Only the rooms outside the pure zone see glib and friends.
 PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/run/brokers sim/check
-OUTER := commands/supervisor commands/brokers commands/programs# behind the wall
-HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c)))))
+HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c real/*/*.c real/*/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/study/experiment# tuned by a profile
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats rdkafka
 LIBS_TESTS  := cmocka
@@ -88,23 +87,23 @@ TEST_LIBS  = $(shell pkg-config --libs $(LIBS_TESTS) 2>/dev/null)
 # ---- nothing below here needs an edit to add a file ----
 
 HOST := $(wildcard models/base/host*.c)# what the pure zone asks of its host: linked beside the archives
-# The lab has only weak references to the folders behind the wall, and those draw nothing from an archive.
-OUTER_COMMANDS := $(wildcard $(OUTER:%=%/*/command_*.c))
-OUTER_ROWS     := $(wildcard $(OUTER:%=%/*/row_*.c))
+# The other folders have only weak references to real/, and those draw nothing from an archive.
+REAL_COMMANDS := $(wildcard real/*/*/command_*.c)
+REAL_ROWS     := $(wildcard real/*/*/row_*.c real/*/report/*.c)
 SRC  = $(filter-out $(HOST),$(wildcard $(1)/*.c))
 OBJ  = $(patsubst %.c,$(BUILD)/%.o,$(call SRC,$(1)))
 LIB  = $(BUILD)/lib$(subst /,_,$(1)).a
 ROOMS := $(HOSTED) $(PURE)
 ARCHIVES := $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(call LIB,$(room))))
 
-TESTS   := $(wildcard tests/*/test_*.c)
+TESTS   := $(wildcard tests/*/test_*.c tests/*/*/test_*.c tests/*/*/*/test_*.c)
 TEST_BINS := $(patsubst tests/%.c,$(BUILD)/tests/%,$(TESTS))
 # These replace parts of crashq, so they cannot share the program of their folder.
-LONE_TESTS := tests/sim_scenario/test_alone.c tests/sim_check/test_by_hand.c tests/commands_search/test_real_engine.c
+LONE_TESTS := tests/sim/scenario/test_alone.c tests/sim/check/test_by_hand.c tests/commands/lab/search/test_real_engine.c
 JOINT_TESTS := $(filter-out $(LONE_TESTS),$(TESTS))
 BENCHES := $(patsubst tests/bench/%.c,$(BUILD)/tests/bench/%,$(wildcard tests/bench/bench_*.c))
 FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz/fuzz_*.c))
-SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)) $(OUTER_ROWS)) $(HOST:%.c=$(BUILD)/%.o)
+SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)) $(REAL_ROWS)) $(HOST:%.c=$(BUILD)/%.o)
 
 .DEFAULT_GOAL := all
 .PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-plans test-browser record bench-live test-install lint demo answers studies fidelity referee bench mutants fuzz clean always
@@ -116,7 +115,7 @@ crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
 	@cmp -s $< $@ || cp -f $< $@
 tests: $(TEST_BINS)
 fuzzers: $(FUZZERS)
-benches: $(BENCHES) $(BUILD)/tests/live/bench $(BUILD)/tests/amqp/load
+benches: $(BENCHES) $(BUILD)/tests/real/brokers/live/bench $(BUILD)/tests/real/programs/amqp/load
 
 define archive
 $(call LIB,$(1)): $(call OBJ,$(1))
@@ -147,7 +146,7 @@ $(BUILD)/%.o: %.c
 	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c $< -o $@
 
 # The functions of a plan's script are part of the program, each file as a string.
-$(call LIB,commands/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard commands/brokers/audit/steps/*.bash))
+$(call LIB,real/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard real/brokers/audit/steps/*.bash))
 $(BUILD)/%.o: %.bash
 	@mkdir -p $(@D)
 	@{ echo 'const char steps_$(*F)[] = {'; sed 1d $< | od -An -v -tu1 | sed 's/[0-9]\+/&,/g'; echo '0};'; } >$(@:.o=.c)
@@ -155,13 +154,13 @@ $(BUILD)/%.o: %.bash
 
 LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread
-MAIN_OBJ := $(patsubst %.c,$(BUILD)/%.o,commands/cli/main.c $(HOST) $(OUTER_ROWS) $(OUTER_COMMANDS))
+MAIN_OBJ := $(patsubst %.c,$(BUILD)/%.o,commands/cli/main.c $(HOST) $(REAL_ROWS) $(REAL_COMMANDS))
 
 $(BUILD)/crashq: $(MAIN_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM)
 
 # The four main uses alone, for tests/house/check_wall.
-$(BUILD)-lab/crashq: $(filter-out $(foreach folder,$(OUTER),$(BUILD)/$(folder)/% $(basename $(call LIB,$(folder)))%),$(MAIN_OBJ) $(ARCHIVES))
+$(BUILD)-lab/crashq: $(filter-out $(BUILD)/real/% $(BUILD)/libreal_%,$(MAIN_OBJ) $(ARCHIVES))
 	@mkdir -p $(@D)
 	$(call LINK_PROGRAM)
 
@@ -174,24 +173,24 @@ $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
 # The tests of a folder are one program, which has the name of each test as a hard link (tests/support/suite.c).
 $(JOINT_TESTS:%.c=$(BUILD)/%.o): ALL_CPPFLAGS += -Dmain=main_$(basename $(@F))
 define suite
-$(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)%,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) $(ARCHIVES)
+$(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)test_%.c,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) $(ARCHIVES)
 	$$(call LINK_PROGRAM,-rdynamic) $$(TEST_LIBS) -lm
-$(patsubst %.c,$(BUILD)/%,$(filter $(1)%,$(JOINT_TESTS))): $(BUILD)/$(1)suite
+$(patsubst %.c,$(BUILD)/%,$(filter $(1)test_%.c,$(JOINT_TESTS))): $(BUILD)/$(1)suite
 	@ln -f $$< $$@
 endef
 $(foreach folder,$(sort $(dir $(JOINT_TESTS))),$(eval $(call suite,$(folder))))
 
 # all of sim/scenario links without the folders above it
-$(BUILD)/tests/sim_scenario/test_alone: $(BUILD)/tests/sim_scenario/test_alone.o $(call OBJ,sim/scenario) $(HOST:%.c=$(BUILD)/%.o) \
+$(BUILD)/tests/sim/scenario/test_alone: $(BUILD)/tests/sim/scenario/test_alone.o $(call OBJ,sim/scenario) $(HOST:%.c=$(BUILD)/%.o) \
 		$(foreach room,oracle detector contract base,$(call LIB,models/$(room)))
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its toy replaces sim/world, which the tables of the program would bring back
-$(BUILD)/tests/sim_check/test_by_hand: $(BUILD)/tests/sim_check/test_by_hand.o $(filter-out %/tables.o %/row_judge.o %/row_engine.o,$(SUPPORT_OBJ)) $(ARCHIVES)
+$(BUILD)/tests/sim/check/test_by_hand: $(BUILD)/tests/sim/check/test_by_hand.o $(filter-out %/tables.o $(BUILD)/real/%,$(SUPPORT_OBJ)) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its mock replaces the real brokers
-$(BUILD)/tests/commands_search/test_real_engine: $(BUILD)/tests/commands_search/test_real_engine.o $(filter-out %/row_engine.o,$(SUPPORT_OBJ)) $(ARCHIVES)
+$(BUILD)/tests/commands/lab/search/test_real_engine: $(BUILD)/tests/commands/lab/search/test_real_engine.o $(filter-out %/row_engine.o,$(SUPPORT_OBJ)) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 $(FUZZERS): private ALL_LDFLAGS += -fsanitize=fuzzer
@@ -237,9 +236,9 @@ test-release:
 	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/release.txt)
 	@tests/answers
-	@tests/live/run $(BUILD) virtual_clusters beside_kafka beside_rabbitmq artemis
-	@tests/slurm/run $(BUILD)
-	@tests/monitoring/run $(BUILD) real_zabbix
+	@tests/real/brokers/live/run $(BUILD) virtual_clusters beside_kafka beside_rabbitmq artemis
+	@tests/commands/study/shards/slurm/run $(BUILD)
+	@tests/real/brokers/monitor/run $(BUILD) real_zabbix
 	@$(MAKE) --no-print-directory fuzz SECONDS_EACH=10
 	@$(MAKE) --no-print-directory lint
 
@@ -247,20 +246,20 @@ test-real:
 	@tests/setup live
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/setup serve
-	@tests/serve/run $(BUILD)
+	@tests/real/programs/serve/run $(BUILD)
 	@tests/setup amqp
-	@tests/amqp/run $(BUILD)
-	@tests/clients/run $(BUILD)
-	@tests/clients/findings $(BUILD)
-	@tests/monitoring/run $(BUILD)
+	@tests/real/programs/amqp/run $(BUILD)
+	@tests/real/programs/clients/run $(BUILD)
+	@tests/real/programs/clients/findings $(BUILD)
+	@tests/real/brokers/monitor/run $(BUILD)
 	@tests/setup kafka
-	@tests/live/run $(BUILD)
-	@tests/audit/real_gain $(BUILD) && echo "  ok    audit/real_gain"
+	@tests/real/brokers/live/run $(BUILD)
+	@tests/real/brokers/audit/real_gain $(BUILD) && echo "  ok    real/brokers/audit/real_gain"
 
 test-plans:
 	@tests/setup test serve kafka clients
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/audit/real_plan $(BUILD)
+	@tests/real/brokers/audit/real_plan $(BUILD)
 
 test-browser:
 	@tests/setup browser
@@ -270,29 +269,29 @@ test-browser:
 record:
 	@tests/setup live kafka
 	@$(MAKE) $(PARALLEL) crashq
-	@$(if $(DRAW),tests/live/drawn.py $(DRAW) $(SEED:%=--seed %) $(BROKER:%=--broker %) $(RUNS:%=--runs %) $(TRIES:%=--tries %) $(if $(KEEP),--keep),tests/record $(CASES))
+	@$(if $(DRAW),tests/real/brokers/live/drawn.py $(DRAW) $(SEED:%=--seed %) $(BROKER:%=--broker %) $(RUNS:%=--runs %) $(TRIES:%=--tries %) $(if $(KEEP),--keep),tests/record $(CASES))
 
 fidelity:
 	@tests/setup table
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/live/table
+	@tests/real/brokers/live/table
 	@$(MAKE) $(PARALLEL) crashq
 	@tests/fidelity
 
 referee:
 	@tests/setup live kafka
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/live/referee.py $(BROKERS) $(SEED:%=--seed %) $(RUNS:%=--runs %)
+	@tests/real/brokers/live/referee.py $(BROKERS) $(SEED:%=--seed %) $(RUNS:%=--runs %)
 
 bench-live:
 	@tests/setup test live
-	@$(MAKE) $(PARALLEL) $(BUILD)/tests/live/bench
-	@for b in nats rabbitmq-4.2; do $(BUILD)/tests/live/bench $${b%-*} "$$(tests/brokers $$b)" || exit 1; done
+	@$(MAKE) $(PARALLEL) $(BUILD)/tests/real/brokers/live/bench
+	@for b in nats rabbitmq-4.2; do $(BUILD)/tests/real/brokers/live/bench $${b%-*} "$$(tests/brokers $$b)" || exit 1; done
 
 test-install:
 	@tests/setup test deb
 	@$(MAKE) $(PARALLEL) crashq
-	@tests/install/run $(BUILD)
+	@tests/commands/package/run $(BUILD)
 
 lint:
 	@tests/setup lint
@@ -308,8 +307,8 @@ bench:
 	@tests/bench/compare $(dir $(FASTEST))
 	@tests/setup live browser
 	@tests/browser/bench $(dir $(FASTEST))
-	@tests/amqp/bench $(dir $(FASTEST))
-	@tests/clients/measure $(dir $(FASTEST)) speed
+	@tests/real/programs/amqp/bench $(dir $(FASTEST))
+	@tests/real/programs/clients/measure $(dir $(FASTEST)) speed
 	@tests/setup kafka
 	@tests/bench/virtual $(dir $(FASTEST))
 

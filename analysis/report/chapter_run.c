@@ -17,7 +17,8 @@ static void answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     g_autofree char *failures = run_failures(result);
-    program_failures_add(subject);
+    if (program_failures_add != NULL)
+        program_failures_add(subject);
     if (*failures != '\0')
         chapter_add(subject->chapter, BLOCK_ANSWER, "%s", failures);
     if (field_number(result, "runs") > summary_runs(result))
@@ -32,7 +33,8 @@ static void answers_add(const struct subject *subject)
     if (summary_over(result, "messages.dead_letters_lost").hits == 0)
         idle_answer_add(subject);
     precision_answer_add(subject);
-    program_notes_add(subject);
+    if (program_notes_add != NULL)
+        program_notes_add(subject);
 }
 
 /* The first line is the reason, and the others are the last lines of the node. */

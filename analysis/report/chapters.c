@@ -323,7 +323,8 @@ static void subject_write(struct subject *subject)
     g_autoptr(GPtrArray) directories = g_ptr_array_new();
     while (kind < end && field(subject->result, kind->sign) == NULL)
         kind++;
-    if (kind == end || field(subject->result, "verdict") == NULL) {
+    bool lacks_real = prediction_add == NULL && field(subject->result, "live") != NULL;
+    if (kind == end || kind->write == NULL || lacks_real || field(subject->result, "verdict") == NULL) {
         subject_fail(subject, stored_refuse(subject->directory, "result.json is not the result of a known command"));
         return;
     }

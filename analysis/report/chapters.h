@@ -9,6 +9,7 @@
 #define CRASHQ_CHAPTERS_H
 
 #include "analysis/report/page.h"
+#include "analysis/report/real_reports.h"
 #include "analysis/result/door.h"
 
 struct scenario;
@@ -45,13 +46,6 @@ struct chapter *chapter_read(const char *directory, struct page_wishes wishes, i
 struct chapter *chapter_of_json(const char *json, struct page_wishes wishes);
 /* Shard `number` of `shards` has `runs` of `whole` runs. */
 struct chapter *chapter_of_shard(const char *scenario, guint number, guint shards, guint64 runs, guint64 whole);
-/* The same for `crashq live --against`, whose JSON has only the member `live`. */
-struct chapter *chapter_of_prediction(const char *json);
-
-/* Both need a directory for which real_finding_is() holds. NULL: an error was printed, and *ret_status is the exit
- * status. The caller frees the command line that repeats the finding; it ends with the word COMMAND. */
-struct chapter *chapter_of_finding(const char *directory, int *ret_status);
-char *finding_command(const char *directory, int *ret_status);
 
 /* ---- for the kinds of results ---- */
 
@@ -74,14 +68,11 @@ void seeds_origin_add(const struct subject *subject, const char *path);
 
 void chapter_of_run(struct subject *subject); /* also of a live result */
 void chapter_of_comparison(struct subject *subject);
-void chapter_of_live_variants(struct subject *subject);
 void chapter_of_sweep(struct subject *subject);
 void chapter_of_check(struct subject *subject);
 void check_story_add(const struct subject *subject); /* only the counterexample of its violation */
 void chapter_of_hunt(struct subject *subject);
 void chapter_of_replay(struct subject *subject);
-void chapter_of_audit(struct subject *subject);
-void chapter_of_test(struct subject *subject);
 void chapter_of_tuning(struct subject *subject);
 
 /* After a printed error. The chapter is discarded. EXIT_HELD changes nothing. */

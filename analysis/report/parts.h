@@ -35,11 +35,12 @@ void idle_answer_add(const struct subject *subject);
 /* conclusion.c: one line for each different `evidence` and doubt in a list of variants or points. */
 void evidence_answers_add(const struct subject *subject, const char *list);
 
-/* chapter_live.c: the prediction beside the measurement; the commands that show more of wishes.directory. */
-void prediction_add(const struct subject *subject);
-void live_commands_add(const struct subject *subject);
-/* chapter_serve.c: the verdict on a real program, and the other things that it did. Nothing without a program. */
-void program_failures_add(const struct subject *subject);
-void program_notes_add(const struct subject *subject);
+/* The statements about a run: its losses, its outages, and the other effects of its faults. */
+void loss_answer_add(const struct subject *subject);
+void outage_answers_add(const struct subject *subject);
+void effect_answers_add(const struct subject *subject);
+
+/* Of a variant or a point. The caller frees it. */
+char *entry_name(struct json_object *entry);
 
 #endif

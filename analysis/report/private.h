@@ -2,13 +2,12 @@
 #ifndef CRASHQ_REPORT_PRIVATE_H
 #define CRASHQ_REPORT_PRIVATE_H
 
-#include "analysis/report/chapters.h"
+#include "analysis/report/parts.h"
 #include "analysis/result/door.h"
 #include "analysis/text/severity.h"
 
 /* ---- entries.c ---- */
 
-char *entry_name(struct json_object *entry);
 bool entry_is_decided(struct json_object *entry);
 /* Of a measure, or of a harm that has this path. The centre is NAN if the result does not record it. */
 struct interval entry_interval(struct json_object *entry, const char *path);
@@ -87,11 +86,8 @@ char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray
 
 #define TOGETHER "In all runs together, "
 
-void loss_answer_add(const struct subject *subject);
 /* Whether any run has a harm of the rank of lost messages. */
 bool loss_is_counted(struct json_object *result);
-void outage_answers_add(const struct subject *subject);
-void effect_answers_add(const struct subject *subject);
 
 /* Appends the values of the runs above 0: "140 ms on average and 200 ms at most (seed 3)", "200 ms (seed 3)" for one
  * such run, or "200 ms each". */

@@ -4,7 +4,7 @@
 #include "sim/scenario/keys.h"
 
 /* The commands in the order of the help. ROW(x) stands for `const struct command command_x`, in any folder.
- * OUTER(x) is a command behind the wall, which is missing in a build without its folder. */
+ * REAL(x) is a command in real/, which is missing in a build without that folder. */
 // clang-format off
 #define COMMANDS \
     GROUP("Start here") \
@@ -17,44 +17,44 @@
     GROUP("Write a scenario") \
         ROW(validate) \
         ROW(list) \
-        OUTER(import) \
+        REAL(import) \
     GROUP("Find failures") \
         ROW(hunt) \
         ROW(check) \
         ROW(shrink) \
     GROUP("Improve a configuration") \
-        OUTER(audit) \
+        REAL(audit) \
         ROW(tune) \
     GROUP("Work with results") \
         ROW(trace) \
         ROW(report) \
         ROW(merge) \
     GROUP("Test real brokers and programs") \
-        OUTER(live) \
-        OUTER(test) \
-        OUTER(serve) \
-        OUTER(fault) \
+        REAL(live) \
+        REAL(test) \
+        REAL(serve) \
+        REAL(fault) \
     GROUP("Test monitoring") \
-        OUTER(export) \
-        OUTER(alerts) \
-        OUTER(probe) \
+        REAL(export) \
+        REAL(alerts) \
+        REAL(probe) \
     GROUP("Set up a shell or an editor") \
         ROW(describe) \
         ROW(stream) \
-        OUTER(trial) \
-        OUTER(cluster)
+        REAL(trial) \
+        REAL(cluster)
 
 #define GROUP(heading)
 #define ROW(name) extern const struct command command_##name;
-#define OUTER(name) extern const struct command command_##name __attribute__((weak));
+#define REAL(name) extern const struct command command_##name __attribute__((weak));
 COMMANDS
 #undef GROUP
 #undef ROW
-#undef OUTER
+#undef REAL
 
 #define GROUP(text) {.heading = (text)},
 #define ROW(name) {.command = &command_##name},
-#define OUTER ROW
+#define REAL ROW
 // clang-format on
 static const struct {
     const char *heading;

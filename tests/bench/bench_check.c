@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "tests/bench/bench.h"
-#include "tests/sim_check/checked.h"
+#include "tests/sim/check/checked.h"
 
 static double transitions_per_second(const char *label, struct small_scenario *small, uint64_t states_max,
                                      const struct check_options *options)

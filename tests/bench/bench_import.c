@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "commands/brokers/import/door.h"
 #include "models/base/check.h"
+#include "real/brokers/import/door.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"
 

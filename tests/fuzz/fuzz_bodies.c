@@ -2,9 +2,9 @@
  * fits into a message. */
 #include <string.h>
 
-#include "commands/programs/amqp/door.h"
-#include "commands/programs/amqp/limits.h"
 #include "models/base/check.h"
+#include "real/programs/amqp/door.h"
+#include "real/programs/amqp/limits.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

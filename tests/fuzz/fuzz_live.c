@@ -3,10 +3,10 @@
 #include <unistd.h>
 
 #include "analysis/story/door.h"
-#include "commands/brokers/live/door.h"
-#include "commands/brokers/live/parts.h"
 #include "commands/study/trace/door.h"
 #include "models/base/check.h"
+#include "real/brokers/live/door.h"
+#include "real/brokers/live/parts.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -5,8 +5,8 @@
  * first one also serves as the definitions at the start. */
 #include <json.h>
 
-#include "commands/brokers/import/door.h"
-#include "tests/management/api_rig.h"
+#include "real/brokers/import/door.h"
+#include "tests/real/programs/management/api_rig.h"
 
 enum { REQUESTS_MAX = 24 };
 

@@ -1,8 +1,8 @@
 /* The recipe of a broker. A recipe without problems has all that a run needs, also when the driver reads it again. */
 #include <string.h>
 
-#include "commands/brokers/live/recipe.h"
 #include "models/base/check.h"
+#include "real/brokers/live/recipe.h"
 
 static void files_check(const struct broker_recipe *recipe, uint32_t node)
 {

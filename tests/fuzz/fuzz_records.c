@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "analysis/report/door.h"
-#include "commands/programs/test/parts.h"
-#include "commands/programs/trial/parts.h"
+#include "real/programs/test/parts.h"
+#include "real/programs/trial/parts.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,7 +3,7 @@
  *
  * An input that begins with "AMQP" is the whole stream of one connection. Any other one has the steps of two clients
  * that have logged in: raw bytes, packets, events, and valid commands about a few names, which reach deep states. */
-#include "tests/amqp/rig.h"
+#include "tests/real/programs/amqp/rig.h"
 
 #define BYSTANDER 2
 

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "commands/brokers/import/door.h"
 #include "models/base/check.h"
+#include "real/brokers/import/door.h"
 #include "sim/scenario/load.h"
 
 /* Returns the number of queues; 0: the files have problems. */

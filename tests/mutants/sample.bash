@@ -20,9 +20,9 @@ same_code() { # program, program
 # Prints what the unit tests of a folder of models say about the change in a tree. They are compiled only once, without the change.
 unit_tests() { # tree, folder
   local test programs=()
-  for test in "tests/models_$2"/test_*.c; do programs+=("build/${mode:?}/${test%.c}"); done
+  for test in "tests/models/$2"/test_*.c; do programs+=("build/${mode:?}/${test%.c}"); done
   { make --no-print-directory -s -j2 MODE="$mode" "${programs[@]}" && cp -a tests "$1/" && ln -s "${top:?}/scenarios" "$1/" &&
-    find "build/$mode/tests/support" "build/$mode/tests/models_$2" -name '*.[od]' -exec cp -a --parents -t "$1" {} +; } >"$1/test.log" 2>&1 ||
+    find "build/$mode/tests/support" "build/$mode/tests/models/$2" -name '*.[od]' -exec cp -a --parents -t "$1" {} +; } >"$1/test.log" 2>&1 ||
     { echo 'the unit tests do not build'; return; }
   for test in "${programs[@]}"; do
     (cd "$1" && make --no-print-directory -s MODE="$mode" "$test") >"$1/test.log" 2>&1 || { echo 'the unit tests do not build'; return; }
@@ -30,7 +30,7 @@ unit_tests() { # tree, folder
     if "$test" >/dev/null 2>&1; then echo "${test#build/"$mode"/} fails"; else echo "${test#build/"$mode"/} fails without the change, too"; fi
     return
   done
-  echo "tests/models_$2 passes"
+  echo "tests/models/$2 passes"
 }
 
 evidence() { # tree, folder of the sample, folder of models

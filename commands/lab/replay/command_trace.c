@@ -311,7 +311,7 @@ static int trace_main(const void *parsed)
     }
     if (live_result_is(options->files->pdata[0]))
         return trace_live(options);
-    if (real_finding_is(options->files->pdata[0]))
+    if (chapter_of_finding != NULL && real_finding_is(options->files->pdata[0]))
         return trace_finding(options);
     struct stored_run run;
     int status = stored_run_open(&run, options->files->pdata[0]);

@@ -1,4 +1,4 @@
-/* The judge of a real program that took part in a run (sim/world/guest.h). commands/programs provides this row. A
+/* The judge of a real program that took part in a run (sim/world/guest.h). real/programs provides this row. A
  * build without that folder cannot judge such a run. */
 #ifndef CRASHQ_EXPERIMENT_GUEST_JUDGE_H
 #define CRASHQ_EXPERIMENT_GUEST_JUDGE_H

@@ -26,7 +26,7 @@ int stored_run_change(struct stored_run *run, const char *path, const char *cons
 {
     int status = EXIT_USAGE;
     *run = (struct stored_run){0};
-    if (real_finding_is(path))
+    if (finding_command != NULL && real_finding_is(path))
         return finding_refuse(path);
     run->repro = repro_load(path, &status);
     if (run->repro == NULL)

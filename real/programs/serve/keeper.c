@@ -1,0 +1,267 @@
+/* The keeper: the process between `crashq serve` and its command.
+ *
+ * It starts the command and adopts the command's orphans (PR_SET_CHILD_SUBREAPER). So its descendants are exactly the
+ * processes of the program, whichever group or session they have joined, and it signals no others. When its socket
+ * closes, it ends them all. This also happens if crashq is killed. */
+#include "real/programs/serve/parts.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glib.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define GRACE_US (5 * G_TIME_SPAN_SECOND) /* at the end of the run */
+#define POLL_MS 20
+#define SCANS_MAX 16 /* a process of another user cannot be stopped, and may start new ones for ever */
+
+struct keeper {
+    const struct keeper_command *command;
+    int socket, signals;
+    pid_t group;     /* that the command joins; 0: it leads a new one */
+    pid_t id;        /* of the command; 0: it has ended */
+    pid_t leader;    /* the last command, even if it has ended */
+    bool populated;  /* the keeper has children */
+    bool terminated; /* they have received SIGTERM */
+    sigset_t mask;   /* of crashq */
+};
+
+static void keeper_tell(const struct keeper *keeper, enum keeper_news news, int value)
+{
+    send(keeper->socket, &(struct keeper_packet){news, value}, sizeof(struct keeper_packet), MSG_NOSIGNAL);
+}
+
+/* ---- the descendants ---- */
+
+/* 0: the entry of /proc is no process. The name of a process can contain brackets. */
+static pid_t parent_of(int processes, const char *entry)
+{
+    char path[64], text[256] = "";
+    g_snprintf(path, sizeof path, "%.20s/stat", entry);
+    int file = g_ascii_isdigit(*entry) ? openat(processes, path, O_RDONLY | O_CLOEXEC) : -1;
+    if (file < 0)
+        return 0;
+    const char *end = read(file, text, sizeof text - 1) > 0 ? strrchr(text, ')') : NULL;
+    close(file);
+    return end != NULL && strlen(end) > strlen(") S ") ? (pid_t)strtol(end + strlen(") S "), NULL, 10) : 0;
+}
+
+/* NULL: /proc is missing, or shows another PID namespace, whose numbers mean other processes here. */
+static DIR *processes_open(void)
+{
+    char self[32] = "";
+    bool own = readlink("/proc/self", self, sizeof self - 1) > 0 && strtol(self, NULL, 10) == getpid();
+    return own ? opendir("/proc") : NULL;
+}
+
+/* Stops each child of a process in `found`, and adds it. A stopped process neither starts nor reaps children, so a scan
+ * without additions has found all, and their ids stay valid. */
+static void descendants_stop(GHashTable *found)
+{
+    DIR *processes = processes_open();
+    guint before = 0;
+    for (int scans = 0; processes != NULL && scans < SCANS_MAX && before < g_hash_table_size(found); scans++) {
+        before = g_hash_table_size(found);
+        rewinddir(processes);
+        for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
+            pid_t id = (pid_t)strtol(entry->d_name, NULL, 10);
+            if (g_hash_table_contains(found, GINT_TO_POINTER(id)) ||
+                !g_hash_table_contains(found, GINT_TO_POINTER(parent_of(dirfd(processes), entry->d_name))))
+                continue;
+            kill(id, SIGSTOP);
+            g_hash_table_add(found, GINT_TO_POINTER(id));
+        }
+    }
+    if (processes != NULL)
+        closedir(processes);
+}
+
+static void each_signal(GHashTable *ids, int number)
+{
+    GHashTableIter iterator;
+    g_hash_table_iter_init(&iterator, ids);
+    for (gpointer id; g_hash_table_iter_next(&iterator, &id, NULL);)
+        kill(GPOINTER_TO_INT(id), number);
+}
+
+/* All processes stop first, so that none of them sees another one die. The group of the command needs no scan, so it
+ * stops at once. Its id is valid as long as the keeper has a child in it. */
+static void keeper_signal(struct keeper *keeper, int number)
+{
+    g_autoptr(GHashTable) found = g_hash_table_new(NULL, NULL);
+    if (!keeper->populated)
+        return;
+    bool grouped =
+        keeper->group == 0 && waitid(P_PGID, (id_t)keeper->leader, &(siginfo_t){0}, WEXITED | WNOHANG | WNOWAIT) == 0;
+    pid_t known = grouped ? -keeper->leader : keeper->id;
+    if (known != 0)
+        kill(known, SIGSTOP);
+    g_hash_table_add(found, GINT_TO_POINTER(getpid()));
+    descendants_stop(found);
+    g_hash_table_remove(found, GINT_TO_POINTER(getpid()));
+    if (g_hash_table_size(found) == 0 && known != 0)
+        g_hash_table_add(found, GINT_TO_POINTER(known));
+    each_signal(found, number);
+    if (number == SIGTERM)
+        each_signal(found, SIGCONT);
+    keeper->terminated |= number == SIGTERM;
+}
+
+static void keeper_reap(struct keeper *keeper)
+{
+    int status = 0;
+    pid_t id;
+    while ((id = waitpid(-1, &status, WNOHANG)) > 0) {
+        if (id != keeper->id)
+            continue;
+        keeper->id = 0;
+        keeper_tell(keeper, KEEPER_EXITED, WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
+    }
+    if (id < 0 && keeper->populated)
+        keeper_tell(keeper, KEEPER_EMPTY, 0);
+    keeper->populated = id == 0;
+}
+
+/* ---- the command ---- */
+
+static G_NORETURN void command_become(const struct keeper *keeper, int errors)
+{
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    setpgid(0, keeper->group);
+    sigprocmask(SIG_SETMASK, &keeper->mask, NULL);
+    if (keeper->command->aside)
+        dup2(STDERR_FILENO, STDOUT_FILENO);
+    execvpe(keeper->command->words[0], keeper->command->words, keeper->command->environment);
+    int error = errno;
+    _exit(write(errors, &error, sizeof error) > 0 ? 127 : 126);
+}
+
+/* Returns an errno, or 0. */
+static int command_start(struct keeper *keeper)
+{
+    int errors[2];
+    if (pipe2(errors, O_CLOEXEC) != 0)
+        return errno;
+    pid_t id = fork();
+    int error = id < 0 ? errno : 0;
+    if (id == 0)
+        command_become(keeper, errors[1]);
+    close(errors[1]);
+    if (id > 0 && read(errors[0], &error, sizeof error) <= 0)
+        error = 0;
+    close(errors[0]);
+    keeper->id = keeper->leader = MAX(id, 0);
+    keeper->populated = id > 0;
+    keeper->terminated = false;
+    return error;
+}
+
+/* ---- life ---- */
+
+/* Returns whether the socket is readable. */
+static bool keeper_wait(struct keeper *keeper, int socket, int timeout_ms)
+{
+    struct pollfd sources[] = {{.fd = socket, .events = POLLIN}, {.fd = keeper->signals, .events = POLLIN}};
+    poll(sources, G_N_ELEMENTS(sources), timeout_ms);
+    for (struct signalfd_siginfo caught; read(keeper->signals, &caught, sizeof caught) > 0;)
+        if (caught.ssi_signo != SIGCHLD)
+            keeper_tell(keeper, KEEPER_SIGNALLED, (int)caught.ssi_signo);
+    keeper_reap(keeper);
+    return sources[0].revents != 0;
+}
+
+static void keeper_obey(struct keeper *keeper)
+{
+    for (int order = 0, error = 0;; error = 0) {
+        if (!keeper_wait(keeper, keeper->socket, -1))
+            continue;
+        if (recv(keeper->socket, &order, sizeof order, 0) <= 0)
+            return;
+        if (order == KEEPER_START)
+            error = command_start(keeper);
+        else
+            keeper_signal(keeper, order);
+        keeper_tell(keeper, KEEPER_DONE, error);
+    }
+}
+
+/* A process of another user, or one that waits for a device, may not die. */
+static void keeper_finish(struct keeper *keeper)
+{
+    gint64 until_us = g_get_monotonic_time() + GRACE_US;
+    if (!keeper->terminated)
+        keeper_signal(keeper, SIGTERM);
+    while (keeper->id != 0 && g_get_monotonic_time() < until_us)
+        keeper_wait(keeper, -1, POLL_MS);
+    for (until_us = g_get_monotonic_time() + GRACE_US; keeper->populated && g_get_monotonic_time() < until_us;) {
+        keeper_signal(keeper, SIGKILL);
+        keeper_wait(keeper, -1, POLL_MS);
+    }
+}
+
+/* The ports must close when crashq closes them. */
+static void descriptors_close(int kept)
+{
+    DIR *open = opendir("/proc/self/fd");
+    for (long file = STDERR_FILENO + 1; open == NULL && file < sysconf(_SC_OPEN_MAX); file++)
+        if (file != kept)
+            close((int)file);
+    for (const struct dirent *entry; open != NULL && (entry = readdir(open)) != NULL;) {
+        int file = (int)strtol(entry->d_name, NULL, 10);
+        if (file > STDERR_FILENO && file != kept && file != dirfd(open))
+            close(file);
+    }
+    if (open != NULL)
+        closedir(open);
+}
+
+/* The keeper leaves the group of crashq, so that it survives a SIGKILL for that group. On a terminal, the command joins
+ * that group, so that it can read the keyboard. */
+static G_NORETURN void keeper_run(const struct keeper_command *command, int socket)
+{
+    static const int caught[] = {SIGCHLD, SIGINT, SIGTERM, SIGHUP};
+    struct keeper keeper = {.command = command, .socket = socket, .group = isatty(STDIN_FILENO) ? getpgrp() : 0};
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (size_t i = 0; i < G_N_ELEMENTS(caught); i++)
+        sigaddset(&signals, caught[i]);
+    sigprocmask(SIG_BLOCK, &signals, &keeper.mask);
+    sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP}, NULL);
+    setpgid(0, 0);
+    prctl(PR_SET_NAME, "crashq-keeper");
+    descriptors_close(socket);
+    keeper.signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+    if (keeper.signals < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) {
+        keeper_tell(&keeper, KEEPER_DONE, errno);
+        _exit(EXIT_FAILURE);
+    }
+    keeper_obey(&keeper);
+    keeper_finish(&keeper);
+    _exit(EXIT_SUCCESS);
+}
+
+pid_t keeper_start(const struct keeper_command *command, int *ret_socket)
+{
+    int sockets[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets) != 0)
+        return -1;
+    pid_t id = isolation_fork(command->isolation);
+    int error = errno;
+    if (id == 0)
+        keeper_run(command, sockets[1]);
+    close(sockets[1]);
+    if (id < 0)
+        close(sockets[0]);
+    else
+        *ret_socket = sockets[0];
+    errno = error;
+    return id;
+}

@@ -1,0 +1,96 @@
+/* Several commands in one: `A --and B`. A shell starts them together, and ends with the last one. */
+#include "real/programs/serve/door.h"
+
+#include "sim/scenario/text_file.h"
+
+/* Elsewhere than before the name of a program, the word is an argument, as in `git grep -e a --and -e b`. */
+static bool word_separates(char *const *word)
+{
+    bool has_next = g_strcmp0(*word, COMMAND_SEPARATOR) == 0 && word[1] != NULL;
+    g_autofree char *path = has_next ? g_find_program_in_path(word[1]) : NULL;
+    return path != NULL || (has_next && g_str_has_prefix(word[1], "./"));
+}
+
+static bool command_is_several(char *const *command)
+{
+    while (*command != NULL && !word_separates(command))
+        command++;
+    return *command != NULL;
+}
+
+static bool command_begins(char *const *command, char *const *word)
+{
+    return word == command || word_separates(word - 1);
+}
+
+bool command_is_valid(char *const *command)
+{
+    bool several = command_is_several(command);
+    for (char *const *word = command; *word != NULL; word++) {
+        if (g_str_equal(*word, COMMAND_SEPARATOR) && !word_separates(word))
+            cli_say(stderr, "crashq: no program follows " COMMAND_SEPARATOR ", so it is an argument of the command\n");
+        g_autofree char *path = several && command_begins(command, word) ? g_find_program_in_path(*word) : g_strdup("");
+        if (path == NULL) {
+            cli_say(stderr, "crashq: cannot start the command after '--': %s: No such file or directory\n", *word);
+            return false;
+        }
+    }
+    return true;
+}
+
+char **command_joined(char *const *command)
+{
+    if (!command_is_several(command))
+        return g_strdupv((char **)command);
+    GString *script = g_string_new(COMMAND_SCRIPT_HEAD);
+    for (char *const *word = command; *word != NULL; word++) {
+        g_autofree char *quoted = g_shell_quote(*word);
+        if (!word_separates(word))
+            g_string_append_printf(script, "%s%s ", command_begins(command, word) ? "exec " : "", quoted);
+        if (word[1] == NULL || word_separates(word + 1))
+            g_string_append(script, "& set -- \"$@\" $!; ");
+    }
+    g_string_append(script, "for id; do wait $id || worst=$?; done; exit $worst");
+    char *words[] = {g_strdup("/bin/sh"), g_strdup("-c"), g_string_free(script, FALSE), NULL};
+    return g_memdup2(words, sizeof words);
+}
+
+/* An interpreter or a wrapper says less than the first file that it gets. */
+char *const *command_file(char *const *command)
+{
+    if (strchr(command[0], '/') == command[0] + 1)
+        return command;
+    for (char *const *word = command + 1; *word != NULL && !word_separates(word); word++)
+        if (g_file_test(*word, G_FILE_TEST_IS_REGULAR) || g_str_equal(word[-1], "-m"))
+            return word;
+    return command;
+}
+
+/* The commands of `sh -c SCRIPT`, as far as they name files. */
+static void script_names_add(GPtrArray *names, const char *script)
+{
+    g_auto(GStrv) words = g_strsplit_set(script, " \t\n;&|()'\"", -1);
+    for (char **word = words; *word != NULL; word++)
+        if (g_file_test(*word, G_FILE_TEST_IS_REGULAR) && (word == words || strpbrk(word[-1], "<>") == NULL))
+            g_ptr_array_add(names, g_path_get_basename(*word));
+}
+
+char *command_name(char *const *command)
+{
+    enum { NAMES_MAX = 3 };
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (char *const *word = command; *word != NULL; word++) {
+        if (!command_begins(command, word))
+            continue;
+        guint before = names->len;
+        if (g_str_has_suffix(*word, "sh") && g_strcmp0(word[1], "-c") == 0 && word[2] != NULL)
+            script_names_add(names, word[2]);
+        if (names->len == before)
+            g_ptr_array_add(names, g_path_get_basename(*command_file(word)));
+    }
+    g_autoptr(GString) name = g_string_new(NULL);
+    for (guint i = 0, first = 0, count = 0; i < names->len && count < NAMES_MAX; i++)
+        if (g_ptr_array_find_with_equal_func(names, names->pdata[i], g_str_equal, &first) && first == i)
+            g_string_append_printf(name, "%s%s", count++ > 0 ? "+" : "", (const char *)names->pdata[i]);
+    return text_escaped(name->str, "");
+}

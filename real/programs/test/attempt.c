@@ -1,0 +1,240 @@
+/* From a plan to its record, which is all that a result, --resume and a shard know of it.
+ *
+ * A record is the answer of a run (real/programs/trial/door.h) without story and files, and with these members:
+ *
+ *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
+ *     reduced                     of some runs that did not hold: the answer of the simplest plan with its mistake,
+ *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
+ *     further                     the same for other mistakes of the run, each as the first problem of its answer
+ *
+ * Later releases merge these records, so their members keep their meanings. */
+#include "real/programs/conduct/door.h"
+#include "real/programs/test/parts.h"
+
+#include <json-c/json.h>
+
+#include "commands/study/experiment/door.h"
+#include "real/programs/trial/door.h"
+#include "sim/scenario/yaml_tree.h"
+
+#define REDUCTIONS_MAX 10
+#define REDELIVERY_EXTRA_NS (130 * NS_PER_S) /* with it, a patient run outlasts a redelivery timer of five minutes */
+#define CHEAP_RATE 50                        /* messages per second */
+
+static struct json_object *plan_run(struct rig *rig, const struct traits *traits, const struct plan *plan)
+{
+    struct json_object *answer = share_answer(rig, traits, plan);
+    if (answer != NULL || cli_interrupted() || g_atomic_int_get(&rig->status) != EXIT_HELD)
+        return answer;
+    struct tree_node *scenario = plan_scenario(rig, traits, plan);
+    answer = rig_run(rig, scenario, false);
+    tree_free(scenario);
+    return answer;
+}
+
+static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
+{
+    return field_is(answer, "outcome", trial_word(outcome));
+}
+
+/* Any problem of the run can be one that only needs time. A command that has failed gains nothing from it. */
+static bool more_time_may_help(struct json_object *answer)
+{
+    struct json_object *problem;
+    if (outcome_is(answer, OUTCOME_UNTESTED))
+        return !field_is(answer, "key", TRIAL_TOO_BUSY);
+    for (guint i = 0; (problem = field_item(answer, "problems", i)) != NULL; i++)
+        if (conduct_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
+            return true;
+    return false;
+}
+
+/* A real broker may still hold the message of a lost consumer, and only a timer brings it back. */
+static bool redelivery_may_come(const struct rig *rig, const struct traits *traits, struct json_object *answer)
+{
+    return rig->broker != NULL && !traits->is_real && traits->rate <= CHEAP_RATE &&
+           !field_is(answer, "exited", "true") &&
+           (field_is(answer, "key", "acknowledged_not_done") || field_is(answer, "key", "lost_by_auto_ack"));
+}
+
+/* ---- reduction ---- */
+
+static void text_add(struct json_object *object, const char *key, const char *text)
+{
+    json_object_object_add(object, key, text != NULL ? json_object_new_string(text) : NULL);
+}
+
+/* Makes the failure with this mistake the first problem of an answer. False: it has none, or only as a consequence. */
+static bool answer_focus(struct json_object *answer, const char *mistake)
+{
+    struct json_object *problems = field(answer, "problems"), *problem;
+    for (guint i = 0; (problem = field_item(problems, "", i)) != NULL; i++) {
+        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "mistake", mistake) ||
+            field_is(problem, "follows", "true"))
+            continue;
+        if (i > 0) { /* the consequences belong to a graver one */
+            struct json_object *alone = json_object_new_array();
+            json_object_array_add(alone, json_object_get(problem));
+            text_add(answer, "key", field_text(problem, "key"));
+            json_object_object_add(answer, "problems", alone);
+        }
+        return true;
+    }
+    return false;
+}
+
+/* Changes the plan, and takes the answer. NULL: see rig_run(). */
+static struct json_object *plan_reduce(struct rig *rig, const struct traits *traits, struct plan *plan,
+                                       struct json_object *answer)
+{
+    struct plan simpler;
+    for (guint step = 0, runs = 0; runs < REDUCTIONS_MAX && plan_simplify(traits, plan, step, &simpler); step++) {
+        if (plan_equal(plan, &simpler))
+            continue;
+        runs++;
+        g_autoptr(json_object) other = plan_run(rig, traits, &simpler);
+        if (other == NULL) {
+            json_object_put(answer);
+            return NULL;
+        }
+        if (!answer_focus(other, field_text(field_item(answer, "problems", 0), "mistake")))
+            continue;
+        json_object_put(answer);
+        answer = g_steal_pointer(&other);
+        *plan = simpler;
+    }
+    return answer;
+}
+
+static const char *queues_word(const struct rig *rig, const struct traits *traits, const struct plan *plan)
+{
+    return !plans_vary_queues(rig, traits) ? NULL : plan->quorum ? "quorum" : "classic";
+}
+
+static void plan_describe(struct json_object *answer, const struct rig *rig, const struct traits *traits,
+                          const struct plan *plan)
+{
+    struct tree_node *scenario = plan_scenario(rig, traits, plan);
+    const struct tree_node *faults = tree_get(scenario, "faults");
+    struct json_object *texts = json_object_new_array();
+    for (guint i = 0; faults != NULL && i < faults->items->len; i++) {
+        g_autofree char *text = tree_inline(faults->items->pdata[i]);
+        json_object_array_add(texts, json_object_new_string(text));
+    }
+    tree_free(scenario);
+    json_object_object_add(answer, "faults", texts);
+    json_object_object_add(answer, "apart", json_object_new_boolean(plan->apart && rig->broker == NULL));
+    text_add(answer, "queues", queues_word(rig, traits, plan));
+}
+
+/* Takes the answer. At the real pace, a run neither repeats nor is cheap. NULL: see rig_run(). */
+static struct json_object *answer_explain(struct rig *rig, const struct traits *traits, struct plan plan,
+                                          struct json_object *answer)
+{
+    bool repeats = outcome_is(answer, OUTCOME_FAILED) && field_count(answer, "limits") == 0;
+    g_autoptr(json_object) reduced = repeats && !traits->halts ? plan_reduce(rig, traits, &plan, answer) : answer;
+    g_autoptr(json_object) second = NULL;
+    if (reduced != NULL && repeats)
+        second = traits->halts ? traits_survey(rig) : plan_run(rig, traits, &plan);
+    if (reduced == NULL || (repeats && second == NULL))
+        return NULL;
+    bool same = field_is(second, "fingerprint", field_text(reduced, "fingerprint")) &&
+                field_count(reduced, "limits") + field_count(second, "limits") == 0;
+    text_add(reduced, "second_run", !repeats ? "none" : same ? "same" : "different");
+    plan_describe(reduced, rig, traits, &plan);
+    if (!same || plan.quorum || !plans_vary_queues(rig, traits) || traits->halts)
+        return g_steal_pointer(&reduced);
+    plan.quorum = true;
+    g_autoptr(json_object) replicated = plan_run(rig, traits, &plan);
+    if (replicated == NULL)
+        return NULL;
+    text_add(reduced, "with_quorum", field_text(replicated, "outcome"));
+    return g_steal_pointer(&reduced);
+}
+
+/* ---- the record ---- */
+
+static struct json_object *answer_copy(struct json_object *object)
+{
+    struct json_object *copy = NULL;
+    CHECK(json_object_deep_copy(object, &copy, NULL) == 0);
+    return copy;
+}
+
+/* The crash of a program on a message that it cannot know is no finding. */
+static struct json_object *halt_answer(const struct rig *rig, const struct traits *traits)
+{
+    struct json_object *answer = answer_copy(traits->answer);
+    if (!traits->rejects_feed)
+        return answer;
+    struct json_object *problem = json_object_new_object(), *problems = json_object_new_array();
+    bool crashed = field_is(answer, "key", REMARK_OF_STATUS);
+    g_autofree char *text =
+        g_strconcat(crashed ? "the command failed after it got " : "the program acknowledged none of ",
+                    rig->bodies != NULL ? "the messages of --bodies" : "the messages that crashq made up", NULL);
+    text_add(problem, "outcome", trial_word(OUTCOME_UNTESTED));
+    text_add(problem, "key", "feed_refused");
+    text_add(problem, "text", text);
+    text_add(problem, "remedy",
+             "Give it messages that it can use: write their bodies into a file for --bodies, or start "
+             "their sender in the same command.");
+    json_object_array_add(problems, problem);
+    json_object_object_add(answer, "problems", problems);
+    text_add(answer, "outcome", trial_word(OUTCOME_UNTESTED));
+    text_add(answer, "key", "feed_refused");
+    return answer;
+}
+
+/* Adds the member `further`. False: see rig_run(). */
+static bool others_explain(struct rig *rig, const struct traits *traits, const struct plan *plan,
+                           struct json_object *answer, attempt_is_new *is_new, void *context)
+{
+    g_autoptr(json_object) further = json_object_new_array();
+    struct json_object *problem;
+    for (guint i = 1; (problem = field_item(answer, "problems", i)) != NULL; i++) {
+        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "follows", "false"))
+            continue;
+        g_autoptr(json_object) focused = answer_copy(answer);
+        const char *mistake = field_text(problem, "mistake");
+        if (field_is(field_item(answer, "problems", 0), "mistake", mistake) || !answer_focus(focused, mistake) ||
+            !is_new(context, focused))
+            continue;
+        struct json_object *reduced = answer_explain(rig, traits, *plan, g_steal_pointer(&focused));
+        if (reduced == NULL)
+            return false;
+        json_object_array_add(further, reduced);
+    }
+    if (field_count(further, "") > 0)
+        json_object_object_add(answer, "further", g_steal_pointer(&further));
+    return true;
+}
+
+struct json_object *attempt_perform(struct rig *rig, const struct traits *traits, struct plan plan,
+                                    attempt_is_new *is_new, void *context)
+{
+    g_autoptr(json_object) answer = traits->halts ? halt_answer(rig, traits) : plan_run(rig, traits, &plan);
+    if (answer != NULL && !traits->halts && (more_time_may_help(answer) || redelivery_may_come(rig, traits, answer))) {
+        plan.watched_ns += redelivery_may_come(rig, traits, answer) ? REDELIVERY_EXTRA_NS : 0;
+        plan.patient = true;
+        json_object_put(answer);
+        answer = plan_run(rig, traits, &plan);
+    }
+    if (answer == NULL)
+        return NULL;
+    json_object_object_del(answer, "survey");
+    struct json_object *reduced = NULL;
+    if (field(answer, "key") != NULL && is_new(context, answer) &&
+        (reduced = answer_explain(rig, traits, plan, answer_copy(answer))) == NULL)
+        return NULL;
+    if (!others_explain(rig, traits, &plan, answer, is_new, context)) {
+        json_object_put(reduced);
+        return NULL;
+    }
+    json_object_object_del(answer, "story");
+    json_object_object_del(answer, "files");
+    json_object_object_add(answer, "reduced", reduced);
+    text_add(answer, "name", plan.name);
+    text_add(answer, "description", plan.description);
+    text_add(answer, "queues", queues_word(rig, traits, &plan));
+    return g_steal_pointer(&answer);
+}

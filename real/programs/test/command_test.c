@@ -1,0 +1,141 @@
+/* crashq test: runs an unchanged program in virtual time under the standard failures, and searches for more. */
+#include "commands/study/folder/door.h"
+#include "commands/study/shards/door.h"
+#include "models/base/units.h"
+#include "real/programs/serve/door.h"
+#include "real/programs/test/door.h"
+
+#define BUDGET_NS (60 * NS_PER_S)
+#define REAL_BUDGET_NS (180 * NS_PER_S)
+
+/* The last ones go to `serve` as they are, which also checks them. */
+struct test_options {
+    struct request request;
+    char **command;
+    gint64 for_ns;
+    const char *bodies, *queues;
+    bool shares_network, keeps_writes;
+    const char *port, *management_port, *tls_port, *tls_certificate, *tls_key;
+};
+
+static GPtrArray *serving_new(const struct test_options *options)
+{
+    const char *const pairs[][2] = {{"--port=", options->port},
+                                    {"--management-port=", options->management_port},
+                                    {"--tls-port=", options->tls_port},
+                                    {"--tls-cert=", options->tls_certificate},
+                                    {"--tls-key=", options->tls_key},
+                                    {"--share-network", options->shares_network ? "" : NULL},
+                                    {RIG_DISCARD_WRITES, options->keeps_writes ? NULL : ""}};
+    GPtrArray *words = g_ptr_array_new_with_free_func(g_free);
+    for (size_t i = 0; i < G_N_ELEMENTS(pairs); i++)
+        if (pairs[i][1] != NULL)
+            g_ptr_array_add(words, g_strconcat(pairs[i][0], pairs[i][1], NULL));
+    return words;
+}
+
+static bool options_valid(const struct test_options *options)
+{
+    const struct request *request = &options->request;
+    if (options->command == NULL || *options->command == NULL)
+        cli_say(stderr, "crashq: test takes a command after '--'. Try: crashq test -- python3 worker.py\n");
+    else if (options->queues != NULL && !g_str_equal(options->queues, "classic") &&
+             !g_str_equal(options->queues, "quorum"))
+        cli_say(stderr, "crashq: --queues takes classic or quorum, not '%s'\n", options->queues);
+    else if (options->bodies != NULL && !g_file_test(options->bodies, G_FILE_TEST_IS_REGULAR))
+        cli_say(stderr, "crashq: --bodies takes a file with a body on each line, and %s is no file\n", options->bodies);
+    else if (options->shares_network && request->jobs > 1 && g_strcmp0(options->port, "0") != 0)
+        cli_say(
+            stderr,
+            "crashq: with --share-network, parallel runs need ports of their own: add --port 0, or remove --jobs\n");
+    else
+        return study_options_valid(request, options->for_ns > 0 || !request->seeds.runs_given
+                                                ? "needs a fixed number of runs: give --runs, and no --for"
+                                                : NULL);
+    return false;
+}
+
+static int test_main(const void *parsed)
+{
+    const struct test_options *options = parsed;
+    struct request request = options->request;
+    if (!options_valid(options) || !command_is_valid(options->command) || !result_directory_available(&request))
+        return EXIT_USAGE;
+    if ((options->shares_network || options->keeps_writes) && request.jobs == 0)
+        request.jobs = 1;
+    struct rig rig = {.request = &request,
+                      .command = options->command,
+                      .bodies = options->bodies,
+                      .queues = options->queues,
+                      .serving = serving_new(options)};
+    int status = rig_load(&rig);
+    if (status == EXIT_HELD && rig.only->len > 0 && options->for_ns == 0 && !request.seeds.runs_given) {
+        request.seeds.runs_given = true;
+        request.seeds.runs = 1;
+    }
+    if (status == EXIT_HELD)
+        status = campaign_run(&rig, options->for_ns > 0 || request.seeds.runs_given ? options->for_ns
+                                    : rig.broker != NULL                            ? REAL_BUDGET_NS
+                                                                                    : BUDGET_NS);
+    rig_clear(&rig);
+    return status;
+}
+
+static const char about[] =
+    "Runs COMMAND again and again in virtual time, each time with its own network and a simulated RabbitMQ cluster on\n"
+    "localhost:5672 and in AMQP_URL. It creates the queues that the program expects, and feeds its consumers. It "
+    "tries\n"
+    "the standard failures, and then searches: faults at protocol events, during a recovery, and of many lengths.\n"
+    "\n"
+    "  crashq test -- python3 worker.py\n"
+    "  crashq test --ledger 'want=sent (\\S+)' --ledger 'done=got (\\S+)' -- node worker.js --and node sender.js\n"
+    "\n"
+    "With --broker, COMMAND runs beside the real servers of that broker, which start empty. It finds them on the "
+    "usual\n"
+    "ports of localhost, and in NATS_URL, KAFKA_BOOTSTRAP_SERVERS or AMQP_URL.\n"
+    "\n"
+    "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
+    "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
+    "something stays undecided.";
+
+#define OPTIONS struct test_options
+static const struct option_row rows[] = {
+    {ARGUMENTS("[FILE...] -- COMMAND...", request.input.files)},
+    {REST(command)},
+    {"for", "DURATION", "end the search after this time (default without --runs: 60s, or 3m with --broker)",
+     DURATION(for_ns)},
+    OPTIONS_SEEDS(request.seeds, "end after N runs. The standard failures always run, so 1 leaves out the search"),
+    OPTIONS_BROKER(request.input.sets),
+    {"queues", "TYPE", "create the queues that the program expects as classic or quorum (default: try both)",
+     STRING(queues)},
+    {"bodies", "FILE", "feed consumers with the lines of this file, in which {{id}} and {{n}} identify a message",
+     STRING(bodies)},
+    OPTION_LEDGER(request.input.sets),
+    {"share-network", NULL, "let COMMAND reach the network of this machine, and make one run at a time",
+     FLAG(shares_network)},
+    {"keep-writes", NULL, "keep the files that COMMAND writes in this directory, and make one run at a time",
+     FLAG(keeps_writes)},
+    {"port", "N", "the AMQP port of the first node (default: 5672); the others follow. 0: free ports", STRING(port)},
+    {"management-port", "N", "serve a part of RabbitMQ's management API from this port on (usual: 15672)",
+     STRING(management_port)},
+    {"tls-port", "N", "serve AMQP with TLS from this port on (usual: 5671)", STRING(tls_port)},
+    {"tls-cert", "FILE", "the certificate for TLS, in PEM (default: a generated one)", STRING(tls_certificate)},
+    {"tls-key", "FILE", "its key (default: the file of the certificate)", STRING(tls_key)},
+    OPTION_SET(request.input),
+    {"only", "NAME,...", "try only these failures, and search only with --for or --runs; or use this variant",
+     STRING(request.input.only)},
+    OPTION_JOBS(request.jobs),
+    OPTIONS_SHARDS(request.shards),
+    {"resume", NULL, "continue after the runs that this command has finished, also with more --runs",
+     FLAG(request.output.resume)},
+    OPTIONS_OUTPUT(request.output),
+};
+
+const struct command command_test = {
+    .name = "test",
+    .line = "crash-test your own program under every failure, in virtual time",
+    .about = about,
+    OPTION_TABLE(rows),
+    .run = test_main,
+    .merge = campaign_merge,
+};

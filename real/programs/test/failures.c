@@ -1,0 +1,242 @@
+/* The standard failures of `crashq test`: a table, and the plans that its rows give for one program. */
+#include "real/programs/test/parts.h"
+
+#include "models/base/units.h"
+#include "real/brokers/audit/door.h"
+
+#define STREAM_NS (40 * NS_PER_S)
+#define WATCHED_NS (15 * NS_PER_S)
+
+/* The moment of the program from which the delay of a fault counts. */
+enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_REJECTED, AT_RETURN };
+
+enum need {
+    NEEDS_NOTHING,
+    NEEDS_NODES,
+    NEEDS_LEADER,
+    NEEDS_WORK,
+    NEEDS_WANTS,
+    NEEDS_OWN_WORK,
+    NEEDS_FAULTS,
+    NEEDS_ALARMS,
+    NEEDS_ACKS,
+    NEEDS_STREAM,
+    NEEDS_REJECTS,
+    NEEDS_MANDATORY,
+    NEEDS_SILENCE
+};
+
+struct fault_row {
+    const char *action;
+    enum aim aim;
+    int length_s;
+    enum cue cue;
+    int after_ms;
+};
+
+/* The simplest ones come first. A row without a description is the failure of an audit with that name. */
+static const struct failure_row {
+    const char *name, *description;
+    enum need need;
+    struct fault_row faults[PLAN_FAULTS_MAX];
+    bool one_type; /* the type of the queues does not matter, so they are quorum queues */
+    bool under_load;
+    const char *forbids;
+} rows[] = {
+    {.name = "none"},
+    {"disconnect", "its connections are reset", .faults = {{.action = "disconnect"}}},
+    {"second-reset", "the same, and again 3 s after it has reconnected",
+     .faults = {{.action = "disconnect"}, {"disconnect", .cue = AT_RETURN, .after_ms = 3000}}, .one_type = true},
+    {"busy-reset", "its connections are reset after 10 s of work, with a faster feed", NEEDS_STREAM,
+     .faults = {{"disconnect", .after_ms = 10000}}, .one_type = true, .under_load = true},
+    {.name = "process-dies"},
+    {.name = "machine-dies"},
+    {.name = "pause"},
+    {"partition", .need = NEEDS_NODES},
+    {.name = "rolling-restart"},
+    {.name = "power-loss"},
+    {"after-reject", "all nodes are killed for 5 s, soon after it has rejected a message", NEEDS_REJECTS,
+     .faults = {{"kill", AIM_ALL, 5, AT_REJECTED, 100}}},
+    {"long-outage", "all nodes are stopped for 5 minutes", .faults = {{"stop", AIM_ALL, .length_s = 300}},
+     .one_type = true},
+    {"no-confirm", "its node freezes for 5 minutes while it owes a confirm", NEEDS_SILENCE,
+     .faults = {{"pause", AIM_NODE, .length_s = 300}}, .one_type = true, .forbids = "program.endless_waits"},
+    {"unbound", "its messages reach no queue for 3 s, and are returned", NEEDS_MANDATORY,
+     .faults = {{"unbind", AIM_PROGRAM, .length_s = 3}}, .one_type = true},
+    {"program-hangs", "the program freezes for 60 s", .faults = {{"pause", AIM_PROGRAM, 60, .cue = AT_ACKNOWLEDGED}}},
+    {"alarm", .need = NEEDS_ALARMS},
+    {"queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one", NEEDS_LEADER,
+     .faults = {{"kill", AIM_HOME, .length_s = 30}}},
+    {"program-dies", "the program is killed, and restarts after 1 s",
+     .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}}},
+    {"dies-at-work", "the same, between a delivery and its acknowledgement", NEEDS_WORK,
+     .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
+    {"dies-before-ack", "the same, after the work and before its acknowledgement arrives", NEEDS_ACKS,
+     .faults = {{"disconnect", .cue = AT_ACKNOWLEDGED}, {"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}},
+     .one_type = true},
+    {"program-stops", "the program gets SIGTERM, and restarts after 1 s",
+     .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
+    /* The program starts again when its node is back. */
+    {"both-die", "its node loses power for 2 s, and the program is killed in between", NEEDS_WANTS,
+     .faults = {{"power-off", AIM_NODE, .length_s = 2}, {"kill", AIM_PROGRAM, 15, .after_ms = 500}}},
+    {"all-die", "all machines lose power during a task, also that of the program", NEEDS_OWN_WORK,
+     .faults = {{"power-off", AIM_ALL, 5, .cue = AT_WORKING}, {"kill", AIM_PROGRAM, 15, .cue = AT_WORKING}}},
+    {"scenario", "the faults of the scenario", .need = NEEDS_FAULTS},
+};
+
+bool failure_is_standard(const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++)
+        if (g_str_equal(rows[i].name, name))
+            return true;
+    return false;
+}
+
+char *failures_text(void)
+{
+    GString *text = g_string_new(rows[0].name);
+    for (size_t i = 1; i < G_N_ELEMENTS(rows); i++)
+        g_string_append_printf(text, ", %s", rows[i].name);
+    return g_string_free(text, FALSE);
+}
+
+/* Without lines `want`, nothing says that a killed program still owed its unconfirmed message. */
+static const char *need_unmet(enum need need, const struct rig *rig, const struct traits *traits)
+{
+    switch (need) {
+    case NEEDS_NODES:
+        return rig->scenario->node_count > 1 ? NULL : "several nodes";
+    case NEEDS_LEADER:
+        return field_is(traits->answer, "survey.leader", "false") ? "a queue or a cluster with a leader"
+                                                                  : need_unmet(NEEDS_NODES, rig, traits);
+    case NEEDS_WORK:
+        return traits->works ? NULL : "a consumer that takes time for a message";
+    case NEEDS_WANTS:
+        return traits->wants && g_str_equal(traits->usual.event, "published")
+                   ? NULL
+                   : "a publisher that writes 'want' to the ledger";
+    case NEEDS_OWN_WORK: /* beside a real broker, an early acknowledgement would look like a loss of the broker */
+        return rig->broker != NULL                            ? "crashq's own broker"
+               : need_unmet(NEEDS_WANTS, rig, traits) != NULL ? need_unmet(NEEDS_WANTS, rig, traits)
+                                                              : need_unmet(NEEDS_WORK, rig, traits);
+    case NEEDS_FAULTS:
+        return rig->scenario->fault_count > 0 ? NULL : "a scenario with faults";
+    case NEEDS_ALARMS:
+        return standard_failure_applies(&(struct standard_failure){.nature = NATURE_ALARM}, rig->scenario)
+                   ? NULL
+                   : "a broker with alarms";
+    case NEEDS_ACKS:
+        return g_str_equal(traits->acknowledged.event, "acknowledged") ? NULL : "a consumer that acknowledges";
+    case NEEDS_STREAM:
+        return g_str_equal(traits->acknowledged.event, "acknowledged") &&
+                       (traits->length_ns == 0 || traits->length_ns >= STREAM_NS)
+                   ? NULL
+                   : "a consumer that works for 40 s";
+    case NEEDS_REJECTS:
+        return traits->rejected.event != NULL ? NULL : "a consumer that rejects messages";
+    case NEEDS_MANDATORY:
+        return field_is(traits->answer, "survey.guarded", "true") ? NULL
+                                                                  : "a publisher that chooses the flag 'mandatory'";
+    case NEEDS_SILENCE:
+        return field_is(traits->answer, "survey.unwatched", "true")
+                   ? NULL
+                   : "a publisher with confirms and without heartbeats";
+    case NEEDS_NOTHING:
+        break;
+    }
+    return NULL;
+}
+
+static struct moment cue_moment(enum cue cue, const struct traits *traits)
+{
+    const struct moment moments[] = {[AT_USUAL] = traits->usual,
+                                     [AT_ANSWERED] = traits->answered,
+                                     [AT_WORKING] = traits->works ? traits->working : traits->acknowledged,
+                                     [AT_ACKNOWLEDGED] = traits->acknowledged,
+                                     [AT_REJECTED] = traits->rejected,
+                                     [AT_RETURN] = {.event = "reconnected", .nth = 1}};
+    return moments[cue];
+}
+
+/* The failures of all nodes test the messages that the broker has confirmed. */
+static void audit_take(struct plan *plan, const struct traits *traits, uint32_t nodes)
+{
+    const struct standard_failure *failure = standard_failures;
+    while (!g_str_equal(failure->name, plan->name))
+        failure++;
+    bool in_turn = failure->reach == REACH_IN_TURN, of_all = in_turn || failure->reach == REACH_CLUSTER;
+    plan->description = failure->description;
+    if (failure->reach == REACH_NOTHING)
+        return;
+    plan->faults[plan->count++] =
+        (struct planned_fault){.action = failure->action,
+                               .aim = of_all                          ? AIM_ALL
+                                      : failure->reach == REACH_SPLIT ? AIM_SPLIT
+                                                                      : AIM_NODE,
+                               .length_ns = failure->length_s * NS_PER_S * (in_turn ? nodes : 1),
+                               .keys = in_turn ? failure->keys : NULL,
+                               .moment = cue_moment(of_all ? AT_ANSWERED : AT_USUAL, traits)};
+}
+
+static struct plan plan_of(const struct failure_row *row, const struct rig *rig, const struct traits *traits)
+{
+    struct plan plan = {.name = row->name,
+                        .description = row->description,
+                        .seed = rig->seed,
+                        .fast = row->under_load && plan_may_be_fast(traits),
+                        .watched_ns = row->under_load ? WATCHED_NS : 0,
+                        .forbids = row->forbids,
+                        .of_file = row->need == NEEDS_FAULTS,
+                        .apart = row->faults[0].aim == AIM_HOME};
+    for (; plan.count < PLAN_FAULTS_MAX && row->faults[plan.count].action != NULL; plan.count++) {
+        const struct fault_row *fault = &row->faults[plan.count];
+        plan.faults[plan.count] = (struct planned_fault){.action = fault->action,
+                                                         .aim = fault->aim,
+                                                         .length_ns = fault->length_s * NS_PER_S,
+                                                         .moment = cue_moment(fault->cue, traits)};
+        plan.faults[plan.count].moment.after_ns += fault->after_ms * NS_PER_MS;
+    }
+    if (row->need == NEEDS_LEADER && rig->broker != NULL)
+        plan.description = "the leader of its messages is killed for 30 s";
+    if (row->under_load && rig->broker != NULL)
+        plan.description = "its connections are reset after 10 s of work";
+    if (row->description == NULL)
+        audit_take(&plan, traits, rig->scenario->node_count);
+    return plan;
+}
+
+bool plans_vary_queues(const struct rig *rig, const struct traits *traits)
+{
+    return traits->queues->len > 0 && rig->queues == NULL && rig->scenario->node_count > 1;
+}
+
+static bool row_is_chosen(const struct failure_row *row, const struct rig *rig)
+{
+    return rig->only->len == 0 || g_ptr_array_find_with_equal_func(rig->only, row->name, g_str_equal, NULL);
+}
+
+char *failures_problem(const struct rig *rig, const struct traits *traits)
+{
+    for (const struct failure_row *row = rows; row < rows + G_N_ELEMENTS(rows) && !traits->halts; row++)
+        if (rig->only->len > 0 && row_is_chosen(row, rig) && need_unmet(row->need, rig, traits) != NULL)
+            return g_strdup_printf("the failure '%s' needs %s", row->name, need_unmet(row->need, rig, traits));
+    return NULL;
+}
+
+GArray *plans_standard(const struct rig *rig, const struct traits *traits)
+{
+    GArray *plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
+    if (traits->halts)
+        return g_array_append_vals(plans, (struct plan[]){plan_of(&rows[0], rig, traits)}, 1);
+    for (const struct failure_row *row = rows; row < rows + G_N_ELEMENTS(rows); row++) {
+        if (!row_is_chosen(row, rig) || need_unmet(row->need, rig, traits) != NULL)
+            continue;
+        struct plan plan = plan_of(row, rig, traits);
+        if (!row->one_type || !plans_vary_queues(rig, traits))
+            g_array_append_val(plans, plan);
+        plan.quorum = true;
+        if (plans_vary_queues(rig, traits))
+            g_array_append_val(plans, plan);
+    }
+    return plans;
+}

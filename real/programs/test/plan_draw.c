@@ -1,0 +1,156 @@
+/* Draws the plans of the search. The first fault strikes at a moment of the program's work, and later ones during its
+ * recovery. The seed also orders the threads of the program.
+ *
+ * A program that crashq has ended gets no further fault, because it may refuse to start without its broker. */
+#include "real/programs/test/parts.h"
+
+#include "models/base/draw.h"
+#include "models/base/units.h"
+#include "real/brokers/audit/door.h"
+
+#define RUN_EVENTS 10000.0 /* a run of the search should have no more */
+#define USUAL_RUN_S 40.0
+#define SLOWED_MAX_S 120.0 /* slow links make a command at most so much longer */
+#define RECOVERY_STEPS 12  /* one-way trips from a login to the first delivery; a later fault hits one of them */
+#define HEARTBEAT_NS (60 * NS_PER_S) /* for the silences of a program without heartbeats */
+
+enum length { NO_LENGTH, SHORT, SILENT };
+
+static const struct choice {
+    const char *action;
+    enum aim aim;
+    enum length length;
+    uint32_t first, later; /* weights */
+} choices[] = {
+    {"disconnect", AIM_PROGRAM, NO_LENGTH, 6, 8},
+    {"isolate", AIM_PROGRAM, SILENT, 3, 1},
+    {"pause", AIM_PROGRAM, SILENT, 1, 0},
+    {"kill", AIM_PROGRAM, SHORT, 4, 0},
+    {"stop", AIM_PROGRAM, SHORT, 1, 0},
+    {"kill", AIM_NODE, SHORT, 4, 3},
+    {"stop", AIM_NODE, SHORT, 2, 1},
+    {"power-off", AIM_NODE, SILENT, 3, 2},
+    {"pause", AIM_NODE, SILENT, 1, 0},
+    {"alarm", AIM_NODE, SHORT, 1, 0},
+    {"kill", AIM_HOME, SHORT, 2, 1},
+    {"stop", AIM_HOME, SHORT, 1, 0},
+    {"power-off", AIM_HOME, SILENT, 1, 0},
+    {"kill", AIM_ALL, SHORT, 1, 0},
+};
+
+static uint64_t below(struct stream *dice, uint64_t count)
+{
+    return draw_below(stream_next(dice), count);
+}
+
+/* One digit, times `least_ns`, times one of so many powers of ten. */
+static int64_t length_draw(struct stream *dice, int64_t least_ns, uint32_t powers)
+{
+    static const int64_t digits[] = {1, 2, 3, 5, 7};
+    int64_t length_ns = least_ns * digits[below(dice, G_N_ELEMENTS(digits))];
+    for (uint64_t power = below(dice, powers); power > 0; power--)
+        length_ns *= 10;
+    return length_ns;
+}
+
+static uint32_t choice_weight(const struct choice *choice, const struct rig *rig, bool is_first)
+{
+    const struct standard_failure alarm = {.nature = NATURE_ALARM};
+    if ((choice->aim == AIM_HOME && rig->scenario->node_count == 1) ||
+        (g_str_equal(choice->action, "alarm") && !standard_failure_applies(&alarm, rig->scenario)))
+        return 0;
+    return is_first ? choice->first : choice->later;
+}
+
+/* Half of the silences last from a tenth of the heartbeat timeout to three and a half, if the run can afford that. */
+static struct planned_fault fault_draw(struct stream *dice, const struct rig *rig, const struct traits *traits,
+                                       const struct plan *plan)
+{
+    uint32_t sum = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(choices); i++)
+        sum += choice_weight(&choices[i], rig, plan->count == 0);
+    const struct choice *choice = choices;
+    for (uint64_t left = below(dice, sum); left >= choice_weight(choice, rig, plan->count == 0); choice++)
+        left -= choice_weight(choice, rig, plan->count == 0);
+    struct planned_fault fault = {.action = choice->action, .aim = choice->aim};
+    if (choice->length == NO_LENGTH)
+        return fault;
+    int64_t heartbeat_ns = traits->heartbeat_ns > 0 ? traits->heartbeat_ns : HEARTBEAT_NS;
+    int64_t silence_ns = heartbeat_ns / 10 * (int64_t)(1 + below(dice, 35));
+    double events = traits->length_ns > 0 ? 0 : traits->rate * (double)silence_ns / (double)NS_PER_S;
+    bool is_long = choice->length == SILENT && below(dice, 2) == 0 && !plan->fast && events < RUN_EVENTS;
+    fault.length_ns = is_long ? silence_ns : length_draw(dice, 100 * NS_PER_MS, 2);
+    return fault;
+}
+
+static struct moment recovery_draw(struct stream *dice, const struct traits *traits, const struct plan *plan)
+{
+    const struct planned_fault *last = &plan->faults[plan->count - 1];
+    struct moment moment = {.event = "reconnected", .nth = plan->count};
+    uint64_t kind = below(dice, 8);
+    if (kind == 0 && traits->subscriptions > 0) {
+        moment = (struct moment){.event = "subscribed", .nth = traits->subscriptions + plan->count};
+    } else if (kind == 1 || (last->aim == AIM_HOME && kind < 5)) {
+        moment = plan->faults[0].moment;
+        moment.nth += plan->count + (uint32_t)below(dice, 4);
+    }
+    moment.after_ns = below(dice, 3) == 0 ? 0 : length_draw(dice, 10 * NS_PER_US, 5);
+    return moment;
+}
+
+bool plan_may_be_fast(const struct traits *traits)
+{
+    return traits->feeds->len > 0 && traits->length_ns == 0 &&
+           traits->rate * FEED_FAST_FACTOR * USUAL_RUN_S < RUN_EVENTS;
+}
+
+/* Each step of a recovery takes a round trip, so slow links leave more time for a second fault, and for the program's
+ * own timers and threads. A command that must end may wait for a round trip with each message. */
+static int64_t latency_draw(struct stream *dice, const struct rig *rig, const struct traits *traits)
+{
+    static const int64_t latencies_ms[] = {0, 0, 0, 0, 0, 10, 25, 50};
+    int64_t latency_ns = latencies_ms[below(dice, G_N_ELEMENTS(latencies_ms))] * NS_PER_MS;
+    double added_s = traits->rate * in_seconds(traits->length_ns) * 2 * in_seconds(latency_ns);
+    return latency_ns > (int64_t)variate_mean(&rig->scenario->latency) && added_s < SLOWED_MAX_S ? latency_ns : 0;
+}
+
+struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64_t seed)
+{
+    struct stream dice;
+    stream_seed(&dice, seed, DRAW_PICK, 0);
+    struct plan plan = {.seed = seed, .quorum = plans_vary_queues(rig, traits) && below(&dice, 2) == 0};
+    plan.fast = plan_may_be_fast(traits) && below(&dice, 4) == 0;
+    plan.apart = rig->scenario->node_count > 1 && below(&dice, 4) == 0;
+    struct planned_fault *first = plan.faults;
+    *first = fault_draw(&dice, rig, traits, &plan);
+    first->moment = g_array_index(traits->moments, struct moment, below(&dice, traits->moments->len));
+    if (below(&dice, 2) == 0)
+        first->moment.after_ns += length_draw(&dice, 100 * NS_PER_US, 4);
+    plan.count = 1;
+    uint64_t more = below(&dice, 8);
+    uint32_t count = fault_ends_program(first) || more < 3 ? 1 : more < 7 ? 2 : PLAN_FAULTS_MAX;
+    for (; plan.count < count; plan.count++) {
+        plan.faults[plan.count] = fault_draw(&dice, rig, traits, &plan);
+        plan.faults[plan.count].moment = recovery_draw(&dice, traits, &plan);
+    }
+    for (uint32_t i = 0; i < plan.count; i++)
+        plan.apart |= plan.faults[i].aim == AIM_HOME;
+    plan.latency_ns = latency_draw(&dice, rig, traits);
+    for (uint32_t i = 1; i < plan.count && plan.latency_ns > 0; i++)
+        plan.faults[i].moment.after_ns = plan.latency_ns / 2 + plan.latency_ns * (int64_t)below(&dice, RECOVERY_STEPS);
+    return plan;
+}
+
+/* All faults move together, so they keep their order. */
+struct plan plan_vary(const GArray *plans, uint64_t seed)
+{
+    struct stream dice;
+    stream_seed(&dice, seed, DRAW_PICK, 0);
+    struct plan plan = g_array_index(plans, struct plan, below(&dice, plans->len));
+    int64_t later_ns = below(&dice, 2) == 0 ? 0 : length_draw(&dice, 100 * NS_PER_US, 4);
+    plan.name = plan.description = NULL;
+    plan.seed = seed;
+    for (uint32_t i = 0; i < plan.count; i++)
+        plan.faults[i].moment.after_ns += later_ns;
+    return plan;
+}

@@ -1,0 +1,104 @@
+/* The rig of a test beside a real broker. */
+#include "real/programs/test/parts.h"
+
+#include "real/brokers/audit/door.h"
+#include "real/brokers/live/door.h"
+#include "real/programs/serve/door.h"
+#include "real/programs/trial/door.h"
+#include "sim/scenario/load.h"
+
+/* The parts of a request that need crashq's own broker. False: an error was printed. */
+static bool request_fits(const struct rig *rig)
+{
+    static const char *const keys[] = {"queues", "exchanges", "bindings", "producers", "consumers"};
+    const char *option = rig->bodies != NULL ? "--bodies" : rig->queues != NULL ? "--queues" : NULL;
+    const char *key = rig->definitions->len > 0 ? "the files of a broker" : NULL;
+    for (guint i = 0; i < rig->serving->len; i++)
+        option = g_str_equal(rig->serving->pdata[i], RIG_DISCARD_WRITES) ? option : rig->serving->pdata[i];
+    for (size_t i = G_N_ELEMENTS(keys); i-- > 0;)
+        key = tree_get(rig->tree, keys[i]) != NULL ? keys[i] : key;
+    if (option != NULL)
+        cli_say(stderr, "crashq: %.*s needs crashq's own broker. Remove it, or --broker\n", (int)strcspn(option, "="),
+                option);
+    else if (key != NULL)
+        cli_say(stderr,
+                "crashq: a real broker starts empty, so a test cannot use %s. Let the command create its queues and "
+                "messages: crashq test --broker NAME -- ./worker " COMMAND_SEPARATOR " ./sender\n",
+                key);
+    else if (tree_get(rig->tree, "expect") != NULL)
+        cli_say(stderr, "crashq: beside a real broker, a test has no measures. Remove 'expect'\n");
+    return option == NULL && key == NULL && tree_get(rig->tree, "expect") == NULL;
+}
+
+static void text_put(struct tree_node *map, const char *key, const char *text)
+{
+    if (text != NULL)
+        tree_put(map, key, tree_text(text, map->at));
+}
+
+static bool scenario_reload(struct rig *rig)
+{
+    g_clear_pointer(&rig->scenario, scenario_free);
+    rig->scenario = beside_scenario_load(rig->file, rig->tree, rig->request->input.sets);
+    return rig->scenario != NULL;
+}
+
+/* False: an error was printed. */
+static bool recipe_fits(const struct scenario *scenario, const struct live_broker *broker)
+{
+    bool has_its_nodes = scenario->node_count == broker->node_count;
+    if (!has_its_nodes)
+        cli_say(stderr,
+                "crashq: the recipe of %s has %u node%s. Remove cluster.nodes, or change 'nodes' in the recipe\n",
+                broker->title, broker->node_count, broker->node_count == 1 ? "" : "s");
+    else if (scenario->broker.config != NULL)
+        cli_say(stderr,
+                "crashq: a recipe has its own 'files'. Remove broker.config, and add its lines to the recipe\n");
+    return has_its_nodes && scenario->broker.config == NULL;
+}
+
+/* Returns the exit status; an error was printed. */
+static int broker_check(struct rig *rig, const struct live_broker *broker)
+{
+    struct live_plan plan = {.broker = broker, .delays = true, .resets = true, .is_virtual = true};
+    if (!live_installation_find(broker, rig->scenario->broker.dir, &plan.installation)) {
+        installation_clear(&plan.installation);
+        return EXIT_IO;
+    }
+    rig->broker =
+        g_strconcat(broker->title, *plan.installation.version != '\0' ? " " : "", plan.installation.version, NULL);
+    struct world_shape *shape = shape_new(rig->scenario, SHAPE_RUN);
+    plan.shape = shape;
+    plan.program = &(struct live_program){0};
+    g_autoptr(GPtrArray) obstacles = live_program_obstacles(&plan);
+    for (guint i = 0; i < obstacles->len; i++)
+        cli_say(stderr, "crashq: %s\n", (const char *)obstacles->pdata[i]);
+    shape_free(shape);
+    installation_clear(&plan.installation);
+    return obstacles->len > 0 ? EXIT_USAGE : EXIT_HELD;
+}
+
+/* The scenario of a finding lies in another folder, so the paths of the broker become absolute. Only RabbitMQ takes its
+ * heartbeats and detectors from a profile. */
+int real_load(struct rig *rig, bool has_nodes)
+{
+    int status = EXIT_USAGE;
+    if (rig->guesses_profile)
+        tree_remove(rig->tree, "profile");
+    if (!request_fits(rig) || !scenario_reload(rig) || !real_directory_is_trusted(rig->scenario, false))
+        return status;
+    const struct live_broker *broker = live_broker_open(rig->scenario->broker.name, &status);
+    if (broker == NULL)
+        return status;
+    text_put(tree_get(rig->tree, "broker"), "name", rig->scenario->broker.name);
+    text_put(tree_get(rig->tree, "broker"), "dir", rig->scenario->broker.dir);
+    text_put(rig->tree, "profile", rig->guesses_profile && broker == &live_rabbitmq ? RIG_PROFILE : NULL);
+    rig->guesses_profile = false;
+    if (!has_nodes && broker->node_count != 0)
+        tree_put(edit_map(rig->tree, "cluster"), "nodes", edit_value("%u", broker->node_count));
+    if (!scenario_reload(rig) || (broker->recipe != NULL && !recipe_fits(rig->scenario, broker)))
+        return EXIT_USAGE;
+    rig->recipe = broker->recipe != NULL ? broker->recipe->text : NULL;
+    rig->seed = request_seed(rig->request, rig->scenario);
+    return broker_check(rig, broker);
+}

@@ -1,0 +1,284 @@
+#include "real/supervisor/tracer.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "real/supervisor/handlers.h"
+
+#define TRACING                                                                                                        \
+    (PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |     \
+     PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL)
+#define OUTPUT_BYTES 65536
+
+/* The state that the command inherits, and that the tracer changes for itself. */
+struct heritage {
+    sigset_t blocked;
+    struct rlimit files;
+    int outputs[2];
+};
+
+/* ---- whether it can work ---- */
+
+static const char *self_confine(bool alone)
+{
+    if (personality(ADDR_NO_RANDOMIZE) < 0)
+        return "personality()";
+    if (!machine_counter_forbid())
+        return "PR_SET_TSC";
+    return calls_trap(alone) ? NULL : "a seccomp filter";
+}
+
+static const char *tracing_refused(pid_t id)
+{
+    char byte = 0;
+    if (ptrace(PTRACE_SEIZE, id, NULL, (long)TRACING) != 0)
+        return "ptrace";
+    if (!memory_read(id, (uintptr_t)&byte, &byte, sizeof byte))
+        return "process_vm_readv()";
+    struct process process = {.handle = (int)syscall(SYS_pidfd_open, id, 0)};
+    return descriptor_copy(&process, STDERR_FILENO, NULL) < 0 && errno != EBADF ? "pidfd_getfd() of Linux 5.6" : NULL;
+}
+
+struct trial {
+    const char *refused;
+    int error;
+};
+
+/* The calls of a confined process fail without a tracer, so this one confines itself last. */
+static G_NORETURN void trial_run(struct trial *trial)
+{
+    char self[32] = "";
+    pid_t id = fork();
+    if (id == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        for (;;)
+            pause();
+    }
+    *trial = (struct trial){.refused = id < 0 ? "fork()" : tracing_refused(id)};
+    trial->error = errno;
+    if (id > 0 && kill(id, SIGKILL) == 0)
+        waitpid(id, NULL, __WALL);
+    if (trial->refused == NULL && readlink("/proc/self", self, sizeof self - 1) < 0)
+        *trial = (struct trial){"/proc", errno};
+    if (trial->refused == NULL && (trial->refused = self_confine(false)) != NULL)
+        trial->error = errno;
+    syscall(SYS_exit_group, 0);
+    abort();
+}
+
+char *supervisor_obstacle(void)
+{
+    if (!MACHINE_SUPPORTED)
+        return g_strdup("virtual time needs an x86-64 processor");
+    struct trial *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED)
+        return g_strdup(g_strerror(errno));
+    *shared = (struct trial){"ptrace", EPERM}; /* a filter may kill the caller */
+    pid_t id = fork();
+    if (id == 0)
+        trial_run(shared);
+    if (id < 0)
+        *shared = (struct trial){"fork()", errno};
+    else
+        TEMP_FAILURE_RETRY(waitpid(id, NULL, 0));
+    struct trial trial = *shared;
+    munmap(shared, sizeof *shared);
+    return trial.refused == NULL
+               ? NULL
+               : g_strdup_printf("this machine refuses %s (%s)", trial.refused, g_strerror(trial.error));
+}
+
+/* ---- services for the other files ---- */
+
+bool tree_output_forward(const struct tree *tree, const struct thread *writer)
+{
+    char bytes[OUTPUT_BYTES];
+    bool any = false;
+    for (int i = 0; i < 2; i++) {
+        struct pollfd to = {.fd = i == 0 && !tree->options->aside ? STDOUT_FILENO : STDERR_FILENO, .events = POLLOUT};
+        ssize_t count = read(tree->outputs[i], bytes, sizeof bytes);
+        any |= count > 0;
+        if (count > 0)
+            news_add(tree, writer,
+                     (struct news){.kind = NEWS_OUTPUT, .value = 1U + (uint32_t)i, .bytes = (uint32_t)count}, bytes);
+        for (ssize_t done = 0; done < count;) {
+            ssize_t written = write(to.fd, bytes + done, (size_t)(count - done));
+            if (written < 0 && (errno != EAGAIN || poll(&to, 1, -1) < 0))
+                break;
+            done += MAX(written, 0);
+        }
+    }
+    return any;
+}
+
+/* A child that a free thread has just started is not known yet, but it stops. */
+static G_NORETURN void tree_end(struct tree *tree)
+{
+    int status = 0;
+    processes_signal(tree, HOST_ANY, SIGKILL);
+    for (pid_t id; (id = waitpid(-1, &status, __WALL)) > 0;)
+        if (WIFSTOPPED(status))
+            kill(id, SIGKILL);
+    tree_output_forward(tree, NULL);
+    _exit(EXIT_SUCCESS);
+}
+
+void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
+{
+    char name[32], *reason = tree->report.reasons[limit];
+    if (*reason != '\0')
+        return;
+    thread_file_read(thread->process->id, "comm", name, sizeof name);
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *deed = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_snprintf(reason, REASON_BYTES, "'%s' %s", g_strchomp(name), deed);
+    for (char *at = reason; *at != '\0'; at++)
+        *at = g_ascii_isprint(*at) ? *at : '?';
+}
+
+/* ---- orders ---- */
+
+/* Input and output are the same kind of file in each run, because runtimes treat each kind differently. */
+static G_NORETURN void command_become(const struct tree *tree, const struct heritage *heritage, int gate,
+                                      int *ret_error)
+{
+    char byte;
+    setsid();
+    sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
+    setrlimit(RLIMIT_NOFILE, &heritage->files);
+    dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+    dup2(heritage->outputs[0], STDOUT_FILENO);
+    dup2(heritage->outputs[1], STDERR_FILENO);
+    if (read(gate, &byte, sizeof byte) > 0 && (!tree->options->alone || disk_calls_trap()) &&
+        self_confine(tree->options->alone) == NULL)
+        execvpe(tree->options->command[0], tree->options->command, tree->options->environment);
+    *ret_error = errno;
+    syscall(SYS_exit_group, 127);
+    abort();
+}
+
+/* The gate keeps the child waiting until it is traced, and closes when the child executes the command or ends. */
+static int command_start(struct tree *tree, const struct heritage *heritage)
+{
+    int gate[2], *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, gate) != 0)
+        return errno;
+    pid_t id = fork();
+    if (id == 0) {
+        close(gate[0]);
+        command_become(tree, heritage, gate[1], shared);
+    }
+    int error = id < 0 || ptrace(PTRACE_SEIZE, id, NULL, (long)TRACING) != 0 ? errno : 0;
+    close(gate[1]);
+    char byte = 0;
+    if (error == 0 && write(gate[0], &byte, sizeof byte) > 0 && read(gate[0], &byte, sizeof byte) <= 0) {
+        tree->command = id;
+        tree->report.state.exited = false;
+        processes_pause(tree, HOST_ANY, false);
+        thread_interrupt(tree, thread_add(tree, id));
+        error = *shared;
+    }
+    close(gate[0]);
+    munmap(shared, sizeof *shared);
+    return error;
+}
+
+static void tree_signal(struct tree *tree, int number)
+{
+    processes_pause(tree, HOST_ANY, number == SIGSTOP);
+    if (number != SIGSTOP && number != SIGCONT)
+        processes_signal(tree, HOST_ANY, number);
+    threads_settle(tree);
+}
+
+static void order_obey(struct tree *tree, const struct heritage *heritage, const struct order *order)
+{
+    tree->report.due_ns = tree->now_ns = order->now_ns;
+    tree->changes++;
+    if (order->kind == ORDER_START)
+        tree->report.error = command_start(tree, heritage);
+    else if (order->kind == ORDER_SIGNAL)
+        tree_signal(tree, order->value);
+    else if (order->kind == ORDER_PEER)
+        connections_set_peer(tree->connections, order->port, (enum tcp_peer)order->value);
+    else
+        tree_run(tree, order->until_ns);
+    threads_prune(tree);
+    tree->report.state.now_ns = tree->now_ns;
+    tree->report.state.populated = tree->threads->len > 0;
+}
+
+/* ---- life ---- */
+
+/* The caller's ports must close when the caller closes them. */
+static void descriptors_close(struct tree *tree)
+{
+    DIR *open = opendir("/proc/self/fd");
+    for (const struct dirent *entry; open != NULL && (entry = readdir(open)) != NULL;) {
+        int file = (int)g_ascii_strtoll(entry->d_name, NULL, 10);
+        if (file <= STDERR_FILENO || file == tree->socket || file == tree->poller || file == dirfd(open))
+            continue;
+        connections_admit(tree->connections, file);
+        close(file);
+    }
+    if (open != NULL)
+        closedir(open);
+}
+
+void tracer_run(const struct supervisor_options *options, int socket, int poller)
+{
+    struct timespec real_date;
+    clock_gettime(CLOCK_REALTIME_COARSE, &real_date); /* the clock of file systems */
+    struct tree tree = {.options = options,
+                        .socket = socket,
+                        .poller = poller,
+                        .real_date_ns = real_date.tv_sec * NS_PER_S + real_date.tv_nsec,
+                        .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
+                        .threads = g_ptr_array_new(),
+                        .news = g_byte_array_new(),
+                        .polled = g_array_new(FALSE, FALSE, sizeof(struct pollfd)),
+                        .timers = timers_new(),
+                        .connections = connections_new()};
+    struct heritage heritage;
+    sigset_t all;
+    vdso_create(&tree);
+    sigfillset(&all);
+    sigprocmask(SIG_BLOCK, &all, &heritage.blocked);
+    sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    prctl(PR_SET_PDEATHSIG, SIGKILL); /* the program then dies, too: PTRACE_O_EXITKILL */
+    prctl(PR_SET_NAME, SUPERVISOR_PROCESS_NAME);
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    getrlimit(RLIMIT_NOFILE, &heritage.files);
+    setrlimit(RLIMIT_NOFILE, &(struct rlimit){heritage.files.rlim_max, heritage.files.rlim_max});
+    descriptors_close(&tree);
+    processors_show(&tree);
+    for (int i = 0, ends[2]; i < 2; i++) {
+        if (pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[0], F_SETFL, O_NONBLOCK) != 0)
+            _exit(EXIT_FAILURE);
+        tree.outputs[i] = ends[0];
+        heritage.outputs[i] = ends[1];
+    }
+    stream_seed(&tree.order, options->seed, DRAW_PICK, 0);
+    stream_seed(&tree.entropy, options->seed, DRAW_BODY, 0);
+    for (struct order order; recv(socket, &order, sizeof order, 0) > 0;) {
+        order_obey(&tree, &heritage, &order);
+        tree.report.news_bytes = tree.news->len;
+        send(socket, &tree.report, sizeof tree.report, MSG_NOSIGNAL);
+        news_send(&tree);
+    }
+    tree_end(&tree);
+}
