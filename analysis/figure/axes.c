@@ -29,7 +29,7 @@ void axis_interval(struct axis *axis, const struct interval *interval)
 
 bool interval_is_unknown(const struct interval *interval)
 {
-    return interval->range.cut != 0 && isinf(interval->range.at_least) && isinf(interval->range.at_most);
+    return interval->range.censored != 0 && isinf(interval->range.at_least) && isinf(interval->range.at_most);
 }
 
 void axis_estimate(struct axis *axis, const struct interval *interval)

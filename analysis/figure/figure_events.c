@@ -2,10 +2,10 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/figure/lanes.h"
 #include "analysis/measures/measures.h"
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/numbers.h"
 
 /* The rows that fit on a page. */
@@ -30,8 +30,8 @@ enum { LANES = 3 };
 void lane_bar(struct lanes *lanes, guint lane, const char *cause, double begin, double end)
 {
     guint index = text_index(lanes->causes, cause);
-    g_array_append_vals(lanes->bars, &(struct bar){lane, lanes->causes->pdata[index], begin, end, lanes->cut}, 1);
-    lanes->cut = false;
+    g_array_append_vals(lanes->bars, &(struct bar){lane, lanes->causes->pdata[index], begin, end, lanes->censored}, 1);
+    lanes->censored = false;
 }
 
 #define UNPROVED "cause not proved"
@@ -66,7 +66,7 @@ static void outages_read(struct lanes *lanes, const struct result_variant *varia
         for (guint i = 0; (outage = field_item(of_side, exact ? "periods" : "outages", i)) != NULL; i++) {
             g_autofree char *cause = outage_cause(result, sides[side], outage);
             lanes->proved = lanes->proved || !g_str_equal(cause, UNPROVED);
-            lanes->cut = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, lanes->run.seed);
+            lanes->censored = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, lanes->run.seed);
             lane_bar(lanes, side + 1, cause, field_number(outage, "start"), field_number(outage, "end"));
         }
     }
@@ -96,7 +96,7 @@ static void outage_marks_read(struct lanes *lanes, const struct result_variant *
             const struct lane_mark *mark = i < marks->len ? &g_array_index(marks, struct lane_mark, i) : NULL;
             if (mark != NULL && mark->lane != LANE_PUBLISH + side)
                 continue;
-            lanes->cut = last != NULL && mark == NULL && run_is_cut(variant, longest, lanes->run.seed);
+            lanes->censored = last != NULL && mark == NULL && run_is_cut(variant, longest, lanes->run.seed);
             if (last != NULL)
                 lane_bar(lanes, side + 1, UNPROVED, last->begin, last->end);
             last = mark;
@@ -139,10 +139,10 @@ static void bars_write(struct lanes *lanes, guint first)
         table_number(drawing, bar->begin);
         table_number(drawing, bar->end);
         table_text(drawing, bar->cause);
-        table_position(drawing, bar->cut);
+        table_position(drawing, bar->censored);
         table_row_end(drawing);
         axis_value(&lanes->axis, bar->end);
-        lanes->axis.arrows[1] = drawing->bounded = drawing->bounded || bar->cut;
+        lanes->axis.arrows[1] = drawing->bounded = drawing->bounded || bar->censored;
     }
 }
 
@@ -152,7 +152,7 @@ static char *share_words(const struct result_variant *variant, const char *side,
     g_autofree char *path = g_strdup_printf("availability.%s.requests", side);
     struct value_range range = result_range(variant, path, seed);
     double share = run_measure(variant, path, seed);
-    if (range.cut == 0 || range.at_least == range.at_most)
+    if (range.censored == 0 || range.at_least == range.at_most)
         return value_words(MEASURE_SHARE, share);
     return g_strdup_printf("%.0f–%.0f %%", floor(100 * range.at_least), ceil(100 * fmin(range.at_most, 1)));
 }

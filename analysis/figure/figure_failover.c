@@ -21,8 +21,8 @@ struct episode {
     double origin;   /* the time 0 of its row. NAN: it lacks the chosen fault */
     char *names;     /* "stall + crash" */
     double longest[G_N_ELEMENTS(sides)];
-    bool cut[G_N_ELEMENTS(sides)]; /* one of the outages is a bound */
-    guint count;                   /* of outages of publishing */
+    bool censored[G_N_ELEMENTS(sides)]; /* one of the outages is a bound */
+    guint count;                        /* of outages of publishing */
 };
 
 struct failover_row {
@@ -53,16 +53,16 @@ static void phases_write(struct failovers *failovers, struct json_object *failov
     for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++) {
         bool exists = failovers->confirms || !g_str_equal(phases[phase].field, "first_confirm");
         struct value_range range = field_range(field(exists ? field(failover, "bounds") : NULL, phases[phase].field));
-        double seconds = range.cut != 0 ? range.at_least : field_number(failover, phases[phase].field);
+        double seconds = range.censored != 0 ? range.at_least : field_number(failover, phases[phase].field);
         g_autofree char *where = g_strdup_printf("%s (%s)", figure_label(drawing, phases[phase].words),
                                                  figure_label(drawing, failovers->lanes.variant));
         table_number(drawing, seconds);
         axis_value(&failovers->axis, shift + seconds);
         if (exists && isnan(seconds) && !isnan(shift))
             text_index(failovers->unreached, where);
-        if (range.cut != 0)
+        if (range.censored != 0)
             g_string_append_printf(bounded, "%s%s", bits != 0 ? " " : "", phases[phase].field);
-        bits |= (guint)(range.cut != 0) << phase;
+        bits |= (guint)(range.censored != 0) << phase;
     }
     table_position(drawing, bits);
     table_text(drawing, bounded->str);
@@ -120,7 +120,7 @@ static struct episode episode_at(const struct lanes *lanes, double at, const cha
             continue;
         }
         episode.longest[bar->lane - 1] = fmax(episode.longest[bar->lane - 1], bar->end - bar->begin);
-        episode.cut[bar->lane - 1] |= bar->cut;
+        episode.censored[bar->lane - 1] |= bar->censored;
         episode.count += bar->lane == 1;
     }
     g_ptr_array_add(names, NULL);
@@ -140,7 +140,7 @@ static guint lane_count(const struct lanes *lanes, guint lane)
 static const char *no_failover_words(const struct lanes *lanes, const struct result_variant *variant,
                                      const struct episode *episode)
 {
-    if (episode->cut[0])
+    if (episode->censored[0])
         return "none within the run";
     bool elected = run_measure(variant, "elections.held", lanes->run.seed) > 0;
     bool alone = episode->count > 0 && episode->count == lane_count(lanes, 1);
@@ -194,13 +194,13 @@ static void row_fill(struct failovers *failovers, struct failover_row *row, cons
         bar.begin -= episode->origin;
         if (bar.lane == 0 && text_index(named, bar.cause) == row->strikes->len)
             g_array_append_val(row->strikes, bar);
-        g_string_append_printf(failovers->bars, "%u %u %d ", failovers->rows->len, bar.lane, bar.cut);
+        g_string_append_printf(failovers->bars, "%u %u %d ", failovers->rows->len, bar.lane, bar.censored);
         script_number(failovers->bars, bar.begin);
         script_number(failovers->bars, bar.end);
         g_string_append_c(failovers->bars, '\n');
         axis_value(&failovers->axis, bar.lane != 0 || bar.begin != 0 ? bar.begin : NAN);
         axis_value(&failovers->axis, bar.lane != 0 ? bar.end : NAN);
-        failovers->drawing->bounded = failovers->drawing->bounded || bar.cut;
+        failovers->drawing->bounded = failovers->drawing->bounded || bar.censored;
     }
 }
 
@@ -310,7 +310,7 @@ static void rows_script(struct failovers *failovers, bool named)
         for (guint side = 0; side < G_N_ELEMENTS(sides); side++)
             g_ptr_array_add(lengths, isnan(rows[i].episode.at)
                                          ? g_strdup("")
-                                         : time_words(&failovers->axis, rows[i].episode.cut[side] ? "≥ " : "",
+                                         : time_words(&failovers->axis, rows[i].episode.censored[side] ? "≥ " : "",
                                                       rows[i].episode.longest[side]));
     }
     script_string(g_string_append(failovers->drawing->script, "heading = "), shared ? faults->pdata[0] : "");

@@ -1,13 +1,13 @@
 /* From a script to the files of a figure. gnuplot does not notice a full disk, so it draws into a pipe, and crashq
  * writes the files. */
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 #include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
 #include "analysis/text/shipped.h"

@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #define ROWS_MAX 60
 

@@ -4,7 +4,7 @@
 
 #include "analysis/figure/swept.h"
 #include "analysis/measures/comparison.h"
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/say.h"
 
 #define PANELS_MAX 4
@@ -265,7 +265,7 @@ static struct axis seeds_axis(const struct results *results, const char *path)
         struct interval interval = result_interval(variant_at(results, variant), path);
         if (count > 0)
             axis_interval(&axis, &interval);
-        axis.arrows[1] = axis.arrows[1] || interval.range.cut != 0;
+        axis.arrows[1] = axis.arrows[1] || interval.range.censored != 0;
     }
     return axis;
 }
@@ -302,9 +302,9 @@ static void seeds_panel(struct drawing *drawing, const struct results *results, 
             table_number(drawing, (double)value->seed);
             struct value_range range = result_range(variant, path, value->seed);
             table_number(drawing, value->value);
-            table_position(drawing, range.cut != 0);
-            table_number(drawing, range.cut != 0 ? range.at_most : NAN);
-            drawing->bounded = drawing->bounded || range.cut != 0;
+            table_position(drawing, range.censored != 0);
+            table_number(drawing, range.censored != 0 ? range.at_most : NAN);
+            drawing->bounded = drawing->bounded || range.censored != 0;
             table_row_end(drawing);
         }
     }

@@ -1,12 +1,12 @@
 /* The figure of runs over time. It reads the windows and the faults of each variant; timeline_marks.c draws the lanes
  * at the top, and timeline_curves.c the panels below them. */
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/numbers.h"
 
 #define COLUMNS_MAX 8

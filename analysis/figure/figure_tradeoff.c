@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/say.h"
 #include "analysis/text/severity.h"
 
@@ -137,7 +137,7 @@ static void panels_assign(struct drawing *drawing, struct choice *choice, const 
         g_autofree char *most = value_words(MEASURE_SECONDS, centres.most);
         bool bounds = false;
         for (guint at = 0; at < results->variants->len; at++)
-            bounds = bounds || result_interval(variant_at(results, at), paths->pdata[i]).range.cut != 0;
+            bounds = bounds || result_interval(variant_at(results, at), paths->pdata[i]).range.censored != 0;
         g_string_append_printf(omitted, "%s%s", omitted->len > 0 ? "; " : "", name);
         if (slight && bounds)
             g_string_append_printf(omitted, " (at least %s in each variant)", least);

@@ -10,7 +10,7 @@ struct bar {
     guint lane;        /* 0: a fault; otherwise an outage of sides[lane - 1] */
     const char *cause; /* the name of the fault */
     double begin, end;
-    bool cut; /* the end is a lower bound */
+    bool censored; /* the end is a lower bound */
 };
 
 struct lanes {
@@ -20,8 +20,8 @@ struct lanes {
     GArray *bars; /* of this run */
     GPtrArray *causes;
     struct axis axis;
-    bool proved; /* the cause of some outage */
-    bool cut;    /* the next bar is a lower bound */
+    bool proved;   /* the cause of some outage */
+    bool censored; /* the next bar is a lower bound */
 };
 
 static inline const struct bar *bar_at(const struct lanes *lanes, guint index)

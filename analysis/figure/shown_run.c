@@ -134,11 +134,11 @@ bool run_lacks_confirms(const struct result_variant *variant, guint64 seed)
     return run_measure(variant, "messages.attempted", seed) > 0 &&
            run_measure(variant, "messages.acknowledged", seed) == 0 &&
            isnan(run_measure(variant, "error_rate.publish", seed)) &&
-           result_range(variant, "error_rate.publish", seed).cut == 0;
+           result_range(variant, "error_rate.publish", seed).censored == 0;
 }
 
 bool run_is_cut(const struct result_variant *variant, const char *path, guint64 seed)
 {
     struct value_range range = result_range(variant, path, seed);
-    return range.cut != 0 && isinf(range.at_most);
+    return range.censored != 0 && isinf(range.at_most);
 }

@@ -259,7 +259,7 @@ struct interval swept_difference(const struct swept_point *point, const char *pa
         struct measure less = {.value = partner->value, .range = result_range(point->base, path, run->seed)};
         struct measure difference = measure_less(value, less);
         if (point->base == point->variant) /* 0, wherever a cut value lies */
-            difference.range.cut = 0;
+            difference.range.censored = 0;
         g_array_append_val(differences, difference);
     }
     struct interval interval = comparison_interval_within(path, differences, ret_p);

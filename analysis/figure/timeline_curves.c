@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
 
@@ -80,19 +80,19 @@ static void ranges_widen(struct curves *curves, const struct timeline_column *co
 /* The time axis ends with the last activity or mark, and has room for the arrow of an outage that was cut short. */
 static void ranges_find(struct curves *curves)
 {
-    guint cut = 0;
+    guint censored = 0;
     for (int value = 0; value < ROW_VALUES; value++)
         curves->most[value] = NAN;
     for (guint i = 0; i < curves->columns->len; i++) {
         const struct timeline_column *column = curves->columns->pdata[i];
         ranges_widen(curves, column);
         curves->load_end = fmax(curves->load_end, column->load_end);
-        cut |= column->cut;
+        censored |= column->censored;
     }
     curves->time_max = fmax(curves->time_max, curves->window);
     if (curves->load_end <= 2 * curves->time_max) /* a much later one would leave no room for the rest */
         curves->time_max = fmax(curves->time_max, curves->load_end);
-    curves->time_max *= cut != 0 ? 1.09 : 1;
+    curves->time_max *= censored != 0 ? 1.09 : 1;
 }
 
 /* A bit for each panel. Curves of several variants in a narrow figure leave out the panels that add little. */

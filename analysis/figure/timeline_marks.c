@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/measures/measures.h"
 #include "analysis/text/numbers.h"
 
@@ -135,7 +135,7 @@ static const struct result_variant *column_variant(const struct timeline_column 
 
 static bool load_ends_in_fault(const struct timeline_column *column)
 {
-    bool active = (column->cut >> LANE_PUBLISH & 1) != 0;
+    bool active = (column->censored >> LANE_PUBLISH & 1) != 0;
     for (guint i = 0; i < column->faults->len; i++)
         active = active || g_array_index(column->faults, struct timeline_fault, i).end >= column->load_end;
     return active;
@@ -150,8 +150,8 @@ void marks_complete(struct timeline_column *column, const struct results *result
     column->repair = INFINITY;
     if (variant != NULL) {
         guint64 shown = shown_run_of(results, variant).seed;
-        column->cut = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
-                      (guint)run_is_cut(variant, "outage.delivery.longest", shown) << LANE_DELIVERY;
+        column->censored = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
+                           (guint)run_is_cut(variant, "outage.delivery.longest", shown) << LANE_DELIVERY;
         if (run_is_cut(variant, "latency.confirm.max", shown) && load_ends_in_fault(column))
             column->repair = column->load_end;
         column->unconfirmed = run_lacks_confirms(variant, shown);
@@ -352,16 +352,16 @@ static void faults_write(struct lanes_drawing *shown)
 /* ---- events ---- */
 
 /* The length of the longest outage. Only one that lasts until the end of the load gets an arrow. */
-static char *outages_text(struct lane_row *row, const struct timeline_column *column, bool cut)
+static char *outages_text(struct lane_row *row, const struct timeline_column *column, bool censored)
 {
     const struct lane_mark *marks = row->marks;
     guint at = 0;
     for (guint i = 0; i < row->count; i++)
         at = marks[i].end - marks[i].begin > marks[at].end - marks[at].begin ? i : at;
-    row->form = cut && !(marks[row->count - 1].end < 0.95 * column->load_end) ? MARK_BOUND : MARK_BAR;
+    row->form = censored && !(marks[row->count - 1].end < 0.95 * column->load_end) ? MARK_BOUND : MARK_BAR;
     g_autofree char *longest = value_words(MEASURE_SECONDS, marks[at].end - marks[at].begin);
     bool ended = row->form == MARK_BOUND && at + 1 < row->count;
-    return g_strconcat(cut && !ended ? "≥ " : "", longest, NULL);
+    return g_strconcat(censored && !ended ? "≥ " : "", longest, NULL);
 }
 
 /* Elections that have a mark each need no number. */
@@ -398,9 +398,10 @@ static void events_write(struct lanes_drawing *shown, guint index, enum mark_lan
     if (marks->len == 0 && lane_is_recorded(column, lane))
         return;
     struct lane_row row = {.series = index + 1, .marks = (const void *)marks->data, .count = marks->len};
-    g_autofree char *text = marks->len == 0             ? unrecorded_text(shown, index, lane)
-                            : lanes[lane].first != NULL ? events_text(&row, shown->em_s)
-                                                        : outages_text(&row, column, (column->cut >> lane & 1) != 0);
+    g_autofree char *text = marks->len == 0 ? unrecorded_text(shown, index, lane)
+                            : lanes[lane].first != NULL
+                                ? events_text(&row, shown->em_s)
+                                : outages_text(&row, column, (column->censored >> lane & 1) != 0);
     row_write(shown, &row, text);
 }
 

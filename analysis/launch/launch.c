@@ -1,4 +1,4 @@
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -49,7 +49,7 @@ static GArray *lists_expected(const struct measures *measures, const struct scen
         if (own == NULL)
             continue;
         struct measure_entries entries = {g_strdup(path), g_array_ref(own->values),
-                                          own->cuts != NULL ? g_array_ref(own->cuts) : NULL};
+                                          own->censoring != NULL ? g_array_ref(own->censoring) : NULL};
         g_array_append_val(lists, entries);
     }
     return lists;
@@ -74,7 +74,7 @@ struct measures *measures_compact(struct measures *measures, const struct measur
            g_array_index(compact->outages, struct outages, compact->outages->len - 1).queue == OUTAGES_OF_ALL)
         g_array_remove_index(compact->outages, compact->outages->len - 1);
     compact->downtimes = g_steal_pointer(&measures->downtimes);
-    compact->cuts = g_steal_pointer(&measures->cuts);
+    compact->censoring = g_steal_pointer(&measures->censoring);
     compact->fault_spans = g_steal_pointer(&measures->fault_spans);
     measures_free(measures);
     return compact;
@@ -82,7 +82,7 @@ struct measures *measures_compact(struct measures *measures, const struct measur
 
 static gint lower_index_first(gconstpointer a, gconstpointer b)
 {
-    const struct cut_measure *one = a, *other = b;
+    const struct censored_measure *one = a, *other = b;
     return one->index < other->index ? -1 : one->index > other->index;
 }
 
@@ -93,9 +93,9 @@ struct measure measures_at(const struct measures *measures, guint index)
     if (measures->values != NULL)
         measure.value = measures->values[index];
     guint at;
-    if (measures->cuts != NULL &&
-        g_array_binary_search(measures->cuts, &(struct cut_measure){.index = index}, lower_index_first, &at))
-        measure.range = g_array_index(measures->cuts, struct cut_measure, at).range;
+    if (measures->censoring != NULL &&
+        g_array_binary_search(measures->censoring, &(struct censored_measure){.index = index}, lower_index_first, &at))
+        measure.range = g_array_index(measures->censoring, struct censored_measure, at).range;
     if (isnan(measure.value) || measure.unit == MEASURE_NULL)
         measure = (struct measure){.path = measure.path, .unit = MEASURE_NULL, .value = NAN};
     return measure;

@@ -5,7 +5,7 @@
 
 struct measure measure_less(struct measure own, struct measure base)
 {
-    own.range = (struct value_range){own.range.cut | base.range.cut,
+    own.range = (struct value_range){own.range.censored | base.range.censored,
                                      range_low(own.value, own.range) - range_high(base.value, base.range),
                                      range_high(own.value, own.range) - range_low(base.value, base.range)};
     own.value -= base.value;

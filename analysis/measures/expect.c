@@ -7,7 +7,7 @@
 
 #include <math.h>
 
-#include "analysis/measures/cut_words.h"
+#include "analysis/measures/censored_words.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/statistics/statistics.h"
@@ -64,7 +64,7 @@ static char *unmeasured_words(const struct scenario *scenario)
 static char *run_actual(const struct scenario *scenario, const struct scenario_expectation *expectation,
                         const struct measures *run, double value, struct value_range range)
 {
-    if (range.cut != 0)
+    if (range.censored != 0)
         return range_words(expectation_measure(expectation, run).unit, value, range);
     return isnan(value)   ? unmeasured_words(scenario)
            : isinf(value) ? g_strdup("never")
@@ -116,7 +116,7 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
     }
     result->half_width = interval.half_width;
     double wanted = result->expectation->low, tolerance = result->expectation->high;
-    bool inside = interval.range.cut != 0 ? interval.low <= wanted && wanted <= interval.high
+    bool inside = interval.range.censored != 0 ? interval.low <= wanted && wanted <= interval.high
                                           : fabs(interval.centre - wanted) <= interval.high - interval.centre;
     bool narrow = (interval.high - interval.low) / 2 <= tolerance, needs_runs = interval.half_width > tolerance;
     judged(result,
@@ -134,12 +134,12 @@ static const char *undecided_path(const struct scenario *scenario, const struct 
     const struct scenario_expectation *expectation = result->expectation;
     for (const struct harm_kind *kind = harm_kinds; expectation->list == EXPECT_HARM && kind < harm_kinds + HARM_KINDS;
          kind++)
-        if (measures_get(run, kind->path).range.cut != 0 && isfinite(harm_permitted(expectation, kind)))
+        if (measures_get(run, kind->path).range.censored != 0 && isfinite(harm_permitted(expectation, kind)))
             return kind->path;
     struct value_range range = expectation_range(scenario, expectation, run);
     bool decides = expectation->over == EXPECT_MEAN ? range.at_most - range.at_least <= expectation->high
                                                     : expectation_verdict(expectation, 0, range) == OUTCOME_HELD;
-    return range.cut != 0 && !decides ? expectation->path : NULL;
+    return range.censored != 0 && !decides ? expectation->path : NULL;
 }
 
 /* `harm` names the downtime of a queue by itself, but also cannot see a fault of the warm-up, or one that no message
@@ -173,12 +173,12 @@ static void harm_growth_explain(const struct scenario *scenario, struct expectat
                                            {"latency.completion.max", "delivery_outage"}};
     for (size_t run = 0; run < count; run++)
         for (size_t i = 0; i < G_N_ELEMENTS(waits) && result->gap == NULL; i++) {
-            if ((measures_get(runs[run], waits[i][0]).range.cut & CUT_BY_REPAIR) == 0 ||
+            if ((measures_get(runs[run], waits[i][0]).range.censored & CENSORED_BY_REPAIR) == 0 ||
                 isinf(harm_permitted(result->expectation, harm_kind_named(waits[i][1]))))
                 continue;
             g_autofree char *why = cut_reason(scenario, runs[run], waits[i][0]);
             result->gap = reason_of_run(why, seeds[run], count);
-            result->advice = cut_advice(scenario, runs[run], waits[i][0]);
+            result->advice = censored_advice(scenario, runs[run], waits[i][0]);
         }
 }
 
@@ -193,9 +193,9 @@ static void share_widen(const struct scenario *scenario, struct expectation_resu
             continue;
         struct measure share = measures_get(runs[run], expectation->path);
         result->seed = seeds[run];
-        result->range =
-            (struct value_range){share.range.cut | CUT_BY_LOAD_END, fmin(least, range_low(share.value, share.range)),
-                                 range_high(share.value, share.range)};
+        result->range = (struct value_range){share.range.censored | CENSORED_BY_LOAD_END,
+                                             fmin(least, range_low(share.value, share.range)),
+                                             range_high(share.value, share.range)};
         judged(result, OUTCOME_UNTESTED, share.value, range_words(share.unit, share.value, result->range));
         return;
     }
@@ -210,7 +210,7 @@ static void gap_explain(const struct scenario *scenario, struct expectation_resu
             continue;
         g_autofree char *why = cut_reason(scenario, runs[run], path);
         result->gap = reason_of_run(why, seeds[run], count);
-        result->advice = cut_advice(scenario, runs[run], path);
+        result->advice = censored_advice(scenario, runs[run], path);
     }
 }
 

@@ -56,7 +56,7 @@ static size_t tally_of(const struct scenario_expectation *expectation, const str
 
 struct tally { /* of the kinds under one limit; the amounts are the ends of a range */
     double sum[2], most[2];
-    unsigned cut;
+    unsigned censored;
 };
 
 static bool harm_can_occur(const struct scenario *scenario, const struct measures *run, const struct harm_kind *kind)
@@ -71,13 +71,13 @@ static void tally_add(struct tally *tally, const struct scenario *scenario, cons
     double amount = measures_harm(scenario, run, kind);
     struct value_range range = measures_get(run, kind->parts[0] == NULL ? kind->path : "").range;
     if (isnan(amount))
-        range = (struct value_range){.cut = harm_can_occur(scenario, run, kind), .at_most = INFINITY};
+        range = (struct value_range){.censored = harm_can_occur(scenario, run, kind), .at_most = INFINITY};
     const double ends[] = {range_low(fmax(0, amount), range), range_high(fmax(0, amount), range)};
     for (size_t end = 0; end < G_N_ELEMENTS(ends); end++) {
         tally->sum[end] += kind->repeats ? 0 : ends[end];
         tally->most[end] = fmax(tally->most[end], fmax(ends[end], tally->sum[end]));
     }
-    tally->cut |= range.cut;
+    tally->censored |= range.censored;
 }
 
 struct review {
@@ -85,7 +85,7 @@ struct review {
     const struct harm_kind *worst; /* of those with this verdict, unless it is held */
     GString *words;                /* their limits and amounts, or those of the permitted harm */
     guint exceeded;
-    unsigned cut;
+    unsigned censored;
 };
 
 /* The clients of a real broker cannot always rule out these two kinds. */
@@ -109,7 +109,7 @@ static void review_add(struct review *review, const struct scenario_expectation 
         return;
     if (verdict > review->verdict)
         *review = (struct review){verdict, kind, .words = g_string_truncate(review->words, 0)};
-    struct value_range range = {tally->most[1] > tally->most[0] ? tally->cut : 0, tally->most[0], tally->most[1]};
+    struct value_range range = {tally->most[1] > tally->most[0] ? tally->censored : 0, tally->most[0], tally->most[1]};
     g_autofree char *amount = range_words(name->unit, tally->most[0], range);
     g_string_append(review->words, review->words->len > 0 ? ", " : "");
     if (tally->most[0] == 0)
@@ -119,7 +119,7 @@ static void review_add(struct review *review, const struct scenario_expectation 
     if (tally->most[0] == 0)
         remedy_append(review->words, kind);
     review->exceeded += verdict == OUTCOME_FAILED;
-    review->cut |= range.cut;
+    review->censored |= range.censored;
 }
 
 static struct review run_review(const struct scenario *scenario, const struct scenario_expectation *expectation,
@@ -268,8 +268,8 @@ static double scope_harm(const struct scenario *scenario, const struct scope *sc
 static char *scope_harm_words(const struct scope *scope, const struct harm_kind *kind, double amount)
 {
     g_autofree char *path = g_strconcat(scope->beginning, kind->path, NULL), *words = harm_amount_words(kind, amount);
-    return g_strconcat(harm_is_time(kind) && measures_get(scope->run, path).range.cut != 0 ? "at least " : "", words,
-                       NULL);
+    return g_strconcat(harm_is_time(kind) && measures_get(scope->run, path).range.censored != 0 ? "at least " : "",
+                       words, NULL);
 }
 
 /* The kinds that no expectation names, if they fail this one. A publish without an answer waits for ever. */
@@ -328,7 +328,7 @@ static void hang_uncovered_add(GPtrArray *phrases, const struct scenario *scenar
     g_autofree char *own = g_strconcat(scope->beginning, stuck->path, NULL);
     struct measure count = measures_get(scope->run, own), wait = measures_get(scope->run, "system.stuck_max");
     if (is_of_its_kind(expectation, expectation->path, harm_kind_named("delivery_delay")) &&
-        (count.value > 0 || count.range.cut != 0) && !is_expected(scenario, scope->beginning, stuck) &&
+        (count.value > 0 || count.range.censored != 0) && !is_expected(scenario, scope->beginning, stuck) &&
         !expectation_accepts(expectation, range_high(wait.value, wait.range)))
         g_ptr_array_add(phrases, g_strdup("the wait of stuck messages at their consumer"));
 }

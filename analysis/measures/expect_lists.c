@@ -17,12 +17,12 @@ static struct measure entries_count(const struct measure_entries *entries)
     for (guint i = 0; i < entries->values->len; i++) {
         struct measure entry = entry_at(entries, i);
         count.value += isfinite(entry.value) ? 1 : 0;
-        count.range.cut |= entry.range.cut;
-        count.range.at_least += isfinite(entry.value) && entry.range.cut == 0;
-        count.range.at_most += isfinite(entry.value) || entry.range.cut != 0;
+        count.range.censored |= entry.range.censored;
+        count.range.at_least += isfinite(entry.value) && entry.range.censored == 0;
+        count.range.at_most += isfinite(entry.value) || entry.range.censored != 0;
     }
-    unsigned further = measure_entry_range(entries, entries->values->len).cut;
-    count.range.cut |= further;
+    unsigned further = measure_entry_range(entries, entries->values->len).censored;
+    count.range.censored |= further;
     count.range.at_most = further != 0 ? INFINITY : count.range.at_most;
     return count;
 }
@@ -43,7 +43,7 @@ static struct measure entries_deciding(const struct scenario_expectation *expect
     }
     struct measure further = entry_at(entries, entries->values->len);
     enum outcome_kind verdict = expectation_verdict(expectation, further.range.at_least, further.range);
-    if (open || further.range.cut == 0 || verdict == (any ? OUTCOME_FAILED : OUTCOME_HELD))
+    if (open || further.range.censored == 0 || verdict == (any ? OUTCOME_FAILED : OUTCOME_HELD))
         return deciding;
     further.range.at_least = any ? -INFINITY : further.range.at_least;
     return further;

@@ -7,7 +7,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/cut_words.h"
+#include "analysis/measures/censored_words.h"
 #include "analysis/measures/expect.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/text/numbers.h"
@@ -120,11 +120,11 @@ struct value_range expectation_range(const struct scenario *scenario, const stru
 {
     struct value_range exact = {0};
     struct value_range range = expectation_measure(expectation, run).range;
-    if (range.cut == 0 || (range.cut & (CUT_BY_REPAIR | CUT_BY_LOAD_END)) != 0)
+    if (range.censored == 0 || (range.censored & (CENSORED_BY_REPAIR | CENSORED_BY_LOAD_END)) != 0)
         return range;
     g_autofree char *scope = path_scope(expectation->path);
     const struct question question = {scenario, expectation, run, scope, .name = expectation->path + strlen(scope)};
-    if (range.cut == CUT_BY_LOOP)
+    if (range.censored == CENSORED_BY_LOOP)
         return logs_harm(&question, &(struct harm_kind){.path = "looping"}) == 0 ? exact : range;
     return g_str_has_prefix(question.name, "latency.") && latency_is_covered(&question) ? exact : range;
 }
@@ -276,11 +276,12 @@ static double with_rest_of_fault(const struct question *question, GString *why)
     g_autofree char *halt =
         g_strconcat(question->scope, "availability.", publishing ? "publish" : "delivery", ".max_outage", NULL);
     const struct scenario_fault *fault = left.ending != NULL || latency ? left.ending : left.endless;
-    if (fault == NULL || (measures_get(question->run, halt).range.cut & (CUT_BY_REPAIR | CUT_BY_LOAD_END)) == 0)
+    if (fault == NULL ||
+        (measures_get(question->run, halt).range.censored & (CENSORED_BY_REPAIR | CENSORED_BY_LOAD_END)) == 0)
         return NAN;
     g_autofree char *advice =
         fault->ends ? g_strdup_printf(". To cover the whole fault, add --set duration=%.0fs", ceil(left.end_s))
-                    : cut_advice(scenario, question->run, halt);
+                    : censored_advice(scenario, question->run, halt);
     g_string_assign(question->advice, advice);
     g_string_printf(why, "the load ended while the fault '%s' still did harm", fault->name);
     if (!share || !fault->ends || g_str_has_suffix(question->name, ".nines"))

@@ -3,7 +3,7 @@
  * An outage is labelled with the active fault that began last, which need not be its cause.
  * Three kinds of faults are ignored: a cut link to a machine that is down anyway, a fault of a client that uses another
  * queue, and, for outages of publishing, a fault of a consumer. */
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "models/base/check.h"
 
 /* Whether a fault of an actor, or of the link between two actors, can disturb this queue: that of a client only the

@@ -1,6 +1,6 @@
 #include "analysis/measures/latency_bins.h"
 
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/recorder.h"
 #include "analysis/text/digits.h"
 #include "models/base/units.h"
@@ -17,12 +17,12 @@ struct counts {
 
 static void traffic_count(struct counts *counts, const struct queue_traffic *traffic, uint32_t kind)
 {
-    const struct latency_cut *cut = traffic->cuts != NULL ? &traffic->cuts->latency[kind] : NULL;
-    bool whole = cut == NULL || cut->cut == 0;
-    histogram_bins_add(whole ? traffic->latency[kind] : cut->least, counts->all);
-    histogram_bins_add(whole ? traffic->latency[kind] : cut->exact, counts->exact);
+    const struct latency_censoring *waits = traffic->censoring != NULL ? &traffic->censoring->latency[kind] : NULL;
+    bool whole = waits == NULL || waits->censored == 0;
+    histogram_bins_add(whole ? traffic->latency[kind] : waits->least, counts->all);
+    histogram_bins_add(whole ? traffic->latency[kind] : waits->exact, counts->exact);
     histogram_bins_add(traffic->latency[kind], counts->arrived);
-    counts->all[HISTOGRAM_BINS] += whole ? 0 : cut->gone;
+    counts->all[HISTOGRAM_BINS] += whole ? 0 : waits->gone;
 }
 
 GArray *latency_bins_of(const struct recorder *recorder)

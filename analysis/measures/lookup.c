@@ -68,9 +68,9 @@ const struct measure_entries *measures_list(const struct measures *measures, con
 
 struct value_range measure_entry_range(const struct measure_entries *entries, guint index)
 {
-    for (guint i = 0; entries->cuts != NULL && i < entries->cuts->len; i++)
-        if (g_array_index(entries->cuts, struct cut_measure, i).index == index)
-            return g_array_index(entries->cuts, struct cut_measure, i).range;
+    for (guint i = 0; entries->censoring != NULL && i < entries->censoring->len; i++)
+        if (g_array_index(entries->censoring, struct censored_measure, i).index == index)
+            return g_array_index(entries->censoring, struct censored_measure, i).range;
     return (struct value_range){0};
 }
 

@@ -10,15 +10,15 @@
 #include "sim/scenario/measure.h"
 #include "sim/world/history.h"
 
-/* What can cut a measure short: see cuts.c. */
-enum cut {
-    CUT_BY_REPAIR = 1,   /* the drain ended a fault */
-    CUT_BY_LOAD_END = 2, /* no further message came due to show when the service returns */
-    CUT_BY_RUN_END = 4,
-    CUT_BY_LOSS = 8,      /* a message will never arrive */
-    CUT_BY_DOWNTIME = 16, /* the run ended, and the queue was still down */
-    CUT_BY_LOOP = 32,     /* ... or a group still repeated the same messages */
-    CUT_BY_PAUSE = 64,    /* ... or a paused producer had not sent all that was due */
+/* What can cut a measure short: see censoring.c. */
+enum censor_reason {
+    CENSORED_BY_REPAIR = 1,   /* the drain ended a fault */
+    CENSORED_BY_LOAD_END = 2, /* no further message came due to show when the service returns */
+    CENSORED_BY_RUN_END = 4,
+    CENSORED_BY_LOSS = 8,      /* a message will never arrive */
+    CENSORED_BY_DOWNTIME = 16, /* the run ended, and the queue was still down */
+    CENSORED_BY_LOOP = 32,     /* ... or a group still repeated the same messages */
+    CENSORED_BY_PAUSE = 64,    /* ... or a paused producer had not sent all that was due */
 };
 
 struct measure {
@@ -29,7 +29,7 @@ struct measure {
     struct value_range range;      /* only from measures_get() and measures_at() */
 };
 
-struct cut_measure {
+struct censored_measure {
     guint index; /* for measures_at() */
     struct value_range range;
 };
@@ -37,7 +37,7 @@ struct cut_measure {
 struct measure_entries {
     char *path;     /* "failover.recovery", or "failover" to count the entries */
     GArray *values; /* double; INFINITY: did not happen */
-    GArray *cuts;   /* struct cut_measure by entry, and behind the last for one that a longer run may add; NULL: none */
+    GArray *censoring;   /* struct censored_measure by entry, and one for an entry of a longer run; NULL: none */
 };
 
 struct cause {
@@ -49,7 +49,7 @@ struct outage {
     int64_t start_ns, end_ns;
     const char *cause;      /* name of a fault in the scenario, or "none" */
     int64_t cause_since_ns; /* the time at which it began */
-    uint64_t cut;           /* the bits of enum cut */
+    uint64_t censored;           /* the bits of enum censor_reason */
 };
 
 struct outages {    /* of one side of a queue */
@@ -133,7 +133,7 @@ struct measures {
     GArray *outages;        /* struct outages that are not empty, by queue; OUTAGES_OF_ALL is the last one */
     GArray *failed_windows; /* the same for the series of failed windows of `availability` */
     GArray *downtimes;      /* struct downtime, of the queues that had any; NULL: none */
-    GArray *cuts;           /* struct cut_measure, in ascending order; NULL: all measures are exact */
+    GArray *censoring;           /* struct censored_measure, in ascending order; NULL: all measures are exact */
     GArray *lost;           /* struct lost_message, in no order */
     GArray *failovers;      /* struct failover */
     GArray *timeline;       /* struct timeline_row */
@@ -144,7 +144,7 @@ struct measures {
      * acknowledgements also messages.unprocessed. Unroutable messages have no queue. */
     uint64_t *lost_from; /* by queue */
     GArray *program;     /* struct measure that owns its path: the findings about a real program; or NULL */
-    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes`, `cuts` and
+    /* After measures_compact(), only these members, `lists`, `lost_from`, `outages`, `downtimes`, `censoring` and
      * `fault_spans` are set. */
     const struct measure_names *names;
     double *values; /* NAN: not measured; NULL: not compact */

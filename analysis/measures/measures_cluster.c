@@ -1,5 +1,5 @@
 /* The measures of failure detectors, elections and failovers. */
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/measures_parts.h"
 
 static bool run_elects(const struct measured_run *run)
@@ -39,9 +39,9 @@ double measured_suspicions(const struct measured_run *run)
 double measured_detection_time(const struct measured_run *run)
 {
     const struct recorder *recorder = run->recorder;
-    const struct unfinished *unfinished = &run->traffic->cuts->detection;
+    const struct unfinished *unfinished = &run->traffic->censoring->detection;
     if (recorder->detections == 0)
-        return unfinished->cut != 0 && run_detects(run) ? seconds(unfinished->waited_ns) : NAN;
+        return unfinished->censored != 0 && run_detects(run) ? seconds(unfinished->waited_ns) : NAN;
     return run->name == 0 ? seconds(recorder->detection_sum_ns) / (double)recorder->detections
                           : seconds(recorder->detection_max_ns);
 }

@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/topics.h"
@@ -109,7 +109,7 @@ static GArray *columns_new(void)
             column.parts = g_strsplit(column.pattern, ".", 3);
             column.subjects = fixed_subjects(column.parts[0], column.parts[1]);
             column.is_list = strstr(column.pattern, "[]") != NULL;
-            column.get_range = cuts_range_getter(column.pattern);
+            column.get_range = censoring_range_getter(column.pattern);
             g_array_append_val(columns, column);
         }
     }
@@ -156,16 +156,16 @@ static guint subject_count(const struct scenario *scenario, const struct column 
     return strcmp(column->parts[0], "queues") == 0 ? scenario->queue_count : scenario->consumer_count;
 }
 
-static void range_add(GArray **cuts, guint index, const struct column *column, const struct measured_run *run,
+static void range_add(GArray **censoring, guint index, const struct column *column, const struct measured_run *run,
                       double value)
 {
-    struct cut_measure cut = {.index = index};
+    struct censored_measure censored = {.index = index};
     if (column->get_range != NULL)
-        cut.range = column->get_range(run, value);
-    if (cut.range.cut == 0)
+        censored.range = column->get_range(run, value);
+    if (censored.range.censored == 0)
         return;
-    *cuts = *cuts != NULL ? *cuts : g_array_new(FALSE, FALSE, sizeof cut);
-    g_array_append_val(*cuts, cut);
+    *censoring = *censoring != NULL ? *censoring : g_array_new(FALSE, FALSE, sizeof censored);
+    g_array_append_val(*censoring, censored);
 }
 
 /* `path` is in measures->paths, or NULL. */
@@ -175,7 +175,7 @@ static void value_add(struct measures *measures, char *path, const struct column
     enum measure_unit unit = column->row->unit;
     double value = visible ? column->row->get(run) : NAN;
     if (!isnan(value))
-        range_add(&measures->cuts, measures->list->len, column, run, value);
+        range_add(&measures->censoring, measures->list->len, column, run, value);
     struct measure measure = {.path = path,
                               .unit = isnan(value) ? MEASURE_NULL : unit,
                               .unit_of_row = unit,
@@ -245,7 +245,7 @@ static void entries_add(struct measures *measures, char *path, char *mark, const
     memmove(mark, mark + 2, strlen(mark + 2) + 1);
     for (run->entry = 0;; run->entry++) {
         double value = column->row->get(run);
-        range_add(&entries.cuts, run->entry, column, run, value);
+        range_add(&entries.censoring, run->entry, column, run, value);
         if (isnan(value))
             break;
         g_array_append_val(entries.values, value);
@@ -428,7 +428,7 @@ static void entries_clear(void *entries)
 {
     g_free(((struct measure_entries *)entries)->path);
     g_array_unref(((struct measure_entries *)entries)->values);
-    g_clear_pointer(&((struct measure_entries *)entries)->cuts, g_array_unref);
+    g_clear_pointer(&((struct measure_entries *)entries)->censoring, g_array_unref);
 }
 
 static void outages_clear(void *outages)
@@ -494,10 +494,10 @@ static struct measures *measures_make(struct recorder *recorder, const struct hi
     letters_close(recorder, NULL);
     service_changed(recorder, recorder->end_ns);
     measures->downtimes = service_downtimes(recorder);
-    cuts_close(recorder, &all);
+    censoring_close(recorder, &all);
     traffic_judge(recorder, &all);
     outages_judge(recorder, &all, named ? OUTAGES_LISTED : OUTAGES_LISTED_OF_MANY_RUNS);
-    cuts_hope(recorder, all.cuts);
+    censoring_hope(recorder, all.censoring);
     all.risk = recorder->risk;
     cluster_watched(recorder, recorder->end_ns);
     g_autoptr(GString) path = named ? g_string_new(NULL) : NULL;
@@ -539,7 +539,7 @@ void measures_free(struct measures *measures)
     g_clear_pointer(&measures->lists, g_array_unref);
     g_clear_pointer(&measures->outages, g_array_unref);
     g_clear_pointer(&measures->downtimes, g_array_unref);
-    g_clear_pointer(&measures->cuts, g_array_unref);
+    g_clear_pointer(&measures->censoring, g_array_unref);
     g_clear_pointer(&measures->lost, g_array_unref);
     g_clear_pointer(&measures->failed_windows, g_array_unref);
     g_clear_pointer(&measures->failovers, g_array_unref);

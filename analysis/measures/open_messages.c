@@ -1,5 +1,5 @@
 /* Counts the messages that are still open at the end of the run. */
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
@@ -108,10 +108,10 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
     bool in_progress = unprocessed && !removed && open_at_consumer(open, entry);
     bool skipped = lost && open_is_passed(open, entry);
     bool routed = open->queue < open->recorder->scenario->queue_count;
-    cuts_message_open(open->recorder, open->record, sequence, entry,
-                      removed               ? OPEN_REMOVED
-                      : held || in_progress ? OPEN_GOES_ON
-                                            : OPEN_GONE);
+    censoring_message_open(open->recorder, open->record, sequence, entry,
+                           removed               ? OPEN_REMOVED
+                           : held || in_progress ? OPEN_GOES_ON
+                                                 : OPEN_GONE);
     outages_message_open(open->recorder, open->record, sequence, entry, held, &open->series);
     counts->kept += kept;
     counts->kept_unconfirmed += kept_unconfirmed;
@@ -220,7 +220,7 @@ void messages_close(struct recorder *recorder, uint64_t *lost_from)
         ledger_foreach_open(producer->ledger, open_message, &open);
         outages_series_end(recorder, open.traffic, &open.series);
     }
-    cuts_unsent(recorder, CUT_BY_RUN_END);
+    censoring_unsent(recorder, CENSORED_BY_RUN_END);
     delays_settle(recorder);
 }
 

@@ -3,7 +3,7 @@
  *
  * Message counts include the warm-up, so that no loss is hidden. Latency, availability and throughput begin after
  * it. */
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
@@ -479,7 +479,7 @@ void recorder_sink(void *context, const struct history_event *event)
         if (event->value == PHASE_END)
             recorder->end_ns = event->time_ns;
         else if (event->value == PHASE_DRAIN && recorder->guest == UINT32_MAX)
-            cuts_load_ends(recorder, event->time_ns);
+            censoring_load_ends(recorder, event->time_ns);
         break;
     case HISTORY_GUEST_WAITED:
         outages_guest_waited(recorder, event);

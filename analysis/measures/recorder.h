@@ -152,7 +152,7 @@ struct queue_traffic {
     uint64_t active;                            /* 1 + its single active consumer; 0: none yet */
     uint16_t risky;                             /* bit per leader that has fallen back */
     struct spell risk;
-    struct cuts *cuts;              /* cuts.h; NULL only before the end of the run */
+    struct censoring *censoring;              /* censoring.h; NULL only before the end of the run */
     struct outage_report outage[2]; /* by side; computed at the end of the run */
 };
 
@@ -290,7 +290,7 @@ struct recorder {
     int64_t crashed_ns;       /* the last crash of a node */
     bool may_undo;            /* a quorum queue has removed a message: see rules_served() */
     uint32_t guest;           /* the client that stands for the real program of `crashq serve`; UINT32_MAX: none */
-    struct cuts *cuts;        /* of all queues together; NULL: none so far */
+    struct censoring *censoring;        /* of all queues together; NULL: none so far */
     int64_t repair_ns;        /* when the drain ended the faults */
     int64_t end_ns;
 };

@@ -1,6 +1,6 @@
 /* Makes a recorder for the clients and queues of a scenario, copies it, and frees it. */
+#include "analysis/measures/censoring.h"
 #include "analysis/measures/copies.h"
-#include "analysis/measures/cuts.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/topics.h"
 
@@ -131,11 +131,11 @@ static void traffic_own(struct queue_traffic *traffic)
 
 static bool recorder_can_be_copied(const struct recorder *recorder)
 {
-    bool can = recorder->topics == NULL && recorder->cuts == NULL;
+    bool can = recorder->topics == NULL && recorder->censoring == NULL;
     for (uint32_t record = 0; record < recorder->records; record++)
         can &= recorder->producers[record].journeys == NULL;
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
-        can &= recorder->traffic[queue].cuts == NULL;
+        can &= recorder->traffic[queue].censoring == NULL;
     return can;
 }
 
@@ -185,7 +185,7 @@ void recorder_free(struct recorder *recorder)
         producer_end(recorder, &recorder->producers[record]);
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
         traffic_clear(&recorder->traffic[queue]);
-    cuts_free(recorder->cuts);
+    censoring_free(recorder->censoring);
     g_free(recorder->traffic);
     timeline_free(recorder->timeline);
     g_free(recorder->producers);

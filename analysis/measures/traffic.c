@@ -2,7 +2,7 @@
  * measures of the whole run are the sum over all queues. */
 #include <string.h>
 
-#include "analysis/measures/cuts.h"
+#include "analysis/measures/censoring.h"
 
 void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario)
 {
@@ -20,7 +20,7 @@ void traffic_clear(struct queue_traffic *traffic)
 {
     for (int kind = 0; kind < LATENCY_KINDS; kind++)
         histogram_free(traffic->latency[kind]);
-    cuts_free(traffic->cuts);
+    censoring_free(traffic->censoring);
     availability_free(traffic->publish);
     availability_free(traffic->delivery);
     for (int side = 0; side < 2; side++) {

@@ -5,8 +5,8 @@
  * The price is each trait in which a chosen entry is behind one that was not chosen. */
 #include <math.h>
 
-#include "analysis/figure/door.h"
-#include "analysis/report/private.h"
+#include "analysis/figure/figure.h"
+#include "analysis/report/internal.h"
 
 enum { RUNS_FOR_INTERVALS = 6 /* of a median */ };
 
@@ -20,7 +20,7 @@ static bool aim_is_grave(const struct aim *aim)
 /* One run in which messages went astray proves that they can, so such harm needs no interval. */
 static bool is_worse(const struct aim *aim, struct interval one, struct interval other, double margin)
 {
-    if (aim_is_grave(aim) && one.centre > 0 && other.centre == 0 && !other.range.cut)
+    if (aim_is_grave(aim) && one.centre > 0 && other.centre == 0 && !other.range.censored)
         return true;
     if (aim->first->severity == SEVERITY_NONE && margin > MUCH_MORE)
         return false; /* a latency waits for the harms that differ much */
@@ -42,7 +42,7 @@ static bool pool_narrow(GPtrArray *pool, const struct aim *aim, double margin)
     g_autofree struct interval *values = aim_values(aim, pool);
     guint count = pool->len;
     double least = INFINITY, most = 0;
-    bool cut = false;
+    bool censored = false;
     for (guint i = count; i-- > 0;) {
         guint better = 0;
         while (better < count && !is_worse(aim, values[i], values[better], margin))
@@ -53,9 +53,9 @@ static bool pool_narrow(GPtrArray *pool, const struct aim *aim, double margin)
         }
         least = fmin(least, values[i].centre);
         most = fmax(most, values[i].centre);
-        cut = cut || values[i].range.cut;
+        censored = censored || values[i].range.censored;
     }
-    return !cut && !(aim_is_grave(aim) && most > MUCH_MORE * least);
+    return !censored && !(aim_is_grave(aim) && most > MUCH_MORE * least);
 }
 
 static GPtrArray *choice_find(const GPtrArray *entries, const GArray *aims)
@@ -256,7 +256,7 @@ static GPtrArray *peers_find(const GPtrArray *entries, const GArray *aims)
     return NULL;
 }
 
-static void choice_add(struct chapter *chapter, const GPtrArray *entries, const GPtrArray *peers, const GArray *aims)
+static void choice_add(struct report *report, const GPtrArray *entries, const GPtrArray *peers, const GArray *aims)
 {
     g_autoptr(GPtrArray) chosen = choice_find(peers, aims), decided = entries_with_outcome(peers, OUTCOME_FAILED);
     if (chosen->len == 0)
@@ -267,26 +267,25 @@ static void choice_add(struct chapter *chapter, const GPtrArray *entries, const 
     g_autofree char *among = entries_words(entries, peers, "and");
     bool of_all = peers->len == entries->len;
     if (*gains == '\0' && decided->len == 0) {
-        chapter_add(chapter, BLOCK_ANSWER, "These runs show no %s that is clearly better than another%s%s.",
-                    entries_noun(entries), of_all ? "" : " with the same faults",
-                    field_number(peers->pdata[0], "struck.of_runs") < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
+        report_add(report, BLOCK_ANSWER, "These runs show no %s that is clearly better than another%s%s.",
+                   entries_noun(entries), of_all ? "" : " with the same faults",
+                   field_number(peers->pdata[0], "struck.of_runs") < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
         return;
     }
     g_ptr_array_extend_and_steal(decided, entries_with_outcome(peers, OUTCOME_HELD));
     g_autofree char *price = price_words(entries, chosen, decided);
     g_autofree char *verb = of_all ? g_strdup("Choose") : g_strdup_printf("With the faults of %s, choose", among);
-    chapter_add(chapter, BLOCK_ANSWER, "%s %s, %s%s.", verb, names, *gains != '\0' ? "for " : "which held", gains);
-    chapter_add(chapter, BLOCK_ANSWER, "%s%s.", *price != '\0' ? "The price is " : "These runs show no price for it",
-                price);
+    report_add(report, BLOCK_ANSWER, "%s %s, %s%s.", verb, names, *gains != '\0' ? "for " : "which held", gains);
+    report_add(report, BLOCK_ANSWER, "%s%s.", *price != '\0' ? "The price is " : "These runs show no price for it",
+               price);
 }
 
-void advice_add(struct chapter *chapter, const GPtrArray *entries)
+void advice_add(struct report *report, const GPtrArray *entries)
 {
     g_autoptr(GArray) aims = aims_new();
     g_autoptr(GPtrArray) peers = peers_find(entries, aims);
     if (peers != NULL)
-        choice_add(chapter, entries, peers, aims);
+        choice_add(report, entries, peers, aims);
     else if (entries->len > 1)
-        chapter_add(chapter, BLOCK_ANSWER, "Each %s meets other faults, so they offer no choice.",
-                    entries_noun(entries));
+        report_add(report, BLOCK_ANSWER, "Each %s meets other faults, so they offer no choice.", entries_noun(entries));
 }

@@ -1,10 +1,10 @@
 /* Words the member `struck` of a result, a variant or a point: in how many runs the faults struck, and the bound that
  * these runs give. The caller frees each text. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 /* NAN: an earlier release wrote the result. */
 static double runs_that_count(struct json_object *entry)
@@ -80,7 +80,7 @@ static struct json_object *fault_rarest(struct json_object *entry)
 }
 
 /* `whose` follows the number of runs, such as " of quorum". */
-static void struck_say(struct chapter *chapter, struct json_object *entry, const char *whose)
+static void struck_say(struct report *report, struct json_object *entry, const char *whose)
 {
     double runs = field_number(entry, "struck.of_runs"), any = field_number(entry, "struck.in_runs");
     double counted = runs_that_count(entry);
@@ -98,12 +98,12 @@ static void struck_say(struct chapter *chapter, struct json_object *entry, const
                                counted);
     else if (rarest != NULL && any > 0 && any < runs)
         g_string_append_printf(text, ". Bounds do not count the other %.0f", runs - any);
-    if (!chapter->concluded || counted != runs) /* a note tells only a limit of the conclusion */
-        chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
+    if (!report->concluded || counted != runs) /* a note tells only a limit of the conclusion */
+        report_add(report, BLOCK_ANSWER, "%s.", text->str);
 }
 
 /* Of several variants or points, the one with the fewest runs that count speaks for all. */
-static void entries_say(struct chapter *chapter, struct json_object *entries, const char *noun)
+static void entries_say(struct report *report, struct json_object *entries, const char *noun)
 {
     struct json_object *fewest = NULL, *entry;
     guint count = field_count(entries, ""), without = 0;
@@ -121,10 +121,10 @@ static void entries_say(struct chapter *chapter, struct json_object *entries, co
     g_autofree char *whose = alike ? g_strdup_printf(" of each %s%s", noun, without > 0 ? " that lists faults" : "")
                              : field(fewest, "name") != NULL ? g_strconcat(" of ", field_text(fewest, "name"), NULL)
                                                              : g_strdup_printf(" of the least tested %s", noun);
-    struck_say(chapter, fewest, whose);
+    struck_say(report, fewest, whose);
     if (without > 0)
-        chapter_add(chapter, BLOCK_ANSWER, "%u of %u %ss list%s no faults, so %s results say nothing about failures.",
-                    without, count, noun, without == 1 ? "s" : "", without == 1 ? "its" : "their");
+        report_add(report, BLOCK_ANSWER, "%u of %u %ss list%s no faults, so %s results say nothing about failures.",
+                   without, count, noun, without == 1 ? "s" : "", without == 1 ? "its" : "their");
 }
 
 static void left_out_offer(struct json_object *entry, double *most, double *runs)
@@ -150,10 +150,10 @@ void struck_caption_append(GString *caption, const struct results *results)
                                caption->len > 0 ? " " : "", results->variants->len > 1 ? "up to " : "", most, runs);
 }
 
-static void cases_skip(struct chapter *chapter)
+static void cases_skip(struct report *report)
 {
-    for (guint i = 0; i < chapter->cases->len; i++) {
-        struct judgement *test = &g_array_index(chapter->cases, struct judgement, i);
+    for (guint i = 0; i < report->cases->len; i++) {
+        struct judgement *test = &g_array_index(report->cases, struct judgement, i);
         if (test->outcome != OUTCOME_HELD)
             continue;
         test->outcome = OUTCOME_SKIPPED;
@@ -165,12 +165,12 @@ static void cases_skip(struct chapter *chapter)
 void struck_answer_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
-    entries_say(subject->chapter, field(result, "variants"), "variant");
-    entries_say(subject->chapter, field(result, "points"), "combination");
+    entries_say(subject->report, field(result, "variants"), "variant");
+    entries_say(subject->report, field(result, "points"), "combination");
     if (lists_no_faults(result))
         return;
     if (field_number(result, "struck.of_runs") > 1)
-        struck_say(subject->chapter, result, field(result, "winner") != NULL ? " of the winner" : "");
+        struck_say(subject->report, result, field(result, "winner") != NULL ? " of the winner" : "");
     if (result_outcome(result) == OUTCOME_UNTESTED && field_number(result, "struck.in_runs") == 0)
-        cases_skip(subject->chapter);
+        cases_skip(subject->report);
 }

@@ -1,6 +1,6 @@
 /* The causes of losses and outages in words. Only `summary.proof` names a fault as a cause. Without it, the words say
  * which fault was active, and that the cause was not proved. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 
@@ -257,9 +257,9 @@ void timeout_answer_add(const struct subject *subject)
         return;
     g_autofree char *words = timeout_words(timeout);
     if (summary_runs(subject->result) > 1)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "In seed %s, %s", field_text(timeout, "seed"), words);
+        report_add(subject->report, BLOCK_ANSWER, "In seed %s, %s", field_text(timeout, "seed"), words);
     else
-        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", words);
+        report_add(subject->report, BLOCK_ANSWER, "%s", words);
 }
 
 static void losses_add(const struct subject *subject)
@@ -267,7 +267,7 @@ static void losses_add(const struct subject *subject)
     struct json_object *harm;
     g_autofree char *caption =
         g_strdup_printf("The largest losses in seed %s.", field_text(subject->result, "summary.proof.seed"));
-    struct page_table *table = chapter_table(subject->chapter, caption, "k:queue|n:first due|n:messages|t:cause");
+    struct page_table *table = report_table(subject->report, caption, "k:queue|n:first due|n:messages|t:cause");
     for (guint i = 0; (harm = field_item(subject->result, HARMS, i)) != NULL; i++) {
         if (!is_loss(harm))
             continue;
@@ -289,8 +289,8 @@ void causes_add(const struct subject *subject)
     if (losses > 1)
         losses_add(subject);
     if (repetitions > 0)
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "A fault is named as a cause only if the harm goes away without it. To find out, crashq made %.0f "
-                    "repetition%s of seed %s.",
-                    repetitions, plural_ending(repetitions), field_text(subject->result, "summary.proof.seed"));
+        report_add(subject->report, BLOCK_NOTE,
+                   "A fault is named as a cause only if the harm goes away without it. To find out, crashq made %.0f "
+                   "repetition%s of seed %s.",
+                   repetitions, plural_ending(repetitions), field_text(subject->result, "summary.proof.seed"));
 }

@@ -1,12 +1,12 @@
 /* The answer of a comparison or a sweep, from its result.json alone: the worst harm, the other harm, the point where a
  * sweep changes, the choice and its price. Each statement is one sentence, and all come from the table of harms. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 
-#include "analysis/report/cut_note.h"
-#include "analysis/report/parts.h"
-#include "analysis/report/private.h"
+#include "analysis/report/censored_note.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/sections.h"
 
 enum { LISTED_MAX = 3 };
 
@@ -53,7 +53,7 @@ static char *harm_told(const GPtrArray *entries, const GPtrArray *harmed, const 
 
 /* Another harm of the same rank is told if it hits further entries, which would otherwise look safe. Of times, the
  * longest comes first. */
-static void worst_harm_add(struct chapter *chapter, const GPtrArray *entries, const struct aim *aim)
+static void worst_harm_add(struct report *report, const GPtrArray *entries, const struct aim *aim)
 {
     g_autoptr(GHashTable) told = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) clauses = g_ptr_array_new_with_free_func(g_free), kinds = g_ptr_array_new();
@@ -72,7 +72,7 @@ static void worst_harm_add(struct chapter *chapter, const GPtrArray *entries, co
     g_ptr_array_add(clauses, NULL);
     g_autofree char *text = g_strjoinv(", and ", (char **)clauses->pdata);
     text[0] = g_ascii_toupper(text[0]);
-    chapter_harm(chapter, aim->first->severity, "%s.", text);
+    report_harm(report, aim->first->severity, "%s.", text);
 }
 
 /* "duplicates were processed with active (1600)" */
@@ -92,7 +92,7 @@ static char *lesser_harm_told(const GPtrArray *entries, const struct aim *aim)
 }
 
 /* Earlier releases did not store why messages were missing. */
-static void missing_add(struct chapter *chapter, const GPtrArray *entries)
+static void missing_add(struct report *report, const GPtrArray *entries)
 {
     g_autoptr(GPtrArray) missing = g_ptr_array_new();
     for (guint i = 0; i < entries->len; i++)
@@ -102,11 +102,11 @@ static void missing_add(struct chapter *chapter, const GPtrArray *entries)
             g_ptr_array_add(missing, entries->pdata[i]);
     g_autofree char *names = entries_words(entries, missing, "and");
     if (missing->len > 0)
-        chapter_harm(chapter, SEVERITY_UNFINISHED, "Some messages never reached a consumer with %s.", names);
+        report_harm(report, SEVERITY_UNFINISHED, "Some messages never reached a consumer with %s.", names);
 }
 
 /* False: there is no harm. */
-static bool harms_add(struct chapter *chapter, const GPtrArray *entries, const GArray *aims)
+static bool harms_add(struct report *report, const GPtrArray *entries, const GArray *aims)
 {
     g_autoptr(GPtrArray) lesser = g_ptr_array_new_with_free_func(g_free);
     enum severity second = SEVERITY_NONE;
@@ -120,19 +120,19 @@ static bool harms_add(struct chapter *chapter, const GPtrArray *entries, const G
             g_ptr_array_add(lesser, lesser_harm_told(entries, aim));
             second = MAX(second, aim->first->severity);
         } else {
-            worst_harm_add(chapter, entries, aim);
+            worst_harm_add(report, entries, aim);
         }
-        chapter->severities |= 1U << aim->first->severity;
+        report->severities |= 1U << aim->first->severity;
         harmed = true;
     }
     g_autofree char *list = names_words(lesser, G_MAXUINT);
     if (lesser->len > 0)
-        chapter_harm(chapter, second, "Besides, %s.", list);
-    missing_add(chapter, entries);
+        report_harm(report, second, "Besides, %s.", list);
+    missing_add(report, entries);
     return harmed;
 }
 
-static void lossless_add(struct chapter *chapter, const GPtrArray *entries)
+static void lossless_add(struct report *report, const GPtrArray *entries)
 {
     g_autoptr(GPtrArray) safe = g_ptr_array_new();
     for (guint i = 0; i < entries->len; i++) {
@@ -145,13 +145,13 @@ static void lossless_add(struct chapter *chapter, const GPtrArray *entries)
     g_autoptr(GPtrArray) removed = entries_harmed(safe, harm_kind_named("expired"));
     g_ptr_array_extend_and_steal(removed, entries_harmed(safe, harm_kind_named("discarded")));
     g_autofree char *names = entries_words(entries, safe, "and"), *bound = bound_sentence_of_all(safe, "a loss");
-    chapter_add(chapter, BLOCK_ANSWER, "No run lost a confirmed message%s%s%s; %c%s",
-                safe->len < entries->len ? " with " : "", safe->len < entries->len ? names : "",
-                removed->len > 0 ? ", apart from those that a rule removed" : "", g_ascii_tolower(*bound), bound + 1);
+    report_add(report, BLOCK_ANSWER, "No run lost a confirmed message%s%s%s; %c%s",
+               safe->len < entries->len ? " with " : "", safe->len < entries->len ? names : "",
+               removed->len > 0 ? ", apart from those that a rule removed" : "", g_ascii_tolower(*bound), bound + 1);
 }
 
 /* It names the entries, unless it is true of each one with this outage. */
-static void slow_service_add(struct chapter *chapter, const GPtrArray *entries, const struct harm_kind *kind)
+static void slow_service_add(struct report *report, const GPtrArray *entries, const struct harm_kind *kind)
 {
     g_autoptr(GPtrArray) harmed = entries_harmed(entries, kind), slowed = g_ptr_array_new();
     struct json_object *slowest = NULL;
@@ -168,13 +168,13 @@ static void slow_service_add(struct chapter *chapter, const GPtrArray *entries, 
     if (slow == NULL)
         return;
     g_autofree char *names = slowed->len < harmed->len ? entries_words(entries, slowed, "and") : g_strdup("");
-    chapter_add(chapter, BLOCK_ANSWER, "%s This concerns the %s%s%s.", slow, kind->noun, *names != '\0' ? " with " : "",
-                names);
+    report_add(report, BLOCK_ANSWER, "%s This concerns the %s%s%s.", slow, kind->noun, *names != '\0' ? " with " : "",
+               names);
 }
 
 /* ---- verdicts ---- */
 
-static void verdicts_add(struct chapter *chapter, const GPtrArray *entries)
+static void verdicts_add(struct report *report, const GPtrArray *entries)
 {
     g_autoptr(GPtrArray) failed = entries_with_outcome(entries, OUTCOME_FAILED), open = g_ptr_array_new();
     for (guint i = 0; i < entries->len; i++)
@@ -187,19 +187,21 @@ static void verdicts_add(struct chapter *chapter, const GPtrArray *entries)
     if (open->len > 0)
         g_string_append_printf(text, " was not fully tested with %s", of_open);
     if (text->len > 0)
-        chapter_add(chapter, BLOCK_ANSWER, "An expectation or a promised property%s.", text->str);
+        report_add(report, BLOCK_ANSWER, "An expectation or a promised property%s.", text->str);
 }
 
 /* One entry speaks for all, and a bound of a harm comes before that of a latency. */
-static void cut_add(struct chapter *chapter, const GPtrArray *entries)
+static void cut_add(struct report *report, const GPtrArray *entries)
 {
-    struct json_object *cut = NULL;
-    for (guint i = 0; i < entries->len && !entry_harm_is_cut(cut); i++)
-        if (field(entries->pdata[i], "cut") != NULL && (cut == NULL || entry_harm_is_cut(entries->pdata[i])))
-            cut = entries->pdata[i];
-    g_autofree char *words = entry_cut_words(cut), *name = cut != NULL ? entry_words(entries, cut) : NULL;
-    if (cut != NULL && !g_str_has_prefix(field_text(cut, "vacuous"), field_text(cut, "cut.why"))) /* told there */
-        chapter_add(chapter, BLOCK_ANSWER, "With %s, %c%s", name, g_ascii_tolower(*words), words + 1);
+    struct json_object *censored = NULL;
+    for (guint i = 0; i < entries->len && !entry_harm_is_censored(censored); i++)
+        if (field(entries->pdata[i], "cut") != NULL && (censored == NULL || entry_harm_is_censored(entries->pdata[i])))
+            censored = entries->pdata[i];
+    g_autofree char *words = entry_censored_words(censored),
+                    *name = censored != NULL ? entry_words(entries, censored) : NULL;
+    if (censored != NULL &&
+        !g_str_has_prefix(field_text(censored, "vacuous"), field_text(censored, "cut.why"))) /* told there */
+        report_add(report, BLOCK_ANSWER, "With %s, %c%s", name, g_ascii_tolower(*words), words + 1);
 }
 
 /* ---- the point where a sweep changes ---- */
@@ -235,9 +237,9 @@ static double step_size(const struct step *step, const struct aim *aim, double m
                                                                                                           : 0;
     struct interval from = aim_value(aim, step->from), to = aim_value(aim, step->to);
     struct interval low = from.centre < to.centre ? from : to, high = from.centre < to.centre ? to : from;
-    if (low.centre == 0 && !low.range.cut && high.centre > 0)
+    if (low.centre == 0 && !low.range.censored && high.centre > 0)
         return INFINITY;
-    bool apart = is_clearly_above(high, low) || (isnan(low.high) && !low.range.cut && margin > 1);
+    bool apart = is_clearly_above(high, low) || (isnan(low.high) && !low.range.censored && margin > 1);
     return apart && high.centre > margin * low.centre ? high.centre - low.centre : 0;
 }
 
@@ -252,7 +254,7 @@ static char *side_words(const struct step *step, const struct aim *aim, struct j
 }
 
 /* Tells the first of the largest steps, the settings with which it occurs, and the number of the others. */
-static void step_say(struct chapter *chapter, const GArray *steps, const struct step *first, const struct aim *aim)
+static void step_say(struct report *report, const GArray *steps, const struct step *first, const struct aim *aim)
 {
     const char *from = entry_value(first->from, first->parameter);
     g_autoptr(GPtrArray) lines = g_ptr_array_new(), changing = g_ptr_array_new();
@@ -276,11 +278,11 @@ static void step_say(struct chapter *chapter, const GArray *steps, const struct 
         g_string_append_printf(text, ", with %s", where);
     if (others > 0)
         g_string_append_printf(text, ", and between %u other pair%s of adjacent values", others, plural_ending(others));
-    chapter_add(chapter, BLOCK_ANSWER, "%s.", text->str);
+    report_add(report, BLOCK_ANSWER, "%s.", text->str);
 }
 
 /* False: no step changes this aim. */
-static bool change_add(struct chapter *chapter, GArray *steps, const struct aim *aim, double margin)
+static bool change_add(struct report *report, GArray *steps, const struct aim *aim, double margin)
 {
     const struct step *largest = NULL;
     for (guint i = 0; i < steps->len; i++) {
@@ -289,42 +291,42 @@ static bool change_add(struct chapter *chapter, GArray *steps, const struct aim 
         largest = step->size > (largest != NULL ? largest->size : 0) ? step : largest;
     }
     if (largest != NULL)
-        step_say(chapter, steps, largest, aim);
+        step_say(report, steps, largest, aim);
     return largest != NULL;
 }
 
 /* True: it has told where the verdict changes, which the other statements of a sweep then leave out. If only some
  * variants held, their verdicts say more than any step. */
-static bool changes_add(struct chapter *chapter, const GPtrArray *points, const GArray *aims)
+static bool changes_add(struct report *report, const GPtrArray *points, const GArray *aims)
 {
     g_autoptr(GArray) steps = steps_of(points);
-    if (change_add(chapter, steps, NULL, 1))
+    if (change_add(report, steps, NULL, 1))
         return true;
     g_autoptr(GPtrArray) held = entries_with_outcome(points, OUTCOME_HELD);
     for (guint i = 0; i < 2 * aims->len && (held->len == 0 || held->len == points->len); i++)
-        if (change_add(chapter, steps, &g_array_index(aims, struct aim, i % aims->len), i < aims->len ? MUCH_MORE : 1))
+        if (change_add(report, steps, &g_array_index(aims, struct aim, i % aims->len), i < aims->len ? MUCH_MORE : 1))
             break;
     return false;
 }
 
 /* ---- the conclusion ---- */
 
-void entries_conclude(struct chapter *chapter, struct json_object *list)
+void entries_conclude(struct report *report, struct json_object *list)
 {
     g_autoptr(GPtrArray) entries = entries_of(list);
     g_autoptr(GArray) aims = aims_new();
-    bool harmed = harms_add(chapter, entries, aims);
+    bool harmed = harms_add(report, entries, aims);
     if (!harmed)
-        lossless_add(chapter, entries);
-    if (!changes_add(chapter, entries, aims))
-        verdicts_add(chapter, entries);
-    advice_add(chapter, entries);
+        lossless_add(report, entries);
+    if (!changes_add(report, entries, aims))
+        verdicts_add(report, entries);
+    advice_add(report, entries);
     if (harmed)
-        lossless_add(chapter, entries);
-    chapter_conclude(chapter);
-    cut_add(chapter, entries);
+        lossless_add(report, entries);
+    report_conclude(report);
+    cut_add(report, entries);
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
-        slow_service_add(chapter, entries, kind);
+        slow_service_add(report, entries, kind);
 }
 
 /* ---- evidence ---- */
@@ -342,7 +344,7 @@ static void owner_add(GPtrArray *texts, GPtrArray *owners, const char *text, siz
         g_ptr_array_add(owners->pdata[at], entry);
 }
 
-static void doubts_add(struct chapter *chapter, const GPtrArray *entries, const char *path, const char *label)
+static void doubts_add(struct report *report, const GPtrArray *entries, const char *path, const char *label)
 {
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) owners = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
@@ -355,14 +357,14 @@ static void doubts_add(struct chapter *chapter, const GPtrArray *entries, const 
         g_autofree char *names = entries_words(entries, owners->pdata[i], "and");
         bool all = ((GPtrArray *)owners->pdata[i])->len == entries->len;
         if (label != NULL)
-            chapter_labelled(chapter, BLOCK_ANSWER, label, all ? "%s" : "%s (%s)", (char *)texts->pdata[i], names);
+            report_labelled(report, BLOCK_ANSWER, label, all ? "%s" : "%s (%s)", (char *)texts->pdata[i], names);
         else
-            chapter_add(chapter, BLOCK_ANSWER, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i], names);
+            report_add(report, BLOCK_ANSWER, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i], names);
     }
 }
 
 /* The evidence names each varied value that no recording has. Too many different lines end at their first semicolon. */
-static void evidence_add(struct chapter *chapter, const GPtrArray *entries, const char *ends, guint most)
+static void evidence_add(struct report *report, const GPtrArray *entries, const char *ends, guint most)
 {
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) owners = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
@@ -371,20 +373,20 @@ static void evidence_add(struct chapter *chapter, const GPtrArray *entries, cons
         owner_add(texts, owners, text, strcspn(text, ends), entries->pdata[i]);
     }
     if (texts->len > most) {
-        evidence_add(chapter, entries, ";", G_MAXUINT);
+        evidence_add(report, entries, ";", G_MAXUINT);
         return;
     }
     for (guint i = 0; i < texts->len; i++) {
         g_autofree char *names = entries_words(entries, owners->pdata[i], "and");
-        chapter_labelled(chapter, BLOCK_ANSWER, "evidence", "%s%s%s", texts->len > 1 ? names : "",
-                         texts->len > 1 ? ": " : "", (char *)texts->pdata[i]);
+        report_labelled(report, BLOCK_ANSWER, "evidence", "%s%s%s", texts->len > 1 ? names : "",
+                        texts->len > 1 ? ": " : "", (char *)texts->pdata[i]);
     }
 }
 
 void evidence_answers_add(const struct subject *subject, const char *list)
 {
     g_autoptr(GPtrArray) entries = entries_of(field(subject->result, list));
-    doubts_add(subject->chapter, entries, "doubts", NULL);
-    doubts_add(subject->chapter, entries, "real.notes", "note");
-    evidence_add(subject->chapter, entries, "", subject->wishes.verbose ? G_MAXUINT : LISTED_MAX);
+    doubts_add(subject->report, entries, "doubts", NULL);
+    doubts_add(subject->report, entries, "real.notes", "note");
+    evidence_add(subject->report, entries, "", subject->wishes.verbose ? G_MAXUINT : LISTED_MAX);
 }

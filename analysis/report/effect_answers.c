@@ -1,8 +1,8 @@
 /* Statements about the effects of a run that are neither losses nor outages. */
 #include <math.h>
 
-#include "analysis/report/door.h"
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
 
 struct effect {
     const char *count;         /* a measure of the run, or only of each queue if it has no dot */
@@ -105,7 +105,8 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
         g_autofree char *time = range_words(MEASURE_SECONDS, length.most, length.range);
         bool up_to = g_str_has_suffix(effect->lead, " up to");
         g_string_append_len(text, effect->lead, (gssize)(strlen(effect->lead) - (up_to ? strlen(" up to") : 0)));
-        g_string_append_printf(text, "%s %s", (up_to || over.runs > 1) && length.range.cut == 0 ? " up to" : "", time);
+        g_string_append_printf(text, "%s %s", (up_to || over.runs > 1) && length.range.censored == 0 ? " up to" : "",
+                               time);
     }
     /* A publish, or a connection of its producer, counts for each queue that it feeds. */
     bool of_producers = g_str_equal(effect->count, "messages.rejected") || strstr(effect->count, ".publish.") != NULL;
@@ -119,7 +120,7 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     if (harm == harm_kind_named("dead_letters_lost"))
         g_string_append(text, " Unless it was processed, such a message also counts as lost. A crash can lose a dead "
                               "letter, and so can a next queue that is full, unavailable or not bound.");
-    chapter_harm(subject->chapter, harm != NULL ? harm->severity : effect->severity, "%s", text->str);
+    report_harm(subject->report, harm != NULL ? harm->severity : effect->severity, "%s", text->str);
 }
 
 static void priorities_add(const struct subject *subject, const char *queue)
@@ -129,9 +130,9 @@ static void priorities_add(const struct subject *subject, const char *queue)
     g_autofree char *shortest = value_words(MEASURE_SECONDS, high.sum / high.measured);
     g_autofree char *longest = value_words(MEASURE_SECONDS, low.sum / low.measured);
     if (high.measured > 0 && low.measured > 0)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "In %s, messages of the highest priority waited %s on average, and those of the lowest %s.", queue,
-                    shortest, longest);
+        report_add(subject->report, BLOCK_ANSWER,
+                   "In %s, messages of the highest priority waited %s on average, and those of the lowest %s.", queue,
+                   shortest, longest);
 }
 
 static void backlog_add(const struct subject *subject, struct json_object *backlog, bool named)
@@ -147,7 +148,7 @@ static void backlog_add(const struct subject *subject, struct json_object *backl
                                gone > field_number(subject->result, "time.load") ? ", after the load phase" : "");
     if (summary_runs(subject->result) > 1)
         g_string_append_printf(text, " (seed %s, the latest)", field_text(backlog, "seed"));
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s.", text->str);
+    report_add(subject->report, BLOCK_ANSWER, "%s.", text->str);
 }
 
 void effect_answers_add(const struct subject *subject)
@@ -157,7 +158,7 @@ void effect_answers_add(const struct subject *subject)
     for (size_t i = 0; i < G_N_ELEMENTS(effects); i++)
         effect_add(subject, queues, &effects[i]);
     if (fall_backs.measured > 0 && fall_backs.hits == 0)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "No leader fell back to asynchronous confirms.");
+        report_add(subject->report, BLOCK_ANSWER, "No leader fell back to asynchronous confirms.");
     for (guint i = 0; i < queues->len; i++)
         priorities_add(subject, queues->pdata[i]);
     if (field(subject->result, "summary.backlog") != NULL)

@@ -1,5 +1,5 @@
 /* An entry is a variant of a comparison, a point of a sweep or the winner of a tuning, in result.json. */
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
 
 #include <math.h>
 
@@ -87,8 +87,8 @@ char *entry_slow_service(struct json_object *entry, const struct harm_kind *kind
     if (kind == NULL || isnan(slowest))
         return NULL;
     return g_strdup_printf("Service was slow, but did not stop: %s %s.",
-                           entry_harm(entry, kind).range.cut != 0 ? "the longest wait was at least"
-                                                                  : "no message waited for more than",
+                           entry_harm(entry, kind).range.censored != 0 ? "the longest wait was at least"
+                                                                       : "no message waited for more than",
                            time);
 }
 

@@ -1,7 +1,7 @@
 /* Names a set of variants or points in few words. The points of a sweep form a grid: its first axis is the variant, and
  * each varied parameter is another one. The last axis changes fastest. */
-#include "analysis/report/door.h"
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
 
 enum { VALUES_NAMED_MAX = 8, SPAN_MIN = 4 };
 

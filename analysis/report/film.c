@@ -12,14 +12,14 @@
  *
  * A repeated run also has the members of film_logs.c. The player goes from 0 to `end`, and is paused at `start` first,
  * which is the moment that a printed page shows. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/measures/recorder.h"
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 
@@ -197,7 +197,7 @@ void film_observed(struct film *film, int64_t time_ns, const struct observation 
 struct strike {
     const char *name, *text, *word;
     double actor, peer; /* -1: none */
-    bool cuts, one_way;
+    bool censoring, one_way;
 };
 
 static guint strike_index(struct film *film, struct strike strike)
@@ -213,7 +213,7 @@ static guint strike_index(struct film *film, struct strike strike)
     json_string(&film->faults, "word", strike.word);
     json_number(&film->faults, "actor", strike.actor);
     json_number(&film->faults, "peer", strike.peer);
-    json_bool(&film->faults, "cuts", strike.cuts);
+    json_bool(&film->faults, "cuts", strike.censoring);
     json_bool(&film->faults, "one_way", strike.one_way);
     json_close(&film->faults, '}');
     return number - 1;
@@ -226,13 +226,13 @@ static void fault_note(struct film *film, const struct event *event)
     const struct scenario_fault *fault = &shape->scenario->faults[event->fault];
     const struct fault_kind *kind = fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
     const char *actor = shape->actors[event->actor].name, *word = kind->keys[0].name;
-    bool link = event->peer < shape->actor_count, cuts = (fault_effects(fault) & FAULT_SILENCES) != 0;
+    bool link = event->peer < shape->actor_count, censoring = (fault_effects(fault) & FAULT_SILENCES) != 0;
     g_autofree char *text =
         link ? g_strdup_printf("'%s': link %s %s %s is %s", fault->name, actor, fault->one_way ? "→" : "↔",
-                               shape->actors[event->peer].name, cuts ? "cut" : "degraded")
+                               shape->actors[event->peer].name, censoring ? "cut" : "degraded")
              : g_strdup_printf("'%s': %s of %s", fault->name, word, actor);
     guint index = strike_index(film, (struct strike){fault->name, text, word, event->actor,
-                                                     link ? (double)event->peer : -1, cuts, fault->one_way});
+                                                     link ? (double)event->peer : -1, censoring, fault->one_way});
     double time = in_seconds(event->time_ns);
     uint32_t *stopping = &film->stopping[event->actor];
     if ((fault_effects(fault) & FAULT_CRASHES) != 0) {
@@ -504,17 +504,17 @@ void film_add(const struct film *film, const struct subject *subject, const char
     json_close(&json, '}');
     if (moment <= end) {
         g_autofree char *sentence = film_logs_sentence(film->logs, lost, of);
-        chapter_add(subject->chapter, BLOCK_POSTER, "%s", sentence);
+        report_add(subject->report, BLOCK_POSTER, "%s", sentence);
     }
-    chapter_add(subject->chapter, BLOCK_FILM, "%s", text->str);
+    report_add(subject->report, BLOCK_FILM, "%s", text->str);
     if (isfinite(film->full_at))
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "The player ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
-                    film->full_at);
+        report_add(subject->report, BLOCK_NOTE,
+                   "The player ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
+                   film->full_at);
     if (film->queues->len > 0 && film->queues->len < scenario_queue_total(film->shape->scenario))
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "Leaders and lengths are those of %u of the %u queues, with the most losses and longest outages.",
-                    film->queues->len, scenario_queue_total(film->shape->scenario));
+        report_add(subject->report, BLOCK_NOTE,
+                   "Leaders and lengths are those of %u of the %u queues, with the most losses and longest outages.",
+                   film->queues->len, scenario_queue_total(film->shape->scenario));
 }
 
 /* ---- from stored files ---- */

@@ -9,7 +9,7 @@
  *             the delivery. `more`: later messages are left out. `until`: later steps are, or null
  *   flights   [sent, ended, from, to, arrived, followed, text]: votes, and the frames of the followed message
  *   losses    [from, to, messages] */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 

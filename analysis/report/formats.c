@@ -1,5 +1,5 @@
 /* The formats of `crashq report`. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 const struct page_format page_formats[] = {
     {"html", ".html", page_html, .stories = true, .pictures = true},

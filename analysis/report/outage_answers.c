@@ -2,9 +2,9 @@
  * each outage below the deadline. */
 #include <math.h>
 
-#include "analysis/report/cut_note.h"
-#include "analysis/report/door.h"
-#include "analysis/report/private.h"
+#include "analysis/report/censored_note.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
 
 static double outage_length(struct json_object *outage)
 {
@@ -77,7 +77,7 @@ static void slowest_append(GString *text, struct json_object *result, bool deliv
 static bool backlog_was_served(struct json_object *result)
 {
     return field(result, "summary.backlog") != NULL && summary_over(result, outage_path(result, false)).hits == 0 &&
-           summary_over(result, outage_path(result, true)).range.cut == 0 &&
+           summary_over(result, outage_path(result, true)).range.censored == 0 &&
            summary_over(result, "messages.missing").sum == 0 && summary_over(result, "messages.expired").sum == 0;
 }
 
@@ -131,7 +131,7 @@ static void side_answer_add(const struct subject *subject, bool delivery)
                                slow != NULL ? "period " : "");
         over_runs_append(text, &longest, MEASURE_SECONDS);
         largest_cause_append(g_string_append_c(text, '.'), result, side);
-    } else if (longest.range.cut != 0) {
+    } else if (longest.range.censored != 0) {
         g_string_append(text, " had no outage as far as it was measured.");
         if (delivery && summary_over(result, outage_path(result, false)).hits > 0)
             g_string_append(text, " But what was not accepted in the outage of publishing could not be delivered.");
@@ -147,7 +147,7 @@ static void side_answer_add(const struct subject *subject, bool delivery)
                               "publishing can count as many of delivery.");
     else if (delivery && longest.hits > 0)
         standstill_append(text, result, longest.most);
-    chapter_harm(subject->chapter, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
+    report_harm(subject->report, longest.hits > 0 ? SEVERITY_UNAVAILABLE : SEVERITY_NONE, "%s", text->str);
 }
 
 /* No repetition proves the cause of a delay, so this names only the pause of a client that lasted about as long. */
@@ -176,12 +176,12 @@ static void delay_answer_add(const struct subject *subject, bool delivery)
     bool one = count.sum == 1;
     g_autofree char *time = range_words(MEASURE_SECONDS, longest.most, longest.range);
     g_autoptr(GString) text = g_string_new(count.runs > 1 ? TOGETHER : "");
-    if (!delivery && one && longest.range.cut != 0) /* a paused producer may have more */
+    if (!delivery && one && longest.range.censored != 0) /* a paused producer may have more */
         g_string_append(text, count.runs > 1 ? "at least " : "At least ");
     g_string_append_printf(text, "%.0f %s", count.sum,
                            delivery ? (one ? "message" : "messages") : (one ? "publish" : "publishes"));
     queues_append(text, result, counted);
-    g_string_append_printf(text, " waited %s%s", one || longest.range.cut != 0 ? "" : "up to ", time);
+    g_string_append_printf(text, " waited %s%s", one || longest.range.censored != 0 ? "" : "up to ", time);
     if (count.runs > 1)
         g_string_append_printf(text, " (seed %" G_GUINT64_FORMAT ")", longest.seed);
     bool outage = summary_over(result, outage_path(result, delivery)).hits > 0;
@@ -189,7 +189,7 @@ static void delay_answer_add(const struct subject *subject, bool delivery)
                            delivery ? "delivery or redelivery" : "confirm", outage ? ", beyond any outage" : "");
     if (!delivery && !outage && field_number(result, "summary.first_seed") == (double)longest.seed)
         pause_append(text, result, longest.most);
-    chapter_harm(subject->chapter, kind->severity, "%s", text->str);
+    report_harm(subject->report, kind->severity, "%s", text->str);
 }
 
 /* The `length` of an entry of the summary, such as "12 s" or "12 s (seed 3)". */
@@ -209,10 +209,10 @@ static void unserved_answer_add(const struct subject *subject)
     g_autofree char *length = length_words(subject->result, unserved);
     bool unasked = summary_over(subject->result, "error_rate.publish").measured == 0 &&
                    summary_over(subject->result, "messages.unanswered").sum > 0;
-    chapter_harm(subject->chapter, harm_kind_named("downtime")->severity,
-                 "The queue %s was unable to serve for a total of %s. %s", field_text(unserved, "queue"), length,
-                 unasked ? "A publish without a confirm does not wait for the queue."
-                         : "Outages count only the time in which a message waited.");
+    report_harm(subject->report, harm_kind_named("downtime")->severity,
+                "The queue %s was unable to serve for a total of %s. %s", field_text(unserved, "queue"), length,
+                unasked ? "A publish without a confirm does not wait for the queue."
+                        : "Outages count only the time in which a message waited.");
 }
 
 /* The wait of a message for its delivery can have ended before it became a dead letter. */
@@ -223,7 +223,7 @@ static void letter_wait_answer_add(const struct subject *subject)
         return;
     g_autofree char *time = value_words(MEASURE_SECONDS, wait.most);
     g_autofree char *seed = wait.runs > 1 ? g_strdup_printf(" (seed %" G_GUINT64_FORMAT ")", wait.seed) : g_strdup("");
-    chapter_add(subject->chapter, BLOCK_ANSWER, "The slowest dead letter waited %s%s for its delivery.", time, seed);
+    report_add(subject->report, BLOCK_ANSWER, "The slowest dead letter waited %s%s for its delivery.", time, seed);
 }
 
 /* A fault that the drain has ended is worth a note even if no harm was cut short. */
@@ -231,23 +231,24 @@ static void repair_note_add(const struct subject *subject)
 {
     struct json_object *summary = field(subject->result, "summary");
     struct json_object *early = field(summary, "fault_cut_short"), *endless = field(summary, "fault_without_end");
-    g_autofree char *cut = entry_harm_is_cut(summary) ? entry_cut_words(summary) : NULL;
+    g_autofree char *censored = entry_harm_is_censored(summary) ? entry_censored_words(summary) : NULL;
     g_autofree char *length = length_words(subject->result, early != NULL ? early : endless);
     const char *told = field_text(summary, field(summary, "cut.remedy") != NULL ? "cut.remedy" : "cut.why");
     const char *vacuous = field_text(subject->result, "vacuous");
-    if (cut != NULL && strstr(vacuous, told) == NULL && strstr(vacuous, "add --set") != NULL) /* one remedy suffices */
-        chapter_add(subject->chapter, BLOCK_ANSWER, "Some values are only bounds, because %s.",
-                    field_text(summary, "cut.why"));
-    else if (cut != NULL && strstr(vacuous, told) == NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER, "%s", cut);
-    else if (cut == NULL && early != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration'.",
-                    field_text(early, "fault"), length);
-    else if (cut == NULL && endless != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",
-                    field_text(endless, "fault"), length);
+    if (censored != NULL && strstr(vacuous, told) == NULL &&
+        strstr(vacuous, "add --set") != NULL) /* one remedy suffices */
+        report_add(subject->report, BLOCK_ANSWER, "Some values are only bounds, because %s.",
+                   field_text(summary, "cut.why"));
+    else if (censored != NULL && strstr(vacuous, told) == NULL)
+        report_add(subject->report, BLOCK_ANSWER, "%s", censored);
+    else if (censored == NULL && early != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration'.",
+                   field_text(early, "fault"), length);
+    else if (censored == NULL && endless != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",
+                   field_text(endless, "fault"), length);
 }
 
 void outage_answers_add(const struct subject *subject)
@@ -259,17 +260,16 @@ void outage_answers_add(const struct subject *subject)
     if (publish)
         side_answer_add(subject, false);
     else if (delivery)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Outages of publishing are unknown, because the producers do not wait for confirms.");
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Outages of publishing are unknown, because the producers do not wait for confirms.");
     else
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Outages are unknown, because no message was due after the warm-up.");
+        report_add(subject->report, BLOCK_ANSWER, "Outages are unknown, because no message was due after the warm-up.");
     bool delivers = !field_is(result, "summary.settings.keeps_messages", "true");
     if (delivers && delivery)
         side_answer_add(subject, true);
     else if (delivers && publish && outages_are_exact(result))
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Outages of delivery are not measured, because no message went to a queue with consumers.");
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Outages of delivery are not measured, because no message went to a queue with consumers.");
     delay_answer_add(subject, false);
     delay_answer_add(subject, true);
     unserved_answer_add(subject);
@@ -277,8 +277,8 @@ void outage_answers_add(const struct subject *subject)
     repair_note_add(subject);
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
     if (early != NULL)
-        chapter_add(subject->chapter, BLOCK_ANSWER,
-                    "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
-                    field_text(early, "fault"), field_number(early, "start"), field_text(result, "summary.first_seed"),
-                    warm_up);
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
+                   field_text(early, "fault"), field_number(early, "start"), field_text(result, "summary.first_seed"),
+                   warm_up);
 }

@@ -1,9 +1,9 @@
 /* The outcomes of expectations and properties, as statements, tables and test cases. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #include <math.h>
 
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
 
 static enum outcome_kind expectation_outcome(struct json_object *expectation)
 {
@@ -53,12 +53,12 @@ char *mismatch_words(struct json_object *broken)
     return g_strdup_printf("Expected: %s. Seen: %s.", field_text(broken, "expected"), field_text(broken, "seen"));
 }
 
-void mismatch_add(struct chapter *chapter, struct json_object *broken)
+void mismatch_add(struct report *report, struct json_object *broken)
 {
     if (field(broken, "expected") == NULL)
         return;
-    chapter_add(chapter, BLOCK_TEXT, "Expected: %s.", field_text(broken, "expected"));
-    chapter_add(chapter, BLOCK_TEXT, "Seen: %s.", field_text(broken, "seen"));
+    report_add(report, BLOCK_TEXT, "Expected: %s.", field_text(broken, "expected"));
+    report_add(report, BLOCK_TEXT, "Seen: %s.", field_text(broken, "seen"));
 }
 
 char *run_failures(struct json_object *run)
@@ -118,8 +118,8 @@ static void broken_fill(struct page_table *table, struct json_object *result, bo
 void failure_table_add(const struct subject *subject)
 {
     struct json_object *expectation;
-    struct page_table *table = chapter_table(subject->chapter, "Broken promises and failed expectations.",
-                                             "k:outcome|k:condition|t:first failure|d:definition");
+    struct page_table *table = report_table(subject->report, "Broken promises and failed expectations.",
+                                            "k:outcome|k:condition|t:first failure|d:definition");
     broken_fill(table, subject->result, true);
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
         if (expectation_outcome(expectation) != OUTCOME_FAILED)
@@ -176,16 +176,16 @@ const char *run_telling_message(struct json_object *run)
 
 void findings_add(const struct subject *subject)
 {
-    broken_fill(chapter_table(subject->chapter, "Findings: broken properties that this configuration does not promise.",
-                              "k:outcome|k:property|t:first breach|d:definition"),
+    broken_fill(report_table(subject->report, "Findings: broken properties that this configuration does not promise.",
+                             "k:outcome|k:property|t:first breach|d:definition"),
                 subject->result, false);
-    chapter_last(subject->chapter)->detail = true;
+    report_last(subject->report)->detail = true;
     struct json_object *broken;
     for (guint i = 0; (broken = field_item(subject->result, "broken", i)) != NULL; i++) {
         g_autofree char *mismatch = mismatch_words(broken);
         if (!field_is(broken, "violation", "true") && *mismatch != '\0')
-            chapter_add(subject->chapter, BLOCK_NOTE, "The first breach of %s. %s", field_text(broken, "property"),
-                        mismatch);
+            report_add(subject->report, BLOCK_NOTE, "The first breach of %s. %s", field_text(broken, "property"),
+                       mismatch);
     }
 }
 
@@ -233,14 +233,14 @@ static void expectation_row_add(struct page_table *table, struct json_object *re
 void expectations_add(const struct subject *subject)
 {
     struct page_table *table =
-        chapter_table(subject->chapter, "Expectations that did not fail.", "k:outcome|t:expectation|t:value");
+        report_table(subject->report, "Expectations that did not fail.", "k:outcome|t:expectation|t:value");
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
         enum outcome_kind outcome = expectation_outcome(expectation);
         const char *word = outcome_rows[outcome].expectation;
         g_autofree char *got = expectation_got(expectation), *limit = not_covered_words(subject->result, expectation);
         g_autofree char *message = g_strconcat(word, ", ", got, limit, NULL);
-        chapter_case(subject->chapter, outcome, message, "expect %s", field_text(expectation, "text"));
+        report_case(subject->report, outcome, message, "expect %s", field_text(expectation, "text"));
         if (outcome != OUTCOME_FAILED)
             expectation_row_add(table, subject->result, expectation, word);
     }
@@ -275,11 +275,11 @@ void property_results_add(const struct subject *subject)
     struct json_object *result = subject->result, *property;
     bool of_one = field_is(result, "summary.lists_of_one_run", "true");
     g_autoptr(GString) untested = g_string_new(NULL);
-    struct page_table *table = chapter_table(subject->chapter,
-                                             of_one ? "Promised and held in the stored run, with the number of tests."
-                                                    : "Promised and held, with the number of tests.",
-                                             "k:property|n:tests|d:definition");
-    chapter_last(subject->chapter)->detail = true;
+    struct page_table *table = report_table(subject->report,
+                                            of_one ? "Promised and held in the stored run, with the number of tests."
+                                                   : "Promised and held, with the number of tests.",
+                                            "k:property|n:tests|d:definition");
+    report_last(subject->report)->detail = true;
     table->folds = true;
     for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++) {
         const char *name = field_text(property, "name");
@@ -292,7 +292,7 @@ void property_results_add(const struct subject *subject)
         g_autofree char *message = g_strconcat(violated ? "violated: " : "untested: ", property_meaning(name),
                                                *mismatch != '\0' ? ". " : "", mismatch, NULL);
         enum outcome_kind outcome = violated ? OUTCOME_FAILED : tested ? OUTCOME_HELD : OUTCOME_SKIPPED;
-        chapter_case(subject->chapter, outcome, message, "property %s", name);
+        report_case(subject->report, outcome, message, "property %s", name);
         if (outcome == OUTCOME_SKIPPED)
             g_string_append_printf(untested, "%s%s", untested->len > 0 ? ", " : "", name);
         if (outcome != OUTCOME_HELD)
@@ -302,5 +302,5 @@ void property_results_add(const struct subject *subject)
         cell_add(table, property_meaning(name));
     }
     if (untested->len > 0)
-        chapter_add(subject->chapter, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str)->detail = true;
+        report_add(subject->report, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str)->detail = true;
 }

@@ -24,17 +24,17 @@ static void block_free(void *data)
     g_free(block);
 }
 
-struct chapter *chapter_new(void)
+struct report *report_new(void)
 {
-    struct chapter *chapter = g_new0(struct chapter, 1);
-    chapter->blocks = g_ptr_array_new_with_free_func(block_free);
-    chapter->cases = judgements_new();
-    return chapter;
+    struct report *report = g_new0(struct report, 1);
+    report->blocks = g_ptr_array_new_with_free_func(block_free);
+    report->cases = judgements_new();
+    return report;
 }
 
-void chapter_free(void *chapter)
+void report_free(void *report)
 {
-    struct chapter *own = chapter;
+    struct report *own = report;
     g_free(own->title);
     g_free(own->origin);
     g_free(own->verdict);
@@ -51,19 +51,19 @@ static void statement_demote(struct page_block *block)
     block->label = doubt ? "doubtful" : "note";
 }
 
-void chapter_conclude(struct chapter *chapter)
+void report_conclude(struct report *report)
 {
     enum { STATEMENTS_MAX = 5 };
-    for (guint i = 0, kept = 0; i < chapter->blocks->len; i++) {
-        struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0, kept = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER && block->label == NULL &&
             (g_str_has_prefix(block->text, "Doubtful: ") || ++kept > STATEMENTS_MAX))
             statement_demote(block);
     }
-    chapter->concluded = true;
+    report->concluded = true;
 }
 
-struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, const char *format, ...)
+struct page_block *report_add(struct report *report, enum block_kind kind, const char *format, ...)
 {
     struct page_block *block = g_new0(struct page_block, 1);
     va_list arguments;
@@ -71,31 +71,31 @@ struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, co
     block->kind = kind;
     block->text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    if (kind == BLOCK_ANSWER && chapter->concluded)
+    if (kind == BLOCK_ANSWER && report->concluded)
         statement_demote(block);
-    g_ptr_array_add(chapter->blocks, block);
+    g_ptr_array_add(report->blocks, block);
     return block;
 }
 
-struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
-                                    const char *format, ...)
+struct page_block *report_labelled(struct report *report, enum block_kind kind, const char *label, const char *format,
+                                   ...)
 {
     va_list arguments;
     va_start(arguments, format);
     g_autofree char *text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    struct page_block *block = chapter_add(chapter, kind, "%s", text);
+    struct page_block *block = report_add(report, kind, "%s", text);
     block->label = label;
     return block;
 }
 
-void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...)
+void report_harm(struct report *report, enum severity severity, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     g_autofree char *text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    chapter_add(chapter, BLOCK_ANSWER, "%s", text)->severity = severity;
+    report_add(report, BLOCK_ANSWER, "%s", text)->severity = severity;
 }
 
 static gint worse_first(gconstpointer a, gconstpointer b)
@@ -108,58 +108,58 @@ static gint worse_first(gconstpointer a, gconstpointer b)
     return (g_strcmp0(other->label, "note") == 0) - (g_strcmp0(one->label, "note") == 0);
 }
 
-void chapter_rank(struct chapter *chapter)
+void report_rank(struct report *report)
 {
-    g_ptr_array_sort(chapter->blocks, worse_first); /* which is stable */
+    g_ptr_array_sort(report->blocks, worse_first); /* which is stable */
 }
 
-enum severity chapter_severity(const struct chapter *chapter)
+enum severity report_severity(const struct report *report)
 {
     enum severity worst = SEVERITY_NONE;
-    for (guint i = 0; i < chapter->blocks->len; i++)
-        worst = MAX(worst, ((const struct page_block *)chapter->blocks->pdata[i])->severity);
+    for (guint i = 0; i < report->blocks->len; i++)
+        worst = MAX(worst, ((const struct page_block *)report->blocks->pdata[i])->severity);
     return worst;
 }
 
-bool chapter_permits_harm(const struct chapter *chapter)
+bool report_permits_harm(const struct report *report)
 {
-    return verdict_outcome(chapter->verdict) == OUTCOME_HELD && chapter_severity(chapter) != SEVERITY_NONE;
+    return verdict_outcome(report->verdict) == OUTCOME_HELD && report_severity(report) != SEVERITY_NONE;
 }
 
-bool chapter_holds_in_doubt(const struct chapter *chapter)
+bool report_holds_in_doubt(const struct report *report)
 {
-    for (guint i = 0; i < chapter->blocks->len && verdict_outcome(chapter->verdict) == OUTCOME_HELD; i++) {
-        g_autofree char *text = block_sentence(chapter->blocks->pdata[i]);
+    for (guint i = 0; i < report->blocks->len && verdict_outcome(report->verdict) == OUTCOME_HELD; i++) {
+        g_autofree char *text = block_sentence(report->blocks->pdata[i]);
         if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
             return true;
     }
     return false;
 }
 
-char *chapter_badge(const struct chapter *chapter)
+char *report_badge(const struct report *report)
 {
-    bool vacuous = g_strcmp0(chapter->verdict, "vacuous") == 0;
-    if (!chapter_permits_harm(chapter) && !(vacuous && chapter_severity(chapter) != SEVERITY_NONE))
-        return g_strdup(chapter_holds_in_doubt(chapter) ? "held; " HELD_IN_DOUBT : chapter->verdict);
+    bool vacuous = g_strcmp0(report->verdict, "vacuous") == 0;
+    if (!report_permits_harm(report) && !(vacuous && report_severity(report) != SEVERITY_NONE))
+        return g_strdup(report_holds_in_doubt(report) ? "held; " HELD_IN_DOUBT : report->verdict);
     bool occurred[SEVERITY_LOST + 1] = {false};
-    for (guint i = 0; i < chapter->blocks->len; i++)
-        occurred[((const struct page_block *)chapter->blocks->pdata[i])->severity] = true;
+    for (guint i = 0; i < report->blocks->len; i++)
+        occurred[((const struct page_block *)report->blocks->pdata[i])->severity] = true;
     GString *badge = g_string_new(NULL);
     for (enum severity severity = SEVERITY_LOST; severity > SEVERITY_NONE; severity--)
-        if (occurred[severity] || (chapter->severities >> severity & 1) != 0)
+        if (occurred[severity] || (report->severities >> severity & 1) != 0)
             g_string_append_printf(badge, "%s%s", badge->len > 0 ? ", " : "harm: ", severity_words(severity));
     return g_string_free(g_string_append(badge, vacuous ? "; vacuous" : ""), FALSE);
 }
 
-struct page_block *chapter_last(const struct chapter *chapter)
+struct page_block *report_last(const struct report *report)
 {
-    return chapter->blocks->pdata[chapter->blocks->len - 1];
+    return report->blocks->pdata[report->blocks->len - 1];
 }
 
-void chapter_details_from(struct chapter *chapter, guint first)
+void report_details_from(struct report *report, guint first)
 {
-    for (guint i = first; i < chapter->blocks->len; i++) {
-        struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = first; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
         block->detail = block->detail || block->kind != BLOCK_ANSWER;
     }
 }
@@ -172,20 +172,20 @@ char *block_sentence(const struct page_block *block)
                            g_str_has_suffix(block->text, ".") ? "" : ".");
 }
 
-void chapter_case(struct chapter *chapter, enum outcome_kind outcome, const char *message, const char *format, ...)
+void report_case(struct report *report, enum outcome_kind outcome, const char *message, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    judgement_add(chapter->cases, outcome, NULL, g_strdup(message))->key = g_strdup_vprintf(format, arguments);
+    judgement_add(report->cases, outcome, NULL, g_strdup(message))->key = g_strdup_vprintf(format, arguments);
     va_end(arguments);
 }
 
-char **chapter_conclusion(const struct chapter *chapter)
+char **report_conclusion(const struct report *report)
 {
     GPtrArray *statements = g_ptr_array_new();
     gint plain = 0;
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER)
             g_ptr_array_insert(statements, block->label == NULL ? plain++ : -1, block_sentence(block));
     }
@@ -193,19 +193,19 @@ char **chapter_conclusion(const struct chapter *chapter)
     return (char **)g_ptr_array_free(statements, FALSE);
 }
 
-const char *chapter_headline(const struct chapter *chapter)
+const char *report_headline(const struct report *report)
 {
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER && block->label == NULL && !g_str_has_prefix(block->text, "Doubtful: "))
             return block->text;
     }
-    return chapter->verdict;
+    return report->verdict;
 }
 
-struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns)
+struct page_table *report_table(struct report *report, const char *caption, const char *columns)
 {
-    struct page_table *table = &chapter_add(chapter, BLOCK_TABLE, "%s", caption)->table;
+    struct page_table *table = &report_add(report, BLOCK_TABLE, "%s", caption)->table;
     g_auto(GStrv) heads = g_strsplit(columns, "|", -1);
     table->cells = g_ptr_array_new_with_free_func(g_free);
     table->aligns = g_string_new(NULL);

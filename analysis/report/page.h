@@ -1,9 +1,9 @@
-/* A report before it has a format. Each result becomes a chapter of blocks, with the test cases that CI sees.
+/* A report before it has a format. Each result becomes a report of blocks, with the test cases that CI sees.
  *
  * The terminal is one of the formats. It leaves out headings, notes, figures and definitions, and shows details only
  * with --verbose, but it states the same conclusion. A new format is a file write_NAME.c and a row in formats.c.
  *
- * All texts are plain and may come from users. Only the writers know markup, and they escape every text. A chapter
+ * All texts are plain and may come from users. Only the writers know markup, and they escape every text. A report
  * copies or takes its texts, and owns its blocks. */
 #ifndef CRASHQ_PAGE_H
 #define CRASHQ_PAGE_H
@@ -65,52 +65,51 @@ struct page_block {
     };
 };
 
-struct chapter {
+struct report {
     char *title, *origin; /* the scenario; the kind of result and its writer */
     char *verdict;        /* "held", "violated", "vacuous" ... */
     GPtrArray *blocks;    /* struct page_block */
     GArray *cases;        /* struct judgement: the name of each case is its key */
     bool continues;       /* the terminal has already shown title and origin */
     bool verbose;         /* the terminal shows the details */
-    bool concluded;       /* see chapter_conclude() */
+    bool concluded;       /* see report_conclude() */
     unsigned severities;  /* a bit for each enum severity that occurred, if the statements do not have all */
 };
 
-struct chapter *chapter_new(void);
-void chapter_free(void *chapter);
-struct page_block *chapter_add(struct chapter *chapter, enum block_kind kind, const char *format, ...)
-    G_GNUC_PRINTF(3, 4);
-struct page_block *chapter_labelled(struct chapter *chapter, enum block_kind kind, const char *label,
-                                    const char *format, ...) G_GNUC_PRINTF(4, 5);
+struct report *report_new(void);
+void report_free(void *report);
+struct page_block *report_add(struct report *report, enum block_kind kind, const char *format, ...) G_GNUC_PRINTF(3, 4);
+struct page_block *report_labelled(struct report *report, enum block_kind kind, const char *label, const char *format,
+                                   ...) G_GNUC_PRINTF(4, 5);
 /* Adds a statement of the conclusion that tells harm. With SEVERITY_NONE, it is like any other statement. */
-void chapter_harm(struct chapter *chapter, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
+void report_harm(struct report *report, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
 /* Ends a conclusion that must fit a screen. Its doubts, its statements after the fifth, and all that follow become
  * lines with the label "doubtful" or "note". */
-void chapter_conclude(struct chapter *chapter);
+void report_conclude(struct report *report);
 /* Moves the leading statements before all others, and then those that tell harm, the worst first, and the notes. */
-void chapter_rank(struct chapter *chapter);
-enum severity chapter_severity(const struct chapter *chapter);
+void report_rank(struct report *report);
+enum severity report_severity(const struct report *report);
 /* Whether it held although harm occurred. Such a result has a colour of its own. */
-bool chapter_permits_harm(const struct chapter *chapter);
+bool report_permits_harm(const struct report *report);
 /* Whether it held, but has met a rule of the real broker that crashq lacks. Such a result is not green. */
-bool chapter_holds_in_doubt(const struct chapter *chapter);
+bool report_holds_in_doubt(const struct report *report);
 #define HELD_IN_DOUBT "doubtful for the real broker"
-/* The verdict, or "harm: lost messages, an outage" if the chapter permits harm. The caller frees it. */
-char *chapter_badge(const struct chapter *chapter);
-struct page_block *chapter_last(const struct chapter *chapter);
+/* The verdict, or "harm: lost messages, an outage" if the report permits harm. The caller frees it. */
+char *report_badge(const struct report *report);
+struct page_block *report_last(const struct report *report);
 /* Makes details of the blocks from this index on, except for the statements of the conclusion. */
-void chapter_details_from(struct chapter *chapter, guint first);
+void report_details_from(struct report *report, guint first);
 /* `format` gives the name. */
-void chapter_case(struct chapter *chapter, enum outcome_kind outcome, const char *message, const char *format, ...)
+void report_case(struct report *report, enum outcome_kind outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 /* The statements of the conclusion as sentences, those with a label last. The caller frees them. */
-char **chapter_conclusion(const struct chapter *chapter);
+char **report_conclusion(const struct report *report);
 /* The first statement of the conclusion. */
-const char *chapter_headline(const struct chapter *chapter);
+const char *report_headline(const struct report *report);
 
 /* `columns` is such as "k:time|t:event", or "". Writers leave out a table without rows, and the terminal leaves out a
  * head without words. */
-struct page_table *chapter_table(struct chapter *chapter, const char *caption, const char *columns);
+struct page_table *report_table(struct report *report, const char *caption, const char *columns);
 void column_add(struct page_table *table, char align, const char *head); /* before the first cell */
 void cell_add(struct page_table *table, const char *text);
 void cell_take(struct page_table *table, char *text);
@@ -127,13 +126,13 @@ void markup_append(GString *out, const char *text);
 /* "Evidence: TEXT." for a block with a label, otherwise its text. The caller frees it. */
 char *block_sentence(const struct page_block *block);
 
-/* The writers append struct chapter to a text. False: an error was printed. */
-bool page_text(GString *out, const GPtrArray *chapters);
-bool page_html(GString *out, const GPtrArray *chapters);
-bool page_markdown(GString *out, const GPtrArray *chapters);
-bool page_latex(GString *out, const GPtrArray *chapters);
-bool page_junit(GString *out, const GPtrArray *chapters);
-/* Prints a chapter as page_text() writes it, and frees it. Title, origin and verdict can be NULL. */
-void chapter_print(struct chapter *chapter);
+/* The writers append struct report to a text. False: an error was printed. */
+bool page_text(GString *out, const GPtrArray *reports);
+bool page_html(GString *out, const GPtrArray *reports);
+bool page_markdown(GString *out, const GPtrArray *reports);
+bool page_latex(GString *out, const GPtrArray *reports);
+bool page_junit(GString *out, const GPtrArray *reports);
+/* Prints a report as page_text() writes it, and frees it. Title, origin and verdict can be NULL. */
+void report_print(struct report *report);
 
 #endif

@@ -1,16 +1,16 @@
 /* The conclusion of a run: its losses, its outages, and other effects on clients. The statements cover all seeds. */
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
 
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
 {
     double mean = over->sum / over->hits;
     g_autofree char *most = value_words(unit, over->most), *average = value_words(unit, mean);
-    if (over->range.cut != 0) {
+    if (over->range.censored != 0) {
         g_autofree char *range = range_words(unit, over->most, over->range);
         g_string_append_printf(text, "%s (seed %" G_GUINT64_FORMAT ")", range, over->seed);
         return;
@@ -175,9 +175,9 @@ static void fate_add(const struct subject *subject, const char *key, double coun
         return;
     if (key != NULL)
         largest_cause_append(cause, subject->result, key);
-    chapter_harm(subject->chapter, key != NULL ? harm_kind_named(key)->severity : SEVERITY_NONE,
-                 "%s%.0f message%s %s %s.%s", summary_runs(subject->result) > 1 ? TOGETHER : "", count,
-                 plural_ending(count), verb[count == 1], fate, cause->str);
+    report_harm(subject->report, key != NULL ? harm_kind_named(key)->severity : SEVERITY_NONE,
+                "%s%.0f message%s %s %s.%s", summary_runs(subject->result) > 1 ? TOGETHER : "", count,
+                plural_ending(count), verb[count == 1], fate, cause->str);
 }
 
 static void harm_fate_add(const struct subject *subject, const char *key, const char *verbs, const char *fate)
@@ -211,10 +211,10 @@ static void fates_add(const struct subject *subject)
     g_autoptr(GString) cause = g_string_new(NULL);
     largest_cause_append(cause, result, "unfinished");
     if (unfinished > 0)
-        chapter_harm(subject->chapter, harm_kind_named("unfinished")->severity,
-                     "%s%.0f of %.0f messages %s never finished, although a consumer received %s.%s",
-                     summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
-                     unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
+        report_harm(subject->report, harm_kind_named("unfinished")->severity,
+                    "%s%.0f of %.0f messages %s never finished, although a consumer received %s.%s",
+                    summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
+                    unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
     harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
     double left = unfinished + harm_total(result, "kept") + harm_total(result, "kept_unconfirmed");
     if (!(harm_total(result, "abandoned") >= left)) {
@@ -244,16 +244,15 @@ static void unconfirmed_add(const struct subject *subject, bool missing_told)
         g_string_printf(fate, " (%.0f of them never delivered)", missing);
     largest_cause_append(g_string_append_c(g_string_append(fate, counted), '.'), result, "unanswered");
     if (unanswered > 0)
-        chapter_harm(subject->chapter, harm_kind_named("unanswered")->severity,
-                     "%s%.0f publish%s never got an answer%s", summary_runs(result) > 1 ? TOGETHER : "", unanswered,
-                     unanswered == 1 ? "" : "es", fate->str);
+        report_harm(subject->report, harm_kind_named("unanswered")->severity, "%s%.0f publish%s never got an answer%s",
+                    summary_runs(result) > 1 ? TOGETHER : "", unanswered, unanswered == 1 ? "" : "es", fate->str);
     g_string_printf(fate, "neither confirmed nor delivered%s", counted);
     if (missing_told || all_unanswered || all_rejected)
         return;
     bool only_unasked = missing == harm_total(result, "undelivered"); /* otherwise, no proof is about all of them */
     fate_add(subject, only_unasked ? "undelivered" : NULL, missing, "were was", fate->str);
     if (missing > 0)
-        chapter_last(subject->chapter)->severity = unasked ? SEVERITY_LOST : SEVERITY_REJECTED;
+        report_last(subject->report)->severity = unasked ? SEVERITY_LOST : SEVERITY_REJECTED;
 }
 
 bool loss_is_counted(struct json_object *result)
@@ -274,11 +273,11 @@ static void breach_without_loss_add(const struct subject *subject)
     bool delivered = !(total(result, "messages.kept") + total(result, "messages.expired") > 0);
     g_autofree char *seed =
         summary_runs(result) > 1 ? g_strconcat(" in seed ", field_text(finding, "seed"), NULL) : g_strdup("");
-    chapter_add(subject->chapter, BLOCK_ANSWER,
-                "The broker did not keep every confirmed message until a consumer acknowledged it: 'durability', which "
-                "is not promised, broke %.0f time%s, first for %s%s. No such message counts as lost%s.",
-                count, plural_ending(count), field_text(finding, "message"), seed,
-                delivered ? ", because each was delivered" : "");
+    report_add(subject->report, BLOCK_ANSWER,
+               "The broker did not keep every confirmed message until a consumer acknowledged it: 'durability', which "
+               "is not promised, broke %.0f time%s, first for %s%s. No such message counts as lost%s.",
+               count, plural_ending(count), field_text(finding, "message"), seed,
+               delivered ? ", because each was delivered" : "");
 }
 
 void loss_answer_add(const struct subject *subject)
@@ -310,8 +309,8 @@ void loss_answer_add(const struct subject *subject)
         largest_cause_append(text, result, "loss");
         key = "lost";
     }
-    chapter_harm(subject->chapter, harm_total(result, key) > 0 ? harm_kind_named(key)->severity : SEVERITY_NONE, "%s",
-                 text->str);
+    report_harm(subject->report, harm_total(result, key) > 0 ? harm_kind_named(key)->severity : SEVERITY_NONE, "%s",
+                text->str);
     if (g_str_equal(key, "lost"))
         breach_without_loss_add(subject);
     fates_add(subject);

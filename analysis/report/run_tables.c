@@ -2,9 +2,9 @@
 
 #include <math.h>
 
-#include "analysis/report/cut_note.h"
-#include "analysis/report/door.h"
-#include "analysis/report/parts.h"
+#include "analysis/report/censored_note.h"
+#include "analysis/report/report.h"
+#include "analysis/report/sections.h"
 
 static char *mean_words(struct json_object *result, const char *path)
 {
@@ -24,7 +24,7 @@ static struct page_table *means_table(const struct subject *subject, const char 
     double runs = summary_runs(subject->result);
     g_autofree char *caption =
         runs > 1 ? g_strdup_printf("%s, means over %.0f runs.", title, runs) : g_strconcat(title, ".", NULL);
-    return chapter_table(subject->chapter, caption, columns);
+    return report_table(subject->report, caption, columns);
 }
 
 /* ---- outages and faults ---- */
@@ -67,25 +67,25 @@ void outages_note_add(const struct subject *subject)
 {
     if (outages_are_exact(subject->result)) {
         g_autofree char *least = value_words(MEASURE_SECONDS, field_number(subject->result, "outage.min_length"));
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "An outage is a time in which messages waited for their confirm or their delivery. Waits below %s "
-                    "do not count, and waits behind busy consumers count only if they exceed the deadline.",
-                    least);
+        report_add(subject->report, BLOCK_NOTE,
+                   "An outage is a time in which messages waited for their confirm or their delivery. Waits below %s "
+                   "do not count, and waits behind busy consumers count only if they exceed the deadline.",
+                   least);
         return;
     }
     g_autofree char *window = setting_words(subject, "window", MEASURE_SECONDS);
     g_autofree char *deadline = setting_words(subject, "deadline", MEASURE_SECONDS);
     g_autofree char *threshold = setting_words(subject, "threshold", MEASURE_SHARE);
-    chapter_add(subject->chapter, BLOCK_NOTE,
-                "An outage is a series of windows (%s) in which less than the required share (%s) of the messages "
-                "was confirmed, or delivered, within the deadline (%s).",
-                window, threshold, deadline);
+    report_add(subject->report, BLOCK_NOTE,
+               "An outage is a series of windows (%s) in which less than the required share (%s) of the messages "
+               "was confirmed, or delivered, within the deadline (%s).",
+               window, threshold, deadline);
 }
 
 static void faults_add(const struct subject *subject)
 {
     struct json_object *run = field(subject->result, "summary.first_run"), *fault;
-    struct page_table *table = chapter_table(subject->chapter, "Faults.", "t:fault|n:start|n:length");
+    struct page_table *table = report_table(subject->report, "Faults.", "t:fault|n:start|n:length");
     for (guint i = 0; (fault = field_item(run, "faults", i)) != NULL; i++) {
         cell_add(table, field_text(fault, "fault"));
         span_cells_add(table, fault);
@@ -100,7 +100,7 @@ static void failovers_add(const struct subject *subject)
     g_autofree char *caption = g_strdup_printf("Failovers in seed %s: the time from the fault until each step.",
                                                field_text(subject->result, "seed"));
     struct page_table *table =
-        chapter_table(subject->chapter, caption, "k:fault|n:at|n:detected|n:new leader|n:first confirm|n:all in sync");
+        report_table(subject->report, caption, "k:fault|n:at|n:detected|n:new leader|n:first confirm|n:all in sync");
     struct json_object *failover;
     for (guint i = 0; (failover = field_item(subject->result, "failover", i)) != NULL; i++) {
         cell_add(table, field_text(failover, "fault"));
@@ -108,8 +108,8 @@ static void failovers_add(const struct subject *subject)
         for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++) {
             double seconds = field_number(failover, phases[phase]);
             struct value_range range = field_range(field(field(failover, "bounds"), phases[phase]));
-            cell_take(table, isnan(seconds) && range.cut == 0 ? g_strdup("never")
-                                                              : range_words(MEASURE_SECONDS, seconds, range));
+            cell_take(table, isnan(seconds) && range.censored == 0 ? g_strdup("never")
+                                                                   : range_words(MEASURE_SECONDS, seconds, range));
         }
     }
 }
@@ -118,14 +118,14 @@ void outage_tables_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     bool several = summary_runs(result) > 1, of_one = field_is(result, "summary.lists_of_one_run", "true");
-    chapter_add(subject->chapter, BLOCK_SECTION, "Outages")->detail = true;
+    report_add(subject->report, BLOCK_SECTION, "Outages")->detail = true;
     g_autofree char *lead = g_strdup_printf("The run with seed %s over time.", field_text(result, "seed"));
     figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = lead});
-    struct page_table *table = chapter_table(subject->chapter,
-                                             of_one    ? "Outages of the stored run."
-                                             : several ? "The longest outages of all runs."
-                                                       : "Outages.",
-                                             OUTAGE_COLUMNS);
+    struct page_table *table = report_table(subject->report,
+                                            of_one    ? "Outages of the stored run."
+                                            : several ? "The longest outages of all runs."
+                                                      : "Outages.",
+                                            OUTAGE_COLUMNS);
     outages_fill(table, result, NULL);
     table_omit(table, field_number(result, "summary.publish.outages") +
                           field_number(result, "summary.delivery.outages") - field_count(result, "summary.outages"));
@@ -147,7 +147,7 @@ static void messages_add(const struct subject *subject)
         "exhausted", "duplicated",   "reordered", "unexpected", NULL};
     g_autoptr(GPtrArray) names = g_ptr_array_new(), stored = field_keys(subject->result, "messages");
     struct page_table *table = means_table(subject, "Messages", "k:messages|n:number|d:definition");
-    chapter_last(subject->chapter)->detail = true;
+    report_last(subject->report)->detail = true;
     table->folds = true;
     for (const char *const *name = usual; *name != NULL; name++)
         g_ptr_array_add(names, (gpointer)*name);
@@ -194,27 +194,27 @@ static void group_fill(struct page_table *table, struct json_object *result, con
 
 static void sides_add(const struct subject *subject)
 {
-    struct chapter *chapter = subject->chapter;
+    struct report *report = subject->report;
     g_autofree char *deadline = setting_words(subject, "deadline", MEASURE_SECONDS);
     g_autofree char *title = g_strconcat("Availability within ", deadline, NULL);
     group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest failed|n:longest gap"),
                subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
-    chapter_last(chapter)->detail = true;
-    chapter_add(chapter, BLOCK_NOTE,
-                "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
-                "windows that did not fail; and the share of the messages in the worst second. A gap is the time "
-                "between two confirms, or two first deliveries, of one queue.");
+    report_last(report)->detail = true;
+    report_add(report, BLOCK_NOTE,
+               "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
+               "windows that did not fail; and the share of the messages in the worst second. A gap is the time "
+               "between two confirms, or two first deliveries, of one queue.");
     static const char columns[] = "k:until|n:mean|n:p50|n:p90|n:p99|n:p999|n:max",
                       members[] = "mean p50 p90 p99 p999 max";
     group_fill(means_table(subject, "Latency", columns), subject->result, "latency", "confirm delivery completion",
                members);
-    chapter_last(chapter)->detail = field(subject->result, "intervals") != NULL; /* which has the main percentiles */
-    chapter_add(chapter, BLOCK_NOTE,
-                "From the moment at which a message was due until its confirm, its first delivery, or the end of its "
-                "processing. p99 is the 99th percentile.");
+    report_last(report)->detail = field(subject->result, "intervals") != NULL; /* which has the main percentiles */
+    report_add(report, BLOCK_NOTE,
+               "From the moment at which a message was due until its confirm, its first delivery, or the end of its "
+               "processing. p99 is the 99th percentile.");
     group_fill(means_table(subject, "Confirm latency with and without faults", columns), subject->result, "latency",
                "confirm_during_faults confirm_otherwise", members);
-    chapter_last(chapter)->detail = true;
+    report_last(report)->detail = true;
 }
 
 static void costs_add(const struct subject *subject)
@@ -222,7 +222,7 @@ static void costs_add(const struct subject *subject)
     static const char *const paths[] = {"throughput.offered", "throughput.confirmed", "throughput.consumed",
                                         "cost.frames_per_message", "detector.mistakes"};
     struct page_table *table = means_table(subject, "Throughput and cost", "k:measure|n:value|d:definition");
-    chapter_last(subject->chapter)->detail = true;
+    report_last(subject->report)->detail = true;
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
         if (summary_over(subject->result, paths[i]).measured == 0)
             continue;
@@ -308,11 +308,11 @@ static void queues_add(const struct subject *subject)
         queues_fill(table, subject->result, &queues[i], 1);
     if (shown > 0 && (field_number(subject->result, "summary.harm.erased.hits") > 0 ||
                       field_number(subject->result, "summary.harm.lost_after_delivery.hits") > 0))
-        chapter_add(subject->chapter, BLOCK_TEXT, "The column 'lost' leaves out the losses after a delivery.");
+        report_add(subject->report, BLOCK_TEXT, "The column 'lost' leaves out the losses after a delivery.");
     if (shown == listed->len)
         return;
     queues_fill(table, subject->result, &queues[shown], listed->len - shown);
-    chapter_add(subject->chapter, BLOCK_TEXT, "result.json has the measures of each queue.");
+    report_add(subject->report, BLOCK_TEXT, "result.json has the measures of each queue.");
 }
 
 static void intervals_add(const struct subject *subject)
@@ -322,12 +322,12 @@ static void intervals_add(const struct subject *subject)
     bool drawn = subject->wishes.figures && results_seeds(subject->results) > 1;
     if (paths->len == 0 && !drawn)
         return;
-    chapter_add(subject->chapter, BLOCK_SECTION, "All %s runs", field_text(subject->result, "runs"));
+    report_add(subject->report, BLOCK_SECTION, "All %s runs", field_text(subject->result, "runs"));
     seeds_figure_add(subject);
     if (drawn)
         figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
     g_autofree char *caption = intervals_caption("Measures over all runs", intervals);
-    struct page_table *table = chapter_table(subject->chapter, caption, "k:measure|n:value|d:definition");
+    struct page_table *table = report_table(subject->report, caption, "k:measure|n:value|d:definition");
     for (guint i = 0; i < paths->len; i++) {
         cell_take(table, measure_name(paths->pdata[i]));
         cell_take(table, interval_words(paths->pdata[i], field_interval(intervals, paths->pdata[i]), false));
@@ -339,10 +339,10 @@ static void intervals_add(const struct subject *subject)
 
 void measure_tables_add(const struct subject *subject)
 {
-    chapter_add(subject->chapter, BLOCK_SECTION, "Measures");
-    g_autofree char *cut = entry_cut_words(field(subject->result, "summary"));
-    if (cut != NULL && !entry_harm_is_cut(field(subject->result, "summary")))
-        chapter_add(subject->chapter, BLOCK_TEXT, "%s", cut);
+    report_add(subject->report, BLOCK_SECTION, "Measures");
+    g_autofree char *censored = entry_censored_words(field(subject->result, "summary"));
+    if (censored != NULL && !entry_harm_is_censored(field(subject->result, "summary")))
+        report_add(subject->report, BLOCK_TEXT, "%s", censored);
     messages_add(subject);
     sides_add(subject);
     costs_add(subject);

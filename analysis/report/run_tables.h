@@ -2,7 +2,7 @@
 #ifndef CRASHQ_RUN_TABLES_H
 #define CRASHQ_RUN_TABLES_H
 
-#include "analysis/report/chapters.h"
+#include "analysis/report/result_report.h"
 
 /* Each function adds a section. */
 void outage_tables_add(const struct subject *subject);

@@ -1,7 +1,7 @@
 /* What variants and points are compared by: the rows of the table of harms, and the stored measures. */
 #include <math.h>
 
-#include "analysis/report/private.h"
+#include "analysis/report/internal.h"
 
 /* They decide only between entries with equal harm. */
 static const struct harm_kind latencies[] = {
@@ -23,7 +23,7 @@ char *trait_words(const struct harm_kind *trait, struct json_object *entry)
 
 bool is_open(struct interval value)
 {
-    return value.range.cut && value.range.at_most > MUCH_MORE * value.range.at_least;
+    return value.range.censored && value.range.at_most > MUCH_MORE * value.range.at_least;
 }
 
 char *trait_name(const struct harm_kind *trait)
@@ -108,14 +108,14 @@ struct interval aim_value(const struct aim *aim, struct json_object *entry)
     for (const struct harm_kind *trait = aim->first; trait < aim->end; trait++) {
         struct interval part = trait_value(trait, entry);
         bool overlaps = aim->of_time || trait->repeats;
-        part.range.cut = is_open(part);
-        if (isnan(whole.centre) || (whole.centre == 0 && !whole.range.cut && !isnan(part.centre))) {
+        part.range.censored = is_open(part);
+        if (isnan(whole.centre) || (whole.centre == 0 && !whole.range.censored && !isnan(part.centre))) {
             whole = part;
-        } else if (part.centre > 0 || part.range.cut) {
+        } else if (part.centre > 0 || part.range.censored) {
             whole.centre = overlaps ? fmax(whole.centre, part.centre) : whole.centre + part.centre;
             whole.low = overlaps ? fmax(whole.low, part.low) : whole.low + part.low;
             whole.high = overlaps ? fmax(whole.high, part.high) : whole.high + part.high;
-            whole.range.cut |= part.range.cut;
+            whole.range.censored |= part.range.censored;
         }
     }
     return whole;

@@ -1,15 +1,15 @@
 /* A report as one HTML file. Its content security policy forbids every request and every script except our own. Figures
  * are images, so their identifiers and texts cannot reach the page. */
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/report/page.h"
 
 struct html {
     GString *out;
-    guint level;           /* of the heading of a chapter */
-    guint chapter;         /* from 1 */
+    guint level;           /* of the heading of a report */
+    guint report;          /* from 1 */
     guint tables, figures; /* written so far */
-    guint poster;          /* the last chapter whose poster is written */
+    guint poster;          /* the last report whose poster is written */
 };
 
 static void element(GString *out, const char *before, const char *text, const char *after)
@@ -147,15 +147,15 @@ static void film_write(GString *out, const char *json)
     g_string_append(out, "</script></div>\n");
 }
 
-/* The script draws the picture from the film of chapter `number`. */
-static void poster_write(struct html *html, const struct chapter *chapter, guint number)
+/* The script draws the picture from the film of report `number`. */
+static void poster_write(struct html *html, const struct report *report, guint number)
 {
-    for (guint i = 0; i < chapter->blocks->len && html->poster < number; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len && html->poster < number; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind != BLOCK_POSTER)
             continue;
         html->poster = number;
-        g_string_append_printf(html->out, "<div class=\"poster\" data-chapter=\"r%u\">", number);
+        g_string_append_printf(html->out, "<div class=\"poster\" data-report=\"r%u\">", number);
         element(html->out, "<p class=\"lead\">", block->text, "</p></div>\n");
     }
 }
@@ -171,12 +171,12 @@ static bool is_grid(const struct page_block *block)
 }
 
 /* Side by side, with the note that follows the last one. */
-static void grids_write(struct html *html, const struct chapter *chapter)
+static void grids_write(struct html *html, const struct report *report)
 {
     const char *before = "<div class=\"grids\">";
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        const struct page_block *next = i + 1 < chapter->blocks->len ? chapter->blocks->pdata[i + 1] : NULL;
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        const struct page_block *next = i + 1 < report->blocks->len ? report->blocks->pdata[i + 1] : NULL;
         if (!is_grid(block))
             continue;
         g_string_append(html->out, before);
@@ -204,51 +204,51 @@ static void block_write(struct html *html, const struct page_block *block)
         film_write(html->out, block->text);
 }
 
-static void verdict_write(GString *out, const struct chapter *chapter)
+static void verdict_write(GString *out, const struct report *report)
 {
-    enum outcome_kind outcome = chapter_holds_in_doubt(chapter) ? OUTCOME_UNTESTED : verdict_outcome(chapter->verdict);
-    g_autofree char *badge = chapter_badge(chapter);
+    enum outcome_kind outcome = report_holds_in_doubt(report) ? OUTCOME_UNTESTED : verdict_outcome(report->verdict);
+    g_autofree char *badge = report_badge(report);
     g_string_append_printf(out, "<span class=\"verdict %s\">",
-                           chapter_permits_harm(chapter) ? "permitted"
-                           : outcome == OUTCOME_HELD     ? "good"
-                           : outcome == OUTCOME_FAILED   ? "bad"
-                                                         : "open");
+                           report_permits_harm(report) ? "permitted"
+                           : outcome == OUTCOME_HELD   ? "good"
+                           : outcome == OUTCOME_FAILED ? "bad"
+                                                       : "open");
     element(out, "", badge, "</span> ");
 }
 
-static void conclusion_write(const struct html *html, const struct chapter *chapter)
+static void conclusion_write(const struct html *html, const struct report *report)
 {
     GString *out = html->out;
     g_string_append(out, "<section class=\"conclusion\">");
     heading(out, html->level + 1, "Conclusion");
     g_string_append(out, "<ul>\n");
-    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    g_auto(GStrv) statements = report_conclusion(report);
     for (char **statement = statements; *statement != NULL; statement++)
         element(out, "<li>", *statement, "</li>\n");
     g_string_append(out, "</ul>");
-    if (chapter_permits_harm(chapter))
+    if (report_permits_harm(report))
         g_string_append(out, "<p class=\"note\">The verdict is 'held', because this harm broke no promise of the "
                              "configuration and no tested expectation.</p>");
     g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
-                           html->chapter);
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+                           html->report);
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind != BLOCK_SECTION)
             continue;
-        g_string_append_printf(out, "<a href=\"#r%u-%u\">", html->chapter, i);
+        g_string_append_printf(out, "<a href=\"#r%u-%u\">", html->report, i);
         element(out, "", block->text, "</a>\n");
     }
     g_string_append(out, "</nav>\n");
 }
 
 /* A section of details is folded, unless it has a figure. */
-static bool section_folds(const struct chapter *chapter, guint heading)
+static bool section_folds(const struct report *report, guint heading)
 {
-    const struct page_block *block = chapter->blocks->pdata[heading];
+    const struct page_block *block = report->blocks->pdata[heading];
     if (block->kind == BLOCK_FOLDED || !block->detail)
         return block->kind == BLOCK_FOLDED;
-    for (guint i = heading + 1; i < chapter->blocks->len; i++) {
-        block = chapter->blocks->pdata[i];
+    for (guint i = heading + 1; i < report->blocks->len; i++) {
+        block = report->blocks->pdata[i];
         if (block->kind == BLOCK_FIGURE || is_heading(block))
             return is_heading(block);
     }
@@ -256,13 +256,13 @@ static bool section_folds(const struct chapter *chapter, guint heading)
 }
 
 /* A table that the terminal leaves out is folded, with the remarks after it. Returns the last block that it wrote. */
-static guint details_write(struct html *html, const struct chapter *chapter, guint index)
+static guint details_write(struct html *html, const struct report *report, guint index)
 {
-    const struct page_block *table = chapter->blocks->pdata[index];
+    const struct page_block *table = report->blocks->pdata[index];
     bool shown = page_table_rows(&table->table) > 1;
     table_write(html, table, true);
-    for (; shown && index + 1 < chapter->blocks->len; index++) {
-        const struct page_block *next = chapter->blocks->pdata[index + 1];
+    for (; shown && index + 1 < report->blocks->len; index++) {
+        const struct page_block *next = report->blocks->pdata[index + 1];
         if (next->kind != BLOCK_NOTE && !(next->kind == BLOCK_TEXT && next->detail))
             break;
         block_write(html, next);
@@ -271,33 +271,33 @@ static guint details_write(struct html *html, const struct chapter *chapter, gui
     return index;
 }
 
-static void chapter_write(struct html *html, const struct chapter *chapter)
+static void report_write(struct html *html, const struct report *report)
 {
     GString *out = html->out;
     const char *end = "";
     bool folded = false;
-    g_string_append_printf(out, "<article id=\"r%u\">", ++html->chapter);
-    heading(out, html->level, chapter->title);
+    g_string_append_printf(out, "<article id=\"r%u\">", ++html->report);
+    heading(out, html->level, report->title);
     g_string_append(out, "\n<p class=\"origin\">");
-    verdict_write(out, chapter);
-    element(out, "", chapter->origin, "</p>\n");
-    poster_write(html, chapter, html->chapter);
-    grids_write(html, chapter);
-    conclusion_write(html, chapter);
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        if (is_grid(block) || (block->kind == BLOCK_NOTE && i > 0 && is_grid(chapter->blocks->pdata[i - 1])))
+    verdict_write(out, report);
+    element(out, "", report->origin, "</p>\n");
+    poster_write(html, report, html->report);
+    grids_write(html, report);
+    conclusion_write(html, report);
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        if (is_grid(block) || (block->kind == BLOCK_NOTE && i > 0 && is_grid(report->blocks->pdata[i - 1])))
             continue;
         if (!is_heading(block)) {
             bool plain = block->kind == BLOCK_TABLE && block->table.diagram == NULL;
             if (plain && !folded && (block->detail || block->page_only))
-                i = details_write(html, chapter, i);
+                i = details_write(html, report, i);
             else
                 block_write(html, block);
             continue;
         }
-        folded = section_folds(chapter, i);
-        g_string_append_printf(out, "%s<%s id=\"r%u-%u\">%s", end, folded ? "details" : "section", html->chapter, i,
+        folded = section_folds(report, i);
+        g_string_append_printf(out, "%s<%s id=\"r%u-%u\">%s", end, folded ? "details" : "section", html->report, i,
                                folded ? "<summary>" : "");
         heading(out, html->level + 1, block->text);
         g_string_append(out, folded ? "</summary>\n" : "\n");
@@ -306,19 +306,19 @@ static void chapter_write(struct html *html, const struct chapter *chapter)
     g_string_append_printf(out, "%s</article>\n", end);
 }
 
-static void contents_write(struct html *html, const GPtrArray *chapters, const char *title)
+static void contents_write(struct html *html, const GPtrArray *reports, const char *title)
 {
     GString *out = html->out;
     heading(out, 1, title);
-    poster_write(html, chapters->pdata[0], 1);
+    poster_write(html, reports->pdata[0], 1);
     g_string_append(out, "\n<nav class=\"contents\" aria-label=\"Results\"><ol>\n");
-    for (guint i = 0; i < chapters->len; i++) {
-        const struct chapter *chapter = chapters->pdata[i];
+    for (guint i = 0; i < reports->len; i++) {
+        const struct report *report = reports->pdata[i];
         g_string_append(out, "<li>");
-        verdict_write(out, chapter);
+        verdict_write(out, report);
         g_string_append_printf(out, "<a href=\"#r%u\">", i + 1);
-        element(out, "", chapter->title, "</a>");
-        element(out, "<small>", chapter_headline(chapter), "</small></li>\n");
+        element(out, "", report->title, "</a>");
+        element(out, "<small>", report_headline(report), "</small></li>\n");
     }
     g_string_append(out, "</ol></nav>\n");
 }
@@ -333,17 +333,17 @@ static char *script_hash(const char *script)
     return g_base64_encode(digest, size);
 }
 
-bool page_html(GString *out, const GPtrArray *chapters)
+bool page_html(GString *out, const GPtrArray *reports)
 {
     g_autofree char *style = figure_template("report/report.css");
     g_autofree char *script = style != NULL ? figure_template("report/report.js") : NULL;
     if (script == NULL)
         return false;
-    struct html html = {.out = out, .level = chapters->len > 1 ? 2 : 1};
-    const struct chapter *first = chapters->pdata[0];
+    struct html html = {.out = out, .level = reports->len > 1 ? 2 : 1};
+    const struct report *first = reports->pdata[0];
     g_autofree char *hash = script_hash(script);
     g_autofree char *title =
-        chapters->len > 1 ? g_strdup_printf("Report of %u results", chapters->len) : g_strdup(first->title);
+        reports->len > 1 ? g_strdup_printf("Report of %u results", reports->len) : g_strdup(first->title);
     g_string_append_printf(out,
                            "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
                            "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; img-src data:; "
@@ -353,10 +353,10 @@ bool page_html(GString *out, const GPtrArray *chapters)
                            hash);
     element(out, "<title>", title, " · crashq</title>\n");
     g_string_append_printf(out, "<style>\n%s</style></head>\n<body><main>\n", style);
-    if (chapters->len > 1)
-        contents_write(&html, chapters, title);
-    for (guint i = 0; i < chapters->len; i++)
-        chapter_write(&html, chapters->pdata[i]);
+    if (reports->len > 1)
+        contents_write(&html, reports, title);
+    for (guint i = 0; i < reports->len; i++)
+        report_write(&html, reports->pdata[i]);
     g_string_append_printf(out, "</main>\n<script type=\"module\">%s</script></body></html>\n", script);
     return true;
 }

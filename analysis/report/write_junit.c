@@ -10,11 +10,11 @@ static void attribute(GString *out, const char *name, const char *text)
 }
 
 /* The schema of Jenkins's xUnit plugin allows `skipped` only for one suite. */
-static void counts_write(GString *out, void *const *chapters, guint count, bool of_suite)
+static void counts_write(GString *out, void *const *reports, guint count, bool of_suite)
 {
     guint outcomes[OUTCOME_KINDS] = {0}, tests = 0;
     for (guint i = 0; i < count; i++) {
-        const GArray *cases = ((const struct chapter *)chapters[i])->cases;
+        const GArray *cases = ((const struct report *)reports[i])->cases;
         tests += cases->len;
         for (guint at = 0; at < cases->len; at++)
             outcomes[g_array_index(cases, struct judgement, at).outcome]++;
@@ -26,11 +26,11 @@ static void counts_write(GString *out, void *const *chapters, guint count, bool 
     g_string_append(out, " time=\"0\">\n");
 }
 
-static void case_write(GString *out, const struct chapter *chapter, const struct judgement *test)
+static void case_write(GString *out, const struct report *report, const struct judgement *test)
 {
     const char *tag = outcome_rows[test->outcome].junit;
     g_string_append(out, "    <testcase");
-    attribute(out, "classname", chapter->title);
+    attribute(out, "classname", report->title);
     attribute(out, "name", test->key);
     if (tag == NULL) {
         g_string_append(out, " time=\"0\"/>\n");
@@ -43,32 +43,32 @@ static void case_write(GString *out, const struct chapter *chapter, const struct
     g_string_append_printf(out, "</%s></testcase>\n", tag);
 }
 
-static void conclusion_write(GString *out, const struct chapter *chapter)
+static void conclusion_write(GString *out, const struct report *report)
 {
-    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    g_auto(GStrv) statements = report_conclusion(report);
     g_autofree char *conclusion = g_strjoinv("\n", statements);
     g_string_append(out, "    <system-out>");
     markup_append(out, conclusion);
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_CODE && g_str_has_prefix(block->text, "crashq "))
             markup_append(g_string_append_c(out, '\n'), block->text);
     }
     g_string_append(out, "\n</system-out>\n");
 }
 
-bool page_junit(GString *out, const GPtrArray *chapters)
+bool page_junit(GString *out, const GPtrArray *reports)
 {
     g_string_append(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"crashq\"");
-    counts_write(out, chapters->pdata, chapters->len, false);
-    for (guint i = 0; i < chapters->len; i++) {
-        const struct chapter *chapter = chapters->pdata[i];
+    counts_write(out, reports->pdata, reports->len, false);
+    for (guint i = 0; i < reports->len; i++) {
+        const struct report *report = reports->pdata[i];
         g_string_append(out, "  <testsuite");
-        attribute(out, "name", chapter->title);
-        counts_write(out, &chapters->pdata[i], 1, true);
-        for (guint at = 0; at < chapter->cases->len; at++)
-            case_write(out, chapter, &g_array_index(chapter->cases, struct judgement, at));
-        conclusion_write(out, chapter);
+        attribute(out, "name", report->title);
+        counts_write(out, &reports->pdata[i], 1, true);
+        for (guint at = 0; at < report->cases->len; at++)
+            case_write(out, report, &g_array_index(report->cases, struct judgement, at));
+        conclusion_write(out, report);
         g_string_append(out, "  </testsuite>\n");
     }
     g_string_append(out, "</testsuites>\n");

@@ -207,13 +207,13 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
     return cells;
 }
 
-/* "Study: NAME; 8 runs of each variant." A table is printed without its chapter. The caller frees the text. */
-static char *study_words(const struct chapter *chapter, const char *caption)
+/* "Study: NAME; 8 runs of each variant." A table is printed without its report. The caller frees the text. */
+static char *study_words(const struct report *report, const char *caption)
 {
-    g_auto(GStrv) parts = g_strsplit(chapter->origin, " · ", 3);
+    g_auto(GStrv) parts = g_strsplit(report->origin, " · ", 3);
     bool runs = g_strv_length(parts) > 1 && g_ascii_isdigit(*parts[1]) && strstr(parts[1], " run") != NULL &&
                 !g_regex_match_simple("of [0-9,]+ runs", caption, G_REGEX_RAW, 0);
-    return g_strdup_printf("Study: %s%s%s.", chapter->title, runs ? "; " : "", runs ? parts[1] : "");
+    return g_strdup_printf("Study: %s%s%s.", report->title, runs ? "; " : "", runs ? parts[1] : "");
 }
 
 /* The \label "tab:STUDY:FIRST-WORDS-OF-CAPTION:HASH". It stays if other tables come or go. The hash of the heads tells
@@ -269,32 +269,32 @@ static void float_write(GString *out, const struct page_table *table, guint firs
     g_string_append_printf(out, "\\end{%s}\n", environment);
 }
 
-static void chapter_write(GString *out, const struct chapter *chapter)
+static void report_write(GString *out, const struct report *report)
 {
-    text_write(out, "\n% ", chapter->title, "\n");
-    text_write(out, "% ", chapter->origin, "\n");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
-        const struct page_block *next = i + 1 < chapter->blocks->len ? chapter->blocks->pdata[i + 1] : NULL;
+    text_write(out, "\n% ", report->title, "\n");
+    text_write(out, "% ", report->origin, "\n");
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        const struct page_block *next = i + 1 < report->blocks->len ? report->blocks->pdata[i + 1] : NULL;
         if (block->kind != BLOCK_TABLE)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
-        g_autofree char *study = study_words(chapter, block->text);
+        g_autofree char *study = study_words(report, block->text);
         g_autofree char *caption =
             g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;
         table.cells = cells;
         for (guint first = 1; first < page_table_rows(&table); first += ROWS_OF_A_FLOAT)
-            float_write(out, &table, first, caption, notes->str, chapter->title);
+            float_write(out, &table, first, caption, notes->str, report->title);
     }
 }
 
-bool page_latex(GString *out, const GPtrArray *chapters)
+bool page_latex(GString *out, const GPtrArray *reports)
 {
     g_string_append(out, preamble);
-    for (guint i = 0; i < chapters->len; i++)
-        chapter_write(out, chapters->pdata[i]);
+    for (guint i = 0; i < reports->len; i++)
+        report_write(out, reports->pdata[i]);
     g_string_append(out, "\n\\crashqend\n");
     return true;
 }

@@ -78,18 +78,18 @@ static void summary_write(GString *out, const char *text)
     g_string_append(out, "</summary>\n\n");
 }
 
-static void chapter_write(GString *out, const struct chapter *chapter)
+static void report_write(GString *out, const struct report *report)
 {
     const char *end = "\n";
-    text_write(out, "## ", chapter->title, "\n\n");
-    g_autofree char *badge = chapter_badge(chapter);
-    text_write(out, "**", badge, chapter_permits_harm(chapter) ? "** (held, because it is permitted) · " : "** · ");
-    text_write(out, "", chapter->origin, "\n\n");
-    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    text_write(out, "## ", report->title, "\n\n");
+    g_autofree char *badge = report_badge(report);
+    text_write(out, "**", badge, report_permits_harm(report) ? "** (held, because it is permitted) · " : "** · ");
+    text_write(out, "", report->origin, "\n\n");
+    g_auto(GStrv) statements = report_conclusion(report);
     for (char **statement = statements; *statement != NULL; statement++)
         text_write(out, "- ", *statement, "\n");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED) {
             g_string_append(out, end);
             summary_write(out, block->text);
@@ -106,9 +106,9 @@ static void chapter_write(GString *out, const struct chapter *chapter)
     g_string_append(out, end);
 }
 
-bool page_markdown(GString *out, const GPtrArray *chapters)
+bool page_markdown(GString *out, const GPtrArray *reports)
 {
-    for (guint i = 0; i < chapters->len; i++)
-        chapter_write(out, chapters->pdata[i]);
+    for (guint i = 0; i < reports->len; i++)
+        report_write(out, reports->pdata[i]);
     return true;
 }

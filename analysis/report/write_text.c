@@ -1,4 +1,4 @@
-/* A report as plain text, for the terminal. A chapter has this order:
+/* A report as plain text, for the terminal. A report has this order:
  *
  *   title and origin
  *   the conclusion, a line for each statement
@@ -175,7 +175,7 @@ static void table_write(GString *out, const struct page_block *block, gsize room
     paragraph_begin(out);
 }
 
-/* ---- chapters ---- */
+/* ---- reports ---- */
 
 static void label_write(GString *out, const char *label, gsize width)
 {
@@ -183,36 +183,36 @@ static void label_write(GString *out, const char *label, gsize width)
 }
 
 /* `words` begin with the verdict. */
-static void verdict_write(GString *out, const struct chapter *chapter, const char *words)
+static void verdict_write(GString *out, const struct report *report, const char *words)
 {
-    g_autofree char *badge = chapter_badge(chapter);
+    g_autofree char *badge = report_badge(report);
     g_autoptr(GString) line = g_string_new(words);
-    if (chapter_permits_harm(chapter))
+    if (report_permits_harm(report))
         g_string_append_printf(line, "; permitted %s", badge);
-    if (chapter_holds_in_doubt(chapter))
+    if (report_holds_in_doubt(report))
         g_string_append(line, "; " HELD_IN_DOUBT ", which has a rule that crashq lacks");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (g_strcmp0(block->label, "but") == 0)
             g_string_append_printf(line, "; but %s", block->text);
     }
     line_write(out, line->str);
 }
 
-static void labelled_write(GString *out, const struct chapter *chapter, const GPtrArray *shown)
+static void labelled_write(GString *out, const struct report *report, const GPtrArray *shown)
 {
     gsize width = LABEL_WIDTH;
-    bool has_verdict = chapter->verdict == NULL;
+    bool has_verdict = report->verdict == NULL;
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         width = MAX(width, block->label != NULL ? strlen(block->label) : 0);
         has_verdict = has_verdict || g_strcmp0(block->label, "verdict") == 0;
     }
     if (!has_verdict) {
-        bool held = verdict_outcome(chapter->verdict) == OUTCOME_HELD;
-        g_autofree char *verdict = held ? g_strdup(chapter->verdict) : g_ascii_strup(chapter->verdict, -1);
+        bool held = verdict_outcome(report->verdict) == OUTCOME_HELD;
+        g_autofree char *verdict = held ? g_strdup(report->verdict) : g_ascii_strup(report->verdict, -1);
         label_write(out, "verdict", width);
-        verdict_write(out, chapter, verdict);
+        verdict_write(out, report, verdict);
     }
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
@@ -220,21 +220,21 @@ static void labelled_write(GString *out, const struct chapter *chapter, const GP
             continue;
         label_write(out, block->label, width);
         if (g_str_equal(block->label, "verdict"))
-            verdict_write(out, chapter, block->text);
+            verdict_write(out, report, block->text);
         else
             line_write(out, block->text);
     }
 }
 
 /* The conclusion first. A statement or a labelled line belongs to no section, so no heading hides it. */
-static GPtrArray *blocks_shown(const struct chapter *chapter)
+static GPtrArray *blocks_shown(const struct report *report)
 {
     GPtrArray *shown = g_ptr_array_new();
     guint answers = 0;
     bool hidden = false;
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        struct page_block *block = chapter->blocks->pdata[i];
-        bool left_out = block->page_only || (block->detail && !chapter->verbose);
+    for (guint i = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
+        bool left_out = block->page_only || (block->detail && !report->verbose);
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
             hidden = left_out || block->kind == BLOCK_FOLDED;
         if (block->kind == BLOCK_ANSWER && block->label == NULL)
@@ -246,15 +246,15 @@ static GPtrArray *blocks_shown(const struct chapter *chapter)
 }
 
 /* `room` is the number of columns for a table. */
-static void chapter_write(GString *out, const struct chapter *chapter, gsize room)
+static void report_write(GString *out, const struct report *report, gsize room)
 {
-    g_autoptr(GPtrArray) shown = blocks_shown(chapter);
+    g_autoptr(GPtrArray) shown = blocks_shown(report);
     bool begins = true; /* a paragraph */
     paragraph_begin(out);
-    if (chapter->title != NULL && !chapter->continues)
-        line_write(out, chapter->title);
-    if (chapter->origin != NULL && !chapter->continues)
-        line_write(out, chapter->origin);
+    if (report->title != NULL && !report->continues)
+        line_write(out, report->title);
+    if (report->origin != NULL && !report->continues)
+        line_write(out, report->origin);
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         if (block->label != NULL)
@@ -270,25 +270,25 @@ static void chapter_write(GString *out, const struct chapter *chapter, gsize roo
             table_write(out, block, room);
     }
     paragraph_begin(out);
-    labelled_write(out, chapter, shown);
+    labelled_write(out, report, shown);
     if (g_str_has_suffix(out->str, "\n\n"))
         g_string_truncate(out, out->len - 1);
 }
 
-bool page_text(GString *out, const GPtrArray *chapters)
+bool page_text(GString *out, const GPtrArray *reports)
 {
-    for (guint i = 0; i < chapters->len; i++)
-        chapter_write(out, chapters->pdata[i], TABLE_WIDTH);
+    for (guint i = 0; i < reports->len; i++)
+        report_write(out, reports->pdata[i], TABLE_WIDTH);
     return true;
 }
 
-void chapter_print(struct chapter *chapter)
+void report_print(struct report *report)
 {
     g_autoptr(GString) text = g_string_new(NULL);
     struct winsize terminal = {0};
     bool measured = ioctl(fileno(stdout), TIOCGWINSZ, &terminal) == 0 && terminal.ws_col > 0;
-    chapter_write(text, chapter, measured ? terminal.ws_col : TABLE_WIDTH);
-    printf("%s%s", chapter->continues ? "\n" : "", text->str);
+    report_write(text, report, measured ? terminal.ws_col : TABLE_WIDTH);
+    printf("%s%s", report->continues ? "\n" : "", text->str);
     fflush(stdout);
-    chapter_free(chapter);
+    report_free(report);
 }

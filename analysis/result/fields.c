@@ -1,6 +1,6 @@
 /* Reads the tree of a result.json. Every function accepts NULL and values of another type, because releases differ in
  * their fields. A path is a key, or keys separated by dots; "" is the value itself. Results belong to the tree. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Names of files and folders in a result. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */
 

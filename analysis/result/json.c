@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
 #include "sim/scenario/version.h"
@@ -129,7 +129,7 @@ static void json_range_open(struct json *json, const char *key, struct value_ran
 
 void json_range(struct json *json, const char *key, struct value_range range)
 {
-    if (range.cut == 0)
+    if (range.censored == 0)
         return;
     json_range_open(json, key, range);
     json_close(json, '}');
@@ -137,7 +137,7 @@ void json_range(struct json *json, const char *key, struct value_range range)
 
 void json_interval_range(struct json *json, const struct interval *interval)
 {
-    if (interval->range.cut == 0)
+    if (interval->range.censored == 0)
         return;
     json_range_open(json, "bounds", interval->range);
     json_number(json, "low", interval->low);
@@ -237,9 +237,9 @@ static void json_failover_bounds(struct json *json, const GPtrArray *lists, guin
     for (guint list = 0; list < lists->len; list++) {
         const struct measure_entries *entries = lists->pdata[list];
         struct value_range range = measure_entry_range(entries, index);
-        if (range.cut != 0 && !open)
+        if (range.censored != 0 && !open)
             json_open(json, "bounds", '{');
-        open = open || range.cut != 0;
+        open = open || range.censored != 0;
         json_range(json, entries->path + strlen("failover."), range);
     }
     if (open)
@@ -268,8 +268,8 @@ void json_failovers(struct json *json, const struct measures *measures)
 static void json_cuts(struct json *json, const struct measures *measures)
 {
     json_open(json, "bounded", '{');
-    for (guint i = 0; measures->cuts != NULL && i < measures->cuts->len; i++) {
-        struct measure measure = measures_at(measures, g_array_index(measures->cuts, struct cut_measure, i).index);
+    for (guint i = 0; measures->censoring != NULL && i < measures->censoring->len; i++) {
+        struct measure measure = measures_at(measures, g_array_index(measures->censoring, struct censored_measure, i).index);
         json_range(json, measure.path, measure.range);
     }
     json_close(json, '}');

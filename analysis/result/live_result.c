@@ -1,5 +1,5 @@
 /* The files and the measures in a result of real runs. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include "analysis/text/say.h"
 #include "sim/scenario/load.h"

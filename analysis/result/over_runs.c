@@ -1,5 +1,5 @@
 /* One measure over the runs of a result. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <math.h>
 
@@ -15,12 +15,12 @@ void over_runs_add_within(struct over_runs *over, guint64 seed, double value, st
     over->runs++;
     if (isnan(value))
         return;
-    unsigned cut = over->range.cut | range.cut;
-    if (cut != 0) {
+    unsigned censored = over->range.censored | range.censored;
+    if (censored != 0) {
         double low = range_low(value, range), high = range_high(value, range);
-        over->range = (struct value_range){cut, fmax(range_low(over->most, over->range), low),
+        over->range = (struct value_range){censored, fmax(range_low(over->most, over->range), low),
                                            fmax(range_high(over->most, over->range), high)};
-        over->sum_range = (struct value_range){cut, range_low(over->sum, over->sum_range) + low,
+        over->sum_range = (struct value_range){censored, range_low(over->sum, over->sum_range) + low,
                                                range_high(over->sum, over->sum_range) + high};
     }
     if (over->measured == 0 || value > over->most) {
@@ -35,7 +35,7 @@ void over_runs_add_within(struct over_runs *over, guint64 seed, double value, st
 
 bool over_runs_differ(const struct over_runs *over)
 {
-    return over->measured > 0 && (over->measured < over->runs || over->least < over->most || over->range.cut != 0);
+    return over->measured > 0 && (over->measured < over->runs || over->least < over->most || over->range.censored != 0);
 }
 
 double over_runs_mean(const struct over_runs *over)
@@ -49,7 +49,7 @@ char *over_runs_mean_words(const struct over_runs *over, enum measure_unit unit)
 {
     struct value_range sum = over->sum_range;
     return range_words(unit, over_runs_mean(over),
-                       (struct value_range){sum.cut, sum.at_least / over->measured, sum.at_most / over->measured});
+                       (struct value_range){sum.censored, sum.at_least / over->measured, sum.at_most / over->measured});
 }
 
 void over_runs_json(struct json *json, const char *key, const struct over_runs *over)

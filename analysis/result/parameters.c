@@ -1,5 +1,5 @@
 /* The parameters of a stored sweep. A parameter is an index of results->varied, and 0 is the variant. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include "analysis/text/words.h"
 #include "sim/scenario/load.h"

@@ -1,6 +1,6 @@
 /* Reads and writes reproducers, and copies the recorded traffic that their scenarios name. The scenario is a literal
  * block in the file, so it can be copied out. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <stdio.h>
 #include <string.h>

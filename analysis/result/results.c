@@ -1,5 +1,5 @@
 /* Results of runs and comparisons, read from their files. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 
 #include <glib/gstdio.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/result/result.h"
 #include "analysis/result/served.h"
 #include "models/base/units.h"
 #include "sim/scenario/text_file.h"

@@ -1,5 +1,5 @@
 /* Rules for all files that crashq reads back: their version, and their text. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <stdio.h>
 #include <string.h>

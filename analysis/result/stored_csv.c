@@ -2,7 +2,7 @@
  *
  * Formats 1 and 2 wrote the names of faults and queues as they were, with commas, quotes and line breaks. Only one
  * column of each file has such names, so it gets all that the other columns leave of a row. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <math.h>
 #include <string.h>

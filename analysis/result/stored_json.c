@@ -1,5 +1,5 @@
 /* The reader of all JSON files that crashq stores. It gives a tree, which fields.c reads. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <string.h>
 
@@ -64,9 +64,9 @@ enum outcome_kind result_outcome(struct json_object *result)
     return verdict_outcome(field_text(result, "verdict"));
 }
 
-const struct trial_row *trial_row_of(struct json_object *run)
+const struct test_run_row *test_run_row_of(struct json_object *run)
 {
-    return trial_row_named(field_text(run, "outcome"));
+    return test_run_row_named(field_text(run, "outcome"));
 }
 
 /* Earlier releases stored no verdict of a hunt, and stored as held the expectation that made a run vacuous. */

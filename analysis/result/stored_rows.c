@@ -4,7 +4,7 @@
 
 #include <math.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #define OLD_FAULT_ROWS_MAX 10000 /* later faults got no row */
 #define ROUNDING 1e-7            /* of the numbers in the files */

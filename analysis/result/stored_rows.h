@@ -2,7 +2,7 @@
 #ifndef CRASHQ_STORED_ROWS_H
 #define CRASHQ_STORED_ROWS_H
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 /* Checks those of the two files that the directory has, for the variants from number `first` on. In a comparison,
  * `by_name`, the rows name their variants. Returns the exit status; an error was printed. */

@@ -1,6 +1,6 @@
 /* The measures in the result.json of `crashq run` are those of one run. Its `summary` covers all runs: it has an entry
  * for each measure that differs between them, their longest outages, and the number of tests of each property. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 #include <math.h>
 
@@ -39,7 +39,7 @@ static struct over_runs over_find(struct json_object *result, const char *path, 
     struct value_range range = field_range(field_member(field(result, "bounded"), path));
     return (struct over_runs){runs,         runs,  value > 0 ? runs : 0,
                               runs * value, value, value,
-                              seed,         range, {range.cut, runs * range.at_least, runs * range.at_most}};
+                              seed,         range, {range.censored, runs * range.at_least, runs * range.at_most}};
 }
 
 struct over_runs summary_over(struct json_object *result, const char *path)

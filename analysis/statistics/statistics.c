@@ -128,15 +128,15 @@ struct interval statistics_within(estimator *estimate, const double *values, con
                                   size_t count, double confidence)
 {
     struct interval interval = estimate(values, count, confidence);
-    unsigned cut = 0;
+    unsigned censored = 0;
     for (size_t i = 0; i < count; i++)
-        cut |= ranges[i].cut;
-    if (cut == 0)
+        censored |= ranges[i].censored;
+    if (censored == 0)
         return interval;
     g_autofree double *lows = range_ends(values, ranges, count, false);
     g_autofree double *highs = range_ends(values, ranges, count, true);
     struct interval lower = estimate(lows, count, confidence), upper = estimate(highs, count, confidence);
-    interval.range = (struct value_range){cut, fmax(lower.centre, -INFINITY), fmin(upper.centre, INFINITY)};
+    interval.range = (struct value_range){censored, fmax(lower.centre, -INFINITY), fmin(upper.centre, INFINITY)};
     interval.measured.centre = interval.centre;
     interval.measured.low = interval.low;
     interval.measured.high = interval.high;
@@ -150,7 +150,7 @@ double statistics_p_value_within(const struct interval *interval, const double *
                                  const struct value_range *ranges)
 {
     struct value_range range = interval->range;
-    if (range.cut != 0 && range.at_least <= 0 && range.at_most >= 0)
+    if (range.censored != 0 && range.at_least <= 0 && range.at_most >= 0)
         return 1;
     g_autofree double *nearest = range_ends(values, ranges, interval->count, range.at_most < 0);
     return (interval->of_median ? statistics_median_p_value : statistics_mean_p_value)(nearest, interval->count);

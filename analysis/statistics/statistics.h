@@ -11,18 +11,18 @@
 
 /* Where a value lies that could not be measured to its end. An end without a limit is infinite. */
 struct value_range {
-    unsigned cut; /* 0: the value is exact, and the ends mean nothing. Within a run: the bits of enum cut */
+    unsigned censored; /* 0: the value is exact, and the ends mean nothing. In a run: bits of enum censor_reason */
     double at_least, at_most;
 };
 
 static inline double range_low(double value, struct value_range range)
 {
-    return range.cut != 0 ? range.at_least : value;
+    return range.censored != 0 ? range.at_least : value;
 }
 
 static inline double range_high(double value, struct value_range range)
 {
-    return range.cut != 0 ? range.at_most : value;
+    return range.censored != 0 ? range.at_most : value;
 }
 
 struct interval {
@@ -31,8 +31,8 @@ struct interval {
     size_t count;
     bool of_median;
     double mean, half_width; /* with Student's interval, also beside a median; NAN as above */
-    /* Of the centre. If it is cut, `centre` is its lower end, or the upper one if only that is finite, and `low` and
-     * `high` allow for all values that the runs can have had. `measured` then has the three from the cut values. */
+    /* Of the centre. If it is censored, `centre` is its lower end, or the upper one if only that is finite, and `low`
+     * and `high` allow for all values that the runs can have had. `measured` then has the three from the cut values. */
     struct value_range range;
     struct {
         double centre, low, high;

@@ -4,7 +4,7 @@
  * row with its time on the left and its text on the right, so texts never overlap. Distances are not to scale, because
  * rows need room and long pauses are cut out. A break in the lines marks a pause. Colours differ in brightness, too, so
  * the diagram can be printed in grey. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 #include "models/contract/quorum_entry.h"
 
 #include <math.h>

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_DIAGRAM_LAYOUT_H
 #define CRASHQ_DIAGRAM_LAYOUT_H
 
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 #define DIAGRAM_EVENTS_MAX 20000u
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_STORY_EXPLAINING_H
 #define CRASHQ_STORY_EXPLAINING_H
 
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 enum { REPEATS_MAX = 3 };
 

@@ -1,10 +1,10 @@
 /* history.csv: the events of a real run. A trace reads them, because it cannot repeat the run. Each run of a live
  * result has a directory seed-N with this file. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 #include <math.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/csv.h"
 #include "sim/world/real_loss.h"
 

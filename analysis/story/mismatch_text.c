@@ -1,10 +1,10 @@
 /* Words the expected and the observed values of a broken property. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 #include "analysis/result/json.h"
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
-#include "models/inspector/inspector.h"
+#include "models/invariants/invariants.h"
 
 /* %M is the message of the subject, %C its client, %Q its queue, and %A the actor of the observation. A small letter
  * and a digit are one of the values, as:
@@ -187,7 +187,7 @@ static const struct {
 /* NULL: the mismatch has no kind. */
 static const char *pattern_of(const struct mismatch *mismatch, bool expected)
 {
-    const struct inspector_rule *rule = inspector_rule(mismatch->kind);
+    const struct invariants_rule *rule = invariants_rule(mismatch->kind);
     if (rule != NULL)
         return expected ? rule->expected : rule->seen;
     return mismatch->kind >= MISMATCH_KINDS ? NULL

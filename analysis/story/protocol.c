@@ -3,7 +3,7 @@
  * from their reports about their logs.
  *
  * A position is a term (upper half) and an index (lower half). The operations of a passive queue count as entries. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 #include "sim/world/part.h"
 

@@ -2,9 +2,9 @@
  *
  * All three brokers begin a line with its date and time, and name the same few things with the same words. So one
  * pattern serves them all. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/text_file.h"
 

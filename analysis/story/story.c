@@ -3,7 +3,7 @@
  * A story follows a world from its first action. It keeps only what it needs to name the messages of an event: the
  * publishes that wait for a confirm, and the records that wait for an fsync. It also finds the fault that caused a
  * crash, and tells the faults and the broken properties. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 /* A publish that waits for its confirm, or a record that waits for an fsync. */
 struct waiting {

@@ -1,7 +1,7 @@
 /* The words of a story: the texts of events and frames, and the names of messages. */
 #include <string.h>
 
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 #include "analysis/story/rule_text.h"
 #include "models/base/check.h"
 #include "models/contract/quorum_entry.h"

@@ -1,5 +1,5 @@
 /* The formats in which `crashq trace` prints events. All except the diagram are written event by event. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The frames of a world on their way: when each was sent, and when it arrived or was lost. `crashq trace` draws them as
  * arrows. */
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 /* The answer to a frame with the followed message does not name the message, only a tag. */
 struct answer {

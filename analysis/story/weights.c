@@ -4,7 +4,7 @@
  * story also has the last such events of the actors that matter. */
 #include "analysis/story/explaining.h"
 
-#include "models/inspector/inspector.h"
+#include "models/invariants/invariants.h"
 
 enum { LEAD_UP_EVENTS = 8 };
 
@@ -411,7 +411,7 @@ bool explanation_weigh(const struct explanation *explanation, guint8 *ret_weight
     step_downs_raise(explanation, ret_weights);
     if (explanation->mismatch.kind == MISMATCH_UNREAD)
         open_waits_raise(explanation, ret_weights);
-    if (inspector_rule(explanation->mismatch.kind) != NULL || is_of_members(explanation))
+    if (invariants_rule(explanation->mismatch.kind) != NULL || is_of_members(explanation))
         lead_up_raise(explanation, ret_weights);
     return decisive;
 }

@@ -10,10 +10,10 @@ const struct outcome_row outcome_rows[OUTCOME_KINDS] = {
     {OUTCOME_BUG, EXIT_INTERNAL, "bug", "failed", "error"},
 };
 
-const struct trial_row trial_rows[TRIAL_ROWS] = {
+const struct test_run_row test_run_rows[TEST_RUN_ROWS] = {
     {OUTCOME_HELD, "held", "held", NULL},
-    {OUTCOME_SKIPPED, TRIAL_UNTOUCHED, "not reached", "the fault did not reach the program"},
-    {OUTCOME_SKIPPED, TRIAL_ENDED_FIRST, "ended first", "the command ended before the fault did"},
+    {OUTCOME_SKIPPED, TEST_RUN_UNTOUCHED, "not reached", "the fault did not reach the program"},
+    {OUTCOME_SKIPPED, TEST_RUN_ENDED_FIRST, "ended first", "the command ended before the fault did"},
     {OUTCOME_UNTESTED, "undecided", "undecided", NULL},
     {OUTCOME_FAILED, "failed", "failed", NULL},
 };
@@ -100,20 +100,20 @@ const char *status_verdict(int status)
     return outcome_rows[OUTCOME_FAILED].verdict;
 }
 
-const struct trial_row *trial_row_named(const char *word)
+const struct test_run_row *test_run_row_named(const char *word)
 {
-    const struct trial_row *row = trial_rows;
+    const struct test_run_row *row = test_run_rows;
     while (row->outcome != OUTCOME_FAILED && !g_str_equal(row->word, word))
         row++;
     return row;
 }
 
-const char *trial_word(enum outcome_kind outcome)
+const char *test_run_word(enum outcome_kind outcome)
 {
-    const struct trial_row *row = trial_rows;
+    const struct test_run_row *row = test_run_rows;
     while (row->outcome != outcome || row->skipped != NULL) {
         row++;
-        CHECK(row < trial_rows + TRIAL_ROWS);
+        CHECK(row < test_run_rows + TEST_RUN_ROWS);
     }
     return row->word;
 }

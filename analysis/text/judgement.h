@@ -56,18 +56,18 @@ enum outcome_kind verdict_outcome(const char *verdict);
 const char *status_verdict(int status);
 
 /* One run of `crashq test` has words of its own, because it can be skipped for two reasons. */
-#define TRIAL_UNTOUCHED "untouched"
-#define TRIAL_ENDED_FIRST "ended_first" /* it did no harm, and succeeded before it could show its recovery */
-enum { TRIAL_ROWS = 5 };
-struct trial_row {
+#define TEST_RUN_UNTOUCHED "untouched"
+#define TEST_RUN_ENDED_FIRST "ended_first" /* it did no harm, and succeeded before it could show its recovery */
+enum { TEST_RUN_ROWS = 5 };
+struct test_run_row {
     enum outcome_kind outcome;
     const char *word, *shown; /* in result.json, and in a report */
     const char *skipped;      /* the reason; NULL: it was not skipped */
 };
-extern const struct trial_row trial_rows[TRIAL_ROWS];
+extern const struct test_run_row test_run_rows[TEST_RUN_ROWS];
 /* An unknown word gives the last row, which has failed. */
-const struct trial_row *trial_row_named(const char *word);
+const struct test_run_row *test_run_row_named(const char *word);
 /* For an outcome that is held, untested or failed. */
-const char *trial_word(enum outcome_kind outcome);
+const char *test_run_word(enum outcome_kind outcome);
 
 #endif

@@ -86,7 +86,7 @@ static char *range_write(enum measure_unit unit, struct value_range range, bool 
 
 char *range_words(enum measure_unit unit, double value, struct value_range range)
 {
-    return range.cut != 0 ? range_write(unit, range, false, NULL) : value_words(unit, value);
+    return range.censored != 0 ? range_write(unit, range, false, NULL) : value_words(unit, value);
 }
 
 struct interval interval_possible(enum measure_unit unit, struct interval interval)
@@ -104,7 +104,7 @@ static char *interval_write(enum measure_unit unit, struct interval interval, bo
     if (!isfinite(interval.centre))
         return value_words(unit, NAN);
     double range_width = interval.range.at_most - interval.range.at_least;
-    if (interval.range.cut != 0 && !(range_width < (interval.high - interval.low) / 2))
+    if (interval.range.censored != 0 && !(range_width < (interval.high - interval.low) / 2))
         return range_write(unit, interval.range, difference, common); /* a narrower one vanishes in the interval */
     if (!difference)
         interval = interval_possible(unit, interval);

@@ -1,5 +1,5 @@
 /* The build ID is an ELF note, see elf(5). */
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 #include <link.h>
 

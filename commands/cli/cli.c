@@ -1,5 +1,5 @@
 /* Functions that several commands share: the end of a command, and progress. */
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 #include <errno.h>
 #include <stdio.h>

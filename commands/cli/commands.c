@@ -1,5 +1,5 @@
 /* The list of all commands. */
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 #include "sim/scenario/keys.h"
 

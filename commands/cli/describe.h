@@ -3,7 +3,7 @@
 #ifndef CRASHQ_DESCRIBE_H
 #define CRASHQ_DESCRIBE_H
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "sim/scenario/keys.h"
 
 /* Each writes to standard output. */

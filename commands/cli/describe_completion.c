@@ -1,6 +1,6 @@
 /* The completion for bash. Where it offers no words, bash completes the names of files. */
+#include "commands/cli/cli.h"
 #include "commands/cli/describe.h"
-#include "commands/cli/door.h"
 
 static void command_print(const struct command *command)
 {

@@ -1,6 +1,6 @@
 /* The page crashq(1), in the macros of man(7). */
+#include "commands/cli/cli.h"
 #include "commands/cli/describe.h"
-#include "commands/cli/door.h"
 
 /* Prints lines of text. Quotes and hyphens stay ASCII, so that readers can copy commands. */
 static void text_print(const char *text)

@@ -4,7 +4,7 @@
 
 #include <gsl/gsl_errno.h>
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "commands/cli/tables.h"
 
 #ifndef CRASHQ_COMMIT

@@ -1,5 +1,5 @@
 /* The process in its surroundings: signals, closed streams, and the limits that batch systems set. */
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 #include <errno.h>
 #include <fcntl.h>

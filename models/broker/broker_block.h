@@ -22,7 +22,7 @@ enum node_phase {
 
 struct broker {
     struct node node;
-    struct list answered; /* tickets whose confirm is due */
+    struct list answered; /* pending confirms whose confirm is due */
     uint64_t search;      /* SEARCH: the next position; REBUILD: the next place */
     uint32_t connection_table, session_table, leader_table, account_table, route_table, flush_table;
     uint32_t fixed; /* units before the first object */
@@ -30,7 +30,7 @@ struct broker {
     uint16_t sent_max; /* unanswered publishes in a session, see publish.c */
     uint32_t unconfirmed_max;
     uint32_t forwarded_many;                                      /* see struct core_sizes */
-    uint32_t buffered, tickets, parcels, channels, subscriptions; /* numbers of objects */
+    uint32_t buffered, pending_confirms, routed_copies, channels, subscriptions; /* numbers of objects */
     uint32_t entering;                                            /* publishes in inboxes */
     uint16_t connections, peer_slots;
     uint16_t flushing; /* connections with something to send now */

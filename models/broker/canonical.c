@@ -45,8 +45,8 @@ static void tags_anchor(const struct node *node, uint16_t slot, struct anchors *
         uint64_t tag = channel->next_tag;
         omap_ceiling(&node->pool.arena, &channel->unacked, 0, &tag, &held);
         delivery = channel_consumes(channel) ? lower_of(delivery, tag) : delivery;
-        for (uint32_t of = channel->first_ticket; of != 0; of = ticket_at(node, of)->after)
-            publish = ticket_at(node, of)->tag != 0 ? lower_of(publish, ticket_at(node, of)->tag) : publish;
+        for (uint32_t of = channel->first_pending; of != 0; of = pending_at(node, of)->after)
+            publish = pending_at(node, of)->tag != 0 ? lower_of(publish, pending_at(node, of)->tag) : publish;
     }
     for (uint32_t at = connection_at(node, slot)->unsent.first; at != 0; at = buffered_at(node, at)->next) {
         const struct frame *frame = &buffered_at(node, at)->frame;
@@ -155,14 +155,14 @@ static void channel_moved(void *context, void *copy)
     channel->next_tag -= channel_consumes(channel) ? by : 0;
     chain_move(canonical, &channel->subscriptions, UNITS_OF(struct subscription), subscription_moved);
     mover_map(mover, &channel->unacked, by, UNITS_OF(struct delivery), delivery_moved, canonical);
-    for (uint32_t *link = &channel->first_ticket; *link != 0;) {
-        struct ticket *ticket = mover_object(mover, link, UNITS_OF(struct ticket));
-        mover_follow(mover, &ticket->channel);
-        mover_follow(mover, &ticket->before);
-        ticket->tag -= ticket->tag != 0 ? lowered_by(canonical, ANCHOR_PUBLISH_TAG, channel->slot) : 0;
-        link = &ticket->after;
+    for (uint32_t *link = &channel->first_pending; *link != 0;) {
+        struct pending_confirm *pending = mover_object(mover, link, UNITS_OF(struct pending_confirm));
+        mover_follow(mover, &pending->channel);
+        mover_follow(mover, &pending->before);
+        pending->tag -= pending->tag != 0 ? lowered_by(canonical, ANCHOR_PUBLISH_TAG, channel->slot) : 0;
+        link = &pending->after;
     }
-    mover_follow(mover, &channel->last_ticket);
+    mover_follow(mover, &channel->last_pending);
     mover_list(mover, &channel->withheld, UNITS_OF(struct buffered), withheld_moved, canonical);
     channel->watched = 0;
 }
@@ -177,13 +177,13 @@ static void unsent_moved(void *context, void *copy)
         frame->tag -= lowered_by(canonical, ANCHOR_DELIVERY_TAG, canonical->slot);
 }
 
-static void parcel_moved(void *context, void *copy)
+static void routed_copy_moved(void *context, void *copy)
 {
     struct mover *mover = context;
-    struct parcel *parcel = copy;
-    mover_follow(mover, &parcel->before);
-    mover_object(mover, &parcel->ticket, UNITS_OF(struct ticket));
-    content_move(mover, &parcel->content);
+    struct routed_copy *routed = copy;
+    mover_follow(mover, &routed->before);
+    mover_object(mover, &routed->pending, UNITS_OF(struct pending_confirm));
+    content_move(mover, &routed->content);
 }
 
 /* log.synced and log.asked matter only for the replies that they cover, and for ends_keep(). */
@@ -220,8 +220,8 @@ static void queue_copy(struct canonical *canonical, uint16_t queue)
     if (session->unavailable == UNAVAILABLE_BUFFER && session->refusal == REFUSAL_NEVER)
         leadership_at(node, queue)->had_leader = 0;
     replication_move(mover, node, queue, lowered_by(canonical, ANCHOR_LOG, 0));
-    mover_list(mover, &session->sent, UNITS_OF(struct parcel), parcel_moved, mover);
-    mover_list(mover, &session->unsent, UNITS_OF(struct parcel), parcel_moved, mover);
+    mover_list(mover, &session->sent, UNITS_OF(struct routed_copy), routed_copy_moved, mover);
+    mover_list(mover, &session->unsent, UNITS_OF(struct routed_copy), routed_copy_moved, mover);
     mover_list(mover, &session->settled, UNITS_OF(struct delivery), NULL, NULL);
     mover_map(mover, &session->subscriptions, 0, UNITS_OF(struct subscription), NULL, NULL);
     mover_list(mover, &leader_at(node, queue)->inbox, UNITS_OF(struct buffered), request_moved, canonical);
@@ -261,7 +261,7 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
         queue_copy(&canonical, queue);
     if (node_has_topics(node))
         topics_move(mover, ret_node);
-    mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct ticket), NULL, NULL);
+    mover_list(mover, &broker_of(ret_node)->answered, UNITS_OF(struct pending_confirm), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->deferred, UNITS_OF(struct buffered), NULL, NULL);
     mover_list(mover, &broker_of(ret_node)->parked, UNITS_OF(struct buffered), parked_moved, &canonical);
     if (broker_of(node)->rulebook_table != 0)

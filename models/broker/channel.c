@@ -26,7 +26,7 @@ void channels_close(struct step *step, uint16_t slot)
     while (connection->channels != 0) {
         uint32_t at = connection->channels;
         struct channel *channel = channel_at(node, at);
-        tickets_orphan(node, channel);
+        pending_confirms_orphan(node, channel);
         subscriptions_close(step, channel);
         admissions_forget(node, channel);
         connection->channels = channel->next;
@@ -39,16 +39,16 @@ void channels_close(struct step *step, uint16_t slot)
 static void channel_empty(struct step *step, struct channel *channel)
 {
     struct node *node = step->node;
-    for (uint32_t at = channel->first_ticket; at != 0; at = ticket_at(node, at)->after) {
-        connection_at(node, channel->slot)->unconfirmed -= ticket_at(node, at)->tag != 0;
-        ticket_at(node, at)->tag = 0;
+    for (uint32_t at = channel->first_pending; at != 0; at = pending_at(node, at)->after) {
+        connection_at(node, channel->slot)->unconfirmed -= pending_at(node, at)->tag != 0;
+        pending_at(node, at)->tag = 0;
     }
     for (uint32_t at = broker_of(node)->parked.first; at != 0; at = *list_link(&node->pool.arena, at)) {
         struct buffered *item = object_at(node, at);
         if (item->slot == channel->slot && item->frame.channel == channel->number)
             item->frame.tag = 0;
     }
-    tickets_orphan(node, channel);
+    pending_confirms_orphan(node, channel);
     subscriptions_close(step, channel);
     admissions_forget(node, channel);
     flow_review(step, channel);

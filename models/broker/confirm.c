@@ -3,74 +3,74 @@
  * behind an unanswered one get a frame each. */
 #include "models/broker/rulebook.h"
 
-uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded)
+uint32_t pending_confirm_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded)
 {
     struct channel *owner = channel_at(node, channel);
     struct connection *connection = connection_at(node, owner->slot);
-    uint32_t at = pool_take(&node->pool, UNITS_OF(struct ticket));
-    *ticket_at(node, at) = (struct ticket){
-        .channel = channel, .before = owner->last_ticket, .tag = tag, .waits = 1, .forwarded = forwarded};
-    *(owner->last_ticket != 0 ? &ticket_at(node, owner->last_ticket)->after : &owner->first_ticket) = at;
-    owner->last_ticket = at;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct pending_confirm));
+    *pending_at(node, at) = (struct pending_confirm){
+        .channel = channel, .before = owner->last_pending, .tag = tag, .waits = 1, .forwarded = forwarded};
+    *(owner->last_pending != 0 ? &pending_at(node, owner->last_pending)->after : &owner->first_pending) = at;
+    owner->last_pending = at;
     connection->unconfirmed += tag != 0;
     connection->forwarded += forwarded;
-    broker_of(node)->tickets++;
+    broker_of(node)->pending_confirms++;
     return at;
 }
 
-void ticket_answer(struct node *node, uint32_t at, bool rejected)
+void pending_confirm_answer(struct node *node, uint32_t at, bool rejected)
 {
-    struct ticket *ticket = ticket_at(node, at);
-    ticket->rejected |= rejected;
-    if (--ticket->waits == 0)
+    struct pending_confirm *pending = pending_at(node, at);
+    pending->rejected |= rejected;
+    if (--pending->waits == 0)
         list_push(&node->pool.arena, &broker_of(node)->answered, at);
 }
 
 /* It remembers only whether its client wanted a confirm. */
-static void ticket_leave_channel(struct node *node, struct channel *channel, struct ticket *ticket)
+static void pending_confirm_leave_channel(struct node *node, struct channel *channel, struct pending_confirm *pending)
 {
     struct connection *connection = connection_at(node, channel->slot);
-    *(ticket->before != 0 ? &ticket_at(node, ticket->before)->after : &channel->first_ticket) = ticket->after;
-    *(ticket->after != 0 ? &ticket_at(node, ticket->after)->before : &channel->last_ticket) = ticket->before;
-    connection->unconfirmed -= ticket->tag != 0;
-    connection->forwarded -= ticket->forwarded;
+    *(pending->before != 0 ? &pending_at(node, pending->before)->after : &channel->first_pending) = pending->after;
+    *(pending->after != 0 ? &pending_at(node, pending->after)->before : &channel->last_pending) = pending->before;
+    connection->unconfirmed -= pending->tag != 0;
+    connection->forwarded -= pending->forwarded;
     if (connection->first == FIRST_WAITS && connection->forwarded == 0) {
         connection->first = FIRST_ANSWERED;
         broker_of(node)->parked_wait = 0;
     }
     if (connection->parked != 0 && connection->unconfirmed == 0 && broker_of(node)->serial_requests)
         broker_of(node)->parked_wait = 0;
-    *ticket = (struct ticket){.next = ticket->next, .tag = ticket->tag != 0, .waits = ticket->waits};
+    *pending = (struct pending_confirm){.next = pending->next, .tag = pending->tag != 0, .waits = pending->waits};
 }
 
-void ticket_received(struct node *node, uint32_t at)
+void pending_confirm_received(struct node *node, uint32_t at)
 {
-    if (at == 0 || ticket_at(node, at)->channel == 0)
+    if (at == 0 || pending_at(node, at)->channel == 0)
         return;
-    struct connection *connection = connection_at(node, channel_at(node, ticket_at(node, at)->channel)->slot);
+    struct connection *connection = connection_at(node, channel_at(node, pending_at(node, at)->channel)->slot);
     if (connection->first == FIRST_WAITS) {
         connection->first = FIRST_ANSWERED;
         broker_of(node)->parked_wait = 0;
     }
 }
 
-void ticket_lapse(struct step *step, uint32_t at)
+void pending_confirm_lapse(struct step *step, uint32_t at)
 {
-    struct ticket *ticket = ticket_at(step->node, at);
-    struct channel *channel = channel_at(step->node, ticket->channel);
+    struct pending_confirm *pending = pending_at(step->node, at);
+    struct channel *channel = channel_at(step->node, pending->channel);
     channel->lapsed = 1;
-    ticket_leave_channel(step->node, channel, ticket);
+    pending_confirm_leave_channel(step->node, channel, pending);
     if (connection_at(step->node, channel->slot)->stopped)
         flow_review(step, channel);
 }
 
-void tickets_orphan(struct node *node, struct channel *channel)
+void pending_confirms_orphan(struct node *node, struct channel *channel)
 {
-    if (channel->first_ticket == 0)
+    if (channel->first_pending == 0)
         return;
-    while (channel->first_ticket != 0)
-        ticket_leave_channel(node, channel, ticket_at(node, channel->first_ticket));
-    parcels_forget(node);
+    while (channel->first_pending != 0)
+        pending_confirm_leave_channel(node, channel, pending_at(node, channel->first_pending));
+    routed_copies_forget(node);
 }
 
 /* A client that publishes faster than other nodes confirm is told to wait (AMQP channel.flow). RabbitMQ stops reading
@@ -98,26 +98,26 @@ void flow_send(struct step *step, uint16_t slot, uint16_t channel)
                     &(struct frame){.kind = FRAME_FLOW, .count = goes, .channel = channel, .hint = connection->alarms});
 }
 
-static bool ticket_is_confirmed(const struct ticket *ticket)
+static bool pending_is_confirmed(const struct pending_confirm *pending)
 {
-    return ticket->waits == 0 && !ticket->rejected && ticket->tag != 0;
+    return pending->waits == 0 && !pending->rejected && pending->tag != 0;
 }
 
-static void confirm_send(struct step *step, struct ticket *ticket)
+static void confirm_send(struct step *step, struct pending_confirm *pending)
 {
     struct node *node = step->node;
-    struct channel *channel = channel_at(node, ticket->channel);
+    struct channel *channel = channel_at(node, pending->channel);
     struct frame frame = {.kind = FRAME_CONFIRM,
-                          .flags = (ticket->rejected ? FRAME_NEGATIVE : 0) | (ticket->retriable ? FRAME_RETRIES : 0),
-                          .tag = ticket->tag,
+                          .flags = (pending->rejected ? FRAME_NEGATIVE : 0) | (pending->retriable ? FRAME_RETRIES : 0),
+                          .tag = pending->tag,
                           .channel = channel->number};
-    bool oldest = ticket->before == 0 && !channel->lapsed && ticket_is_confirmed(ticket);
-    connection_at(node, channel->slot)->erred = ticket->retriable && broker_of(node)->serial_requests;
-    ticket_leave_channel(node, channel, ticket);
-    while (oldest && channel->first_ticket != 0 && ticket_is_confirmed(ticket_at(node, channel->first_ticket))) {
+    bool oldest = pending->before == 0 && !channel->lapsed && pending_is_confirmed(pending);
+    connection_at(node, channel->slot)->erred = pending->retriable && broker_of(node)->serial_requests;
+    pending_confirm_leave_channel(node, channel, pending);
+    while (oldest && channel->first_pending != 0 && pending_is_confirmed(pending_at(node, channel->first_pending))) {
         frame.flags = FRAME_MULTIPLE;
-        frame.tag = ticket_at(node, channel->first_ticket)->tag;
-        ticket_leave_channel(node, channel, ticket_at(node, channel->first_ticket));
+        frame.tag = pending_at(node, channel->first_pending)->tag;
+        pending_confirm_leave_channel(node, channel, pending_at(node, channel->first_pending));
     }
     if (frame.tag != 0)
         connection_send(step, channel->slot, &frame);
@@ -130,14 +130,14 @@ void confirms_send(struct step *step)
     struct node *node = step->node;
     struct broker *broker = broker_of(node);
     while (broker->answered.first != 0) {
-        struct ticket *ticket = ticket_at(node, broker->answered.first);
-        if (ticket->channel != 0 && ticket->tag != 0 && !step_afford(step, 1))
+        struct pending_confirm *pending = pending_at(node, broker->answered.first);
+        if (pending->channel != 0 && pending->tag != 0 && !step_afford(step, 1))
             return;
-        if (ticket->channel != 0)
-            confirm_send(step, ticket);
-        else if (ticket->source != 0)
-            dead_letter_answered(step, ticket);
-        arena_give(&node->pool.arena, list_pop(&node->pool.arena, &broker->answered), UNITS_OF(struct ticket));
-        broker->tickets--;
+        if (pending->channel != 0)
+            confirm_send(step, pending);
+        else if (pending->source != 0)
+            dead_letter_answered(step, pending);
+        arena_give(&node->pool.arena, list_pop(&node->pool.arena, &broker->answered), UNITS_OF(struct pending_confirm));
+        broker->pending_confirms--;
     }
 }

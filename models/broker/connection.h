@@ -34,11 +34,11 @@ struct connection {
 static_assert(sizeof(struct connection) == 32, "no padding in stored structs");
 
 struct channel {
-    uint32_t next;                      /* of the same connection, by number */
-    uint32_t subscriptions;             /* the first one */
-    uint32_t first_ticket, last_ticket; /* its unanswered publishes */
-    struct omap unacked;                /* delivery tag -> struct delivery */
-    uint64_t next_tag;                  /* of the next delivery */
+    uint32_t next;                        /* of the same connection, by number */
+    uint32_t subscriptions;               /* the first one */
+    uint32_t first_pending, last_pending; /* its unanswered publishes */
+    struct omap unacked;                  /* delivery tag -> struct delivery */
+    uint64_t next_tag;                    /* of the next delivery */
     uint16_t slot, number;
     uint16_t published;   /* 1 + the last queue that it published to while this node served it; 0: none */
     uint16_t cancelled;   /* the node has cancelled a consumer, whose answers may still arrive */

@@ -1,9 +1,9 @@
-/* Dead letters: the leader of a queue publishes them like a client of its own node, with a ticket and parcels, but
- * without a channel. Alarms do not stop them.
+/* Dead letters: the leader of a queue publishes them like a client of its own node, with a pending confirm and routed
+ * copies, but without a channel. Alarms do not stop them.
  *
- * At most once, nothing waits for the ticket, so a crash or a rejection loses the message. At least once, the ticket
- * names the place of the dead message, and its answer becomes a request to the same leader. After a change of the
- * leader that request is void, and the next one publishes the message again. */
+ * At most once, nothing waits for the pending confirm, so a crash or a rejection loses the message. At least once, the
+ * pending confirm names the place of the dead message, and its answer becomes a request to the same leader. After a
+ * change of the leader that request is void, and the next one publishes the message again. */
 #include "models/broker/declare.h"
 #include "models/broker/rulebook.h"
 
@@ -61,17 +61,17 @@ static void letter_observe(struct step *step, const struct reply *letter, enum r
     observe_or_defer(step, &seen);
 }
 
-static uint32_t letter_ticket(struct node *node, const struct reply *letter)
+static uint32_t letter_pending_confirm(struct node *node, const struct reply *letter)
 {
-    uint32_t at = pool_take(&node->pool, UNITS_OF(struct ticket));
-    struct ticket *ticket = ticket_at(node, at);
-    broker_of(node)->tickets++;
-    ticket->waits = 1;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct pending_confirm));
+    struct pending_confirm *pending = pending_at(node, at);
+    broker_of(node)->pending_confirms++;
+    pending->waits = 1;
     if (letter->dead.place != 0) {
-        ticket->source = (uint16_t)(1 + letter->queue);
-        ticket->tag = letter->dead.place;
-        ticket->term = letter->term;
-        ticket->generation = letter->dead.generation;
+        pending->source = (uint16_t)(1 + letter->queue);
+        pending->tag = letter->dead.place;
+        pending->term = letter->term;
+        pending->generation = letter->dead.generation;
     }
     return at;
 }
@@ -79,11 +79,11 @@ static uint32_t letter_ticket(struct node *node, const struct reply *letter)
 static void letter_send(struct step *step, const struct reply *letter, const struct message *message,
                         const uint16_t *queues, uint32_t count)
 {
-    uint32_t ticket = letter_ticket(step->node, letter);
-    bool reaches = publish_for(step, ticket, message, queues, count);
+    uint32_t pending = letter_pending_confirm(step->node, letter);
+    bool reaches = publish_for(step, pending, message, queues, count);
     if (!reaches)
         letter_observe(step, letter, OBSERVE_DEAD_END, DEAD_END_UNAVAILABLE);
-    ticket_answer(step->node, ticket, !reaches || count == 0);
+    pending_confirm_answer(step->node, pending, !reaches || count == 0);
 }
 
 void dead_letter_publish(struct step *step, const struct reply *letter)
@@ -127,13 +127,13 @@ __attribute__((noinline)) void recv_dead_letter(struct step *step, const struct 
     letter_send(step, &letter, &frame->message, queues, count);
 }
 
-void dead_letter_answered(struct step *step, const struct ticket *ticket)
+void dead_letter_answered(struct step *step, const struct pending_confirm *pending)
 {
-    CHECK(ticket->source != 0 && ticket->waits == 0);
+    CHECK(pending->source != 0 && pending->waits == 0);
     struct request request = {.kind = REQUEST_PASSED,
-                              .queue = (uint16_t)(ticket->source - 1),
-                              .term = ticket->term,
-                              .passed = {.place = ticket->tag, .rejected = ticket->rejected}};
-    if (generation_of(&step->node->pool, request.queue) == ticket->generation)
+                              .queue = (uint16_t)(pending->source - 1),
+                              .term = pending->term,
+                              .passed = {.place = pending->tag, .rejected = pending->rejected}};
+    if (generation_of(&step->node->pool, request.queue) == pending->generation)
         leader_receive(step, step->node->node, &request);
 }

@@ -13,8 +13,8 @@
 /* A message in a queue, in its index, in a copy and with its consumer; a publish on its way; two more in an inbox;
  * an overdue delivery. */
 #define MESSAGE_UNITS                                                                                                  \
-    (UNITS_OF(struct entry) + 5 * MAP_UNITS + 3 * UNITS_OF(struct delivery) + UNITS_OF(struct ticket) +                \
-     UNITS_OF(struct parcel) + 4 * UNITS_OF(struct message) + CLIENT_UNITS)
+    (UNITS_OF(struct entry) + 5 * MAP_UNITS + 3 * UNITS_OF(struct delivery) +                                          \
+     UNITS_OF(struct pending_confirm) + UNITS_OF(struct routed_copy) + 4 * UNITS_OF(struct message) + CLIENT_UNITS)
 /* The host considers a block with less free space than this full. */
 #define SPARE_UNITS (3 * ARENA_SIZES)
 

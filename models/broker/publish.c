@@ -1,7 +1,7 @@
 /* basic.publish: a message enters each queue that its exchange routes it to, once (AMQP 0-9-1, 3.1.3).
  *
- * A publish gets a ticket, and a parcel for the session of each queue. Its confirm waits for all of them. If one queue
- * rejects the message, the confirm is negative and the other queues keep it, as in RabbitMQ.
+ * A publish gets a pending confirm, and a routed copy for the session of each queue. Its confirm waits for all of them.
+ * If one queue rejects the message, the confirm is negative and the other queues keep it, as in RabbitMQ.
  *
  * A message without a queue is confirmed at once, after its return if it is mandatory: a confirm is an answer and does
  * not prove storage. If a publisher has too many unconfirmed messages, or the memory of the node is full, the node
@@ -9,28 +9,28 @@
 #include "models/broker/rulebook.h"
 #include "models/contract/reroute.h"
 
-/* ---- parcels ---- */
+/* ---- routed copies ---- */
 
-static struct parcel *parcel_at(const struct node *node, uint32_t at)
+static struct routed_copy *routed_copy_at(const struct node *node, uint32_t at)
 {
     return object_at(node, at);
 }
 
-static void parcel_end(struct node *node, uint32_t at, bool rejected)
+static void routed_copy_end(struct node *node, uint32_t at, bool rejected)
 {
-    const struct parcel *parcel = parcel_at(node, at);
-    content_release(&node->pool, parcel->content);
-    ticket_answer(node, parcel->ticket, rejected);
-    arena_give(&node->pool.arena, at, UNITS_OF(struct parcel));
-    broker_of(node)->parcels--;
+    const struct routed_copy *routed = routed_copy_at(node, at);
+    content_release(&node->pool, routed->content);
+    pending_confirm_answer(node, routed->pending, rejected);
+    arena_give(&node->pool.arena, at, UNITS_OF(struct routed_copy));
+    broker_of(node)->routed_copies--;
 }
 
 static uint32_t sent_remove(struct node *node, struct session *session, uint32_t at)
 {
-    struct parcel *parcel = parcel_at(node, at);
-    *(parcel->before != 0 ? &parcel_at(node, parcel->before)->next : &session->sent.first) = parcel->next;
-    *(parcel->next != 0 ? &parcel_at(node, parcel->next)->before : &session->sent.last) = parcel->before;
-    parcel->next = parcel->before = 0;
+    struct routed_copy *routed = routed_copy_at(node, at);
+    *(routed->before != 0 ? &routed_copy_at(node, routed->before)->next : &session->sent.first) = routed->next;
+    *(routed->next != 0 ? &routed_copy_at(node, routed->next)->before : &session->sent.last) = routed->before;
+    routed->next = routed->before = 0;
     session->sent_count--;
     return at;
 }
@@ -41,11 +41,11 @@ static void unsent_forget(struct node *node, uint16_t queue)
     struct list *unsent = &session_at(node, queue)->unsent, kept = {0};
     while (unsent->first != 0) {
         uint32_t at = list_pop(&node->pool.arena, unsent);
-        const struct ticket *ticket = ticket_at(node, parcel_at(node, at)->ticket);
-        bool forgets = ticket->channel == 0 && ticket->tag != 0 && ticket->source == 0;
+        const struct pending_confirm *pending = pending_at(node, routed_copy_at(node, at)->pending);
+        bool forgets = pending->channel == 0 && pending->tag != 0 && pending->source == 0;
         mark_if(&node->marks, MARK_FORWARD_FORGOTTEN, forgets);
         if (forgets)
-            parcel_end(node, at, false);
+            routed_copy_end(node, at, false);
         else
             list_push(&node->pool.arena, &kept, at);
     }
@@ -72,22 +72,22 @@ static struct request_forward forward_of(struct content_ref content, const struc
                                     .timeout_ms = flags & FRAME_RETRIES ? publish->epoch : 0};
 }
 
-static void parcel_send(struct step *step, uint16_t queue, uint32_t at, const struct frame *publish)
+static void routed_copy_send(struct step *step, uint16_t queue, uint32_t at, const struct frame *publish)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
-    struct parcel *parcel = parcel_at(node, at);
-    struct content_ref content = parcel->content;
+    struct routed_copy *routed = routed_copy_at(node, at);
+    struct content_ref content = routed->content;
     bool may_repeat = session->resumes || queue_at(node, queue)->continues;
-    parcel->content = may_repeat ? content_share(&node->pool, content) : (struct content_ref){0};
-    parcel->before = session->sent.last;
+    routed->content = may_repeat ? content_share(&node->pool, content) : (struct content_ref){0};
+    routed->before = session->sent.last;
     list_push(&node->pool.arena, &session->sent, at);
     session->sent_count++;
     session_request(
         step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = forward_of(content, publish)});
 }
 
-void parcels_send(struct step *step, uint16_t queue)
+void routed_copies_send(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
@@ -99,13 +99,13 @@ void parcels_send(struct step *step, uint16_t queue)
     }
     uint32_t sent = 0;
     for (; session->unsent.first != 0 && session_takes(node, queue); sent++)
-        parcel_send(step, queue, list_pop(&node->pool.arena, &session->unsent), NULL);
+        routed_copy_send(step, queue, list_pop(&node->pool.arena, &session->unsent), NULL);
     work_change(node, WORK_UNSENT, queue, session->unsent.first != 0);
     if (session->defers)
         questions_advance(step, queue, sent);
 }
 
-void parcels_answered(struct step *step, const struct reply *reply)
+void routed_copies_answered(struct step *step, const struct reply *reply)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, reply->queue);
@@ -114,22 +114,22 @@ void parcels_answered(struct step *step, const struct reply *reply)
     CHECK((uint64_t)answer.skipped + answer.count <= session->sent_count);
     uint32_t at = answer.skipped == 0 ? session->sent.first : session->sent.last;
     for (uint32_t older = session->sent_count - 1; answer.skipped != 0 && older > answer.skipped; older--)
-        at = parcel_at(node, at)->before;
+        at = routed_copy_at(node, at)->before;
     if (answer.count == 0)
-        ticket_received(node, parcel_at(node, at)->ticket);
+        pending_confirm_received(node, routed_copy_at(node, at)->pending);
     if (answer.retriable)
-        ticket_at(node, parcel_at(node, at)->ticket)->retriable = 1;
+        pending_at(node, routed_copy_at(node, at)->pending)->retriable = 1;
     for (uint32_t i = 0, next; i < answer.count; i++, at = next) {
-        next = parcel_at(node, at)->next;
-        parcel_end(node, sent_remove(node, session, at), answer.rejected);
+        next = routed_copy_at(node, at)->next;
+        routed_copy_end(node, sent_remove(node, session, at), answer.rejected);
     }
     if (session->resumes && !answer.rejected)
         session->entered = (uint16_t)(session->entered + answer.count);
     if (session->unsent.first != 0 || session->defers)
-        parcels_send(step, reply->queue);
+        routed_copies_send(step, reply->queue);
 }
 
-void parcels_take_back(struct node *node, uint16_t queue)
+void routed_copies_take_back(struct node *node, uint16_t queue)
 {
     struct session *session = session_at(node, queue);
     struct list again = {0};
@@ -143,7 +143,7 @@ void parcels_take_back(struct node *node, uint16_t queue)
 
 /* The publishes of a node enter in their order, so the count tells which ones did. It can only be out of range if the
  * queue has lost committed entries. */
-void parcels_resumed(struct step *step, const struct reply *reply)
+void routed_copies_resumed(struct step *step, const struct reply *reply)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, reply->queue);
@@ -153,35 +153,35 @@ void parcels_resumed(struct step *step, const struct reply *reply)
     mark_if(&node->marks, MARK_FORWARDER_ELECTED, entered > 0 && session->leader == 1 + node->node);
     mark_if(&node->marks, MARK_FORWARD_REPEATED, entered < session->sent_count);
     for (; entered > 0; entered--)
-        parcel_end(node, sent_remove(node, session, session->sent.first), false);
-    parcels_take_back(node, reply->queue);
+        routed_copy_end(node, sent_remove(node, session, session->sent.first), false);
+    routed_copies_take_back(node, reply->queue);
     session->entered = reply->resumed.entered;
     session->count = COUNT_KNOWN;
     session->asked = 0;
-    parcels_send(step, reply->queue);
+    routed_copies_send(step, reply->queue);
 }
 
 /* With `unavailable: buffer`, the client must send them again, which it does on its next connection. */
-void parcels_abandon(struct step *step, uint16_t queue)
+void routed_copies_abandon(struct step *step, uint16_t queue)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
     while (session->sent.first != 0 || session->unsent.first != 0) {
         uint32_t at = session->sent.first != 0 ? sent_remove(node, session, session->sent.first)
                                                : list_pop(&node->pool.arena, &session->unsent);
-        struct ticket *ticket = ticket_at(node, parcel_at(node, at)->ticket);
-        uint32_t channel = ticket->channel;
-        ticket->rejected |= ticket->source != 0;
+        struct pending_confirm *pending = pending_at(node, routed_copy_at(node, at)->pending);
+        uint32_t channel = pending->channel;
+        pending->rejected |= pending->source != 0;
         mark_if(&node->marks, MARK_FORWARD_ABANDONED, channel != 0);
         if (channel != 0 && session->unavailable == UNAVAILABLE_BUFFER)
             connection_close(step, channel_at(node, channel)->slot);
         else if (channel != 0 && session->unavailable == UNAVAILABLE_NO_RESPONDERS)
-            ticket_lapse(step, parcel_at(node, at)->ticket);
-        parcel_end(node, at, session->unavailable != UNAVAILABLE_DROP || session->refusal == REFUSAL_DOWN);
+            pending_confirm_lapse(step, routed_copy_at(node, at)->pending);
+        routed_copy_end(node, at, session->unavailable != UNAVAILABLE_DROP || session->refusal == REFUSAL_DOWN);
     }
 }
 
-void parcels_forget(struct node *node)
+void routed_copies_forget(struct node *node)
 {
     for (uint16_t queue = 0; (queue = work_next(node, WORK_UNSENT, queue)) != QUEUE_NONE; queue++)
         unsent_forget(node, queue);
@@ -215,28 +215,28 @@ static enum way way_to(const struct node *node, uint16_t queue)
     return session->redirects ? WAY_REDIRECT : WAY_FORWARD;
 }
 
-/* `ticket` 0: nothing waits for the answer. */
-static void parcel_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t ticket,
+/* `pending` 0: nothing waits for the answer. */
+static void routed_copy_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t pending,
                         const struct frame *publish)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);
-    if (ticket == 0) {
+    if (pending == 0) {
         struct request_forward forward = forward_of(content, publish);
         forward.no_reply = true;
         session_request(step, &(struct request){.kind = REQUEST_FORWARD, .queue = queue, .forward = forward});
         return;
     }
-    uint32_t at = pool_take(&node->pool, UNITS_OF(struct parcel));
-    *parcel_at(node, at) = (struct parcel){.ticket = ticket, .content = content};
-    broker_of(node)->parcels++;
-    ticket_at(node, ticket)->waits++;
+    uint32_t at = pool_take(&node->pool, UNITS_OF(struct routed_copy));
+    *routed_copy_at(node, at) = (struct routed_copy){.pending = pending, .content = content};
+    broker_of(node)->routed_copies++;
+    pending_at(node, pending)->waits++;
     if (session->unsent.first == 0 && session_takes(node, queue)) {
-        parcel_send(step, queue, at, publish);
+        routed_copy_send(step, queue, at, publish);
         return;
     }
     list_push(&node->pool.arena, &session->unsent, at);
-    parcels_send(step, queue);
+    routed_copies_send(step, queue);
 }
 
 void refusal_observe(struct step *step, uint16_t queue, struct message message)
@@ -247,10 +247,10 @@ void refusal_observe(struct step *step, uint16_t queue, struct message message)
     observe_or_defer(step, &(struct observation){.kind = OBSERVE_REFUSED, .queue = queue, .message = message});
 }
 
-static void parcel_refuse(struct step *step, uint16_t queue, const struct message *message, uint32_t ticket)
+static void routed_copy_refuse(struct step *step, uint16_t queue, const struct message *message, uint32_t pending)
 {
     refusal_observe(step, queue, *message);
-    ticket_at(step->node, ticket)->rejected = 1;
+    pending_at(step->node, pending)->rejected = 1;
 }
 
 static bool has_room(struct node *node, uint32_t count)
@@ -258,13 +258,13 @@ static bool has_room(struct node *node, uint32_t count)
     const struct broker *broker = broker_of(node);
     uint64_t most = node->pool.messages_max;
     bool room = (uint64_t)node->pool.messages + broker->entering + count <= most &&
-                (uint64_t)broker->parcels + count <= most && broker->tickets < most;
+                (uint64_t)broker->routed_copies + count <= most && broker->pending_confirms < most;
     node->full |= !room;
     return room;
 }
 
 /* A full quorum queue stops only the publishers that wait for its answers. */
-bool publish_for(struct step *step, uint32_t ticket, const struct message *message, const uint16_t *queues,
+bool publish_for(struct step *step, uint32_t pending, const struct message *message, const uint16_t *queues,
                  uint32_t count)
 {
     struct node *node = step->node;
@@ -277,10 +277,10 @@ bool publish_for(struct step *step, uint32_t ticket, const struct message *messa
         enum way way = way_to(node, queues[i]);
         if (way > WAY_REDIRECT || (way == WAY_REDIRECT && !session->forwards))
             reaches = false;
-        else if (session->full && ticket_at(node, ticket)->source != 0)
-            parcel_refuse(step, queues[i], message, ticket);
+        else if (session->full && pending_at(node, pending)->source != 0)
+            routed_copy_refuse(step, queues[i], message, pending);
         else
-            parcel_post(step, queues[i], content_share(&node->pool, content), ticket, NULL);
+            routed_copy_post(step, queues[i], content_share(&node->pool, content), pending, NULL);
     }
     content_release(&node->pool, content);
     return reaches;
@@ -327,7 +327,7 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
     if (count == 0 && (frame->message.flags & MESSAGE_MANDATORY))
         connection_send(step, slot,
                         &(struct frame){.kind = FRAME_RETURN, .message = frame->message, .channel = frame->channel});
-    uint32_t ticket = tracked ? ticket_new(node, channel, frame->tag, ring || (ways >> WAY_FORWARD & 1)) : 0;
+    uint32_t pending = tracked ? pending_confirm_new(node, channel, frame->tag, ring || (ways >> WAY_FORWARD & 1)) : 0;
     struct content_ref content = content_new(&node->pool, &frame->message);
     if (frame->hint != 0 && frame->hint <= TTL_MS_MAX + 1)
         message_stamp(content_at(&node->pool, content), (int64_t)frame->hint - 1);
@@ -337,16 +337,16 @@ void publish_to(struct step *step, uint16_t slot, const struct frame *frame, con
             channel_at(node, channel)->published = (uint16_t)(1 + queues[i]);
         if (way <= WAY_FORWARD && queue_at(node, queues[i])->ruled &&
             admission_refuses(node, channel_at(node, channel), queues[i], frame->flags & FRAME_MORE))
-            parcel_refuse(step, queues[i], &frame->message, ticket);
+            routed_copy_refuse(step, queues[i], &frame->message, pending);
         else if (way <= WAY_FORWARD)
-            parcel_post(step, queues[i], content_share(&node->pool, content), ticket, frame);
+            routed_copy_post(step, queues[i], content_share(&node->pool, content), pending, frame);
     }
     content_release(&node->pool, content);
-    if (ticket != 0)
-        ticket_answer(node, ticket, ways >> WAY_REJECT & 1);
+    if (pending != 0)
+        pending_confirm_answer(node, pending, ways >> WAY_REJECT & 1);
     if (ways >> WAY_FORWARD & 1)
         publish_forwarded(step, channel_at(node, channel));
-    else if (ring && ticket != 0)
+    else if (ring && pending != 0)
         flow_review(step, channel_at(node, channel));
     if (frame->flags & FRAME_LAST)
         admissions_end_commit(node, channel_at(node, channel));

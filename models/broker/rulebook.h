@@ -117,7 +117,7 @@ void admissions_forget(struct node *node, const struct channel *channel);
 struct reply dead_letter_of(const struct node *node, uint16_t queue, struct message message, uint8_t reason);
 void dead_letter_publish(struct step *step, const struct reply *letter);
 void recv_dead_letter(struct step *step, const struct frame *frame); /* INPUT_DEAD_LETTER */
-void dead_letter_answered(struct step *step, const struct ticket *ticket);
+void dead_letter_answered(struct step *step, const struct pending_confirm *pending);
 
 /* alarm.c */
 void alarms_force(struct step *step, uint8_t alarms);

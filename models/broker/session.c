@@ -29,10 +29,10 @@ void session_receive(struct step *step, uint16_t leader, const struct reply *rep
         return; /* that session is over */
     switch ((enum reply_kind)reply->kind) {
     case REPLY_COMMITTED:
-        parcels_answered(step, reply);
+        routed_copies_answered(step, reply);
         return;
     case REPLY_RESUMED:
-        parcels_resumed(step, reply);
+        routed_copies_resumed(step, reply);
         return;
     case REPLY_FULL:
         admission_hear(node, reply);
@@ -71,9 +71,9 @@ void session_end(struct step *step, uint16_t queue)
     if (session->resumes && session->sent_count > 0)
         session->count = COUNT_DOUBTED;
     if (queue_at(step->node, queue)->continues && session->unavailable == UNAVAILABLE_BUFFER)
-        parcels_take_back(step->node, queue);
+        routed_copies_take_back(step->node, queue);
     else if (!session->resumes || session->unavailable == UNAVAILABLE_NO_RESPONDERS)
-        parcels_abandon(step, queue);
+        routed_copies_abandon(step, queue);
     subscriptions_interrupt(step, queue);
 }
 
@@ -93,7 +93,7 @@ static void session_review(struct step *step, uint16_t queue)
     session->leader = leadership->leader;
     session->term = leadership->term;
     subscriptions_report(step, queue);
-    parcels_send(step, queue);
+    routed_copies_send(step, queue);
 }
 
 /* ---- clients of queues that this node does not serve any more ---- */

@@ -44,7 +44,7 @@
 #include "models/broker/connection.h"
 
 /* A publish, until all its queues have answered. */
-struct ticket {
+struct pending_confirm {
     uint32_t next;    /* in broker.answered */
     uint32_t channel; /* 0: it is gone, or has its answer */
     union {
@@ -56,17 +56,17 @@ struct ticket {
         };
     };
     uint64_t tag;   /* 0: no confirm is wanted */
-    uint32_t waits; /* number of its parcels */
+    uint32_t waits; /* number of its routed copies */
     uint8_t rejected : 1, retriable : 1, reserved : 6;
     uint8_t forwarded; /* it counts in connection.forwarded */
     uint16_t source;   /* 1 + the queue that keeps this dead letter at place `tag`; 0: none does */
 };
 
 /* A publish for one queue. */
-struct parcel {
+struct routed_copy {
     uint32_t next;
     uint32_t before; /* in session.sent */
-    uint32_t ticket;
+    uint32_t pending;
     struct content_ref content; /* 0: it will not be sent again */
 };
 
@@ -113,7 +113,7 @@ enum session_count {
 };
 
 struct session {
-    struct list unsent, sent;  /* parcels */
+    struct list unsent, sent;  /* routed copies */
     struct list settled;       /* deliveries whose settlement the next leader may lack */
     struct omap subscriptions; /* by name */
     uint32_t sent_count;
@@ -132,8 +132,8 @@ struct session {
     uint8_t reports : 1;   /* the leader needs REPORTED in each term */
     uint8_t resumes : 1, unavailable : 2;
 };
-static_assert(sizeof(struct ticket) == 32 && sizeof(struct parcel) == 16 && sizeof(struct subscription) == 48 &&
-                  sizeof(struct delivery) == 16 && sizeof(struct session) == 48,
+static_assert(sizeof(struct pending_confirm) == 32 && sizeof(struct routed_copy) == 16 &&
+                  sizeof(struct subscription) == 48 && sizeof(struct delivery) == 16 && sizeof(struct session) == 48,
               "no padding in stored structs");
 
 static inline struct session *session_at(const struct node *node, uint16_t queue)
@@ -141,7 +141,7 @@ static inline struct session *session_at(const struct node *node, uint16_t queue
     return (struct session *)node_table(node, broker_of(node)->session_table) + queue;
 }
 
-static inline struct ticket *ticket_at(const struct node *node, uint32_t at)
+static inline struct pending_confirm *pending_at(const struct node *node, uint32_t at)
 {
     return object_at(node, at);
 }
@@ -170,24 +170,25 @@ void sessions_review(struct step *step); /* WORK_LEADER */
 void recv_publish(struct step *step, uint16_t slot, const struct frame *frame);
 void recv_lookup(struct step *step, uint16_t slot, const struct frame *frame);
 void publish_to(struct step *step, uint16_t slot, const struct frame *frame, const uint16_t *queues, uint32_t count);
-/* The same for a ticket of the node itself. False: a queue is unavailable, or the memory is full. */
-bool publish_for(struct step *step, uint32_t ticket, const struct message *message, const uint16_t *queues,
+/* The same for a pending confirm of the node itself. False: a queue is unavailable, or the memory is full. */
+bool publish_for(struct step *step, uint32_t pending, const struct message *message, const uint16_t *queues,
                  uint32_t count);
 uint32_t route_queues(const struct node *node, const uint16_t *route, const uint16_t **ret_queues);
 void refusal_observe(struct step *step, uint16_t queue, struct message message);
-void parcels_send(struct step *step, uint16_t queue);
-void parcels_answered(struct step *step, const struct reply *reply); /* COMMITTED */
-void parcels_resumed(struct step *step, const struct reply *reply);  /* RESUMED */
-void parcels_abandon(struct step *step, uint16_t queue);             /* no answer will come */
-void parcels_take_back(struct node *node, uint16_t queue); /* those that were sent wait again, before the others */
-void parcels_forget(struct node *node);                    /* the unsent ones that their clients will send again */
+void routed_copies_send(struct step *step, uint16_t queue);
+void routed_copies_answered(struct step *step, const struct reply *reply); /* COMMITTED */
+void routed_copies_resumed(struct step *step, const struct reply *reply);  /* RESUMED */
+void routed_copies_abandon(struct step *step, uint16_t queue);             /* no answer will come */
+void routed_copies_take_back(struct node *node,
+                             uint16_t queue); /* those that were sent wait again, before the others */
+void routed_copies_forget(struct node *node); /* the unsent ones that their clients will send again */
 
 /* confirm.c */
-void ticket_received(struct node *node, uint32_t at); /* the leader has its publish, and confirms it later */
-uint32_t ticket_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded); /* it waits once */
-void ticket_answer(struct node *node, uint32_t at, bool rejected);                      /* ends one wait */
-void ticket_lapse(struct step *step, uint32_t at);                                      /* its client gets no answer */
-void tickets_orphan(struct node *node, struct channel *channel);
+void pending_confirm_received(struct node *node, uint32_t at); /* the leader has its publish, and confirms it later */
+uint32_t pending_confirm_new(struct node *node, uint32_t channel, uint64_t tag, bool forwarded); /* it waits once */
+void pending_confirm_answer(struct node *node, uint32_t at, bool rejected);                      /* ends one wait */
+void pending_confirm_lapse(struct step *step, uint32_t at); /* its client gets no answer */
+void pending_confirms_orphan(struct node *node, struct channel *channel);
 void flow_review(struct step *step, const struct channel *channel);
 void flow_send(struct step *step, uint16_t slot, uint16_t channel); /* whether its client may publish */
 void confirms_send(struct step *step);

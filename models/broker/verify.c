@@ -9,7 +9,7 @@
 
 struct recount {
     const struct node *node;
-    uint32_t buffered, channels, subscriptions, parcels, entering, flushing;
+    uint32_t buffered, channels, subscriptions, routed_copies, entering, flushing;
 };
 
 static uint32_t length_of(const struct node *node, const struct list *list)
@@ -25,12 +25,12 @@ static void channel_count(struct recount *recount, const struct channel *channel
 {
     const struct node *node = recount->node;
     uint32_t holds = 0, before = 0;
-    for (uint32_t at = channel->first_ticket; at != 0; before = at, at = ticket_at(node, at)->after) {
-        CHECK(ticket_at(node, at)->before == before);
-        sums->unconfirmed += ticket_at(node, at)->tag != 0;
-        sums->forwarded += ticket_at(node, at)->forwarded;
+    for (uint32_t at = channel->first_pending; at != 0; before = at, at = pending_at(node, at)->after) {
+        CHECK(pending_at(node, at)->before == before);
+        sums->unconfirmed += pending_at(node, at)->tag != 0;
+        sums->forwarded += pending_at(node, at)->forwarded;
     }
-    CHECK(channel->last_ticket == before);
+    CHECK(channel->last_pending == before);
     for (uint32_t at = channel->subscriptions; at != 0; at = subscription_at(node, at)->next)
         holds += subscription_at(node, at)->holds;
     CHECK(channel->unacked.count == holds);
@@ -57,7 +57,7 @@ static void session_count(struct recount *recount, uint16_t queue)
     const struct session *session = session_at(node, queue);
     const struct leader *leader = leader_at(node, queue);
     CHECK(session->sent_count == length_of(node, &session->sent));
-    recount->parcels += session->sent_count + length_of(node, &session->unsent);
+    recount->routed_copies += session->sent_count + length_of(node, &session->unsent);
     recount->subscriptions += session->subscriptions.count;
     recount->buffered += length_of(node, &leader->inbox) + length_of(node, &leader->outbox);
     for (uint32_t at = leader->inbox.first; at != 0; at = ((const struct buffered *)object_at(node, at))->next)
@@ -94,7 +94,7 @@ static void counters_verify(const struct node *node)
     CHECK(broker->buffered == recount.buffered);
     CHECK(broker->channels == recount.channels);
     CHECK(broker->subscriptions == recount.subscriptions);
-    CHECK(broker->parcels == recount.parcels);
+    CHECK(broker->routed_copies == recount.routed_copies);
     CHECK(broker->entering == recount.entering);
     CHECK(broker->flushing == recount.flushing);
     CHECK(node->pool.messages == sums.messages);

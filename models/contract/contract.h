@@ -1,4 +1,4 @@
-/* The contract between a model and its host, and the door of this folder: the configuration of a node.
+/* The contract between a model and its host, and the public header of this folder: the configuration of a node.
  * broker_io.h has the inputs and outputs of a step. */
 #ifndef CRASHQ_CONTRACT_H
 #define CRASHQ_CONTRACT_H

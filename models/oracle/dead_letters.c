@@ -2,7 +2,7 @@
  * that passes its messages on at least once removes one only when each target has it. The dead letter then counts as
  * confirmed there, so `durability` protects the message at each moment.
  *
- * The ledgers judge that each death leads to a dead letter, and `enqueued-once` that it enters once. */
+ * The shadow queues judge that each death leads to a dead letter, and `enqueued-once` that it enters once. */
 #include "models/oracle/rules.h"
 
 struct targets {

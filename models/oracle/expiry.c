@@ -2,7 +2,7 @@
  * it. The judge keeps the age itself, so it notices a node that resets it at a requeue, a failover or a restart.
  *
  * The age is the present reading of the leader's wall clock, minus the reading when the message entered. */
-#include "models/oracle/ledger.h"
+#include "models/oracle/shadow_queue.h"
 
 int64_t expiry_ttl_ns(const struct hearing *hearing)
 {
@@ -29,7 +29,7 @@ static int64_t unnoticed_ns(const struct hearing *hearing)
 {
     if (hearing->seen->kind != OBSERVE_REVIEW)
         return 0;
-    return node_advanced_ns(hearing->judgement, hearing->node) - hearing->ledger->advanced_ns;
+    return node_advanced_ns(hearing->judgement, hearing->node) - hearing->shadow->advanced_ns;
 }
 
 static bool is_overdue(const struct hearing *hearing, const struct item *item)
@@ -50,9 +50,9 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
     bool early = timed && bounded && item->ttl_ns > 0 && oldest_ns(hearing, item) < item->ttl_ns;
     rules_judge(hearing->judgement, PROPERTY_TTL, !early && rank_is_next(hearing, item),
                 early ? MISMATCH(EXPIRED_EARLY, (uint64_t)item->ttl_ns, age_ns(hearing, item))
-                      : MISMATCH(REMOVED_NOT_NEXT, ledger_head_key(hearing)));
-    hearing->ledger->overdue[CHORE_EXPIRE] = 0;
-    hearing->ledger->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
+                      : MISMATCH(REMOVED_NOT_NEXT, shadow_head_key(hearing)));
+    hearing->shadow->overdue[CHORE_EXPIRE] = 0;
+    hearing->shadow->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
     rules_mark(hearing->judgement, MARK_EXPIRED, true);
     rules_mark(hearing->judgement, MARK_EXPIRED_AFTER_RETURN, item->returned);
     rules_mark(hearing->judgement, MARK_EXPIRED_AT_SUCCESSOR, item->inherited);
@@ -60,7 +60,7 @@ void expiry_expired(const struct hearing *hearing, const struct item *item)
 
 void expiry_assigned(const struct hearing *hearing, const struct item *item)
 {
-    hearing->ledger->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
+    hearing->shadow->advanced_ns = node_advanced_ns(hearing->judgement, hearing->node);
     if (item->ttl_ns != NS_NEVER)
         rules_judge(hearing->judgement, PROPERTY_TTL, !is_overdue(hearing, item),
                     MISMATCH(EXPIRED_DELIVERED, (uint64_t)item->ttl_ns, age_ns(hearing, item)));
@@ -71,7 +71,7 @@ static bool all_are_overdue(const struct hearing *hearing)
 {
     const struct arena *arena = &hearing->oracle->arena;
     uint32_t at = 0;
-    for (uint64_t place = 0; omap_ceiling(arena, &hearing->ledger->items, place, &place, &at); place++)
+    for (uint64_t place = 0; omap_ceiling(arena, &hearing->shadow->items, place, &place, &at); place++)
         if (rank_is_next(hearing, arena_at(arena, at)) && !is_overdue(hearing, arena_at(arena, at)))
             return false;
     return true;
@@ -79,8 +79,8 @@ static bool all_are_overdue(const struct hearing *hearing)
 
 void expiry_review(const struct hearing *hearing, bool serves)
 {
-    const struct item *head = ledger_next(hearing, 0);
-    bool certain = hearing->ledger->count[ITEM_UNSURE] == 0 && !hearing->rules->fair_priorities;
+    const struct item *head = shadow_next(hearing, 0);
+    bool certain = hearing->shadow->count[ITEM_UNSURE] == 0 && !hearing->rules->fair_priorities;
     bool open = serves && is_overdue(hearing, head) && (certain || all_are_overdue(hearing));
     chore_review(hearing, CHORE_EXPIRE, PROPERTY_TTL, open, head,
                  open ? MISMATCH(NOT_EXPIRED, (uint64_t)head->ttl_ns, age_ns(hearing, head)) : NULL);

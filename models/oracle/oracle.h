@@ -40,7 +40,7 @@ struct oracle_config {
     uint8_t histories; /* 1: at least one queue is replicated passively */
     uint8_t continues; /* 1: all properties are judged after a violation, too */
     uint8_t rules;     /* 1: the host calls oracle_step_ruled(), because there are rules or a guest */
-    uint8_t ledgers;   /* 1: ... in a run, where the judge follows each decision about a rule */
+    uint8_t shadows;   /* 1: ... in a run, where the judge follows each decision about a rule */
     uint8_t guests;    /* 1: one client is an ORACLE_GUEST */
     uint8_t damages;   /* 1: logs can be damaged */
     uint8_t controllers; /* see struct broker_config */
@@ -311,7 +311,7 @@ struct promise_question {
 /* The properties that the queue promises under these faults, and that the run or check can test. */
 struct property_set oracle_promises(const struct promise_question *question);
 
-/* The same for the rules that the ledgers of a run judge. `dead-letter` and `alarm` are promised by the nodes. */
+/* The same for the rules that the shadow queues of a run judge. `dead-letter` and `alarm` are promised by the nodes. */
 struct property_set oracle_rule_promises(const struct queue_rules *rules);
 
 #endif

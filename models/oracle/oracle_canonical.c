@@ -230,7 +230,7 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     ret_oracle->excuses = oracle->excuses;
     if (oracle->config.audits) /* only in runs, whose states need not be compared */
         memcpy(audit_of(ret_oracle), audit_of(oracle), audit_bytes(&oracle->config));
-    if (oracle->config.rules) { /* without the ledgers, for the same reason */
+    if (oracle->config.rules) { /* without the shadow queues, for the same reason */
         rules_state(ret_oracle)->alarmed = rules_state(oracle)->alarmed;
         copy_map(oracle, &rules_state(oracle)->views, 0, ret_oracle, &rules_state(ret_oracle)->views);
     }

@@ -1,7 +1,7 @@
 /* One step of the judge: it passes the observation to the properties that it concerns. */
 #include <string.h>
 
-#include "models/oracle/ledger.h"
+#include "models/oracle/shadow_queue.h"
 #include "models/oracle/timing.h"
 #include "models/oracle/topics.h"
 
@@ -12,7 +12,7 @@
 static uint64_t live_bytes(const struct oracle_config *config)
 {
     return sizeof(struct live) + config->nodes * sizeof(struct live_copies) + config->audits * sizeof(struct claim) +
-           config->ledgers * sizeof(struct age);
+           config->shadows * sizeof(struct age);
 }
 
 uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t messages_max)
@@ -25,10 +25,10 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
     if (config->tracks_log) /* each copy may be added, removed, and added again by a full copy of the queue */
         message += config->nodes * 4 * sizeof(struct log_event);
     if (config->rules) /* an item and a timed delivery in their maps, and gaps in `sent` */
-        message += config->ledgers * config->nodes * (sizeof(struct item) + 8 * UNIT_BYTES) + 8 * UNIT_BYTES;
-    if (config->ledgers && config->spare != 0)
+        message += config->shadows * config->nodes * (sizeof(struct item) + 8 * UNIT_BYTES) + 8 * UNIT_BYTES;
+    if (config->shadows && config->spare != 0)
         messages_max += CIRCLING_MESSAGES;
-    uint64_t subscribers = config->ledgers * clients * config->nodes * 16 * UNIT_BYTES;
+    uint64_t subscribers = config->shadows * clients * config->nodes * 16 * UNIT_BYTES;
     uint64_t rules = config->rules ? rules_bytes(config) + subscribers + (2 * config->spare + 1) * UNIT_BYTES : 0;
     uint64_t links = clients * config->nodes * sizeof(struct link_view);
     uint64_t entry = sizeof(struct log_entry) + 2 * UNIT_BYTES; /* and its place in the map */

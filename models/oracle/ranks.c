@@ -1,7 +1,7 @@
 /* priority: a queue delivers the oldest of its ready messages with the highest priority. With fair priorities, returned
  * messages come first, and an older normal message gets exactly each third turn beside the high ones. A quorum queue
  * always delivers returned messages first, in the order of their return. */
-#include "models/oracle/ledger.h"
+#include "models/oracle/shadow_queue.h"
 
 #define RANK_SHIFT 48
 #define NORMAL_PRIORITY_MAX 4
@@ -32,18 +32,18 @@ uint32_t rank_last_turn(const struct hearing *hearing)
 {
     uint64_t key;
     uint32_t at;
-    return omap_floor(&hearing->oracle->arena, &hearing->ledger->ready, UINT32_MAX, &key, &at) ? (uint32_t)key : 0;
+    return omap_floor(&hearing->oracle->arena, &hearing->shadow->ready, UINT32_MAX, &key, &at) ? (uint32_t)key : 0;
 }
 
 static const struct item *rank_first(const struct hearing *hearing, uint64_t rank)
 {
-    return ledger_next(hearing, rank << RANK_SHIFT);
+    return shadow_next(hearing, rank << RANK_SHIFT);
 }
 
 bool rank_is_next(const struct hearing *hearing, const struct item *item)
 {
     const struct queue_rules *rules = hearing->rules;
-    const struct item *head = ledger_next(hearing, 0);
+    const struct item *head = shadow_next(hearing, 0);
     if (item->state != ITEM_READY && item->state != ITEM_UNSURE)
         return false;
     if (head == NULL || rank_key(hearing, item) <= rank_key(hearing, head))
@@ -55,15 +55,15 @@ bool rank_is_next(const struct hearing *hearing, const struct item *item)
 /* Counts the turn. Returns whether it is fair. */
 static bool turn_take(const struct hearing *hearing, const struct item *item, bool overtakes)
 {
-    struct ledger *ledger = hearing->ledger;
+    struct shadow_queue *shadow = hearing->shadow;
     if (item->state == ITEM_UNSURE)
-        ledger->favoured = ledger->owed = 0;
+        shadow->favoured = shadow->owed = 0;
     if (item_rank(hearing, item) == FAIR_RETURNED)
         return true;
-    bool yields = item != ledger_next(hearing, 0);
-    bool fair = yields ? ledger->owed == 0 : !overtakes || ledger->favoured < HIGH_TURNS;
-    ledger->favoured = overtakes ? (uint8_t)(ledger->favoured + 1) : 0;
-    ledger->owed = yields ? HIGH_TURNS : (uint8_t)(ledger->owed - (ledger->owed > 0));
+    bool yields = item != shadow_next(hearing, 0);
+    bool fair = yields ? shadow->owed == 0 : !overtakes || shadow->favoured < HIGH_TURNS;
+    shadow->favoured = overtakes ? (uint8_t)(shadow->favoured + 1) : 0;
+    shadow->owed = yields ? HIGH_TURNS : (uint8_t)(shadow->owed - (shadow->owed > 0));
     return fair;
 }
 
@@ -74,12 +74,12 @@ void ranks_assigned(const struct hearing *hearing, const struct item *item)
         return;
     const struct item *lower = rank_first(hearing, item_rank(hearing, item) + 1);
     bool overtakes = lower != NULL && lower->place < item->place;
-    const struct item *head = ledger_next(hearing, 0);
+    const struct item *head = shadow_next(hearing, 0);
     bool next = rank_is_next(hearing, item);
-    uint8_t favoured = hearing->ledger->favoured;
+    uint8_t favoured = hearing->shadow->favoured;
     rules_judge(hearing->judgement, PROPERTY_PRIORITY,
                 next && (!rules->fair_priorities || turn_take(hearing, item, overtakes)),
                 next ? MISMATCH(UNFAIR, favoured)
-                     : MISMATCH(PRIORITY, ledger_head_key(hearing), head != NULL ? head->priority : 0, item->priority));
+                     : MISMATCH(PRIORITY, shadow_head_key(hearing), head != NULL ? head->priority : 0, item->priority));
     rules_mark(hearing->judgement, MARK_PRIORITY_OVERTAKES, overtakes);
 }

@@ -1,4 +1,4 @@
-/* A breach that another judge has found (models/inspector). */
+/* A breach that another judge has found (models/invariants). */
 #ifndef CRASHQ_ORACLE_REPORTED_H
 #define CRASHQ_ORACLE_REPORTED_H
 

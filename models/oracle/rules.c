@@ -1,12 +1,12 @@
 /* The step of a judge whose world has rules or a guest. */
-#include "models/oracle/ledger.h"
+#include "models/oracle/shadow_queue.h"
 #include "models/oracle/timing.h"
 
 uint64_t rules_bytes(const struct oracle_config *config)
 {
-    uint64_t queue = sizeof(struct claim) + config->nodes * sizeof(struct ledger);
+    uint64_t queue = sizeof(struct claim) + config->nodes * sizeof(struct shadow_queue);
     return sizeof(struct rules) +
-           config->ledgers * (config->nodes * sizeof(struct rules_node) + config->queues * queue);
+           config->shadows * (config->nodes * sizeof(struct rules_node) + config->queues * queue);
 }
 
 struct marks oracle_marks(const struct oracle *oracle)
@@ -148,8 +148,8 @@ static void step_around(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
-    if (oracle->config.ledgers)
-        ledgers_step(judgement);
+    if (oracle->config.shadows)
+        shadows_step(judgement);
     if (oracle->config.audits)
         timeouts_step(judgement);
     alarms_step(judgement);
@@ -162,11 +162,11 @@ static void step_around(struct judgement *judgement)
         dead_letters_review(judgement);
         rules_state(oracle)->calm_ns = review_is_calm(judgement) ? judgement->circumstances->now_ns : 0;
     }
-    bool adds = oracle->config.ledgers && (seen->kind == OBSERVE_APPENDED || seen->kind == OBSERVE_RECOVERED);
+    bool adds = oracle->config.shadows && (seen->kind == OBSERVE_APPENDED || seen->kind == OBSERVE_RECOVERED);
     bool is_new = adds && message_live(oracle, &seen->message) == NULL;
     judge_observation(judgement);
     if (adds)
-        ledgers_add(judgement, is_new);
+        shadows_add(judgement, is_new);
 }
 
 bool oracle_step_ruled(struct oracle *oracle, const struct circumstances *circumstances, const struct observation *seen,

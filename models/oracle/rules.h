@@ -6,7 +6,7 @@
  *   dead_letters.c  dead-letter
  *   alarms.c        alarm
  *   timeouts.c      consumer-timeout
- *   ledger.h        ttl, max-length, priority, single-active-consumer
+ *   shadow_queue.h        ttl, max-length, priority, single-active-consumer
  *
  * The dead letters of a producer in one queue have a view of their own. There, the upper half of a sequence number
  * counts the deaths, so all other properties take each round of a retry cycle for a new message. */
@@ -20,12 +20,12 @@
 
 #define ROUNDING_NS (2 * NS_PER_MS) /* a node rounds both the present time and that of a rule */
 
-/* With config.ledgers, the nodes, the queues and the ledgers follow it. */
+/* With config.shadow queues, the nodes, the queues and the shadow queues follow it. */
 struct rules {
     struct omap views; /* the spare ones */
     uint16_t alarmed;  /* bit per node that knows of an alarm */
     uint8_t deleted;   /* the guest has deleted a queue */
-    /* only with config.ledgers */
+    /* only with config.shadow queues */
     uint8_t unrest; /* calm reviews that must pass before each dead letter has to arrive */
     uint32_t reserved;
     struct marks marks;
@@ -68,7 +68,7 @@ static inline const struct queue_rules *judged_rules(const struct judgement *jud
 
 static inline void rules_mark(const struct judgement *judgement, enum mark mark, bool reached)
 {
-    mark_if(&rules_state(judgement->oracle)->marks, mark, reached && judgement->oracle->config.ledgers);
+    mark_if(&rules_state(judgement->oracle)->marks, mark, reached && judgement->oracle->config.shadows);
 }
 
 /* Tests a property with the message of the observation. */

@@ -3,10 +3,10 @@
  *   single-active-consumer  only the oldest consumer gets messages. In a quorum queue, a higher priority replaces it
  *                           when it holds none, and a change of the leader does not
  *   priority                a consumer gets no message while one with a higher priority has room */
-#include "models/oracle/ledger.h"
+#include "models/oracle/shadow_queue.h"
 
 struct subscriber {
-    uint32_t since; /* its number in the ledger */
+    uint32_t since; /* its number in the shadow queue */
     uint32_t held;
     int64_t priority;
 };
@@ -14,7 +14,7 @@ struct subscriber {
 /* NULL: there is none. */
 static struct subscriber *subscriber_find(const struct hearing *hearing, uint64_t name)
 {
-    uint32_t at = omap_get(&hearing->oracle->arena, &hearing->ledger->subscribers, name);
+    uint32_t at = omap_get(&hearing->oracle->arena, &hearing->shadow->subscribers, name);
     return at == 0 ? NULL : arena_at(&hearing->oracle->arena, at);
 }
 
@@ -22,7 +22,7 @@ static struct subscriber *subscriber_find(const struct hearing *hearing, uint64_
 static const struct subscriber *subscriber_from(const struct hearing *hearing, uint64_t *name)
 {
     uint32_t at = 0;
-    bool found = omap_ceiling(&hearing->oracle->arena, &hearing->ledger->subscribers, *name, name, &at);
+    bool found = omap_ceiling(&hearing->oracle->arena, &hearing->shadow->subscribers, *name, name, &at);
     return found ? arena_at(&hearing->oracle->arena, at) : NULL;
 }
 
@@ -30,19 +30,19 @@ void subscribers_remove(const struct hearing *hearing, uint64_t first, uint64_t 
 {
     struct arena *arena = &hearing->oracle->arena;
     while (subscriber_from(hearing, &first) != NULL && first <= last)
-        arena_give(arena, omap_remove(arena, &hearing->ledger->subscribers, first), 1);
+        arena_give(arena, omap_remove(arena, &hearing->shadow->subscribers, first), 1);
 }
 
 void subscribers_add(const struct hearing *hearing)
 {
     struct arena *arena = &hearing->oracle->arena;
     uint32_t at = arena_take(arena, 1);
-    if (at == 0 || !omap_put(arena, &hearing->ledger->subscribers, hearing->seen->tag, at)) {
+    if (at == 0 || !omap_put(arena, &hearing->shadow->subscribers, hearing->seen->tag, at)) {
         hearing->oracle->full = 1;
         return;
     }
     *(struct subscriber *)arena_at(arena, at) =
-        (struct subscriber){.since = ++hearing->ledger->subscribed, .priority = (int16_t)hearing->seen->value};
+        (struct subscriber){.since = ++hearing->shadow->subscribed, .priority = (int16_t)hearing->seen->value};
 }
 
 void subscribers_released(const struct hearing *hearing, const struct item *item)
@@ -66,7 +66,7 @@ static bool must_yield(const struct hearing *hearing, const struct subscriber *t
         return true;
     if (hearing->quorum && other->priority != taker->priority)
         return other->priority > taker->priority;
-    return other->since < taker->since && (!hearing->quorum || hearing->ledger->term <= 1);
+    return other->since < taker->since && (!hearing->quorum || hearing->shadow->term <= 1);
 }
 
 static void single_judge(const struct hearing *hearing, const struct subscriber *taker)
@@ -117,7 +117,7 @@ static bool has_room(const struct hearing *hearing, uint64_t name, const struct 
     const struct oracle *oracle = hearing->oracle;
     uint16_t slot = (uint16_t)(name >> 32);
     if (!oracle->config.audits || name >> 48 != hearing->seen->actor || hearing->rules->timeout_redelivers ||
-        (hearing->quorum && hearing->ledger->term > 1))
+        (hearing->quorum && hearing->shadow->term > 1))
         return false;
     const struct oracle_client *client = &client_view(oracle, slot / 2U)->config;
     const struct audit_end *end = audit_end(oracle, hearing->seen->actor, slot);

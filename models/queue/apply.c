@@ -5,7 +5,7 @@
  * (https://www.rabbitmq.com/docs/quorum-queues#poison-message-handling). */
 #include <stddef.h>
 
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 static const struct queue_effect no_effect;
 

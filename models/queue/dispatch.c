@@ -20,7 +20,7 @@
  * number of them. */
 #include "models/base/choice.h"
 #include "models/base/digest.h"
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 #define RANK_SHIFT 36 /* the lower bits of a key are the number of the taker */
 #define NUMBER_MASK ((UINT64_C(1) << RANK_SHIFT) - 1)

@@ -6,7 +6,7 @@
  *
  * A queue that lends orders returned messages by their turn, and ignores their priority. Followers keep this map,
  * too. Records and copies contain no turns, so a replica that has restarted or caught up can have another order. */
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 #define STATUS_DELIVERED 0x100U
 #define STATUS_LENT 0x200U

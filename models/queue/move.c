@@ -1,7 +1,7 @@
 /* The canonical form of a queue. */
 #include <stddef.h>
 
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 static uint64_t lower_key(const struct pool *pool, const struct omap *map, uint64_t lowest)
 {

@@ -1,5 +1,5 @@
 /* The messages of a queue with rules: their sizes, their priorities and their deaths. */
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 #define RANK_SHIFT 48
 #define FAIR_HIGH_FROM 5 /* priority_tag/1 in rabbit_fifo.erl, RabbitMQ 4.2 */

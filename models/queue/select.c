@@ -1,6 +1,6 @@
 /* The takers of a queue with rules, among which dispatch.c picks: the single active consumer, or those with the highest
  * priority among the consumers that can take a message. */
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 /* Begin with *name = 0. NULL: those were all. */
 static struct consumer *consumer_next(const struct pool *pool, const struct queue *queue, uint64_t *name,

@@ -1,5 +1,5 @@
 /* Counts the messages and takers of a queue again, and compares them with its counters. */
-#include "models/queue/inside.h"
+#include "models/queue/internal.h"
 
 struct recount {
     const struct pool *pool;

@@ -3,7 +3,7 @@
  *
  * With `cooperative-sticky`, a member keeps the partitions that it reads, up to its share. The others stay without an
  * owner for one generation: their member gives them up and joins again (CooperativeStickyAssignor.java, in 4.1.0). */
-#include "models/topic/inside.h"
+#include "models/topic/internal.h"
 
 struct division {
     struct pool *pool;

@@ -6,7 +6,7 @@
  *
  * The members learn of a generation after it is stored. A new coordinator takes over the last stored one, and gives
  * each of its members a whole session. In Kafka a member computes the assignment, which takes one more round trip. */
-#include "models/topic/inside.h"
+#include "models/topic/internal.h"
 
 /* An empty group waits for further members (group.initial.rebalance.delay.ms). A run begins after the first such wait,
  * so the first generation needs only the members of the scenario. */

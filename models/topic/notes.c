@@ -1,7 +1,7 @@
 /* Notes as messages, the leader's index of them, and the life of a leader. */
 #include <string.h>
 
-#include "models/topic/inside.h"
+#include "models/topic/internal.h"
 
 #define NOTE_KIND_SHIFT 61
 #define NOTE_FIELD_BITS 48

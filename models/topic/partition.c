@@ -7,7 +7,7 @@
  * whole segments, and only at a check. A segment is due when its newest record is older than the retention time, or
  * when the partition keeps its retention size without it. Without retention, a partition needs no segments. */
 #include "models/base/units.h"
-#include "models/topic/inside.h"
+#include "models/topic/internal.h"
 
 #define FOLD_RECORDS_MAX 1024U
 #define ALLOWANCE_MAX 64U

@@ -1,4 +1,4 @@
-// Orders to the server, and the lines of its answers. commands/lab/explore/parts.h describes the exchange.
+// Orders to the server, and the lines of its answers. commands/lab/explore/internal.h describes the exchange.
 
 /**
  * @typedef {{action: string, name?: string, variant?: string, value?: string, target?: string, peer?: string,

@@ -768,7 +768,7 @@ function posterFill(poster, film, playFrom) {
 for (const box of document.querySelectorAll(".film")) {
   const film = reelOf(JSON.parse(box.querySelector("script")?.text ?? ""));
   const playFrom = playerAdd(box, film);
-  const poster = document.querySelector(`.poster[data-chapter="${box.closest("article")?.id}"]`);
+  const poster = document.querySelector(`.poster[data-report="${box.closest("article")?.id}"]`);
   if (poster) posterFill(poster, film, playFrom);
 }
 

@@ -178,7 +178,7 @@ static bool turn_give(struct tree *tree)
 /* Returns whether a thread has run. */
 static bool round_run(struct tree *tree)
 {
-    struct report *report = &tree->report;
+    struct tracer_report *report = &tree->report;
     int64_t until_ns = tree->now_ns + ROUND_NS;
     report->wrote = report->paced = report->unwatched = false;
     report->due_ns = connections_advance(tree);
@@ -214,7 +214,7 @@ static bool round_run(struct tree *tree)
 /* Only after a round in which no thread has run is it sure that all wait. */
 void tree_run(struct tree *tree, int64_t until_ns)
 {
-    struct report *report = &tree->report;
+    struct tracer_report *report = &tree->report;
     bool ran = round_run(tree), any_ran = ran;
     while (tree->options->alone && !report->state.exited && tree->now_ns < until_ns && (ran || !report->paced)) {
         tree->now_ns = ran ? tree->now_ns : CLAMP(report->due_ns, tree->now_ns, until_ns);

@@ -19,14 +19,14 @@ struct supervisor {
     struct supervisor_options options;
     pid_t tracer;
     int socket, poller;
-    struct report report;
+    struct tracer_report report;
     bool told[LIMITS];
     bool rests;      /* the last wait was a jump, and the tracer has had no order since */
     cpu_set_t cores; /* of the caller before the run; empty: unknown */
 };
 
 /* The program dies with the tracer. */
-static void tracer_lost(struct report *report)
+static void tracer_lost(struct tracer_report *report)
 {
     report->state.lost = true;
     report->state.populated = report->paced = report->wrote = false;
@@ -52,7 +52,7 @@ static bool news_hear(const struct supervisor *supervisor)
 
 static void order_give(struct supervisor *supervisor, struct order order)
 {
-    struct report *report = &supervisor->report;
+    struct tracer_report *report = &supervisor->report;
     order.now_ns = report->state.now_ns;
     supervisor->rests = false;
     if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
@@ -147,7 +147,7 @@ static int64_t really_wait(int64_t wait_ns)
 /* A caller that always has input must not stop the clock, so such a turn takes a microsecond. */
 void supervisor_wait(struct supervisor *supervisor, int64_t until_ns)
 {
-    struct report *report = &supervisor->report;
+    struct tracer_report *report = &supervisor->report;
     report->wrote = false;
     if (supervisor->options.alone || report->due_ns <= report->state.now_ns || report->paced || report->unwatched ||
         poll(&(struct pollfd){.fd = supervisor->poller, .events = POLLIN}, 1, 0) != 0)

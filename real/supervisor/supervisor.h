@@ -8,11 +8,12 @@
  *  * A jump is safe only if the supervisor knows why each thread waits. While it does not, the clock has the real pace,
  * so that the program meets no timeout which it would not meet without the supervisor. Each such reason is a limit. A
  * run without limits has a good chance to repeat, but only a second run proves it. */
-#ifndef CRASHQ_SUPERVISOR_SUPERVISOR_H
-#define CRASHQ_SUPERVISOR_SUPERVISOR_H
+#ifndef CRASHQ_REAL_SUPERVISOR_H
+#define CRASHQ_REAL_SUPERVISOR_H
 
 #include <stdint.h>
 
+#include "real/supervisor/hosts.h"
 #include "real/supervisor/isolation.h"
 #include "real/supervisor/news.h"
 

@@ -20,7 +20,7 @@ struct order {
     int64_t now_ns, until_ns;
 };
 
-struct report {
+struct tracer_report {
     struct supervisor_state state;
     int error;                          /* of a start */
     int64_t due_ns;                     /* no thread continues before this time, unless it gets input */

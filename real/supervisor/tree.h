@@ -140,7 +140,7 @@ struct tree {
     const struct supervisor_options *options;
     int socket, poller;
     int outputs[2]; /* the pipes behind standard output and standard error of the program */
-    struct report report;
+    struct tracer_report report;
     GByteArray *news;
     int64_t now_ns, computed_ns;
     int64_t real_date_ns;   /* of the start */

@@ -528,24 +528,24 @@ void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, 
 {
     struct explorer *explorer = worker->explorer;
     struct expansion group[GROUP_STATES];
-    struct scout_path paths[GROUP_STATES];
+    struct prefetch_path paths[GROUP_STATES];
     uint32_t parts = explorer->shape->part_count, path_count = 0;
     CHECK(count <= GROUP_STATES);
-    bool scouts = numbers != NULL; /* a walk has just made its tuples */
-    if (scouts)
-        scout_states(&explorer->contents, tuples, count, explorer->states.width);
+    bool prefetches = numbers != NULL; /* a walk has just made its tuples */
+    if (prefetches)
+        prefetch_states(&explorer->contents, tuples, count, explorer->states.width);
     for (uint32_t i = 0; i < count; i++)
         expansion_begin(&group[i], worker, tuples[i], worker->active + (size_t)i * parts);
     for (uint32_t i = 0; i < count; i++) {
         group[i].usual =
             find_usual(&group[i], (struct usual_search){.last_timer = group[i].tuple[parts] % TURN_TIMERS});
-        if (group[i].usual == NULL || cost != 0 || !scouts)
+        if (group[i].usual == NULL || cost != 0 || !prefetches)
             continue;
         const struct known_action *usual = catalogue_at(&explorer->catalogue, group[i].usual->action);
         paths[path_count++] =
-            (struct scout_path){.tuple = group[i].tuple, .next = usual->inputs[usual->input_count - 1]};
+            (struct prefetch_path){.tuple = group[i].tuple, .next = usual->inputs[usual->input_count - 1]};
     }
-    scout_run(&explorer->memo, paths, path_count);
+    prefetch_run(&explorer->memo, paths, path_count);
     for (uint32_t i = 0; i < count && !worker->chunk->stop; i++)
         expand_state(&group[i], numbers != NULL ? numbers[i] : 0, cost);
 }

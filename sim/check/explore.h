@@ -11,7 +11,7 @@
 
 #include "sim/check/check.h"
 #include "sim/check/crew.h"
-#include "sim/check/scout.h"
+#include "sim/check/cache_prefetch.h"
 #include "sim/check/states.h"
 #include "sim/check/successor.h"
 #include "sim/check/walk.h"
@@ -179,7 +179,7 @@ uint32_t faults_most(const struct world_shape *shape);
 bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);
 
 /* expand.c */
-#define GROUP_STATES SCOUT_PATHS_MAX
+#define GROUP_STATES PREFETCH_PATHS_MAX
 /* Adds the successors of at most GROUP_STATES states by transitions of this cost to the worker's chunk. `numbers`
  * are those of the states; NULL in a walk. */
 void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, const uint32_t *numbers, uint32_t count,

@@ -3,7 +3,7 @@
 
 #include "models/base/host.h"
 #include "sim/run/verify_client.h"
-#include "sim/world/inspection.h"
+#include "sim/world/invariant_check.h"
 #include "sim/world/part.h"
 
 /* A node is verified after at least so many steps, and after more of them the more memory it uses. */
@@ -20,9 +20,9 @@ struct verifier {
     struct step_watcher watcher;
     const struct world_shape *shape;
     const struct world *world;
-    struct inspector *inspector; /* NULL: none */
-    struct mismatch breach;      /* the first one of the present action; MISMATCH_NONE: none */
-    void *scratch;               /* zero; as long as the largest node */
+    struct invariants *invariants; /* NULL: none */
+    struct mismatch breach;        /* the first one of the present action; MISMATCH_NONE: none */
+    void *scratch;                 /* zero; as long as the largest node */
     uint64_t scratch_bytes;
     struct watched watched[]; /* by actor */
 };
@@ -59,7 +59,7 @@ static void client_verify(struct verifier *verifier, uint32_t actor, const void 
     uint64_t omitted = shadow_step(&verifier->watched[actor].shadow, config, core, in, outputs, count);
     if (omitted != 0 && verifier->breach.kind == MISMATCH_NONE)
         verifier->breach =
-            inspector_omission(&(struct message){.producer = actor, .sequence = omitted, .route = config->queue});
+            invariants_omission(&(struct message){.producer = actor, .sequence = omitted, .route = config->queue});
 }
 
 static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const void *core,
@@ -76,8 +76,8 @@ static void verifier_stepped(struct step_watcher *watcher, uint32_t actor, const
         return;
     }
     struct mismatch breach;
-    if (verifier->inspector != NULL &&
-        !inspection_stepped(verifier->inspector, verifier->world, actor, in, outputs, count, &breach) &&
+    if (verifier->invariants != NULL &&
+        !invariant_check_stepped(verifier->invariants, verifier->world, actor, in, outputs, count, &breach) &&
         verifier->breach.kind == MISMATCH_NONE)
         verifier->breach = breach;
 }
@@ -86,7 +86,7 @@ bool verifier_report(struct verifier *verifier, struct world *world, const struc
 {
     if (verifier->breach.kind == MISMATCH_NONE)
         return false;
-    inspection_report(world, &verifier->breach, ret_effects);
+    invariant_check_report(world, &verifier->breach, ret_effects);
     verifier->breach.kind = MISMATCH_NONE;
     return true;
 }
@@ -97,7 +97,7 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
     verifier->watcher.stepped = verifier_stepped;
     verifier->shape = shape;
     verifier->world = world;
-    verifier->inspector = inspection_new(shape);
+    verifier->invariants = invariant_check_new(shape);
     for (uint32_t node = 0; node < shape->node_count; node++)
         if (shape->actors[node].block_bytes > verifier->scratch_bytes)
             verifier->scratch_bytes = shape->actors[node].block_bytes;
@@ -109,8 +109,8 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
 void verifier_pass(struct verifier *verifier, struct state_pass *pass)
 {
     pass_bytes(pass, verifier, verifier_bytes(verifier->shape));
-    if (verifier->inspector != NULL)
-        pass_arena(pass, (struct arena *)(void *)verifier->inspector);
+    if (verifier->invariants != NULL)
+        pass_arena(pass, (struct arena *)(void *)verifier->invariants);
     for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++) {
         struct shadow *shadow = &verifier->watched[actor].shadow;
         pass_vector(pass, &shadow->items);
@@ -125,7 +125,7 @@ void verifier_free(struct verifier *verifier)
         return;
     for (uint32_t actor = 0; actor < verifier->shape->actor_count; actor++)
         shadow_free(&verifier->watched[actor].shadow);
-    inspection_free(verifier->inspector);
+    invariant_check_free(verifier->invariants);
     host_release(verifier->scratch, verifier->scratch_bytes);
     host_release(verifier, verifier_bytes(verifier->shape));
 }

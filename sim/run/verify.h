@@ -1,7 +1,7 @@
 /* The key `cluster.verify`: tests that are too slow for an ordinary run. They change no event. Private to this folder.
  *
- * The inspector judges the steps of nodes and members, and its rules break properties (models/inspector). No property
- * covers the other tests, so a failed one ends the run like any other CHECK:
+ * The invariant checker judges the steps of nodes and members, and its rules break properties (models/invariants). No
+ * property covers the other tests, so a failed one ends the run like any other CHECK:
  *
  * - A node counts its objects again from time to time (`verify` of its model).
  * - Each step of another client must follow its settings (verify_client.h). A message that a producer passes over
@@ -19,7 +19,7 @@ struct verifier *verifier_new(const struct world_shape *shape, struct world *wor
 void verifier_free(struct verifier *verifier);                                       /* NULL: no effect */
 void verifier_pass(struct verifier *verifier, struct state_pass *pass);
 
-/* After an action. True: it has broken a rule of the inspector, and the effects have the verdict. */
+/* After an action. True: it has broken a rule of the invariant checker, and the effects have the verdict. */
 bool verifier_report(struct verifier *verifier, struct world *world, const struct world_effects **ret_effects);
 
 #endif

@@ -1,38 +1,38 @@
 /* Carries frames between the guest and the nodes.
  *
  * The wires to a node share the lanes between it and the guest's actor, so they have their latency, bandwidth, losses
- * and cuts. As in network.c, a parcel waits at a cut until a retransmission gets through, and a node that has lost its
- * end answers the next packet with a reset. At the node, a parcel passes the same stations as any other frame. */
+ * and cuts. As in network.c, a packet waits at a cut until a retransmission gets through, and a node that has lost its
+ * end answers the next packet with a reset. At the node, a packet passes the same stations as any other frame. */
 #include "sim/run/faults/kinds.h"
 #include "sim/run/wires_state.h"
 
 #define WIRES_IDENTITY UINT64_C(0x7769726573) /* separates these random numbers from others of the lane */
 
-/* ---- parcels ---- */
+/* ---- packets ---- */
 
-uint32_t wire_parcel_new(struct wires *wires, const struct wire_parcel *content)
+uint32_t wire_packet_new(struct wires *wires, const struct wire_packet *content)
 {
-    uint32_t at = arena_take(&wires->arena, PARCEL_UNITS);
-    *(struct wire_parcel *)arena_at(&wires->arena, at) = *content;
+    uint32_t at = arena_take(&wires->arena, PACKET_UNITS);
+    *(struct wire_packet *)arena_at(&wires->arena, at) = *content;
     return at;
 }
 
-struct wire_parcel wire_parcel_take(struct wires *wires, uint32_t at)
+struct wire_packet wire_packet_take(struct wires *wires, uint32_t at)
 {
-    struct wire_parcel parcel = *(struct wire_parcel *)arena_at(&wires->arena, at);
-    arena_give(&wires->arena, at, PARCEL_UNITS);
-    return parcel;
+    struct wire_packet packet = *(struct wire_packet *)arena_at(&wires->arena, at);
+    arena_give(&wires->arena, at, PACKET_UNITS);
+    return packet;
 }
 
-static void parcels_drop(struct wires *wires, struct list *parcels)
+static void packets_drop(struct wires *wires, struct list *packets)
 {
-    while (parcels->first != 0)
-        wire_parcel_take(wires, list_pop(&wires->arena, parcels));
+    while (packets->first != 0)
+        wire_packet_take(wires, list_pop(&wires->arena, packets));
 }
 
 static void way_drop(struct wires *wires, struct wire_way *way)
 {
-    parcels_drop(wires, &way->parcels);
+    packets_drop(wires, &way->packets);
     way->count = way->arrived = 0;
 }
 
@@ -63,12 +63,12 @@ static struct due way_token(const struct simulator *sim, const struct wire *wire
                         .value = wire_number(sim, wire)};
 }
 
-void wire_send(struct simulator *sim, struct wire *wire, unsigned way, const struct wire_parcel *content)
+void wire_send(struct simulator *sim, struct wire *wire, unsigned way, const struct wire_packet *content)
 {
     struct due token = way_token(sim, wire, way, false);
     struct lane *lane = lane_of(sim, token.connection, way);
     uint64_t bytes = network_frame_bytes(&content->frame);
-    list_push(&sim->wires->arena, &wire->way[way].parcels, wire_parcel_new(sim->wires, content));
+    list_push(&sim->wires->arena, &wire->way[way].packets, wire_packet_new(sim->wires, content));
     wire->way[way].count++;
     sim->totals.frames++;
     sim->totals.frame_bytes += bytes;
@@ -109,7 +109,7 @@ static void node_end_goes(struct simulator *sim, struct wire *wire)
     if (wire->node_end != NODE_END_GONE)
         wire->gone_ns = sim->now_ns;
     wire->node_end = NODE_END_GONE;
-    parcels_drop(sim->wires, &wire->serving);
+    packets_drop(sim->wires, &wire->serving);
     wire->serving_count = 0;
     wire_release(sim->wires, wire);
 }
@@ -119,7 +119,7 @@ static void client_notify(struct simulator *sim, struct wire *wire, enum wire_lo
     if (!wire->client || wire->ending)
         return;
     wire->ending = true;
-    wire_send(sim, wire, TO_CLIENT, &(struct wire_parcel){.kind = PARCEL_END, .loss = loss});
+    wire_send(sim, wire, TO_CLIENT, &(struct wire_packet){.kind = PACKET_END, .loss = loss});
 }
 
 static bool node_was_stopped(const struct simulator *sim, uint32_t node)
@@ -133,32 +133,32 @@ static bool node_was_stopped(const struct simulator *sim, uint32_t node)
     return false;
 }
 
-static void client_take(struct simulator *sim, struct wire *wire, const struct wire_parcel *parcel)
+static void client_take(struct simulator *sim, struct wire *wire, const struct wire_packet *packet)
 {
     const struct wire_listener *listener = &sim->wires->listener;
     if (!wire->client || wire->lost)
         return;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_GUEST_HEARD,
-                                                  .fault = parcel->kind != PARCEL_FRAME,
-                                                  .actor = parcel->frame.channel,
+                                                  .fault = packet->kind != PACKET_FRAME,
+                                                  .actor = packet->frame.channel,
                                                   .value = wire_number(sim, wire)});
-    if (parcel->kind == PARCEL_FRAME) {
-        guest_received(sim, wire, &parcel->frame);
-        if (parcel->frame.kind == FRAME_CANCEL)
-            wire_tell(sim, wire, EVENT_CANCELLED, parcel->frame.queue);
+    if (packet->kind == PACKET_FRAME) {
+        guest_received(sim, wire, &packet->frame);
+        if (packet->frame.kind == FRAME_CANCEL)
+            wire_tell(sim, wire, EVENT_CANCELLED, packet->frame.queue);
         if (listener->frame != NULL)
-            listener->frame(listener->context, wire_number(sim, wire), &parcel->frame);
+            listener->frame(listener->context, wire_number(sim, wire), &packet->frame);
         return;
     }
     wire->lost = true;
     if (listener->lost != NULL)
         listener->lost(listener->context, wire_number(sim, wire),
-                       node_was_stopped(sim, wire->node) ? WIRE_SHUTDOWN : (enum wire_loss)parcel->loss);
+                       node_was_stopped(sim, wire->node) ? WIRE_SHUTDOWN : (enum wire_loss)packet->loss);
 }
 
 static void machine_take(struct simulator *sim, struct wire *wire, uint32_t at)
 {
-    const struct wire_parcel *parcel = arena_at(&sim->wires->arena, at);
+    const struct wire_packet *packet = arena_at(&sim->wires->arena, at);
     list_push(&sim->wires->arena, &wire->serving, at);
     wire->serving_count++;
     if (wire->node_end == NODE_END_GONE || !world_actor_up(sim->world, wire->node)) {
@@ -166,7 +166,7 @@ static void machine_take(struct simulator *sim, struct wire *wire, uint32_t at)
         node_end_goes(sim, wire);
         return;
     }
-    struct due token = task_token(sim, wire, parcel->frame.kind == FRAME_PUBLISH ? TASK_PUBLISH : TASK_PARCEL);
+    struct due token = task_token(sim, wire, packet->frame.kind == FRAME_PUBLISH ? TASK_PUBLISH : TASK_PACKET);
     station_serve(sim, &token);
 }
 
@@ -174,15 +174,15 @@ void wire_flow(struct simulator *sim, struct wire *wire, unsigned way)
 {
     struct wire_way *flow = &wire->way[way];
     while (flow->arrived > 0 && flow->retries == 0 && !(way == TO_CLIENT && wire->held)) {
-        uint32_t at = list_pop(&sim->wires->arena, &flow->parcels);
+        uint32_t at = list_pop(&sim->wires->arena, &flow->packets);
         flow->arrived--;
         flow->count--;
         if (way == TO_NODE) {
             machine_take(sim, wire, at);
             continue;
         }
-        struct wire_parcel parcel = wire_parcel_take(sim->wires, at);
-        client_take(sim, wire, &parcel);
+        struct wire_packet packet = wire_packet_take(sim->wires, at);
+        client_take(sim, wire, &packet);
         if (wire->blocked && flow->count == sim->shape->window_frames / 2)
             wire_task(sim, wire, TASK_WINDOW);
     }
@@ -191,7 +191,7 @@ void wire_flow(struct simulator *sim, struct wire *wire, unsigned way)
 /* After the last retransmission, both ends give up. */
 static void wire_time_out(struct simulator *sim, struct wire *wire)
 {
-    client_take(sim, wire, &(struct wire_parcel){.kind = PARCEL_END, .loss = WIRE_RESET});
+    client_take(sim, wire, &(struct wire_packet){.kind = PACKET_END, .loss = WIRE_RESET});
     if (wire->node_end == NODE_END_OPEN)
         wire_task(sim, wire, TASK_LOSS);
     else
@@ -278,21 +278,21 @@ static void node_lose(struct simulator *sim, struct wire *wire)
 
 static void node_take(struct simulator *sim, struct wire *wire)
 {
-    struct wire_parcel parcel = wire_parcel_take(sim->wires, list_pop(&sim->wires->arena, &wire->serving));
+    struct wire_packet packet = wire_packet_take(sim->wires, list_pop(&sim->wires->arena, &wire->serving));
     wire->serving_count--;
-    if (parcel.kind == PARCEL_OPEN) {
+    if (packet.kind == PACKET_OPEN) {
         wire->node_end = NODE_END_OPEN;
         node_tell(sim, wire, PART_ACTOR_OPENED);
-    } else if (parcel.kind == PARCEL_END) {
+    } else if (packet.kind == PACKET_END) {
         node_lose(sim, wire);
-    } else if (parcel.kind == PARCEL_FRAME) {
-        wire_step_begin(sim, wire, PART_ACTOR_FRAME)->u.frame = parcel.frame;
-        if (parcel.frame.kind == FRAME_PUBLISH && parcel.frame.message.route == UINT16_MAX)
-            wires_step_routed(sim, wires_recall(sim, parcel.input));
+    } else if (packet.kind == PACKET_FRAME) {
+        wire_step_begin(sim, wire, PART_ACTOR_FRAME)->u.frame = packet.frame;
+        if (packet.frame.kind == FRAME_PUBLISH && packet.frame.message.route == UINT16_MAX)
+            wires_step_routed(sim, wires_recall(sim, packet.input));
         else
             wires_step(sim, wire->node);
-        if (parcel.frame.kind == FRAME_CONSUME && wire->client)
-            wire_tell(sim, wire, EVENT_SUBSCRIBED, parcel.frame.queue);
+        if (packet.frame.kind == FRAME_CONSUME && wire->client)
+            wire_tell(sim, wire, EVENT_SUBSCRIBED, packet.frame.queue);
     }
 }
 
@@ -332,7 +332,7 @@ static void node_output(struct simulator *sim, const struct pending *pending)
         node_end_goes(sim, wire);
         return;
     }
-    wire_send(sim, wire, TO_CLIENT, &(struct wire_parcel){.kind = PARCEL_FRAME, .frame = *pending->frame});
+    wire_send(sim, wire, TO_CLIENT, &(struct wire_packet){.kind = PACKET_FRAME, .frame = *pending->frame});
     if (!wire->blocked && wire->way[TO_CLIENT].count == sim->shape->window_frames + 1)
         wire_task(sim, wire, TASK_WINDOW);
 }
@@ -341,7 +341,7 @@ static void node_crashed(struct simulator *sim, const struct action *crash)
 {
     struct wires *wires = sim->wires;
     wires->recovered &= ~(1U << crash->actor);
-    parcels_drop(wires, &wires->news[crash->actor]);
+    packets_drop(wires, &wires->news[crash->actor]);
     for (struct wire *wire = wires->wire; wire < wires->wire + GUEST_WIRES; wire++) {
         if (wire->node != crash->actor || (wire->node_end != NODE_END_OPEN && wire->serving_count == 0))
             continue;

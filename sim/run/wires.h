@@ -6,7 +6,7 @@
 
 /* The `end` of a token of ACTION_GUEST. Its `connection` is the wire, and its `value` the generation of the wire. */
 enum wire_task {
-    TASK_PARCEL,  /* the node takes the next parcel of the wire */
+    TASK_PACKET,  /* the node takes the next packet of the wire */
     TASK_PUBLISH, /* ... which needs its CPU */
     TASK_WINDOW,  /* it learns whether the send window is full */
     TASK_LOSS,    /* it learns that the wire is broken */

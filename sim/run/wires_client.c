@@ -49,8 +49,8 @@ static void frame_keep(struct wires *wires, struct omap *map, uint64_t number, c
 {
     uint32_t earlier = omap_get(&wires->arena, map, key_of(frame, number));
     if (earlier != 0)
-        wire_parcel_take(wires, earlier);
-    uint32_t at = wire_parcel_new(wires, &(struct wire_parcel){.frame = *frame});
+        wire_packet_take(wires, earlier);
+    uint32_t at = wire_packet_new(wires, &(struct wire_packet){.frame = *frame});
     CHECK(omap_put(&wires->arena, map, key_of(frame, number), at));
 }
 
@@ -157,7 +157,7 @@ static void delivery_received(struct simulator *sim, struct wire *wire, const st
     uint64_t consumer = (delivery->flags & FRAME_FIRST) != 0 ? GETTER : delivery->consumer;
     uint32_t request = omap_get(arena, &wire->consumers, key_of(delivery, consumer));
     observe(sim, OBSERVE_DELIVERED, wire->node, delivery)->flags = delivery->flags & FRAME_REDELIVERED;
-    if (request != 0 && (((const struct wire_parcel *)arena_at(arena, request))->frame.flags & FRAME_AUTO_ACK) != 0)
+    if (request != 0 && (((const struct wire_packet *)arena_at(arena, request))->frame.flags & FRAME_AUTO_ACK) != 0)
         observe(sim, OBSERVE_COMPLETED, wire->node, delivery);
     else
         frame_keep(sim->wires, &wire->deliveries, delivery->tag, delivery);
@@ -168,7 +168,7 @@ static void delivery_received(struct simulator *sim, struct wire *wire, const st
 static void consumers_end(struct simulator *sim, struct wire *wire, struct range range, int64_t forced_ns)
 {
     for (uint32_t at; (at = range_pop(sim->wires, &wire->consumers, range)) != 0;) {
-        struct frame request = wire_parcel_take(sim->wires, at).frame;
+        struct frame request = wire_packet_take(sim->wires, at).frame;
         if (forced_ns == NS_NEVER || request.kind != FRAME_CONSUME)
             continue;
         struct observation *seen = observe(sim, OBSERVE_LOST, wire->node, &request);
@@ -189,7 +189,7 @@ static void channels_end(struct simulator *sim, struct wire *wire, struct range 
             simulator_record(sim, &(struct history_event){.kind = HISTORY_GUEST_LEFT, .observation = &left});
     }
     for (uint32_t at; (at = range_pop(sim->wires, &wire->deliveries, range)) != 0;)
-        wire_parcel_take(sim->wires, at);
+        wire_packet_take(sim->wires, at);
     consumers_end(sim, wire, range, forced_ns);
 }
 
@@ -231,7 +231,7 @@ void guest_sent(struct simulator *sim, struct wire *wire, const struct frame *fr
         observe(sim, OBSERVE_OPENED, wire->node, frame)->value = CLIENT_SUBSCRIPTION;
     } else if (frame->kind == FRAME_ACK) {
         for (uint32_t at; (at = range_pop(sim->wires, &wire->deliveries, range_answered(frame))) != 0;) {
-            struct frame delivery = wire_parcel_take(sim->wires, at).frame;
+            struct frame delivery = wire_packet_take(sim->wires, at).frame;
             delivery_answered(sim, wire, &delivery, frame->flags);
         }
     }

@@ -103,19 +103,19 @@ void wires_tell_news(struct simulator *sim, uint32_t node)
 {
     struct wires *wires = sim->wires;
     while (wires->news[node].first != 0 && (wires->recovered >> node & 1) != 0) {
-        struct wire_parcel parcel = wire_parcel_take(wires, list_pop(&wires->arena, &wires->news[node]));
-        news_tell(sim, node, wires_recall(sim, parcel.input));
+        struct wire_packet packet = wire_packet_take(wires, list_pop(&wires->arena, &wires->news[node]));
+        news_tell(sim, node, wires_recall(sim, packet.input));
     }
 }
 
 static void news_add(struct simulator *sim, uint32_t node)
 {
     struct wires *wires = sim->wires;
-    struct wire_parcel parcel = {.kind = PARCEL_INPUT, .input = wires->next_at};
+    struct wire_packet packet = {.kind = PACKET_INPUT, .input = wires->next_at};
     struct due token = wires_news_token(sim, node);
     if (!world_actor_up(sim->world, node))
         return;
-    list_push(&wires->arena, &wires->news[node], wire_parcel_new(wires, &parcel));
+    list_push(&wires->arena, &wires->news[node], wire_packet_new(wires, &packet));
     station_apply(sim, &token);
 }
 
@@ -167,7 +167,7 @@ static void wire_open(struct simulator *sim, struct wire *wire, uint16_t node)
         sim->wires->wire_count = (uint32_t)(wire - sim->wires->wire) + 1;
     guest_opened(sim, wire);
     wire_tell_opened(sim, wire);
-    wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_OPEN});
+    wire_send(sim, wire, TO_NODE, &(struct wire_packet){.kind = PACKET_OPEN});
 }
 
 /* A client that closes its socket during a silence has given the node up. The end of the run is no deed of the
@@ -184,15 +184,15 @@ static void wire_end(struct simulator *sim, struct wire *wire, const struct gues
     wire->held = false;
     if (wire->client)
         wire_flow(sim, wire, TO_CLIENT);
-    wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_END});
+    wire_send(sim, wire, TO_NODE, &(struct wire_packet){.kind = PACKET_END});
     wire_release(sim->wires, wire);
 }
 
 static void wire_input(struct simulator *sim, struct wire *wire, const struct guest_input *input)
 {
-    struct wire_parcel parcel = {.kind = PARCEL_FRAME, .input = sim->wires->next_at, .frame = input->frame};
+    struct wire_packet packet = {.kind = PACKET_FRAME, .input = sim->wires->next_at, .frame = input->frame};
     if (input->kind == GUEST_PUBLISH)
-        guest_published(sim, wire, input, parcel.input);
+        guest_published(sim, wire, input, packet.input);
     if (input->kind == GUEST_GIVE_UP && wire->node_end == NODE_END_OPEN)
         wire_task(sim, wire, TASK_LOSS);
     if (!wire->client)
@@ -207,12 +207,12 @@ static void wire_input(struct simulator *sim, struct wire *wire, const struct gu
     } else if (input->kind == GUEST_BLOCK) {
         guest_blocked(sim, wire, input->value);
     } else if (input->kind == GUEST_TOUCH) {
-        wire_send(sim, wire, TO_NODE, &(struct wire_parcel){.kind = PARCEL_TOUCH});
+        wire_send(sim, wire, TO_NODE, &(struct wire_packet){.kind = PACKET_TOUCH});
     } else if (input->kind >= GUEST_PUBLISH) {
-        wire->used_at = parcel.input;
+        wire->used_at = packet.input;
         guest_sent(sim, wire, &input->frame);
         if (!wire->lost)
-            wire_send(sim, wire, TO_NODE, &parcel);
+            wire_send(sim, wire, TO_NODE, &packet);
     }
 }
 

@@ -9,19 +9,19 @@
 
 enum { TO_CLIENT, TO_NODE }; /* as the ends of other connections */
 
-enum parcel_kind { PARCEL_FRAME, PARCEL_OPEN, PARCEL_END, PARCEL_TOUCH, PARCEL_INPUT };
+enum packet_kind { PACKET_FRAME, PACKET_OPEN, PACKET_END, PACKET_TOUCH, PACKET_INPUT };
 
-struct wire_parcel {
+struct wire_packet {
     uint32_t next;
-    uint32_t kind;  /* enum parcel_kind */
+    uint32_t kind;  /* enum packet_kind */
     uint32_t input; /* a publish, or INPUT: where it stands in the inputs */
     uint32_t loss;  /* END, to the client: enum wire_loss */
     struct frame frame;
 };
-#define PARCEL_UNITS (sizeof(struct wire_parcel) / UNIT_BYTES)
+#define PACKET_UNITS (sizeof(struct wire_packet) / UNIT_BYTES)
 
 struct wire_way {
-    struct list parcels;
+    struct list packets;
     uint32_t count;
     uint32_t arrived; /* so many of them have crossed the network, and wait at a cut or for a slow client */
     uint8_t retries;  /* 0: no retransmission is pending */
@@ -46,12 +46,12 @@ struct wire {
     uint32_t block;    /* enum guest_block */
     uint32_t queue;    /* 1 + the first queue of its last publish; 0: none */
     struct wire_way way[2];
-    struct list serving; /* parcels that wait for the node's process */
+    struct list serving; /* packets that wait for the node's process */
     uint32_t serving_count;
     /* wires_client.c; by channel and number */
     struct omap publishes;  /* without an answer -> 1 + where it stands in the inputs */
-    struct omap deliveries; /* without an acknowledgement -> parcel */
-    struct omap consumers;  /* -> parcel with its CONSUME, or with the channel's last GET */
+    struct omap deliveries; /* without an acknowledgement -> packet */
+    struct omap consumers;  /* -> packet with its CONSUME, or with the channel's last GET */
 };
 
 struct wires {
@@ -74,10 +74,10 @@ struct wires {
 };
 
 /* wires.c */
-uint32_t wire_parcel_new(struct wires *wires, const struct wire_parcel *content);
-struct wire_parcel wire_parcel_take(struct wires *wires, uint32_t at); /* frees it */
-void wire_send(struct simulator *sim, struct wire *wire, unsigned way, const struct wire_parcel *content);
-void wire_flow(struct simulator *sim, struct wire *wire, unsigned way); /* passes on the parcels that have arrived */
+uint32_t wire_packet_new(struct wires *wires, const struct wire_packet *content);
+struct wire_packet wire_packet_take(struct wires *wires, uint32_t at); /* frees it */
+void wire_send(struct simulator *sim, struct wire *wire, unsigned way, const struct wire_packet *content);
+void wire_flow(struct simulator *sim, struct wire *wire, unsigned way); /* passes on the packets that have arrived */
 void wire_task(struct simulator *sim, const struct wire *wire, enum wire_task task);
 void wire_release(struct wires *wires, struct wire *wire); /* if it is free */
 /* Begins a step of a node, and performs it. */

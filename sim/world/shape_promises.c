@@ -415,7 +415,7 @@ static void nodes_promise_rules(struct world_shape *shape)
     if (scenario->has_alarms && shape->oracle.audits)
         properties_add(&shape->oracle.promised, PROPERTY_ALARM);
     shape->oracle.rules |= scenario->has_alarms || shape->oracle.guests;
-    shape->oracle.ledgers = shape->oracle.rules && shape->purpose == SHAPE_RUN;
+    shape->oracle.shadows = shape->oracle.rules && shape->purpose == SHAPE_RUN;
 }
 
 /* A run must last until the first check of a detector that counts bytes, and until the first heartbeat of another. */

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "commands/lab/search/branches.h"
-#include "commands/lab/search/door.h"
+#include "commands/lab/search/search.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "sim/scenario/load.h"
 #include "tests/bench/bench.h"
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/resource.h>
 
-#include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/shards/shards.h"
 #include "models/base/check.h"
 #include "models/base/digest.h"
 

@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/check.h"
 
 static const char scenario[] = "duration: 2000s\n"

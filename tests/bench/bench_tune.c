@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/lab/tune/door.h"
+#include "commands/lab/tune/tune.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/programs/amqp/door.h"
+#include "real/programs/amqp/amqp.h"
 #include "real/programs/amqp/limits.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -1,7 +1,7 @@
 /* The guard of `crashq explore`. The lines of an input are the path, the host and the origin of a request. */
 #include <string.h>
 
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/result/served.h"
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 #include "sim/scenario/load.h"
 
 /* The same bytes are the arguments and the output of a process that dies. */

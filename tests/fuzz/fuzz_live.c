@@ -2,11 +2,11 @@
  * Kafka, or an error. */
 #include <unistd.h>
 
-#include "analysis/story/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/story/story.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/check.h"
-#include "real/brokers/live/door.h"
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
+#include "real/brokers/live/live.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,5 +1,5 @@
 /* The orders of the page of `crashq explore`, and their edits. An edit gives either a text or a problem. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,9 +2,9 @@
  * program. Any of them give a result that a report can show. */
 #include <string.h>
 
-#include "analysis/report/door.h"
-#include "real/programs/test/parts.h"
-#include "real/programs/trial/parts.h"
+#include "analysis/report/report.h"
+#include "real/programs/test/internal.h"
+#include "real/programs/test_run/internal.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -36,9 +36,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (records->len == 0 || records->pdata[0] == NULL)
         return 0;
     g_autofree char *json = test_result_json(records, size % 2 == 0, &(int){0});
-    g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
+    g_autoptr(GPtrArray) reports = g_ptr_array_new_with_free_func(report_free);
     g_autoptr(GString) out = g_string_new(NULL);
-    g_ptr_array_add(chapters, chapter_of_json(json, (struct page_wishes){0}));
-    CHECK(page_text(out, chapters) && page_junit(out, chapters));
+    g_ptr_array_add(reports, report_of_json(json, (struct page_wishes){0}));
+    CHECK(page_text(out, reports) && page_junit(out, reports));
     return 0;
 }

@@ -1,5 +1,5 @@
 /* Reproducers: any input gives a reproducer or problems. A valid one contains everything that a replay needs. */
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

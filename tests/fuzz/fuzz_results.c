@@ -7,7 +7,7 @@
 #include <gsl/gsl_errno.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "models/base/check.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -51,20 +51,20 @@ static void figure_try(const struct figure_kind *kind, const struct results *res
 static void report_try(const char *directory)
 {
     int status;
-    struct chapter *chapter = chapter_read(directory, (struct page_wishes){.stories = true, .slider = true}, &status);
-    CHECK((chapter != NULL) == (status == EXIT_HELD));
-    if (chapter == NULL)
+    struct report *report = report_read(directory, (struct page_wishes){.stories = true, .slider = true}, &status);
+    CHECK((report != NULL) == (status == EXIT_HELD));
+    if (report == NULL)
         return;
-    g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
+    g_autoptr(GPtrArray) reports = g_ptr_array_new_with_free_func(report_free);
     g_autoptr(GString) text = g_string_new(NULL);
-    g_ptr_array_add(chapters, chapter);
-    bool has_templates = page_html(text, chapters);
+    g_ptr_array_add(reports, report);
+    bool has_templates = page_html(text, reports);
     CHECK(has_templates);
-    page_junit(text, chapters);
+    page_junit(text, reports);
     CHECK(strstr(text->str, "<x") == NULL);
-    page_latex(text, chapters);
-    page_markdown(text, chapters);
-    page_text(text, chapters);
+    page_latex(text, reports);
+    page_markdown(text, reports);
+    page_text(text, reports);
     CHECK(strchr(text->str, '\033') == NULL && g_utf8_validate(text->str, -1, NULL));
 }
 

@@ -3,8 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 

@@ -2,8 +2,8 @@
  * separated by form feeds. It also serves as the output of squeue. fuzz_seed_journal.c covers the records of runs. */
 #include <string.h>
 
-#include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/shards/shards.h"
 #include "commands/study/shards/slurm_tools.h"
 #include "models/base/check.h"
 

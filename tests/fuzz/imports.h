@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "sim/scenario/load.h"
 
 /* Returns the number of queues; 0: the files have problems. */

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/story/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/story/story.h"
+#include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 
 /* Messages reach the followers every 100 ms, so the crash of a leader loses the newest ones. */

@@ -132,10 +132,10 @@ static bool is_of_the_run(const char *path)
 static void values_compare(struct tally *tally, struct measure own, struct measure other, double after_repair_s)
 {
     double slack = own.unit == MEASURE_COUNT ? 0 : own.unit == MEASURE_SHARE ? 0.01 : 0.025 + own.value / 50;
-    double sooner = (own.range.cut & CUT_BY_REPAIR) == 0 ? 0
-                    : own.unit == MEASURE_SECONDS        ? after_repair_s
-                    : own.unit == MEASURE_COUNT          ? own.value /* the repair can cause events of its own */
-                                                         : 0;
+    double sooner = (own.range.censored & CENSORED_BY_REPAIR) == 0 ? 0
+                    : own.unit == MEASURE_SECONDS                  ? after_repair_s
+                    : own.unit == MEASURE_COUNT ? own.value /* the repair can cause events of its own */
+                                                : 0;
     slack = isfinite(slack) ? slack : 0;
     bool above = range_low(other.value, other.range) > range_high(own.value, own.range) + slack;
     bool below = range_high(other.value, other.range) < range_low(own.value, own.range) - slack - sooner;
@@ -151,8 +151,8 @@ static void values_compare(struct tally *tally, struct measure own, struct measu
         g_hash_table_add(tally->rows, (gpointer)(guintptr)row);
     }
     tally->outside += above || below;
-    tally->grown += own.range.cut != 0 && other.value > own.value + 1;
-    tally->exact += own.range.cut == 0 && own.value > 1;
+    tally->grown += own.range.censored != 0 && other.value > own.value + 1;
+    tally->exact += own.range.censored == 0 && own.value > 1;
 }
 
 static struct measure entry_at(const struct measure_entries *entries, guint index)

@@ -1,8 +1,8 @@
 /* The result.json of a check. */
 #include "analysis/result/json.h"
 #include "analysis/text/judgement.h"
-#include "commands/lab/check/door.h"
-#include "commands/lab/replay/door.h"
+#include "commands/lab/check/check.h"
+#include "commands/lab/replay/replay.h"
 
 static void json_bound(struct json *json, const char *name, uint32_t bound)
 {

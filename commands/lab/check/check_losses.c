@@ -2,7 +2,7 @@
  * that lies beyond its bounds. */
 #include "analysis/measures/measures.h"
 #include "commands/lab/check/losses.h"
-#include "commands/lab/replay/door.h"
+#include "commands/lab/replay/replay.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
 #include "sim/world/shape_risks.h"

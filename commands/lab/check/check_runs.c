@@ -2,7 +2,7 @@
  * ignore Ctrl-C, because a result without them could be stored as held. */
 #include "analysis/measures/expect.h"
 #include "commands/lab/check/losses.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"

@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/lab/check/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/lab/replay/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/lab/check/check.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
+#include "commands/lab/replay/replay.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/value.h"
 
@@ -62,17 +62,17 @@ static bool block_is_one_of(const struct page_block *block, const char *const *l
     return block->label != NULL && g_strv_contains(labels, block->label);
 }
 
-/* Prints the last line with one of these labels in the chapter of the result so far. */
+/* Prints the last line with one of these labels in the report of the result so far. */
 static void news_print(struct searching *searching, const char *const *labels)
 {
     if (searching->request->output.json || !searching->request->output.verbose)
         return;
     g_autofree char *json = checked_json(searching->checked, FALSE);
-    struct chapter *whole = chapter_of_json(json, (struct page_wishes){0}), *news = chapter_new();
+    struct report *whole = report_of_json(json, (struct page_wishes){0}), *news = report_new();
     for (guint i = whole->blocks->len; i-- > 0 && news->blocks->len == 0;) {
         const struct page_block *block = whole->blocks->pdata[i];
         if (block_is_one_of(block, labels))
-            chapter_labelled(news, BLOCK_TEXT, block->label, "%s (%.1f s)", block->text,
+            report_labelled(news, BLOCK_TEXT, block->label, "%s (%.1f s)", block->text,
                              checked_elapsed(searching->checked));
     }
     if (!searching->printed) {
@@ -81,8 +81,8 @@ static void news_print(struct searching *searching, const char *const *labels)
     }
     searching->printed = true;
     progress_end(&searching->progress);
-    chapter_print(news);
-    chapter_free(whole);
+    report_print(news);
+    report_free(whole);
 }
 
 static void check_covered(void *context, G_GNUC_UNUSED const struct check_round *round)
@@ -145,7 +145,7 @@ gboolean checked_write(const struct checked *checked, const struct output_option
     return result_write(output, directory, files, count, recordings);
 }
 
-/* Prints the chapter without the lines of news_print(). `directory` is NULL if it was not written. */
+/* Prints the report without the lines of news_print(). `directory` is NULL if it was not written. */
 static void check_print(const struct checked *checked, const char *json, const char *directory, bool verbose)
 {
     const struct check_result *result = &checked->result;
@@ -153,19 +153,19 @@ static void check_print(const struct checked *checked, const char *json, const c
     bool replays = directory != NULL && result->trace_count > 0;
     if (replays)
         command_add(replay, "", directory);
-    struct chapter *chapter = chapter_of_json(
+    struct report *report = report_of_json(
         json, (struct page_wishes){.verbose = verbose, .repeat = replays ? replay->str : NULL, .directory = directory});
-    chapter->continues = verbose && result->round_count + result->trace_count > 0;
-    for (guint i = 0; verbose && i < chapter->blocks->len; i++) {
-        struct page_block *block = chapter->blocks->pdata[i];
+    report->continues = verbose && result->round_count + result->trace_count > 0;
+    for (guint i = 0; verbose && i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
         block->page_only |= block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
     }
-    chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
+    report_labelled(report, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
                      (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
         ->detail = true;
     if (directory != NULL)
-        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
-    chapter_print(chapter);
+        report_labelled(report, BLOCK_CODE, "written", "%s", directory);
+    report_print(report);
 }
 
 static void checked_run(struct checked *checked, const struct check_command_options *options)

@@ -3,12 +3,12 @@
  * The start of the cluster is one step, and so is an election that nothing disturbs. Such an election consists of
  * actions of nodes without a fault, which concern no message, with one candidate. The last action is always a step of
  * its own, and so are all actions of two elections in the same term, because their details are the counterexample. */
-#include "commands/lab/check/door.h"
+#include "commands/lab/check/check.h"
 
 #include "analysis/result/json.h"
-#include "analysis/story/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/story/story.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/trace/trace.h"
 
 #define NO_NODE UINT32_MAX
 

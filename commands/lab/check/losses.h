@@ -2,7 +2,7 @@
 #ifndef CRASHQ_CHECK_LOSSES_H
 #define CRASHQ_CHECK_LOSSES_H
 
-#include "commands/lab/check/door.h"
+#include "commands/lab/check/check.h"
 
 /* The most faults in a schedule that the search has covered. */
 uint32_t faults_covered(const struct checked *checked);

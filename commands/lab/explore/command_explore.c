@@ -1,5 +1,5 @@
-/* crashq explore: serves the page of parts.h until it is interrupted. */
-#include "commands/lab/explore/parts.h"
+/* crashq explore: serves the page of internal.h until it is interrupted. */
+#include "commands/lab/explore/internal.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -7,9 +7,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
+#include "analysis/launch/launch.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 

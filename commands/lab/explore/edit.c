@@ -1,6 +1,6 @@
 /* The edits that the clicks of the page stand for. Each changes the tree of the scenario, and rewrite.c carries the
  * change into the text. The variants meet the same faults, so an edit of a fault goes to each list of faults. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* The server's side of a worker. The server has one thread, so it can fork. A worker leads a process group, which the
  * server ends as a whole. The job is over when the last process of the group has closed the pipe of the answer. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
@@ -12,9 +12,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 #include "analysis/text/say.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 
 enum { JOBS_MAX = 16, CHUNK_BYTES = 1 << 16 };
 

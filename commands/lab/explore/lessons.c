@@ -1,6 +1,6 @@
 /* The lessons are the files of scenarios/lessons. The name of each is its question, its faults are the reader's click,
  * its description is the answer, and its expectations keep that answer true. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include "analysis/text/shipped.h"
 #include "sim/scenario/stored_tree.h"

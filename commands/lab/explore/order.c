@@ -1,7 +1,7 @@
 /* Parses the JSON that the page sends. It has only the types; edit.c and the loader judge the values. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 /* A missing member is "". Any other type than a text makes the order invalid. */
 static const char *text_of(struct json_object *value, bool *valid)

@@ -1,5 +1,5 @@
 /* The facts about a loaded scenario that the page needs for its controls and its timeline. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <math.h>
 

@@ -3,7 +3,7 @@
  * It walks the old tree, the wanted one and libyaml's document side by side, and copies the text between the places
  * that differ. A mapping or a list in brackets is written anew if its entries change. In a block, whole lines come and
  * go. YAML has more forms than this handles, so the result counts only if it reads back as the wanted tree. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <string.h>
 #include <yaml.h>

@@ -3,7 +3,7 @@
  * The port is on loopback, where other users and the pages of other sites can reach it, too. The token in each path
  * keeps both out. The header Host defeats a foreign name that resolves to loopback, and the header Origin a foreign
  * page that has learned the token. A path names a row of a table, and never a file. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <errno.h>
 #include <event2/buffer.h>
@@ -12,9 +12,9 @@
 #include <event2/util.h>
 #include <sys/random.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/text/say.h"
-#include "commands/lab/http/door.h"
+#include "commands/lab/http/http.h"
 
 enum { SECRET_BYTES = 16, HTTP_SEE_OTHER = 303, HTTP_REFUSED = 403 };
 

@@ -1,6 +1,6 @@
 /* The tasks that simulate. Each performs an ordinary command on the text of the page, and reads its result folder as
  * `crashq report` does. So the page shows the result of that command, and has no path of its own to a verdict. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <fcntl.h>
 #include <math.h>
@@ -10,13 +10,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/figure/door.h"
-#include "analysis/launch/door.h"
-#include "analysis/report/door.h"
+#include "analysis/figure/figure.h"
+#include "analysis/launch/launch.h"
+#include "analysis/report/report.h"
 #include "analysis/text/words.h"
-#include "commands/cli/door.h"
-#include "commands/lab/report/door.h"
-#include "commands/study/folder/door.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/report/report.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 #include "sim/world/shape.h"
 
@@ -113,16 +113,16 @@ static void progress_send(guint done, guint whole, const char *text)
     line_send(&json);
 }
 
-/* ---- chapters ---- */
+/* ---- reports ---- */
 
 /* NULL: the page was told. */
-static struct chapter *chapter_open(const char *directory, struct page_wishes wishes)
+static struct report *report_open(const char *directory, struct page_wishes wishes)
 {
     int status;
-    struct chapter *chapter = chapter_read(directory, wishes, &status);
-    if (chapter == NULL)
+    struct report *report = report_read(directory, wishes, &status);
+    if (report == NULL)
         failure_send("The result cannot be read.");
-    return chapter;
+    return report;
 }
 
 static void table_write(struct json *json, const struct page_block *block)
@@ -146,12 +146,12 @@ static void table_write(struct json *json, const struct page_block *block)
 }
 
 /* Those that the terminal shows. */
-static void tables_write(struct json *json, const struct chapter *chapter)
+static void tables_write(struct json *json, const struct report *report)
 {
     bool hidden = false;
     json_open(json, "tables", '[');
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
             hidden = block->detail || block->page_only;
         if (block->kind == BLOCK_TABLE && !hidden && !block->detail && !block->page_only &&
@@ -179,19 +179,19 @@ static void statements_write(struct json *json, char **statements, bool caveats)
     json_close(json, ']');
 }
 
-static void conclusion_write(struct json *json, const struct chapter *chapter)
+static void conclusion_write(struct json *json, const struct report *report)
 {
-    g_auto(GStrv) statements = chapter_conclusion(chapter);
+    g_auto(GStrv) statements = report_conclusion(report);
     bool denied = false;
     for (char **statement = statements; *statement != NULL; statement++)
         denied |= denies_profile(*statement);
-    enum outcome_kind outcome = chapter_holds_in_doubt(chapter) ? OUTCOME_UNTESTED : verdict_outcome(chapter->verdict);
-    g_autofree char *verdict = chapter_badge(chapter);
+    enum outcome_kind outcome = report_holds_in_doubt(report) ? OUTCOME_UNTESTED : verdict_outcome(report->verdict);
+    g_autofree char *verdict = report_badge(report);
     g_autoptr(GString) badge = g_string_new(verdict);
     g_string_replace(badge, "vacuous", "not fully tested", 1); /* the words with which its caveat begins */
     json_string(json, "badge", g_string_append(badge, denied ? "; not for this broker" : "")->str);
     json_string(json, "tone",
-                chapter_permits_harm(chapter)        ? "permitted"
+                report_permits_harm(report)          ? "permitted"
                 : outcome == OUTCOME_HELD && !denied ? "good"
                 : outcome == OUTCOME_FAILED          ? "bad"
                                                      : "open");
@@ -250,32 +250,32 @@ static void measures_write(struct json *json, struct json_object *result)
 static bool answer_send(const char *directory)
 {
     int status = EXIT_HELD;
-    struct chapter *chapter = chapter_open(directory, (struct page_wishes){0});
-    if (chapter == NULL)
+    struct report *report = report_open(directory, (struct page_wishes){0});
+    if (report == NULL)
         return false;
     g_autoptr(json_object) result = stored_json_tree(directory, &status);
     struct json json = line_begin("answer");
-    conclusion_write(&json, chapter);
+    conclusion_write(&json, report);
     json_string(&json, "fingerprint", field_text(result, "fingerprint"));
     measures_write(&json, result);
     line_send(&json);
-    chapter_free(chapter);
+    report_free(report);
     return true;
 }
 
 static void film_send(const char *directory)
 {
-    struct chapter *chapter = chapter_open(directory, (struct page_wishes){.slider = true, .retell = &reteller});
-    if (chapter == NULL)
+    struct report *report = report_open(directory, (struct page_wishes){.slider = true, .retell = &reteller});
+    if (report == NULL)
         return;
     struct json json = line_begin("picture");
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_POSTER || block->kind == BLOCK_FILM)
             json_string(&json, block->kind == BLOCK_FILM ? "film" : "why", block->text);
     }
     line_send(&json);
-    chapter_free(chapter);
+    report_free(report);
 }
 
 /* The film repeats the run, so the answer does not wait for it. */
@@ -294,7 +294,7 @@ void task_story(struct page_work *work)
     if (!sides_fit(work, side))
         return;
     struct trace_source source = {.shape = shape_new(side, SHAPE_RUN), .seed = side->seed};
-    struct subject subject = {.chapter = chapter_new()};
+    struct subject subject = {.report = report_new()};
     struct message message;
     g_autofree char *seed = g_strdup_printf("{\"seed\": %" G_GUINT64_FORMAT "}", side->seed), *problem = NULL;
     subject.result = stored_json_parse(seed, &problem);
@@ -304,7 +304,7 @@ void task_story(struct page_work *work)
     }
     story_add(&subject, &source, &message);
     struct json json = line_begin("story");
-    tables_write(&json, subject.chapter);
+    tables_write(&json, subject.report);
     line_send(&json);
 }
 
@@ -348,19 +348,19 @@ static char *comparison_make(const struct page_work *work)
 void task_compare(struct page_work *work)
 {
     g_autofree char *directory = sides_fit(work, NULL) ? comparison_make(work) : NULL, *only = sides_list(work);
-    struct chapter *chapter = directory != NULL ? chapter_open(directory, (struct page_wishes){0}) : NULL;
-    if (chapter == NULL)
+    struct report *report = directory != NULL ? report_open(directory, (struct page_wishes){0}) : NULL;
+    if (report == NULL)
         return;
     g_autoptr(GString) command = g_string_new(work->side_count > 1 ? "crashq compare" : "crashq run");
     command_add(command, "", work->name);
     command_add(command, "--only", only);
     g_string_append_printf(command, " --runs %d", SEEDS);
     struct json json = line_begin("comparison");
-    conclusion_write(&json, chapter);
-    tables_write(&json, chapter);
+    conclusion_write(&json, report);
+    tables_write(&json, report);
     json_string(&json, "command", command->str);
     line_send(&json);
-    chapter_free(chapter);
+    report_free(report);
 }
 
 #define RANDOM_FAULTS "[{name: chaos, chaos: {}}]"

@@ -1,14 +1,14 @@
 /* A worker: it applies the edits of its order, loads the scenario, and performs its task. */
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 

@@ -1,5 +1,5 @@
 /* libevent speaks HTTP. It has no descriptor that another loop could wait for, so a timer gives it its turns. */
-#include "commands/lab/http/door.h"
+#include "commands/lab/http/http.h"
 
 #include <errno.h>
 #include <event2/event.h>

@@ -1,6 +1,6 @@
 /* crashq merge: gives the runs of all shards to the command that they are a part of (commands/study/shards/shard.c). */
-#include "commands/cli/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/cli/cli.h"
+#include "commands/study/shards/shards.h"
 
 static int merge_shards(const struct request *given, const GPtrArray *shards)
 {

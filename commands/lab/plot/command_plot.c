@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/figure/door.h"
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
+#include "analysis/figure/figure.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
 #include "sim/scenario/keys.h"
 
 struct plot_options {
@@ -54,9 +54,9 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
         return EXIT_IO;
     if (options->quiet)
         return EXIT_HELD;
-    struct chapter *chapter = chapter_new();
+    struct report *report = report_new();
     for (size_t i = 0; i < count; i++)
-        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", files[i].path);
+        report_labelled(report, BLOCK_CODE, "written", "%s", files[i].path);
     g_autoptr(GString) caption = g_string_new(drawing->caption->str);
     for (guint i = 0; i < drawing->notes->len; i++)
         if (strstr(caption->str, drawing->notes->pdata[i]) == NULL)
@@ -64,10 +64,10 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     for (guint i = 0; options->wheres[i] != NULL; i++)
         g_string_append_printf(caption, " Only %s.", options->wheres[i]);
     if (caption->len > 0)
-        chapter_labelled(chapter, BLOCK_CODE, "caption", "%s", caption->str);
+        report_labelled(report, BLOCK_CODE, "caption", "%s", caption->str);
     if (!drawing->notes_moved && g_str_equal(format, "pdf") && strstr(script, "\nnote = (") != NULL)
-        chapter_labelled(chapter, BLOCK_CODE, "note", "--label %s= moves the grey notes to the caption", NOTES_LABEL);
-    chapter_print(chapter);
+        report_labelled(report, BLOCK_CODE, "note", "--label %s= moves the grey notes to the caption", NOTES_LABEL);
+    report_print(report);
     return EXIT_HELD;
 }
 

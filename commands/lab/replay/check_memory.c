@@ -1,7 +1,7 @@
 /* The memory that a check may use. */
 #include <string.h>
 
-#include "commands/lab/replay/door.h"
+#include "commands/lab/replay/replay.h"
 
 /* The number after `name` in a text such as "MemAvailable:  24000000 kB"; G_MAXUINT64: there is none. */
 static guint64 number_after(const char *file, const char *name)

@@ -1,7 +1,7 @@
 /* Runs a scenario until the moment at which its check starts. */
-#include "commands/cli/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/trace/door.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/trace/trace.h"
 #include "sim/world/part.h"
 
 static bool start_take(void *start, struct repetition *repetition)

@@ -1,5 +1,5 @@
 /* The properties and traces of a check, as its result, its reproducer and its repetition name them. */
-#include "commands/lab/replay/door.h"
+#include "commands/lab/replay/replay.h"
 
 #include "analysis/measures/expect.h"
 #include "analysis/measures/expect_harm.h"

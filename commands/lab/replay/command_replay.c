@@ -1,11 +1,11 @@
 /* crashq replay: repeats the run or the trace of a reproducer, and reports whether the result is the same. */
 #include <stdio.h>
 
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/trace.h"
 
 struct replay_options {
     GPtrArray *files;
@@ -43,7 +43,7 @@ static int replay_file(const char *file, const struct replay_options *options)
         if (options->json)
             cli_print(json);
         else
-            chapter_print(chapter_of_json(
+            report_print(report_of_json(
                 json, (struct page_wishes){.retell = &replay_reteller, .scenario = run.scenario, .directory = file}));
     }
     replay_clear(&replay);

@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/story/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/story/story.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
@@ -296,9 +296,9 @@ static int trace_finding(const struct trace_options *options)
         return EXIT_USAGE;
     }
     int status = EXIT_HELD;
-    struct chapter *chapter = chapter_of_finding(directory, &status);
-    if (chapter != NULL)
-        chapter_print(chapter);
+    struct report *report = report_of_finding(directory, &status);
+    if (report != NULL)
+        report_print(report);
     return status;
 }
 
@@ -311,7 +311,7 @@ static int trace_main(const void *parsed)
     }
     if (live_result_is(options->files->pdata[0]))
         return trace_live(options);
-    if (chapter_of_finding != NULL && real_finding_is(options->files->pdata[0]))
+    if (report_of_finding != NULL && real_finding_is(options->files->pdata[0]))
         return trace_finding(options);
     struct stored_run run;
     int status = stored_run_open(&run, options->files->pdata[0]);

@@ -2,15 +2,15 @@
  *
  * The release that wrote a reproducer repeats it event by event. Another release may simulate differently, so there
  * only the failure counts, and a list of actions that no longer leads to it is replaced by a new search. */
-#include "commands/lab/replay/door.h"
+#include "commands/lab/replay/replay.h"
 
 #include <string.h>
 
-#include "analysis/result/door.h"
-#include "analysis/story/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/trace.h"
 
 static const char *breached_name(struct property_set breached)
 {

@@ -1,9 +1,9 @@
 /* The result of a replay. */
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "analysis/result/json.h"
-#include "analysis/story/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/story/story.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 
 static GArray *replay_judgements(const struct replay *replay)
@@ -115,8 +115,8 @@ static void json_run(struct json *json, const struct experiment *experiment)
         json_close(json, '}');
     }
     harm_json(json, experiment);
-    if (result->conduct != NULL)
-        guest_judge.json(json, result->conduct);
+    if (result->program_verdict != NULL)
+        guest_judge.json(json, result->program_verdict);
 }
 
 char *replay_json(const struct replay *replay)
@@ -157,11 +157,11 @@ void replay_change_say(const struct replay *replay)
     if (!replay_changed(replay))
         return;
     g_autofree char *json = replay_json(replay);
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        const struct page_block *block = chapter->blocks->pdata[i];
+    struct report *report = report_of_json(json, (struct page_wishes){0});
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER && block->severity == SEVERITY_NONE)
             cli_say(stderr, "crashq: %s\n", block->text);
     }
-    chapter_free(chapter);
+    report_free(report);
 }

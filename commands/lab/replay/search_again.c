@@ -1,7 +1,7 @@
 /* Finds a new counterexample for a reproducer whose actions belong to another release. */
-#include "commands/lab/replay/door.h"
+#include "commands/lab/replay/replay.h"
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 struct searching {
     const struct world_shape *shape;

@@ -1,9 +1,9 @@
 /* The table of `crashq report --measure`: a row for each variant or combination, and a column for each measure. */
 #include <math.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 #include "analysis/text/numbers.h"
-#include "commands/lab/report/door.h"
+#include "commands/lab/report/report.h"
 
 /* A sweep of a single variant has no column for its name. */
 static guint first_parameter(const struct results *results)
@@ -49,24 +49,24 @@ static const char *measure_lacking(const struct results *results, GStrv paths)
     return NULL;
 }
 
-static void table_add(struct chapter *chapter, const char *directory, const struct results *results, GStrv paths)
+static void table_add(struct report *report, const char *directory, const struct results *results, GStrv paths)
 {
     g_autoptr(GString) caption = g_string_new("Selected measures. ");
     struct drawing drawing = {.texts = figure_texts_new(), .measures = paths, .caption = caption};
     figure_texts_read(drawing.texts, directory);
-    for (guint i = chapter->blocks->len; i-- > 0;)
-        if (((const struct page_block *)chapter->blocks->pdata[i])->kind != BLOCK_ANSWER)
-            g_ptr_array_remove_index(chapter->blocks, i);
+    for (guint i = report->blocks->len; i-- > 0;)
+        if (((const struct page_block *)report->blocks->pdata[i])->kind != BLOCK_ANSWER)
+            g_ptr_array_remove_index(report->blocks, i);
     means_caption(&drawing, results);
-    table_fill(chapter_table(chapter, caption->str, ""), &drawing, results);
+    table_fill(report_table(report, caption->str, ""), &drawing, results);
     if (results_seeds(results) > 1)
-        chapter_add(chapter, BLOCK_NOTE,
-                    "Counts are per run. An interval is left out if its ends are equal, and for a median of fewer "
-                    "than 6 runs.");
+        report_add(report, BLOCK_NOTE,
+                   "Counts are per run. An interval is left out if its ends are equal, and for a median of fewer "
+                   "than 6 runs.");
     figure_texts_free(drawing.texts);
 }
 
-int chapter_keep_measures(struct chapter *chapter, const char *directory, const char *written)
+int report_keep_measures(struct report *report, const char *directory, const char *written)
 {
     int status = EXIT_USAGE;
     g_autoptr(GPtrArray) directories = g_ptr_array_new_with_free_func(g_free);
@@ -79,7 +79,7 @@ int chapter_keep_measures(struct chapter *chapter, const char *directory, const 
     if (lacking != NULL)
         cli_say(stderr, "crashq: --measure: %s has no values of %s\n", directory, lacking);
     else if (paths != NULL)
-        table_add(chapter, directory, results, paths);
+        table_add(report, directory, results, paths);
     results_free(results);
     return paths != NULL && lacking == NULL ? EXIT_HELD : EXIT_USAGE;
 }

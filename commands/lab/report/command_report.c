@@ -1,9 +1,9 @@
 /* crashq report: turns results into a page, a comment for a pull request, tables for a paper, or tests for CI. */
 
-#include "analysis/figure/door.h"
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/report/door.h"
+#include "analysis/figure/figure.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/report/report.h"
 
 struct report_options {
     GPtrArray *files;
@@ -39,21 +39,21 @@ static bool output_is_usable(const char *file)
 }
 
 /* Results of the same scenario are told apart by the names under which they were given. */
-static void titles_distinguish(const GPtrArray *chapters, const GPtrArray *directories)
+static void titles_distinguish(const GPtrArray *reports, const GPtrArray *directories)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GHashTable) repeated = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (guint i = 0; i < chapters->len; i++) {
-        const struct chapter *chapter = chapters->pdata[i];
-        if (!g_hash_table_add(seen, g_strdup(chapter->title)))
-            g_hash_table_add(repeated, g_strdup(chapter->title));
+    for (guint i = 0; i < reports->len; i++) {
+        const struct report *report = reports->pdata[i];
+        if (!g_hash_table_add(seen, g_strdup(report->title)))
+            g_hash_table_add(repeated, g_strdup(report->title));
     }
-    for (guint i = 0; i < chapters->len; i++) {
-        struct chapter *chapter = chapters->pdata[i];
-        if (!g_hash_table_contains(repeated, chapter->title))
+    for (guint i = 0; i < reports->len; i++) {
+        struct report *report = reports->pdata[i];
+        if (!g_hash_table_contains(repeated, report->title))
             continue;
-        g_autofree char *title = chapter->title;
-        chapter->title = g_strdup_printf("%s: %s", title, (const char *)directories->pdata[i]);
+        g_autofree char *title = report->title;
+        report->title = g_strdup_printf("%s: %s", title, (const char *)directories->pdata[i]);
     }
 }
 
@@ -133,13 +133,13 @@ static char *bounds_words(const struct drawing *drawing, const GPtrArray *entrie
 }
 
 /* Adds a text to the note of the table at this index, unless the note explains bounds. */
-static void bounds_note_add(struct chapter *chapter, guint table, const char *text)
+static void bounds_note_add(struct report *report, guint table, const char *text)
 {
-    struct page_block *next = table + 1 < chapter->blocks->len ? chapter->blocks->pdata[table + 1] : NULL;
+    struct page_block *next = table + 1 < report->blocks->len ? report->blocks->pdata[table + 1] : NULL;
     if (next == NULL || next->kind != BLOCK_NOTE) {
-        chapter_add(chapter, BLOCK_NOTE, "%s", text);
-        g_ptr_array_insert(chapter->blocks, (gint)table + 1,
-                           g_ptr_array_steal_index(chapter->blocks, chapter->blocks->len - 1));
+        report_add(report, BLOCK_NOTE, "%s", text);
+        g_ptr_array_insert(report->blocks, (gint)table + 1,
+                           g_ptr_array_steal_index(report->blocks, report->blocks->len - 1));
     } else if (strstr(next->text, "bound") == NULL) {
         g_autofree char *own = next->text;
         next->text = g_strconcat(own, " ", text, NULL);
@@ -148,7 +148,7 @@ static void bounds_note_add(struct chapter *chapter, guint table, const char *te
 
 /* Cells and captions that name a variant, a fault or a measure get the label that the scenario has for it. A table of
  * variants tells if their faults differ, because it is printed without the conclusion. */
-static void tables_label(struct chapter *chapter, const char *directory)
+static void tables_label(struct report *report, const char *directory)
 {
     int status;
     struct drawing drawing = {.texts = figure_texts_new()};
@@ -165,8 +165,8 @@ static void tables_label(struct chapter *chapter, const char *directory)
     }
     g_autofree char *faults = faults_difference(&drawing, entries, variants);
     g_autofree char *bounds = bounds_words(&drawing, entries, variants);
-    for (guint i = 0; i < chapter->blocks->len; i++) {
-        struct page_block *block = chapter->blocks->pdata[i];
+    for (guint i = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
         if (block->kind != BLOCK_TABLE)
             continue;
         GPtrArray *cells = g_ptr_array_new_with_free_func(g_free);
@@ -181,12 +181,12 @@ static void tables_label(struct chapter *chapter, const char *directory)
         g_autofree char *plain = block->text, *caption = caption_labelled(&drawing, plain);
         block->text = g_strconcat(caption, warns ? " " : NULL, faults, NULL);
         if (table_has_bound(&block->table))
-            bounds_note_add(chapter, i, bounds);
+            bounds_note_add(report, i, bounds);
     }
     figure_texts_free(drawing.texts);
 }
 
-static int chapters_read(GPtrArray *chapters, const struct report_options *options, const struct page_format *format)
+static int reports_read(GPtrArray *reports, const struct report_options *options, const struct page_format *format)
 {
     const GPtrArray *directories = options->files;
     bool whole = options->measure == NULL;
@@ -198,19 +198,19 @@ static int chapters_read(GPtrArray *chapters, const struct report_options *optio
                                  .retell = &reteller};
     for (guint i = 0; i < directories->len; i++) {
         int status;
-        struct chapter *chapter = chapter_read(directories->pdata[i], wishes, &status);
-        if (chapter != NULL)
-            g_ptr_array_add(chapters, chapter);
-        if (chapter == NULL || cli_interrupted())
+        struct report *report = report_read(directories->pdata[i], wishes, &status);
+        if (report != NULL)
+            g_ptr_array_add(reports, report);
+        if (report == NULL || cli_interrupted())
             return cli_interrupted() ? EXIT_INTERRUPTED : status;
-        if (!whole && (status = chapter_keep_measures(chapter, directories->pdata[i], options->measure)) != EXIT_HELD)
+        if (!whole && (status = report_keep_measures(report, directories->pdata[i], options->measure)) != EXIT_HELD)
             return status;
         if (format->labels)
-            tables_label(chapter, directories->pdata[i]);
+            tables_label(report, directories->pdata[i]);
     }
     if (format->pictures && whole && gnuplot == NULL)
         cli_say(stderr, "crashq: the report has no figures, because gnuplot is missing: apt-get install gnuplot-nox\n");
-    titles_distinguish(chapters, directories);
+    titles_distinguish(reports, directories);
     return EXIT_HELD;
 }
 
@@ -220,12 +220,12 @@ static int report_write(const struct report_options *options)
     const struct page_format *format = format_choose(options->as == NULL && file == NULL ? "text" : options->as, file);
     if (format == NULL || (file != NULL && !output_is_usable(file)))
         return EXIT_USAGE;
-    g_autoptr(GPtrArray) chapters = g_ptr_array_new_with_free_func(chapter_free);
+    g_autoptr(GPtrArray) reports = g_ptr_array_new_with_free_func(report_free);
     g_autoptr(GString) text = g_string_new(NULL);
-    int status = chapters_read(chapters, options, format);
+    int status = reports_read(reports, options, format);
     if (status != EXIT_HELD)
         return status;
-    if (!format->write(text, chapters))
+    if (!format->write(text, reports))
         return EXIT_IO;
     if (file == NULL)
         cli_print(text->str);

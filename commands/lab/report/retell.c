@@ -1,16 +1,16 @@
-/* The parts of a chapter that need the events of a run, which a result does not store. They repeat its reproducer, and
+/* The parts of a report that need the events of a run, which a result does not store. They repeat its reproducer, and
  * use the repetition only if its fingerprint is the stored one. A real run has its events in history.csv. */
-#include "commands/lab/report/door.h"
+#include "commands/lab/report/report.h"
 
 #include <math.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "analysis/story/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 
@@ -116,12 +116,12 @@ static bool stored_retell(const struct subject *subject, struct stored_run *run,
     filming.film = film_new(subject, run->shape, filming.recorder);
     bool same = filming_run(&filming, subject, &source);
     bool lost = field_number(subject->result, "messages.lost") > 0;
-    guint blocks = subject->chapter->blocks->len;
+    guint blocks = subject->report->blocks->len;
     bool tells = same && subject->wishes.stories;
     bool loss_told = tells && failure_stories_add(subject, run->scenario, of);
-    bool told = subject->chapter->blocks->len > blocks;
+    bool told = subject->report->blocks->len > blocks;
     if (tells && (lost ? !loss_told : !told && violation_is_stored(subject, filming.violated))) {
-        chapter_add(subject->chapter, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
+        report_add(subject->report, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
             ->detail = lost;
         story_add(subject, &source, &filming.message);
     }
@@ -129,14 +129,14 @@ static bool stored_retell(const struct subject *subject, struct stored_run *run,
         g_autofree char *step = value_words(MEASURE_SECONDS, (double)filming.step_ns / (double)NS_PER_S);
         logs_retell(filming.film, &filming.tape, &source, filming.recorder,
                     lost ? &filming.message : &(struct message){0});
-        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING "%s", of);
+        report_add(subject->report, BLOCK_SECTION, SLIDER_HEADING "%s", of);
         film_add(filming.film, subject, of);
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
-                    "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
-                    "replica, reported last; they are sampled every %s and at each event. The "
-                    "log of a quorum queue shows the entries that the replica has applied.",
-                    source.seed, step);
+        report_add(subject->report, BLOCK_NOTE,
+                   "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
+                   "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
+                   "replica, reported last; they are sampled every %s and at each event. The "
+                   "log of a quorum queue shows the entries that the replica has applied.",
+                   source.seed, step);
     }
     tape_clear(&filming.tape);
     film_free(filming.film);
@@ -173,21 +173,21 @@ static void retell_run(const struct subject *subject, const char *of)
                                  : "With this repro.yaml, crashq " CRASHQ_VERSION
                                    " simulates other events than those of the stored run";
     if (!told && subject->wishes.slider && subject->results != NULL) { /* not for a variant inside a comparison */
-        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING);
+        report_add(subject->report, BLOCK_SECTION, SLIDER_HEADING);
         film_add_stored(subject);
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "%s. So the player shows only the stored faults, and the stored length at the end of each window.",
-                    reason);
+        report_add(subject->report, BLOCK_NOTE,
+                   "%s. So the player shows only the stored faults, and the stored length at the end of each window.",
+                   reason);
     }
     if (!told && lost) {
-        chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message%s", of);
-        chapter_add(subject->chapter, BLOCK_TEXT, "%s. So this report cannot tell the story of the message.", reason);
+        report_add(subject->report, BLOCK_SECTION, "The first lost message%s", of);
+        report_add(subject->report, BLOCK_TEXT, "%s. So this report cannot tell the story of the message.", reason);
     }
 }
 
 /* ---- real runs ---- */
 
-/* `told`: the chapter has the story of a loss already. */
+/* `told`: the report has the story of a loss already. */
 static void history_retell(const struct subject *subject, const struct trace_source *source, bool told, const char *of)
 {
     const GArray *events = source->recorded;
@@ -199,14 +199,14 @@ static void history_retell(const struct subject *subject, const struct trace_sou
         loss = loss == NULL && event->kind == EVENT_LOST ? event : loss;
     }
     if (subject->wishes.slider) {
-        chapter_add(subject->chapter, BLOCK_SECTION, SLIDER_HEADING "%s", of);
+        report_add(subject->report, BLOCK_SECTION, SLIDER_HEADING "%s", of);
         film_add(film, subject, of);
-        chapter_add(subject->chapter, BLOCK_NOTE,
-                    "The recorded events of seed %s. They do not include leaders and the lengths of queues.",
-                    field_text(subject->result, "seed"));
+        report_add(subject->report, BLOCK_NOTE,
+                   "The recorded events of seed %s. They do not include leaders and the lengths of queues.",
+                   field_text(subject->result, "seed"));
     }
     if (loss != NULL && !told) {
-        chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message%s", of);
+        report_add(subject->report, BLOCK_SECTION, "The first lost message%s", of);
         story_add(subject, source, &loss->message);
     }
     film_free(film);

@@ -1,9 +1,9 @@
 /* Repeats a counterexample: for its diagram, and for its story if its release did not store one. */
 #include "analysis/result/json.h"
-#include "commands/lab/check/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/lab/report/door.h"
-#include "commands/study/trace/door.h"
+#include "commands/lab/check/check.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/lab/report/report.h"
+#include "commands/study/trace/trace.h"
 
 struct retelling {
     struct stored_run run;

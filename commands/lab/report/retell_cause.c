@@ -1,7 +1,7 @@
 /* A comparison makes no repetitions, so its report proves the cause of a loss whose story it tells. */
-#include "analysis/result/door.h"
-#include "commands/lab/report/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/result/result.h"
+#include "commands/lab/report/report.h"
+#include "commands/study/experiment/experiment.h"
 
 void retell_loss_cause(const struct subject *subject, const struct scenario *scenario, guint64 seed)
 {
@@ -15,7 +15,7 @@ void retell_loss_cause(const struct subject *subject, const struct scenario *sce
     double lost = field_number(result, "messages.lost");
     largest_cause_append(cause, result, "loss");
     if (cause->len > 0)
-        chapter_add(subject->chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " lost %.0f confirmed message%s.%s", seed,
-                    lost, plural_ending(lost), cause->str);
+        report_add(subject->report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " lost %.0f confirmed message%s.%s", seed,
+                   lost, plural_ending(lost), cause->str);
     experiment_free(experiment);
 }

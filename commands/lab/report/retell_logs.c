@@ -1,10 +1,10 @@
 /* Tells a run again for the logs of its film: from a tape, or by a second repetition. */
 #include "analysis/measures/measures.h"
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/report/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/report/report.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 
 enum { TAPE_EVENTS_MAX = 500000 };

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/run/parts.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/run/internal.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/shards/shards.h"
 #include "sim/scenario/load.h"
 
 static void compare_begin(struct comparing *comparing)

@@ -1,13 +1,13 @@
 /* crashq run: simulates scenarios, prints and writes their results. */
 #include <stdio.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/lab/run/parts.h"
-#include "commands/lab/search/door.h"
-#include "commands/study/shards/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
+#include "commands/lab/run/internal.h"
+#include "commands/lab/search/search.h"
+#include "commands/study/shards/shards.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

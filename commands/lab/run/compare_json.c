@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
-#include "commands/lab/run/parts.h"
+#include "commands/lab/run/internal.h"
 
 /* Counts for which the report shows the probability of a value above 0. */
 static const char *const rare_paths[] = {"messages.lost", "messages.missing", "messages.duplicated", "two_primaries"};

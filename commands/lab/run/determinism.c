@@ -1,16 +1,16 @@
 /* Two child processes write their events (time, action, fingerprint so far) to pipes. The parent reads both pipes in
  * parallel and compares the events. */
-#include "commands/lab/run/parts.h"
+#include "commands/lab/run/internal.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/launch/launch.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
+#include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 
 struct streamed_event {
@@ -144,9 +144,9 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
         return EXIT_HELD;
     }
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    struct chapter *chapter = chapter_new();
-    chapter_add(chapter, BLOCK_ANSWER, "NOT deterministic: event %" G_GUINT64_FORMAT " differs.", equal + 1);
-    struct page_table *table = chapter_table(chapter, "", "n:process|n:time in ns|t:action");
+    struct report *report = report_new();
+    report_add(report, BLOCK_ANSWER, "NOT deterministic: event %" G_GUINT64_FORMAT " differs.", equal + 1);
+    struct page_table *table = report_table(report, "", "n:process|n:time in ns|t:action");
     for (int i = 0; i < 2; i++) {
         char text[ACTION_TEXT_MAX];
         action_text(shape, &events[i].action, text);
@@ -154,7 +154,7 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
         cell_take(table, g_strdup_printf("%" G_GINT64_FORMAT, events[i].time_ns));
         cell_add(table, text);
     }
-    chapter_print(chapter);
+    report_print(report);
     shape_free(shape);
     return EXIT_INTERNAL;
 }

@@ -1,12 +1,12 @@
 /* A sweep: runs every combination of `vary`, of one or more variants, with the same seeds. */
-#include "commands/lab/run/parts.h"
+#include "commands/lab/run/internal.h"
 
 #include <stdio.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)

@@ -1,6 +1,6 @@
 /* The result.json of a sweep. */
 #include "analysis/result/json.h"
-#include "commands/lab/run/parts.h"
+#include "commands/lab/run/internal.h"
 
 /* Why a point did not hold, and the seed that shows it. */
 static char *reason_text(const struct experiment *experiment, const char *vacuous, guint64 *ret_seed)

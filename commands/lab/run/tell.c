@@ -1,8 +1,8 @@
 /* Shows the result of `crashq run` or `crashq compare`, and stores it. */
-#include "commands/lab/run/parts.h"
+#include "commands/lab/run/internal.h"
 
-#include "analysis/report/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/report/report.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 
 /* The command that repeats the first failing run, or else all runs. */
@@ -25,7 +25,7 @@ static char *run_repeat_line(const struct experiment *experiment, const struct r
 }
 
 /* The drain is left out of the simulated time, because hardly anything happens in most of it. */
-static void speed_add(struct chapter *chapter, const struct experiment *experiment)
+static void speed_add(struct report *report, const struct experiment *experiment)
 {
     double events = 0, messages = 0, load_s = 0, wall_s = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
@@ -35,11 +35,11 @@ static void speed_add(struct chapter *chapter, const struct experiment *experime
         load_s += (double)MIN(result->totals.simulated_ns, experiment->scenario->duration_ns) / (double)NS_PER_S;
         wall_s += (double)result->wall_us / 1e6;
     }
-    chapter_labelled(chapter, BLOCK_CODE, "speed",
-                     "%.2f million events/s per core, %.1f events per message, load phase %.0f times real time; "
-                     "%.2f s in all",
-                     events / wall_s / 1e6, messages > 0 ? events / messages : 0, load_s / wall_s,
-                     (double)experiment->wall_us / 1e6)
+    report_labelled(report, BLOCK_CODE, "speed",
+                    "%.2f million events/s per core, %.1f events per message, load phase %.0f times real time; "
+                    "%.2f s in all",
+                    events / wall_s / 1e6, messages > 0 ? events / messages : 0, load_s / wall_s,
+                    (double)experiment->wall_us / 1e6)
         ->detail = true;
 }
 
@@ -52,14 +52,14 @@ void run_tell(const struct experiment *experiment, const struct request *request
         return;
     }
     g_autofree char *repeat = run_repeat_line(experiment, request, file);
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
-                                                                         .retell = &failure_reteller,
-                                                                         .scenario = experiment->scenario,
-                                                                         .repeat = repeat,
-                                                                         .directory = directory});
+    struct report *report = report_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
+                                                                      .retell = &failure_reteller,
+                                                                      .scenario = experiment->scenario,
+                                                                      .repeat = repeat,
+                                                                      .directory = directory});
     if (!scenario_is_real(experiment->scenario))
-        speed_add(chapter, experiment);
-    chapter_print(chapter);
+        speed_add(report, experiment);
+    report_print(report);
 }
 
 void study_tell(const char *json, const char *command, const struct request *request, const char *file, guint64 seed,
@@ -73,7 +73,7 @@ void study_tell(const char *json, const char *command, const struct request *req
     g_autofree char *one = request_point_line(request, file);
     struct page_wishes wishes = {
         .verbose = request->output.verbose, .repeat = repeat, .repeat_one = one, .directory = directory};
-    chapter_print(chapter_of_json(json, wishes));
+    report_print(report_of_json(json, wishes));
 }
 
 int files_store(const struct request *request, const char *directory, const struct result_file *files, size_t count,

@@ -2,9 +2,9 @@
  * ".yaml". The folder can be left out. */
 #include <string.h>
 
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "analysis/text/shipped.h"
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
@@ -79,7 +79,7 @@ static bool name_is_listed(const char *name, const char *folder)
     return name_rank(name) < 2 || g_str_has_prefix(name, QUESTIONS_FOLDER);
 }
 
-static void folders_tell(struct chapter *chapter, const GPtrArray *names)
+static void folders_tell(struct report *report, const GPtrArray *names)
 {
     g_autoptr(GPtrArray) folders = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < names->len; i++) {
@@ -89,15 +89,15 @@ static void folders_tell(struct chapter *chapter, const GPtrArray *names)
             g_ptr_array_add(folders, g_steal_pointer(&folder));
     }
     g_autofree char *list = names_words(folders, G_MAXUINT);
-    chapter_add(chapter, BLOCK_TEXT, "'crashq example NAME' prints one, or lists one of the folders %s.", list);
+    report_add(report, BLOCK_TEXT, "'crashq example NAME' prints one, or lists one of the folders %s.", list);
 }
 
 /* The first screen leaves out a folder that the name does not need. */
 static int examples_list(const char *root, const GPtrArray *names, const char *folder)
 {
     int status = EXIT_HELD;
-    struct chapter *chapter = chapter_new();
-    struct page_table *table = chapter_table(chapter, "", "k:|t:");
+    struct report *report = report_new();
+    struct page_table *table = report_table(report, "", "k:|t:");
     table->flush = table->whole = true; /* the completion reads the first word of each line */
     for (guint i = 0; i < names->len; i++) {
         const char *name = names->pdata[i];
@@ -117,8 +117,8 @@ static int examples_list(const char *root, const GPtrArray *names, const char *f
         scenario_free(scenario);
     }
     if (folder == NULL)
-        folders_tell(chapter, names);
-    chapter_print(chapter);
+        folders_tell(report, names);
+    report_print(report);
     return status;
 }
 

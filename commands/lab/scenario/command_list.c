@@ -1,9 +1,9 @@
 /* crashq list: the keys and words that scenarios can use. */
 #include <string.h>
 
-#include "analysis/figure/door.h"
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
+#include "analysis/figure/figure.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
 #include "models/base/marks.h"
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/keys.h"
@@ -17,9 +17,9 @@ struct list_options {
 };
 
 /* The tables have no heads, so that each indented line begins with a name. */
-static struct page_table *list_table(struct chapter *chapter, const char *caption)
+static struct page_table *list_table(struct report *report, const char *caption)
 {
-    return chapter_table(chapter, caption, "k:|t:");
+    return report_table(report, caption, "k:|t:");
 }
 
 static G_GNUC_PRINTF(3, 4) void entry_add(struct page_table *table, const char *name, const char *format, ...)
@@ -31,9 +31,9 @@ static G_GNUC_PRINTF(3, 4) void entry_add(struct page_table *table, const char *
     va_end(arguments);
 }
 
-static void list_properties(struct chapter *chapter)
+static void list_properties(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "");
+    struct page_table *table = list_table(report, "");
     for (enum property property = 0; property < PROPERTY_COUNT; property++)
         entry_add(table, property_name(property), "%s", property_description(property));
 }
@@ -67,12 +67,12 @@ static void fault_add(struct page_table *table, const struct fault_kind *kind)
               kind->lasts_ns > 0 ? length : "until the drain");
 }
 
-static void list_faults(struct chapter *chapter)
+static void list_faults(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "");
+    struct page_table *table = list_table(report, "");
     for (size_t i = 0; fault_kinds[i] != NULL; i++)
         fault_add(table, fault_kinds[i]);
-    table = list_table(chapter, "targets (S)");
+    table = list_table(report, "targets (S)");
     entry_add(table, "n1, [n1, n2], all", "nodes by their names, or all nodes");
     entry_add(table, "random, 2 random", "nodes drawn at random when the fault strikes");
     entry_add(table, "leader of Q, followers of Q",
@@ -84,29 +84,29 @@ static void list_faults(struct chapter *chapter)
               "in 'crashq serve': the real clients, and a node that they use; also: nodes of program");
 }
 
-static void list_distributions(struct chapter *chapter)
+static void list_distributions(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "");
+    struct page_table *table = list_table(report, "");
     entry_add(table, "5ms", "constant");
     for (const struct distribution_form *form = distribution_forms; form->name != NULL; form++)
         entry_add(table, form->example, "%s", form->line);
 }
 
-static void list_plots(struct chapter *chapter)
+static void list_plots(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "");
+    struct page_table *table = list_table(report, "");
     for (size_t i = 0; figure_kinds[i].name != NULL; i++)
         entry_add(table, figure_kinds[i].name, "%s", figure_kinds[i].line);
 }
 
-static void list_marks(struct chapter *chapter)
+static void list_marks(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "");
+    struct page_table *table = list_table(report, "");
     for (size_t i = 0; i < MARK_COUNT; i++)
         entry_add(table, mark_rows[i].name, "%s", mark_rows[i].help);
 }
 
-static void list_events(struct chapter *chapter)
+static void list_events(struct report *report)
 {
     static const char *const actors[] = {[0] = "-",
                                          [FAULT_NODES] = "nodes",
@@ -115,32 +115,32 @@ static void list_events(struct chapter *chapter)
                                          [FAULT_PROGRAM] = "program",
                                          [FAULT_NODES | FAULT_CONSUMERS] = "nodes, consumers",
                                          [FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS] = "nodes, clients"};
-    struct page_table *table = chapter_table(chapter, "", "k:|k:|t:");
+    struct page_table *table = report_table(report, "", "k:|k:|t:");
     for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
         cell_add(table, event_rows[kind].name);
         entry_add(table, actors[event_rows[kind].triggers], "%s", event_rows[kind].line);
     }
-    chapter_add(chapter, BLOCK_TEXT, "a fault can wait for an event: {when: {event: elected, of: n2}, kill: n1}");
-    chapter_add(chapter, BLOCK_TEXT,
+    report_add(report, BLOCK_TEXT, "a fault can wait for an event: {when: {event: elected, of: n2}, kill: n1}");
+    report_add(report, BLOCK_TEXT,
                 "the second column lists the possible values of 'of'; -: no fault can wait for it");
 }
 
-static void list_measures(struct chapter *chapter)
+static void list_measures(struct report *report)
 {
     static const char *const bare[] = {
         [BARE_EXACTLY] = "exactly", [BARE_AT_LEAST] = "at least", [BARE_AT_MOST] = "at most"};
-    struct page_table *table = chapter_table(chapter, "", "k:|k:|t:");
+    struct page_table *table = report_table(report, "", "k:|k:|t:");
     for (const struct measure_row *row = measure_rows; row->pattern != NULL; row++) {
         cell_add(table, row->pattern);
         entry_add(table, bare[row->bare], "%s", row->line);
     }
-    chapter_add(
-        chapter, BLOCK_TEXT,
+    report_add(
+        report, BLOCK_TEXT,
         "the second column is the comparison of a value without one: 'confirm.p99: 200ms' means at most 200 ms.");
-    chapter_add(chapter, BLOCK_TEXT,
+    report_add(report, BLOCK_TEXT,
                 "each queue has its own messages, outage, availability and latency: queues.orders.messages.lost");
-    chapter_add(chapter, BLOCK_TEXT, "the expectation 'harm: none' covers all harm at once: see 'crashq list harms'");
-    table = list_table(chapter, "short names in 'expect', also for a queue: queues.orders.lost");
+    report_add(report, BLOCK_TEXT, "the expectation 'harm: none' covers all harm at once: see 'crashq list harms'");
+    table = list_table(report, "short names in 'expect', also for a queue: queues.orders.lost");
     for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
         const char *rest = g_str_has_suffix(row->name, ".") ? "X" : "";
         g_autofree char *name = g_strconcat(row->name, rest, NULL);
@@ -148,9 +148,9 @@ static void list_measures(struct chapter *chapter)
     }
 }
 
-static void list_harms(struct chapter *chapter)
+static void list_harms(struct report *report)
 {
-    struct page_table *table = list_table(chapter, "names in 'expect: {harm: {NAME: LIMIT}}', the worst first");
+    struct page_table *table = list_table(report, "names in 'expect: {harm: {NAME: LIMIT}}', the worst first");
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
         const struct harm_name *own = &harm_names()[harm_name_of_kind(kind)];
         g_autofree char *name = g_strconcat("  ", own->name, NULL);
@@ -159,9 +159,9 @@ static void list_harms(struct chapter *chapter)
                       harm_is_time(kind) ? "the longest of these times:" : "the sum of these counts:");
         entry_add(table, name, "%s", own->line);
     }
-    chapter_add(chapter, BLOCK_TEXT,
+    report_add(report, BLOCK_TEXT,
                 "'harm: none' fails on each of them. 'harm: {duplicates: any, outage: 10s}' permits two.");
-    chapter_add(chapter, BLOCK_TEXT, "without a limit of their own, delayed messages have that of 'outage'.");
+    report_add(report, BLOCK_TEXT, "without a limit of their own, delayed messages have that of 'outage'.");
 }
 
 static void profiles_add(struct page_table *table, const struct profile *const *profiles)
@@ -170,15 +170,15 @@ static void profiles_add(struct page_table *table, const struct profile *const *
         entry_add(table, (*profiles)->name, "%s %s", (*profiles)->title, (*profiles)->version);
 }
 
-static void list_profiles(struct chapter *chapter)
+static void list_profiles(struct report *report)
 {
-    profiles_add(list_table(chapter, "values of 'profile:', and the broker whose source they follow"), broker_profiles);
-    profiles_add(list_table(chapter, "values of 'client:', and the library whose source they follow"), client_profiles);
-    chapter_add(chapter, BLOCK_TEXT, "'crashq run FILE --explain' prints each value with its source.");
+    profiles_add(list_table(report, "values of 'profile:', and the broker whose source they follow"), broker_profiles);
+    profiles_add(list_table(report, "values of 'client:', and the library whose source they follow"), client_profiles);
+    report_add(report, BLOCK_TEXT, "'crashq run FILE --explain' prints each value with its source.");
 }
 
 struct key_listing {
-    struct chapter *chapter;
+    struct report *report;
     bool all;  /* false: only the basic keys, without the column of the tier */
     int place; /* of the last key that was added */
 };
@@ -191,9 +191,9 @@ static void key_add(struct key_listing *listing, const struct key *key)
     if (!listing->all && key->tier != TIER_BASIC)
         return;
     if (key->place != listing->place)
-        chapter_table(listing->chapter, key_place_name(key->place), listing->all ? "k:|k:|t:" : "k:|t:");
+        report_table(listing->report, key_place_name(key->place), listing->all ? "k:|k:|t:" : "k:|t:");
     listing->place = key->place;
-    struct page_table *table = &chapter_last(listing->chapter)->table;
+    struct page_table *table = &report_last(listing->report)->table;
     cell_add(table, key->name);
     if (listing->all)
         cell_add(table, tiers[key->tier]);
@@ -213,9 +213,9 @@ static void fault_keys_add(struct key_listing *listing)
                 key_add(listing, key);
 }
 
-static void keys_add(struct chapter *chapter, bool all)
+static void keys_add(struct report *report, bool all)
 {
-    struct key_listing listing = {chapter, all, .place = -1};
+    struct key_listing listing = {report, all, .place = -1};
     for (const struct key *key = keys; key->name != NULL; key++) {
         key_add(&listing, key);
         if (key->place == IN_FAULT && key[1].place != IN_FAULT)
@@ -223,23 +223,23 @@ static void keys_add(struct chapter *chapter, bool all)
     }
 }
 
-static void list_keys(struct chapter *chapter)
+static void list_keys(struct report *report)
 {
-    keys_add(chapter, false);
-    chapter_add(chapter, BLOCK_TEXT, "these are the basic keys; 'crashq list keys --all' prints the others, too");
+    keys_add(report, false);
+    report_add(report, BLOCK_TEXT, "these are the basic keys; 'crashq list keys --all' prints the others, too");
 }
 
-static void list_all_keys(struct chapter *chapter)
+static void list_all_keys(struct report *report)
 {
-    keys_add(chapter, true);
-    chapter_add(chapter, BLOCK_TEXT,
+    keys_add(report, true);
+    report_add(report, BLOCK_TEXT,
                 "the second column is the tier; profiles: 'profile:' or 'client:' sets the key, and you seldom do");
 }
 
 static const struct list {
     const char *name;
-    void (*add)(struct chapter *chapter);
-    void (*add_all)(struct chapter *chapter); /* NULL: `add` leaves nothing out */
+    void (*add)(struct report *report);
+    void (*add_all)(struct report *report); /* NULL: `add` leaves nothing out */
 } lists[] = {{"faults", .add = list_faults},
              {"properties", .add = list_properties},
              {"measures", .add = list_measures},
@@ -293,12 +293,12 @@ static int list_main(const void *parsed)
             status = topic_refuse(topics->pdata[i]);
     if (status != EXIT_HELD)
         return status;
-    struct chapter *chapter = chapter_new();
+    struct report *report = report_new();
     for (guint i = 0; i < topics->len; i++) {
         const struct list *list = list_find(topics->pdata[i]);
-        (options->all && list->add_all != NULL ? list->add_all : list->add)(chapter);
+        (options->all && list->add_all != NULL ? list->add_all : list->add)(report);
     }
-    chapter_print(chapter);
+    report_print(report);
     return EXIT_HELD;
 }
 

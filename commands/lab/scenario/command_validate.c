@@ -1,9 +1,9 @@
 /* crashq validate: checks scenario files without running them. */
 #include <string.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/result/json.h"
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/text_file.h"

@@ -1,6 +1,6 @@
 #include "commands/lab/search/branches.h"
 
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 #include "models/base/units.h"
 
 enum {

@@ -4,13 +4,13 @@
 
 #include <json-c/json.h>
 
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/lab/search/parts.h"
-#include "commands/study/shards/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
+#include "commands/lab/search/internal.h"
+#include "commands/study/shards/shards.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
@@ -93,11 +93,11 @@ static void message_add(GString *line, const char *directory)
 }
 
 /* Suggests a look at the most frequent cause that has a reduced scenario, or else a run of the first failed seed. */
-static void next_add(struct chapter *chapter, const struct hunt *hunt, const struct group *reduced)
+static void next_add(struct report *report, const struct hunt *hunt, const struct group *reduced)
 {
     const GPtrArray *files = hunt->request->input.files;
     if (reduced == NULL && (hunt->groups->len == 0 || (!hunt_draws(hunt) && files->len == 0))) {
-        struct subject subject = {.chapter = chapter, .wishes.directory = hunt->directory};
+        struct subject subject = {.report = report, .wishes.directory = hunt->directory};
         next_command_add(&subject, "report", "", "report.html");
         return;
     }
@@ -106,7 +106,7 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
         struct request one = *hunt->request;
         one.seeds.runs = 1;
         g_autofree char *command = request_command_line("run", &one, files->pdata[0], first->first);
-        chapter_labelled(chapter, BLOCK_CODE, "next", "%s", command);
+        report_labelled(report, BLOCK_CODE, "next", "%s", command);
         return;
     }
     const char *repeats = group_is_of_check(first) ? "crashq check" : "crashq run";
@@ -117,7 +117,7 @@ static void next_add(struct chapter *chapter, const struct hunt *hunt, const str
     command_add(line, "", path);
     if (reduced != NULL && !group_is_of_check(reduced))
         message_add(line, path);
-    chapter_labelled(chapter, BLOCK_CODE, "next", "%s", line->str);
+    report_labelled(report, BLOCK_CODE, "next", "%s", line->str);
 }
 
 /* Adds "PATH: VALUE" for each key below `drawn` that is not fixed. */
@@ -136,7 +136,7 @@ static void drawn_keys_collect(GPtrArray *keys, const struct tree_node *drawn, c
 }
 
 /* An expectation can fail because of a drawn setting. The reduction has removed those that make no difference. */
-static void drawn_keys_add(struct chapter *chapter, const char *directory, const struct tree_node *fixed)
+static void drawn_keys_add(struct report *report, const char *directory, const struct tree_node *fixed)
 {
     static const char *const parts[] = {"queues", "exchanges", "producers", "consumers", "cluster", "network"};
     g_autofree char *file = g_build_filename(directory, "scenario.yaml", NULL);
@@ -149,14 +149,14 @@ static void drawn_keys_add(struct chapter *chapter, const char *directory, const
     tree_free(reduced);
     g_autofree char *list = list_words(keys);
     if (keys->len > 0)
-        chapter_add(chapter, BLOCK_TEXT,
+        report_add(report, BLOCK_TEXT,
                     "The reduced scenario keeps the drawn setting%s %s. If your system has other values, add them "
                     "to your file.",
                     plural_ending(keys->len), list);
 }
 
 /* The story of the promise that the reduced scenario of a group breaks. In a swarm, also that of an expectation. */
-static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt, const struct group *group)
+static void story_of_group_add(struct report *report, const struct hunt *hunt, const struct group *group)
 {
     int status = EXIT_HELD;
     g_autofree char *directory = group_directory(hunt, group);
@@ -168,16 +168,16 @@ static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt,
     if (run.repro == NULL)
         return;
     struct subject subject =
-        subject_inside(&(struct subject){.chapter = chapter, .directory = parent, .status = &status}, name);
+        subject_inside(&(struct subject){.report = report, .directory = parent, .status = &status}, name);
     g_autofree char *failures = group_is_of_check(group) ? NULL : run_failures(subject.result);
     if (failures == NULL) {
         check_story_add(&subject);
     } else if (run.scenario != NULL && *failures != '\0' &&
                (!of_swarm || result_outcome(subject.result) == OUTCOME_FAILED)) {
-        chapter_add(chapter, BLOCK_SECTION, "The reduced scenario");
-        chapter_add(chapter, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
+        report_add(report, BLOCK_SECTION, "The reduced scenario");
+        report_add(report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
         if (of_swarm)
-            drawn_keys_add(chapter, directory, hunt->swarm->fixed);
+            drawn_keys_add(report, directory, hunt->swarm->fixed);
         failure_stories_add(&subject, run.scenario, "");
     }
     subject_close(&subject);
@@ -187,24 +187,24 @@ static void story_of_group_add(struct chapter *chapter, const struct hunt *hunt,
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose});
+    struct report *report = report_of_json(json, (struct page_wishes){.verbose = request->output.verbose});
     const struct group *reduced = NULL;
     for (guint i = 0; i < hunt->groups->len && reduced == NULL; i++)
         if (group_is_reduced(hunt, &g_array_index(hunt->groups, struct group, i)))
             reduced = &g_array_index(hunt->groups, struct group, i);
     if (reduced != NULL)
-        story_of_group_add(chapter, hunt, reduced);
+        story_of_group_add(report, hunt, reduced);
     if (request->shards.merged == NULL && !request->shards.slurm && !hunt_is_real(hunt))
-        chapter_labelled(chapter, BLOCK_TEXT, "speed", "%.1f runs per second and core",
+        report_labelled(report, BLOCK_TEXT, "speed", "%.1f runs per second and core",
                          runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()))
             ->detail = true;
     if (hunt->for_ns > 0)
-        chapter_labelled(chapter, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
+        report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
                          hunt->runs);
-    chapter_labelled(chapter, BLOCK_CODE, "written", "%s%s", hunt->directory,
+    report_labelled(report, BLOCK_CODE, "written", "%s%s", hunt->directory,
                      reduced != NULL ? ", with a short scenario for each cause" : "");
-    next_add(chapter, hunt, reduced);
-    chapter_print(chapter);
+    next_add(report, hunt, reduced);
+    report_print(report);
 }
 
 /* ---- the command ---- */

@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/lab/search/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/lab/search/search.h"
+#include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

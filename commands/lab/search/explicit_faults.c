@@ -1,10 +1,10 @@
 /* The faults of a run as a list for `faults:`, each with a fixed time, fixed targets and a fixed duration. A fault that
  * waited for an event (`when`) still does, and then strikes after a fixed time. */
-#include "commands/lab/search/door.h"
+#include "commands/lab/search/search.h"
 
 #include <string.h>
 
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/tree.h"

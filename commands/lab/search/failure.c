@@ -1,11 +1,11 @@
 /* The cause of a failure, by which `hunt` groups runs and `shrink` recognises them: the property, the expectation or
  * the CHECK in the code that failed, and the action of the last fault that began before. Faults of clients count only
  * if no node was hit. */
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/timeline.h"
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 

@@ -7,10 +7,10 @@
 #ifndef CRASHQ_HUNT_H
 #define CRASHQ_HUNT_H
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "commands/lab/search/guide.h"
 #include "commands/lab/search/swarm.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/world/shape.h"
 
 struct group {

@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
 #include "commands/lab/search/branches.h"
 #include "commands/lab/search/hunt.h"
-#include "commands/lab/search/parts.h"
-#include "commands/study/experiment/door.h"
+#include "commands/lab/search/internal.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/host_guard.h"
 #include "models/base/units.h"
 

@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "analysis/story/door.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
 #include "commands/lab/search/branches.h"
 #include "commands/lab/search/hunt.h"
-#include "commands/lab/search/parts.h"
-#include "commands/study/folder/door.h"
+#include "commands/lab/search/internal.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/host_guard.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

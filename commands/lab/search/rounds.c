@@ -6,7 +6,7 @@
  *
  * No round destroys data that the queues have no means to keep: no disk is wiped, and without an fsync before each
  * confirm, only one of at least three replicas loses its power. */
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 
 #include "models/base/bits.h"
 #include "models/base/draw.h"

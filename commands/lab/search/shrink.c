@@ -2,7 +2,7 @@
  * parts of the scenario are removed and values are simplified, again and again, as long as the scenario still fails for
  * the same cause (delta debugging). */
 
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 #include "commands/lab/search/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
@@ -17,7 +17,8 @@ enum {
 
 /* ---- removing parts ---- */
 
-/* These keys stay: the duration has a long default, drain_cut() sets the drain, and the others describe the failure. */
+/* These keys stay: the duration has a long default, drain_censoring() sets the drain, and the others describe the
+ * failure. */
 static gboolean key_stays(const char *key)
 {
     static const char *const keys[] = {"name", "seed", "duration", "drain", "expect", NULL};
@@ -297,7 +298,7 @@ static void duration_cut(struct shrinking *shrinking)
 
 /* Ends the run with its load phase, because a broker with a bug can be very busy afterwards. A loss needs the whole
  * run: until its end, a message can still return. */
-static void drain_cut(struct shrinking *shrinking)
+static void drain_censoring(struct shrinking *shrinking)
 {
     if (shrinking->failure.property == NULL ||
         g_str_equal(shrinking->failure.property, property_name(PROPERTY_DURABILITY)))
@@ -425,7 +426,7 @@ static void shrinking_reduce(struct shrinking *shrinking)
         real_reduce(shrinking);
         return;
     }
-    drain_cut(shrinking);
+    drain_censoring(shrinking);
     duration_cut(shrinking);
     if (tree_get(shrinking->tree, "faults") != NULL)
         faults_fix(shrinking);
@@ -511,7 +512,7 @@ static struct tree_node *tree_of_drawn(const struct scenario *scenario, const st
 /* Settings go while faults still recur, because such a scenario fails with many seeds. */
 static void drawn_reduce(struct shrinking *shrinking)
 {
-    drain_cut(shrinking);
+    drain_censoring(shrinking);
     faults_thin(shrinking);
     parts_remove(shrinking);
     if (shrinking->endless)

@@ -1,10 +1,10 @@
 /* Each change also changes the random values, so a candidate is tried with several seeds. Candidates run in parallel;
  * the first in their order that fails is taken, whichever run ends first. */
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 
 #include <string.h>
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

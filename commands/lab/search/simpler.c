@@ -1,5 +1,5 @@
 /* Simpler values for the keys of a scenario, with which a failing run is reduced. */
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/value.h"

@@ -1,8 +1,8 @@
 /* See small_check.c. */
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 
-#include "analysis/result/door.h"
-#include "commands/lab/replay/door.h"
+#include "analysis/result/result.h"
+#include "commands/lab/replay/replay.h"
 #include "sim/scenario/load.h"
 
 /* Some worlds never rest, for example with a dead letter that circles. The search then follows one endless schedule,

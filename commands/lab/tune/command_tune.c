@@ -1,8 +1,8 @@
 /* crashq tune: finds the best values of `vary` that meet `expect` (commands/lab/tune/tune.h), and writes the result. */
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/tune/door.h"
-#include "commands/study/folder/door.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/tune/tune.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 
 #define RUNS_USUAL 30u
@@ -38,14 +38,14 @@ static void tune_print(const struct tune *tune, const char *json, const char *di
     g_autofree char *winner = tune->winner != NULL ? winner_command(tune, file) : NULL;
     g_autoptr(GString) repeat = g_string_new(line);
     command_add(repeat, tune->maximize ? "--maximize" : "--minimize", tune->path);
-    struct chapter *chapter = chapter_of_json(
+    struct report *report = report_of_json(
         json,
         (struct page_wishes){.verbose = tune->request->output.verbose, .repeat = repeat->str, .directory = directory});
     if (winner != NULL)
-        chapter_labelled(chapter, BLOCK_CODE, "winner", "%s", winner);
+        report_labelled(report, BLOCK_CODE, "winner", "%s", winner);
     if (directory != NULL)
-        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
-    chapter_print(chapter);
+        report_labelled(report, BLOCK_CODE, "written", "%s", directory);
+    report_print(report);
 }
 
 static int tune_write(const struct tune *tune, const struct resume *resume, const char *directory)

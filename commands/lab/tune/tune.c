@@ -138,7 +138,7 @@ static char *value_doubt(const struct tune *tune, const struct experiment *exper
         return g_strdup_printf("no run measured %s", tune->path);
     bool open = tune->maximize ? value.range.at_least < value.measured.centre
                                : value.range.at_most > 1.02 * value.measured.centre;
-    return value.range.cut && open ? experiment_cut_words(experiment, tune->path) : NULL;
+    return value.range.censored && open ? experiment_censored_words(experiment, tune->path) : NULL;
 }
 
 /* More seeds can cure a vacuous result, except a run that stopped early, whose measures also prove no failure. */

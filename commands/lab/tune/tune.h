@@ -2,11 +2,11 @@
  *
  * A race (race.h) chooses the runs. Its leader had luck with these seeds, so it must hold on fresh ones too, and only
  * these give its figure. If it fails there, the race goes on without it. */
-#ifndef CRASHQ_TUNE_TUNE_H
-#define CRASHQ_TUNE_TUNE_H
+#ifndef CRASHQ_LAB_TUNE_H
+#define CRASHQ_LAB_TUNE_H
 
 #include "commands/lab/tune/race.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 enum standing { /* in the order of the report */
                 STANDING_WINNER,

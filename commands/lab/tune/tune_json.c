@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "analysis/measures/comparison.h"
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "analysis/result/json.h"
 #include "commands/lab/tune/tune.h"
 #include "sim/scenario/evidence.h"
@@ -193,12 +193,12 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
     return json_finish(&json);
 }
 
-/* The file also stores the sentences that its chapter derives from the other fields. */
+/* The file also stores the sentences that its report derives from the other fields. */
 char *tune_json(const struct tune *tune)
 {
     g_autofree char *facts = tune_json_with(tune, NULL);
-    struct chapter *chapter = chapter_of_json(facts, (struct page_wishes){0});
-    g_auto(GStrv) conclusion = chapter_conclusion(chapter);
-    chapter_free(chapter);
+    struct report *report = report_of_json(facts, (struct page_wishes){0});
+    g_auto(GStrv) conclusion = report_conclusion(report);
+    report_free(report);
     return tune_json_with(tune, conclusion);
 }

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_EXPERIMENT_BEGINNING_H
 #define CRASHQ_EXPERIMENT_BEGINNING_H
 
-#include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/runs.h"
 
 struct beginning {
     struct simulator *sim; /* a saved run fits only its own simulator */

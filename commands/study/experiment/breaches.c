@@ -2,7 +2,7 @@
  * breached properties have an entry. */
 #include <string.h>
 
-#include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/runs.h"
 #include "models/base/units.h"
 
 static const struct breach no_breach = {.time_ns = NS_NEVER};

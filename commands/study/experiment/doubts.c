@@ -1,5 +1,5 @@
 /* The figures of an experiment that may be wrong for the real broker of its profile. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include "analysis/result/json.h"
 #include "models/base/units.h"

@@ -1,6 +1,6 @@
 #include "commands/study/experiment/earlier.h"
 
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 

@@ -1,5 +1,5 @@
 /* Estimates of measures over the runs of an experiment, with their 95 % intervals. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -82,10 +82,10 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
 {
     json_open(json, key, '{');
     json_string(json, "statistic", interval->of_median ? "median" : "mean");
-    bool cut = interval->range.cut != 0;
-    json_number(json, "value", cut ? interval->measured.centre : interval->centre);
-    json_number(json, "low", cut ? interval->measured.low : interval->low);
-    json_number(json, "high", cut ? interval->measured.high : interval->high);
+    bool censored = interval->range.censored != 0;
+    json_number(json, "value", censored ? interval->measured.centre : interval->centre);
+    json_number(json, "low", censored ? interval->measured.low : interval->low);
+    json_number(json, "high", censored ? interval->measured.high : interval->high);
     json_unsigned(json, "count", interval->count);
     json_number(json, "mean", interval->mean);
     json_number(json, "half_width", interval->half_width);
@@ -112,11 +112,12 @@ gboolean estimate_possible(const GPtrArray *scenarios)
  * More runs do not narrow the range of a value that was cut short. */
 static double estimate_share(const struct interval *interval)
 {
-    bool cut = interval->range.cut != 0;
-    double half_width = (cut ? interval->measured.high - interval->measured.low : interval->high - interval->low) / 2;
+    bool censored = interval->range.censored != 0;
+    double half_width =
+        (censored ? interval->measured.high - interval->measured.low : interval->high - interval->low) / 2;
     if (isnan(half_width))
         return INFINITY;
-    return half_width <= 0 ? 0 : half_width / fabs(cut ? interval->measured.centre : interval->centre);
+    return half_width <= 0 ? 0 : half_width / fabs(censored ? interval->measured.centre : interval->centre);
 }
 
 struct estimate_widest estimate_widest(const GPtrArray *experiments)

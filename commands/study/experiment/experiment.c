@@ -1,10 +1,10 @@
 /* Judges the runs of an experiment: violated, vacuous or held. */
-#include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/runs.h"
 
 #include <string.h>
 
-#include "analysis/measures/cut_words.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/measures/censored_words.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
@@ -59,7 +59,7 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
         if (one->verdict == OUTCOME_FAILED)
             return one->expectation->text;
     }
-    return judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL ? CONDUCT_EXPECTATION : NULL;
+    return judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL ? PROGRAM_EXPECTATION : NULL;
 }
 
 bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result)
@@ -232,7 +232,7 @@ static char *downtime_reason(const struct experiment *experiment)
 {
     const char *path = "outage.publish.longest";
     const struct measures *run = experiment->results->len > 0 ? result_at(experiment, 0)->measures : NULL;
-    bool down = run != NULL && (measures_get(run, path).range.cut & CUT_BY_DOWNTIME) != 0;
+    bool down = run != NULL && (measures_get(run, path).range.censored & CENSORED_BY_DOWNTIME) != 0;
     return down ? cut_reason(experiment->scenario, run, path) : NULL;
 }
 
@@ -323,7 +323,7 @@ GArray *experiment_judgements(const struct experiment *experiment)
         broken |= result->broken &&
                   !properties_any(result->totals.violated); /* otherwise the failed CHECK is a consequence */
         if (judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL)
-            judgement_add(list, OUTCOME_FAILED, CONDUCT_EXPECTATION, NULL);
+            judgement_add(list, OUTCOME_FAILED, PROGRAM_EXPECTATION, NULL);
     }
     if (violated)
         judgement_add(list, OUTCOME_FAILED, JUDGED_PROMISES, NULL);

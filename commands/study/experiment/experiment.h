@@ -1,147 +1,205 @@
-/* Runs a scenario with one or more seeds in parallel, and judges the results. Results do not depend on the number of
- * jobs. */
-#ifndef CRASHQ_EXPERIMENT_H
-#define CRASHQ_EXPERIMENT_H
+/* Runs a scenario with many seeds, and judges the runs. */
+#ifndef CRASHQ_STUDY_EXPERIMENT_H
+#define CRASHQ_STUDY_EXPERIMENT_H
 
-#include "analysis/measures/expect.h"
-#include "analysis/measures/measures.h"
-#include "commands/cli/door.h"
-#include "commands/study/experiment/guest_judge.h"
-#include "commands/study/runner/door.h"
+#include "analysis/result/result.h"
+#include "analysis/statistics/statistics.h"
+#include "analysis/text/severity.h"
+#include "commands/study/experiment/runs.h"
+#include "commands/study/experiment/real.h"
+#include "commands/study/folder/folder.h"
 
-struct beginning;
-struct proof;
-struct real_history;
+/* ---- censored_json.c ---- */
 
-struct breach {      /* the first violation of a property; without one, its first breach */
-    int64_t time_ns; /* NS_NEVER: no breach */
-    struct message message;
-    guint64 violations; /* of this property in the whole run */
-    struct mismatch mismatch;
+struct json;
+
+/* Writes the member `cut`, if a harm or a latency was cut short in some run. */
+void censored_json(struct json *json, const struct experiment *experiment);
+/* Why this measure is only a bound, and the remedy; NULL: it is exact in all runs. Free it with g_free(). */
+char *experiment_censored_words(const struct experiment *experiment, const char *path);
+
+/* ---- doubts.c ---- */
+
+struct json;
+
+/* Writes the member `doubts`: the sentences of evidence_doubts() for the events of these runs. If there are any, it
+ * also calls ask_json(). */
+void doubts_json(struct json *json, const struct experiment *experiment);
+
+/* ---- estimate.c ---- */
+
+struct json; /* analysis/result/json.h, whose names collide with those of json-c */
+
+/* The measures that reports show (char*, ends with NULL): first those in `expect`, which are *ret_expected, then the
+ * usual ones. Lists such as failover.recovery are omitted. Free it with g_strfreev(). */
+char **estimate_paths(const GPtrArray *experiments, guint *ret_expected);
+struct interval estimate_interval(const struct experiment *experiment, const char *path);
+void estimate_json(struct json *json, const char *key, const struct interval *interval);
+/* The intervals of one experiment with several runs. Nothing for a single run. */
+void estimate_json_all(struct json *json, const struct experiment *experiment);
+
+/* harm_json.c: the amount of harm_kinds[kind] in a run, or NAN; the member `harm`, with each harm that occurred or was
+ * not measured. */
+double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind);
+void harm_json(struct json *json, const struct experiment *experiment);
+
+/* Whether --precision applies to one of the scenarios. False: an error was printed. */
+gboolean estimate_possible(const GPtrArray *scenarios);
+struct estimate_widest {
+    char *path; /* NULL: `expect` has no measure with a value. Free it with g_free() */
+    const struct experiment *experiment;
+    double share; /* the half-width relative to the mean or median; INFINITY: there is none */
+};
+/* The widest interval of the measures in `expect`. */
+struct estimate_widest estimate_widest(const GPtrArray *experiments);
+/* Writes the member `precision`, unless `wanted` is 0. */
+void precision_json(struct json *json, const GPtrArray *experiments, double wanted);
+
+/* ---- experiment_json.c ---- */
+
+struct fault_span;
+struct json;
+
+/* The text of result.json, with the measures of `result`. `wall` adds wall-clock times, which are not written to files.
+ * Free it with g_free(). */
+char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall);
+/* The members `expectations` and `broken`, which cover all runs. */
+void failures_json(struct json *json, const struct experiment *experiment);
+
+/* Writes runs.csv of all experiments: variant, one column for each varied path, seed, measure and value. */
+void result_runs_csv(FILE *to, const void *experiments);
+void result_timeline_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
+void result_faults_csv(GString *text, const struct experiment *experiment, const struct run_result *result);
+/* The files in the directory of a run (see result_files_new()). Free it with g_array_unref(). */
+GArray *result_files_of_run(const struct experiment *experiment, const struct run_result *result);
+
+/* ---- parts of report_json() ---- */
+
+void summary_json(struct json *json, const struct experiment *experiment);
+void outages_json(struct json *json, const struct experiment *experiment);
+void proof_json(struct json *json, const struct experiment *experiment);
+/* Such as "stall1 (stall worker.1, worker.2)"; without a span, it has no targets. Free it with g_free(). */
+char *span_text(const struct experiment *experiment, uint32_t fault, const struct fault_span *span);
+void faults_json(struct json *json, const struct experiment *experiment);
+bool scenario_has_headers(const struct scenario *scenario);
+bool queue_has_consumers(const struct scenario *scenario, uint32_t queue);
+/* Such as "queues.orders.messages.lost". Free it with g_free(). */
+char *queue_measure_path(const struct scenario *scenario, uint32_t queue, const char *measure);
+
+/* ---- resume.c ---- */
+
+struct resume { /* one for each command; the caller sets the first two members, and zeroes the others */
+    const char *command;
+    const struct scenario *base; /* has the source of the current file */
+    struct runner runner;
+    char *stamp;
 };
 
-/* Beside enum fault_skip: a fault of a disk has begun, and its node has not noticed it. */
-enum { SKIP_UNREAD = SKIP_NO_DATA + 1, SKIP_UNUSED };
+/* Claims the directory, and calls experiments_run_precisely() with the runner. If the scenarios are the points of a
+ * sweep, `swept` has its source; otherwise it is NULL. Returns NULL after --shard, or if an error was printed;
+ * *ret_status is the exit status. */
+GPtrArray *resume_run(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, guint64 seed,
+                      const struct request *request, const char *directory, int *ret_status);
+/* For a command that chooses its runs itself: claims the directory, and gives the runs of a merge to the runner. With
+ * --shard, it instead performs that share of the `known` runs. It sets the identity of the study. Returns the exit
+ * status. */
+int resume_begin(struct resume *resume, const GPtrArray *scenarios, const struct scenario *swept, struct study study,
+                 const struct work *known, const char *directory);
+/* The stamp of the last of these calls, which belongs into its result. `resume` owns the text. */
+struct result_file resume_stamp(const struct resume *resume);
+/* Deletes the journals if the exit status of the command shows that all results are complete. */
+void resume_end(struct resume *resume, int status);
 
-struct fault_outcome { /* in one run */
-    uint16_t struck;   /* 1: at least once */
-    uint16_t reason;   /* enum fault_skip of the first occurrence without effect; 0: none */
-    uint32_t actor;    /* ... and its target and time */
-    int64_t time_ns;
+/* The recordings of a whole file, with the names that they have beside scenario.yaml. */
+GPtrArray *resume_recordings(const struct scenario *base);
+/* A digest of all settings of a scenario and of its recorded traffic. Free it with g_free(). */
+char *resume_scenario_digest(const struct scenario *scenario);
+
+/* ---- risk.c ----
+ * Counts the runs in which a queue had no confirmed message to lose when a fault struck, and those with harm. */
+
+struct json;
+
+struct queue_risk {
+    guint64 struck; /* runs in which it confirmed messages and a fault hit one of its nodes */
+    guint64 empty;  /* those of them in which no confirmed message was waiting then */
 };
 
-/* Notes an event in the outcome of its fault. `outcomes` is by fault. */
-void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_event *event);
-
-struct run_result { /* run_record.c stores each member for --resume */
-    guint64 seed;
-    struct measures *measures;
-    struct history_totals totals;
-    struct property_set breached;
-    struct breach *breaches;       /* one for each of them; see run_breach() */
-    struct fault_outcome *faults;  /* by fault */
-    char *failure;                 /* why the run stopped early, see run_stopped(); NULL: it did not */
-    gboolean broken;               /* ... because a CHECK failed */
-    gint64 wall_us;                /* duration of this run */
-    struct conduct *conduct;       /* of a guest, whose runs are never resumed; otherwise NULL */
-    struct guest_verdict guest;    /* ... and its verdict */
-    struct busy_times *busy;       /* by group of consumers; NULL if the measures are compact */
-    GArray *latencies;             /* struct latency_bin; NULL: histograms.csv does not count this run */
-    struct real_history *history;  /* of a real broker, unless the measures are compact; otherwise NULL */
-    struct beginning *beginning;   /* for the proof of a single run; NULL: it was not saved */
+struct risk {
+    guint64 runs, runs_with_loss;
+    guint64 runs_with_harm[HARM_KINDS], runs_not_covered;
+    uint32_t queue_count;
+    struct queue_risk queues[];
 };
 
-/* The value of a measure in one run; NAN: not measured. */
-double result_value(const struct run_result *result, const char *path);
-const struct breach *run_breach(const struct run_result *result, uint32_t property);
-/* The same for a change; adds the entry if it is missing. It is valid until the next call. */
-struct breach *run_breach_entry(struct run_result *result, uint32_t property);
+/* Free it with g_free(). */
+struct risk *risk_new(uint32_t queue_count);
+/* One run as a word, which a journal can hold. Free it with g_free(). */
+char *risk_word(const struct scenario *scenario, const struct run_result *result);
+void risk_add(struct risk *risk, const char *word);
+/* Writes the member `idle`: the queues that were empty in most runs, unless a run lost a message. */
+void risk_json(struct json *json, const struct scenario *scenario, const struct risk *risk);
+/* The same for the runs of an experiment. */
+void idle_json(struct json *json, const struct experiment *experiment);
 
-struct experiment {
-    const struct scenario *scenario;
-    struct world_shape *shape;
-    GPtrArray *results;          /* struct run_result in the order of seeds; fewer than `asked` if interrupted */
-    GArray *expectations;        /* struct expectation_result */
-    struct measure_names *names; /* of compact measures; NULL: there are none */
-    guint64 asked;               /* number of runs; larger than the number of results if interrupted */
-    double precision;            /* that the result must report on; 0: none */
-    gint64 wall_us;
-    struct proof *proof;        /* NULL: no cause was sought */
-    uint32_t passing_revisions; /* bit per revision; see experiment_try_revisions() */
+/* ---- run_record.c ----
+ * A finished run as one line of text, for the journal of seeds. It holds all that reports read of a compact run, to the
+ * last bit. Only the build that wrote a record can read it. */
+
+/* The measures of the run must be compact. Free the text with g_free(). */
+char *run_record_text(const struct experiment *experiment, const struct run_result *result);
+/* Sets the experiment's names of measures if it has none yet. NULL: the text is no record of this scenario. */
+struct run_result *run_record_read(struct experiment *experiment, guint64 seed, const char *text);
+
+/* ---- struck.c ---- */
+
+struct json;
+struct json_object;
+
+struct struck {
+    guint64 runs, any, counted; /* all; those in which a fault struck; those that count */
+    GArray *by_fault;           /* guint64: the runs in which each listed fault struck; may end early, or be NULL */
 };
 
-/* Runs one seed. With `may_cut`, an interrupt stops the run at *ret_cut_ns, and the result is NULL. */
-struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns);
-/* The same, with may_cut. The result is also NULL if the run has not ended after about this many events. */
-struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
-/* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */
-struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max);
-/* The same for a search. It finds the `sorts` of the run (may be NULL), and with `idle_ends` omits an idle drain. */
-struct run_result *run_one_searched(const struct world_shape *shape, guint64 seed, guint64 events_max, bool idle_ends,
-                                    struct step_sorts *sorts);
-/* Repeats a seed with these faults (struct occurrence) until a time, or to the end (NS_NEVER). Only `seed`, `totals`,
- * `busy` and `measures` are set. `measures` is NULL if an interrupt, a limit or `events_max` stopped the run before. */
-struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
-                              int64_t until_ns, guint64 events_max);
-/* The same for the seed of a run of this shape. It continues from the saved beginning of that run, if there is one. */
-struct run_result *run_repeat_from(const struct world_shape *shape, const struct run_result *run,
-                                   const GArray *occurrences, int64_t until_ns, guint64 events_max);
-void run_result_free(struct run_result *result);
+void struck_clear(struct struck *struck);
 
-/* NULL: interrupted before the first run was finished; an error was printed. After an interrupt, several runs finish
- * those in progress; a single run is stopped. */
-struct experiment *experiment_run(const struct scenario *scenario, guint64 seed, guint64 runs, guint jobs,
-                                  gboolean quiet);
-/* Runs each scenario with the same seeds. After an interrupt, all experiments have the same number of results: the
- * seeds that are finished for every scenario. Free it with g_ptr_array_unref(). */
-GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet);
-/* The same with the runner and the --runs of a command. With --precision, it adds seeds until the intervals of the
- * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
-GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
-                                     struct runner *runner);
-/* Runs and writes only the shard that --shard names. Returns the exit status. */
-int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory);
-/* Sets `proof` for experiment_telling_run(), which must have no guest; a real broker gets no proof. The result
- * depends only on the scenario and the seeds, unless an interrupt ends the repetitions. */
-void experiment_prove(struct experiment *experiment);
-/* If the experiment has failed with today's profiles, sets `passing_revisions` to the earlier ones with which its
- * first failing seeds pass. `base` has the source of the file. */
-void experiment_try_revisions(struct experiment *experiment, const struct scenario *base);
-void experiment_free(struct experiment *experiment);
+bool run_counts(const struct scenario *scenario, const struct run_result *result);
+/* One run as a word, which a journal can hold: a digit for each listed fault, 1 if it struck. Free it with g_free(). */
+char *struck_word(const struct scenario *scenario, const struct run_result *result);
+void struck_add(struct struck *struck, const char *word, bool counts);
+struct struck struck_of(const struct experiment *experiment);
+/* The position of the first fault that struck in no run; -1: there is none. */
+int struck_never(const struct scenario *scenario, const struct struck *struck);
 
-/* For callers that choose the runs themselves: an experiment without results. */
-struct experiment *experiment_new(const struct scenario *scenario);
-/* Sets `names`, unless it is set. Any thread may call it. */
-void experiment_name_measures(struct experiment *experiment);
-/* Runs one seed, and returns it with compact measures. Any thread may call it. */
-struct run_result *experiment_run_compact(struct experiment *experiment, guint64 seed);
-/* Sets `expectations` from the results so far. */
-void experiment_judge(struct experiment *experiment);
+/* Writes the member `struck`. Without a scenario, each run had its own faults. */
+void struck_json(struct json *json, const struct scenario *scenario, const struct struck *struck);
+void experiment_struck_json(struct json *json, const struct experiment *experiment);
+/* Reads that member, which results of earlier releases lack. False: it is damaged. */
+bool struck_read(struct json_object *result, const struct scenario *scenario, struct struck *ret);
 
-#define JUDGED_PROMISES "promises" /* the key of the judgement on the promised properties of all runs */
-/* A list of struct judgement. If something was not tested, it has the reason also beside a failure. */
-GArray *experiment_judgements(const struct experiment *experiment);
-/* The exit status for that list. */
-int experiment_status(const struct experiment *experiment);
-/* Why this run alone does not test a promise or an expectation, whatever its faults did; NULL: it tests all. */
-char *run_untested(const struct experiment *experiment, const struct run_result *result);
-/* The properties that are broken although promised, or (run_findings) broken but not promised. */
-struct property_set run_violated(const struct experiment *experiment, const struct run_result *result);
-struct property_set run_findings(const struct experiment *experiment, const struct run_result *result);
-/* Whether the analysis found lost messages in a queue that promises durability. */
-gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result);
-/* The outcome that a reproducer of this run must show again: the first broken property, promised ones first, and the
- * first expectation that fails for this run alone. NULL: none. */
-const char *run_broken_property(const struct experiment *experiment, const struct run_result *result);
-const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result);
-/* Whether each expectation about every run held or failed in this one. */
-bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result);
-/* The most interesting run for the report: the first with a violation, otherwise the first real one with a `failure`,
- * otherwise the first with a finding, otherwise the first. */
-const struct run_result *experiment_telling_run(const struct experiment *experiment);
+/* ---- timeouts.c ---- */
 
-/* The name of the variant, or "base" for the scenario itself. */
-const char *scenario_variant(const struct scenario *scenario);
-const char *experiment_variant(const struct experiment *experiment);
+struct timeout_proof;
+
+/* The timeout that made the longest outage of a run long, proved by repetitions with at most about `events_max` events
+ * in all. The measures of the run must not be compact. NULL: the outage is short, or no timeout shortens it. */
+struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max);
+void timeout_proof_free(struct timeout_proof *proof);
+/* Writes the member `timeout`, unless the proof is NULL. */
+void timeout_json(struct json *json, const struct scenario *scenario, const struct timeout_proof *proof);
+
+/* ---- violation.c ---- */
+
+/* The first violation of a property in a run; without one, its first breach. A loss that only the analysis found has
+ * no time. */
+struct breach violation_first(const struct experiment *experiment, const struct run_result *result,
+                              enum property property);
+/* Such as "message web.1/7, queue orders" or "consumer worker.2, queue orders"; "" for a property of a node. Free it
+ * with g_free(). */
+char *violation_subject(const struct world_shape *shape, const struct message *subject);
+/* A message or a time that shows why the expectation failed; NULL: there is none. */
+const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result);
+/* Such as "web.1/2013"; NULL: no message. Free it with g_free(). */
+char *report_message(const struct experiment *experiment, const struct message *message);
 
 #endif

@@ -1,6 +1,6 @@
 /* An experiment as result.json, and as the other files of its folder. */
-#include "analysis/story/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/story/story.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <math.h>
 
@@ -212,8 +212,8 @@ char *report_json(const struct experiment *experiment, const struct run_result *
         json_string(&json, "node_ended", result->history->death);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
-    if (result->conduct != NULL)
-        guest_judge.json(&json, result->conduct);
+    if (result->program_verdict != NULL)
+        guest_judge.json(&json, result->program_verdict);
     failures_json(&json, experiment);
     json_properties(&json, experiment, result);
     estimate_json_all(&json, experiment);

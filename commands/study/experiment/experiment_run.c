@@ -5,10 +5,10 @@
 
 #include "analysis/measures/copies.h"
 #include "analysis/measures/latency_bins.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
 #include "commands/study/experiment/beginning.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
@@ -82,7 +82,7 @@ static void observer_sink(void *context, const struct history_event *event)
 static void observer_sink_with_guest(void *context, const struct history_event *event)
 {
     observer_sink(context, event);
-    guest_judge.recorded(((struct observer *)context)->result->conduct, event);
+    guest_judge.recorded(((struct observer *)context)->result->program_verdict, event);
 }
 
 /* A run that stopped early has no end event, so this adds one. */
@@ -99,8 +99,8 @@ void run_result_free(struct run_result *result)
     if (result == NULL)
         return;
     measures_free(result->measures);
-    if (result->conduct != NULL)
-        guest_judge.free(result->conduct);
+    if (result->program_verdict != NULL)
+        guest_judge.free(result->program_verdict);
     g_free(result->breaches);
     g_free(result->faults);
     g_free(result->busy);
@@ -140,7 +140,7 @@ static struct run_result *run_simulated(const struct world_shape *shape, guint64
         .seed = seed, .sink = observer_sink, .sink_context = &observer, .busy = result->busy, .sorts = detail.sorts};
     if (shape->guest != 0) {
         CHECK(&guest_judge != NULL);
-        result->conduct = guest_judge.begin(shape, observer.recorder);
+        result->program_verdict = guest_judge.begin(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
     }
     const struct engine_limits limits = {events_max, NS_NEVER, may_cut, detail.idle_ends};
@@ -154,12 +154,12 @@ static struct run_result *run_simulated(const struct world_shape *shape, guint64
         *ret_cut_ns = end.now_ns;
         g_clear_pointer(&result, run_result_free);
     } else {
-        if (result->conduct != NULL)
-            result->guest = guest_judge.end(result->conduct, result->failure == NULL);
+        if (result->program_verdict != NULL)
+            result->guest = guest_judge.end(result->program_verdict, result->failure == NULL);
         result->measures = names != NULL ? recorder_measures_compact(observer.recorder, &result->totals, names)
                                          : recorder_measures(observer.recorder, &result->totals);
-        if (result->conduct != NULL)
-            result->measures->program = guest_judge.measures(result->conduct);
+        if (result->program_verdict != NULL)
+            result->measures->program = guest_judge.measures(result->program_verdict);
         result->latencies = detail.latencies ? latency_bins_of(observer.recorder) : NULL;
         result->wall_us = g_get_monotonic_time() - began_us;
     }

@@ -3,7 +3,7 @@
 
 #include "analysis/measures/expect_harm.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind)
 {
@@ -112,7 +112,7 @@ void harm_json(struct json *json, const struct experiment *experiment)
             count += isnan(values[count]) ? 0 : 1;
         }
         struct interval mean = statistics_within(statistics_mean, values, ranges, count, REPORT_CONFIDENCE);
-        if (hits == 0 && count > 0 && mean.range.cut == 0)
+        if (hits == 0 && count > 0 && mean.range.censored == 0)
             continue;
         json_open(json, harm_kinds[kind].key, '{');
         json_unsigned(json, "hits", hits);
@@ -131,6 +131,6 @@ void harm_json(struct json *json, const struct experiment *experiment)
         json_close(json, '}');
     }
     json_close(json, '}');
-    cut_json(json, experiment);
+    censored_json(json, experiment);
     not_covered_json(json, experiment);
 }

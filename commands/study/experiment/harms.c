@@ -3,7 +3,7 @@
 
 #include "analysis/measures/timeline.h"
 #include "analysis/text/severity.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
 

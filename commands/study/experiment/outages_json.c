@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/result/result.h"
 #include "analysis/text/words.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/scenario/keys.h"
 
 struct found_outage {
@@ -174,7 +174,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
 {
     struct downtime worst = {0};
     guint64 seed = 0;
-    unsigned cut = 0;
+    unsigned censored = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *run = experiment->results->pdata[i];
         const GArray *downtimes = run->measures->downtimes;
@@ -182,7 +182,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
             if (g_array_index(downtimes, struct downtime, at).total_ns > worst.total_ns) {
                 worst = g_array_index(downtimes, struct downtime, at);
                 seed = run->seed;
-                cut = measures_get(run->measures, "system.downtime").range.cut;
+                censored = measures_get(run->measures, "system.downtime").range.censored;
             }
     }
     if (worst.total_ns == 0)
@@ -191,7 +191,7 @@ static void unserved_json(struct json *json, const struct experiment *experiment
     json_string(json, "queue", experiment->scenario->queues[worst.queue].name);
     json_unsigned(json, "seed", seed);
     json_number(json, "length", in_seconds(worst.total_ns));
-    json_range(json, "bounds", (struct value_range){cut, in_seconds(worst.total_ns), INFINITY});
+    json_range(json, "bounds", (struct value_range){censored, in_seconds(worst.total_ns), INFINITY});
     json_close(json, '}');
 }
 
@@ -214,7 +214,8 @@ void outages_json(struct json *json, const struct experiment *experiment)
         json_unsigned(json, "seed", one->run->seed);
         json_number(json, "start", in_seconds(one->outage.start_ns));
         json_number(json, "end", in_seconds(one->outage.end_ns));
-        json_range(json, "bounds", (struct value_range){one->outage.cut != 0, in_seconds(found_length(one)), INFINITY});
+        json_range(json, "bounds",
+                   (struct value_range){one->outage.censored != 0, in_seconds(found_length(one)), INFINITY});
         json_string(json, "cause", cause);
         json_close(json, '}');
     }

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 
 enum {

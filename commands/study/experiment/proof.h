@@ -6,7 +6,7 @@
 #ifndef CRASHQ_PROOF_H
 #define CRASHQ_PROOF_H
 
-#include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/runs.h"
 
 #define AMOUNT_UNKNOWN (-1)
 

@@ -2,7 +2,7 @@
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
 
 /* An occurrence with several spans is named without targets. */

@@ -5,8 +5,8 @@
 #ifndef CRASHQ_EXPERIMENT_REAL_H
 #define CRASHQ_EXPERIMENT_REAL_H
 
-#include "analysis/story/door.h"
-#include "commands/study/experiment/experiment.h"
+#include "analysis/story/story.h"
+#include "commands/study/experiment/runs.h"
 
 #define REAL_PATIENCE_NS (120 * NS_PER_S) /* a healed cluster that makes no progress for so long has not recovered */
 
@@ -66,7 +66,7 @@ int real_readmit(struct scenario **scenario, bool quiet);
 bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored);
 /* Whether these functions would refuse a key or a fault. It prints nothing. */
 bool real_refuses(const struct world_shape *shape);
-/* Writes the member `ask`, with which a chapter words the command that runs this simulated scenario on the broker of
+/* Writes the member `ask`, with which a report words the command that runs this simulated scenario on the broker of
  * its profile. `file` is its name in the result. False: that broker would refuse it, and nothing was written. */
 bool ask_json(struct json *json, const struct world_shape *shape, const char *file, guint64 seed);
 

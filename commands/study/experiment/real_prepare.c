@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "analysis/result/json.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/shards/shards.h"
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"

@@ -3,11 +3,11 @@
 
 #include "analysis/measures/latency_bins.h"
 #include "analysis/measures/timeline.h"
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/digits.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/check.h"
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
@@ -67,7 +67,7 @@ static void runs_csv_rows(FILE *to, const char *begin, const GPtrArray *results)
             if (measure.unit != MEASURE_NULL)
                 digits_append(rows, measure.value);
             g_string_append_c(rows, '\n');
-            if (measure.range.cut == 0)
+            if (measure.range.censored == 0)
                 continue;
             bound_row_append(rows, start->str, measure.path, "at_least", measure.range.at_least);
             bound_row_append(rows, start->str, measure.path, "at_most", measure.range.at_most);

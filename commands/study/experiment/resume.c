@@ -2,13 +2,13 @@
  *
  * The runner keeps the journals of all scenarios of a command until its last result is written. After that, a stamp in
  * each result names the work, so that --resume replaces no result of another command. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <string.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "commands/study/experiment/earlier.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 
 #define STAMP_FILE ".crashq-stamp" /* IDENTITY SEEDS */

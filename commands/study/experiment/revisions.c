@@ -1,6 +1,6 @@
 /* A scenario without `profile-revision` uses today's profiles, so a correction of one can break its expectations. This
  * finds the revisions with which the failing runs pass. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"

@@ -1,6 +1,6 @@
 /* A word has one letter for the run, one for each queue, a colon, and the bits of its harm_kinds in hexadecimal. The
  * next bit says that an expectation held beside a larger harm of its kind. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <math.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length.
  *
  * The head of a record has places for 32 properties. Each later one that the run has touched follows at the end. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <string.h>
 
@@ -72,13 +72,13 @@ static void outages_put(GString *text, const struct outages *outages)
     }
 }
 
-static void cuts_put(GString *text, const GArray *cuts)
+static void censoring_put(GString *text, const GArray *censoring)
 {
-    word_put(text, cuts != NULL ? cuts->len : 0);
-    for (guint i = 0; cuts != NULL && i < cuts->len; i++) {
-        const struct cut_measure *cut = &g_array_index(cuts, struct cut_measure, i);
-        bytes_put(text, (guint64[]){cut->index, cut->range.cut}, 2 * WORD_BYTES);
-        bytes_put(text, (double[]){cut->range.at_least, cut->range.at_most}, 2 * WORD_BYTES);
+    word_put(text, censoring != NULL ? censoring->len : 0);
+    for (guint i = 0; censoring != NULL && i < censoring->len; i++) {
+        const struct censored_measure *censored = &g_array_index(censoring, struct censored_measure, i);
+        bytes_put(text, (guint64[]){censored->index, censored->range.censored}, 2 * WORD_BYTES);
+        bytes_put(text, (double[]){censored->range.at_least, censored->range.at_most}, 2 * WORD_BYTES);
     }
 }
 
@@ -88,13 +88,13 @@ static void measures_put(GString *text, const struct measures *measures, const s
     bytes_put(text, measures->lost_from, (scenario->queue_count + 1) * sizeof *measures->lost_from);
     array_put(text, measures->fault_spans);
     array_put(text, measures->downtimes);
-    cuts_put(text, measures->cuts);
+    censoring_put(text, measures->censoring);
     word_put(text, measures->lists->len);
     for (guint i = 0; i < measures->lists->len; i++) {
         const struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
         string_put(text, entries->path);
         array_put(text, entries->values);
-        cuts_put(text, entries->cuts);
+        censoring_put(text, entries->censoring);
     }
     word_put(text, measures->outages->len);
     for (guint i = 0; i < measures->outages->len; i++)
@@ -235,19 +235,19 @@ static guint names_count(const struct measure_names *names)
 }
 
 /* NULL: there are none. */
-static GArray *cuts_take(struct reader *reader, guint measure_count)
+static GArray *censoring_take(struct reader *reader, guint measure_count)
 {
-    guint count = count_take(reader, sizeof(struct cut_measure));
-    GArray *cuts = count > 0 ? g_array_new(FALSE, FALSE, sizeof(struct cut_measure)) : NULL;
+    guint count = count_take(reader, sizeof(struct censored_measure));
+    GArray *censoring = count > 0 ? g_array_new(FALSE, FALSE, sizeof(struct censored_measure)) : NULL;
     for (guint i = 0; i < count; i++) {
-        struct cut_measure cut = {.index = (guint)word_take(reader)};
-        cut.range.cut = (unsigned)word_take(reader);
-        bytes_take(reader, &cut.range.at_least, sizeof(double));
-        bytes_take(reader, &cut.range.at_most, sizeof(double));
-        reader->bad = reader->bad || cut.index >= measure_count;
-        g_array_append_val(cuts, cut);
+        struct censored_measure censored = {.index = (guint)word_take(reader)};
+        censored.range.censored = (unsigned)word_take(reader);
+        bytes_take(reader, &censored.range.at_least, sizeof(double));
+        bytes_take(reader, &censored.range.at_most, sizeof(double));
+        reader->bad = reader->bad || censored.index >= measure_count;
+        g_array_append_val(censoring, censored);
     }
-    return cuts;
+    return censoring;
 }
 
 static struct measures *measures_take(struct reader *reader, const struct experiment *experiment)
@@ -260,12 +260,12 @@ static struct measures *measures_take(struct reader *reader, const struct experi
     measures->downtimes = array_take(reader, sizeof(struct downtime));
     if (measures->downtimes->len == 0)
         g_clear_pointer(&measures->downtimes, g_array_unref);
-    measures->cuts = cuts_take(reader, names_count(experiment->names));
+    measures->censoring = censoring_take(reader, names_count(experiment->names));
     measures->lists = measure_lists_new();
     for (guint left = count_take(reader, WORD_BYTES); left > 0; left--) {
         struct measure_entries entries = {.path = string_take(reader)};
         entries.values = array_take(reader, sizeof(double));
-        entries.cuts = cuts_take(reader, entries.values->len + 1);
+        entries.censoring = censoring_take(reader, entries.values->len + 1);
         g_array_append_val(measures->lists, entries);
     }
     measures->outages = outage_lists_new();

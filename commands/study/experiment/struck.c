@@ -1,11 +1,11 @@
 /* Counts the runs in which the faults of a scenario struck. A run counts for a bound only if each listed fault struck
  * in it, and if it did not stop early. The parts of a random fault are one fault. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include <string.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
+#include "analysis/result/result.h"
 #include "sim/scenario/keys.h"
 
 static bool fault_is_further_part(const struct scenario *scenario, guint fault)

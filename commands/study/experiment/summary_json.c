@@ -1,9 +1,9 @@
 /* The `summary` in the result.json of a run, which covers all its seeds (analysis/result/summary.c). */
 #include <math.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/world/models.h"
 
 bool scenario_has_headers(const struct scenario *scenario)

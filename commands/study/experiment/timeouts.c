@@ -10,7 +10,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
 #include "analysis/text/words.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"

@@ -1,5 +1,5 @@
 /* The message, client or queue that a broken property or a failed expectation is about. */
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 #include "analysis/measures/expect_harm.h"
 #include "models/base/units.h"
@@ -90,8 +90,8 @@ const struct witness *report_witness(const struct experiment *experiment, const 
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
     const struct harm_kind *harm = harm_forbidden(experiment->scenario, result->expectation, run->measures);
     g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(result->expectation->path);
-    bool cut = (result->range.cut & (CUT_BY_RUN_END | CUT_BY_LOSS)) != 0;
-    const struct witness *open = cut ? open_witness(run->measures, path) : NULL;
+    bool censored = (result->range.censored & (CENSORED_BY_RUN_END | CENSORED_BY_LOSS)) != 0;
+    const struct witness *open = censored ? open_witness(run->measures, path) : NULL;
     return open != NULL ? open : measures_witness(run->measures, path);
 }
 

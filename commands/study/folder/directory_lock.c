@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 #define ATTEMPTS 16 /* each failed one means that another process has just ended */
 

@@ -11,7 +11,7 @@
 #include <glib/gstdio.h>
 
 #include "commands/study/folder/directory_lock.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/digest.h"
 
 /* Options that change the result are part of the name, so that different results have different directories:

@@ -1,5 +1,5 @@
 /* See seed_journal.c. Only the positions of the records stay in memory. */
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "models/base/digest.h"
 
 #define CHECKSUM_DIGITS 16

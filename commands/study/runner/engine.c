@@ -1,8 +1,8 @@
 /* The simulator as the engine of a run: it turns a scenario and a seed into a history. The other engine, a real broker,
  * is a row of commands/study/experiment/real.h. */
-#include "commands/study/runner/door.h"
+#include "commands/study/runner/runner.h"
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 

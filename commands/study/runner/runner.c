@@ -2,7 +2,7 @@
  * finishes the oldest task hands over all that have waited for it. The calling thread only shows the progress. */
 #include "commands/study/runner/runner.h"
 
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/host.h"
 
 #define WATCH_EVERY_US 50000 /* how often progress is shown and interrupts are noticed */

@@ -8,11 +8,12 @@
  *     runner_new()   runner_open()   runner_gather()   runner_run() ...   write the result   runner_close()
  *
  * A command without a result directory calls only runner_new() and runner_run(). */
-#ifndef CRASHQ_RUNNER_RUNNER_H
-#define CRASHQ_RUNNER_RUNNER_H
+#ifndef CRASHQ_STUDY_RUNNER_H
+#define CRASHQ_STUDY_RUNNER_H
 
-#include "commands/cli/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/cli/cli.h"
+#include "commands/study/shards/shards.h"
+#include "sim/run/simulator.h"
 
 struct task {
     guint64 number; /* in its work, from 0 */
@@ -77,5 +78,34 @@ void runner_close(struct runner *runner, bool complete);
 /* Replaces all of the above for --shard: performs this share of the study, and stores its records in the directory.
  * The study gives the numbers of tasks, seeds and parts, and nothing is accepted. Returns the exit status. */
 int runner_shard(const struct study *study, const char *directory, guint jobs, struct work work);
+
+/* ---- engine.c ---- */
+
+struct engine_limits {
+    guint64 events; /* a run stops after about so many */
+    int64_t last_ns;
+    bool may_cut;   /* an interrupt stops it */
+    bool idle_ends; /* see simulator_end_if_idle(). Only a run without a violation ends so */
+};
+
+struct engine_end {
+    struct history_totals totals;
+    int64_t now_ns;
+    bool limited;  /* one of the engine_limits has stopped the run */
+    char *failure; /* why the engine could not go on; NULL: it could. The caller frees it */
+    bool broken;   /* ... because a CHECK failed */
+};
+
+/* Sends the history of `options->seed` to `options->sink`. After a limit or a failure, the history lacks the event of
+ * its end. Several threads call it at the same time. The scenario names no real broker. */
+struct engine_end engine_simulate(const struct world_shape *shape, const struct simulator_options *options,
+                                  struct engine_limits limits);
+/* The same in steps, for a caller that saves the run. It frees the simulator. */
+struct simulator *engine_begin(const struct world_shape *shape, const struct simulator_options *options);
+struct engine_end engine_continue(struct simulator *sim, struct engine_limits limits);
+void engine_restore(struct simulator *sim, const struct saved_run *saved, const struct simulator_options *options);
+
+/* The capacity that a run reached, or the CHECK that failed; NULL: neither. Free it with g_free(). */
+char *run_stopped(const struct simulator *sim);
 
 #endif

@@ -1,7 +1,7 @@
 /* Brings the shards of a study together. */
-#include "commands/study/shards/door.h"
+#include "commands/study/shards/shards.h"
 
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 
 static void shard_release(void *shard)
 {

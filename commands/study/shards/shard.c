@@ -7,12 +7,12 @@
  * A merge is the study's own command, whose journal knows all runs already. Its files therefore equal those of one
  * process. Every later release reads the first two files. The third one serves only the build that wrote it: a result
  * also has runs that the merge repeats for their details, and it must not mix two simulators. */
-#include "commands/study/shards/door.h"
+#include "commands/study/shards/shards.h"
 
 #include <string.h>
 
 #include "analysis/result/json.h"
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 
 void shard_free(struct shard *shard)
 {

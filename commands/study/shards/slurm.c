@@ -3,13 +3,13 @@
  * The result directory gets a folder with a copy of the scenario, the script, and for each task its log and its shard.
  * Slurm only tells whether a task has ended; the shard tells whether it succeeded. So no accounting database is needed.
  * A task passes --resume, and thus continues the runs of the one that it repeats. */
-#include "commands/study/shards/door.h"
+#include "commands/study/shards/shards.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/study/folder/door.h"
+#include "commands/study/folder/folder.h"
 #include "commands/study/shards/slurm_tools.h"
 
 #define ATTEMPTS_MAX 3u

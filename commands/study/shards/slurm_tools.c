@@ -2,7 +2,7 @@
 
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 
 const char *slurm_tool_missing(void)
 {

@@ -4,13 +4,13 @@
  *
  * `tune` and `audit` choose later runs from earlier ones. Their study has only runs that are known in advance, and the
  * merge performs the others. */
-#include "commands/study/shards/door.h"
+#include "commands/study/shards/shards.h"
 
 #include <errno.h>
 #include <string.h>
 
-#include "analysis/report/door.h"
-#include "commands/study/folder/door.h"
+#include "analysis/report/report.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
@@ -227,8 +227,8 @@ void study_shard_print(const struct study *study, const char *directory)
     }
     guint64 runs =
         study_runs_until(study, shards->number, shards->of) - study_runs_until(study, shards->number - 1, shards->of);
-    struct chapter *chapter =
-        chapter_of_shard(study->base->name, shards->number, shards->of, runs, study->seeds * study->parts);
-    chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
-    chapter_print(chapter);
+    struct report *report =
+        report_of_shard(study->base->name, shards->number, shards->of, runs, study->seeds * study->parts);
+    report_labelled(report, BLOCK_CODE, "written", "%s", directory);
+    report_print(report);
 }

@@ -1,5 +1,5 @@
 /* Repeats a run or a counterexample for the events that explain a broken property (analysis/story/explanation.c). */
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 
 /* A dead letter concerns two queues, and a log has groups. */
 static struct trace_filter filter_of(const struct trace_source *source, const struct sought_breach *breach)

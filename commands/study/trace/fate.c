@@ -1,7 +1,7 @@
 #include "commands/study/trace/fate.h"
 
 #include "analysis/measures/erasures.h"
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 
 struct copy {
     uint64_t offset;

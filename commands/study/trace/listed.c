@@ -1,5 +1,5 @@
 /* Applies the listed actions of a counterexample, in the same way for `check` and `trace`. */
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 
 #include <glib.h>
 

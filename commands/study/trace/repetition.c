@@ -1,7 +1,7 @@
 /* A result stores no events, only a reproducer. So traces, stories, films and metrics repeat the run, and listen. */
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"

@@ -1,9 +1,9 @@
-/* Stories in the chapter of a run: tables of the events that led to a failure. */
-#include "commands/study/trace/door.h"
+/* Stories in the report of a run: tables of the events that led to a failure. */
+#include "commands/study/trace/trace.h"
 
 #include <math.h>
 
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 
 enum { STORY_HEAD = 30, STORY_TAIL = 30 };
@@ -50,7 +50,7 @@ static struct page_table *table_add(const struct subject *subject, const struct 
     bool named = is_of_producer(shape, message);
     g_autofree char *name = named ? message_name(shape, message) : g_strdup("the cluster");
     g_autofree char *caption = g_strdup_printf("The story of %s%s in seed %s.", named ? "message " : "", name, seed);
-    struct page_table *table = chapter_table(subject->chapter, caption, "n:time|k:who|t:event");
+    struct page_table *table = report_table(subject->report, caption, "n:time|k:who|t:event");
     for (guint i = 0; i < telling->lines->len; i++) {
         const struct trace_line *line = &g_array_index(telling->lines, struct trace_line, i);
         if (i == STORY_HEAD && telling->skipped > 0) {
@@ -66,13 +66,13 @@ static struct page_table *table_add(const struct subject *subject, const struct 
     return table;
 }
 
-void quotes_add(struct chapter *chapter, const struct trace_source *source, int64_t from_ns, int64_t to_ns)
+void quotes_add(struct report *report, const struct trace_source *source, int64_t from_ns, int64_t to_ns)
 {
     if (source->history == NULL)
         return;
     g_autoptr(GArray) quotes = real_history_quotes(source->history, source->shape, from_ns, to_ns);
     struct page_table *table =
-        chapter_table(chapter, "Some lines that the nodes wrote meanwhile; logs/ has all.", "n:time|k:who|t:line");
+        report_table(report, "Some lines that the nodes wrote meanwhile; logs/ has all.", "n:time|k:who|t:line");
     for (guint i = 0; i < quotes->len; i++) {
         const struct quote *quote = &g_array_index(quotes, struct quote, i);
         cell_take(table, g_strdup_printf(EVENT_MOMENT, (double)quote->time_ns / (double)NS_PER_S));
@@ -101,11 +101,11 @@ static void telling_add(const struct subject *subject, const struct trace_source
         g_string_truncate(table->diagram, 0);
     if (source->history != NULL && lines->len > 0 &&
         g_array_index(lines, struct trace_line, lines->len - 1).event.kind == EVENT_LOST)
-        chapter_add(subject->chapter, BLOCK_TEXT,
-                    "The last line has the time at which crashq read the queues and missed the message. "
-                    "An expectation about losses names the time at which the message was due.");
+        report_add(subject->report, BLOCK_TEXT,
+                   "The last line has the time at which crashq read the queues and missed the message. "
+                   "An expectation about losses names the time at which the message was due.");
     if (lines->len > 0)
-        quotes_add(subject->chapter, source, g_array_index(lines, struct trace_line, 0).event.time_ns,
+        quotes_add(subject->report, source, g_array_index(lines, struct trace_line, 0).event.time_ns,
                    g_array_index(lines, struct trace_line, lines->len - 1).event.time_ns);
 }
 
@@ -149,7 +149,7 @@ static struct real_history *history_get(const struct subject *subject, const str
     }
     if (field_is(subject->result, "seed", seed) && subject_has(subject, LIVE_HISTORY_FILE))
         return real_history_read(subject->directory, source->shape, subject->status);
-    chapter_add(subject->chapter, BLOCK_TEXT, "The folder has no history of seed %s. Run it for its story.", seed);
+    report_add(subject->report, BLOCK_TEXT, "The folder has no history of seed %s. Run it for its story.", seed);
     return NULL;
 }
 
@@ -205,9 +205,9 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
     for (guint i = 0; (failure = field_item(subject->result, "broken", i)) != NULL; i++) {
         if (!field_is(failure, "violation", "true") || field(failure, "in_runs") == NULL)
             continue;
-        chapter_add(subject->chapter, BLOCK_SECTION, "How %s broke%s", field_text(failure, "property"), of);
+        report_add(subject->report, BLOCK_SECTION, "How %s broke%s", field_text(failure, "property"), of);
         if (i > 0) /* the conclusion has that of the first one */
-            mismatch_add(subject->chapter, failure);
+            mismatch_add(subject->report, failure);
         failure_story_add(subject, scenario, failure, field_text(failure, "message"));
         loss_told = loss_told || field_is(failure, "property", property_name(PROPERTY_DURABILITY));
     }
@@ -219,13 +219,13 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
         if (story_is_told(subject->result, i, scenario_is_real(scenario)))
             continue;
         if (of_loss)
-            chapter_add(subject->chapter, BLOCK_SECTION, "The first lost message%s", of);
+            report_add(subject->report, BLOCK_SECTION, "The first lost message%s", of);
         else
-            chapter_add(subject->chapter, BLOCK_SECTION, "Why '%s' failed%s", field_text(failure, "text"), of);
+            report_add(subject->report, BLOCK_SECTION, "Why '%s' failed%s", field_text(failure, "text"), of);
         failure_story_add(subject, scenario, failure, field_text(field_item(failure, "messages", 0), ""));
     }
     if (field(subject->result, "program.first_lost") != NULL) {
-        chapter_add(subject->chapter, BLOCK_SECTION, "The first message that the program lost");
+        report_add(subject->report, BLOCK_SECTION, "The first message that the program lost");
         failure_story_add(subject, scenario, subject->result, field_text(subject->result, "program.first_lost"));
     }
     return loss_told;
@@ -244,7 +244,7 @@ static void replay_retell(const struct subject *subject, const char *of)
     for (guint i = 0; (breach = field_item(subject->result, "breaches", i)) != NULL; i++) {
         if (!field_is(breach, "violation", "true"))
             continue;
-        chapter_add(subject->chapter, BLOCK_SECTION, "How %s broke%s", field_text(breach, "property"), of);
+        report_add(subject->report, BLOCK_SECTION, "How %s broke%s", field_text(breach, "property"), of);
         failure_story_add(subject, subject->wishes.scenario, breach, field_text(breach, "message"));
     }
 }

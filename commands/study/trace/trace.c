@@ -1,11 +1,11 @@
 /* Repeats a run or a counterexample, selects events, and passes them on while it runs. So a trace needs little memory,
  * however long the run is. */
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 #include "commands/study/trace/fate.h"
 #include "models/base/units.h"
 #include "sim/world/guest.h"

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"

@@ -1,8 +1,8 @@
 /* The directory of an audit: result.json, a scenario for each case, and the folder of the plan. */
-#include "analysis/result/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
-#include "real/brokers/audit/door.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
+#include "real/brokers/audit/audit.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/yaml_tree.h"
 

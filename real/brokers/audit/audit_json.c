@@ -1,10 +1,10 @@
 /* The result.json of an audit. Each queue has its cells and risks, also if another one of its kind was simulated. */
 #include <math.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/door.h"
-#include "real/brokers/audit/parts.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/load.h"
 

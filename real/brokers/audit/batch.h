@@ -5,7 +5,7 @@
 #ifndef CRASHQ_AUDIT_BATCH_H
 #define CRASHQ_AUDIT_BATCH_H
 
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 
 struct batch {
     const char *title; /* for the progress */

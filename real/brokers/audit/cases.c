@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "real/brokers/audit/trial.h"
 
 static bool hits_one_node(const struct standard_failure *failure)

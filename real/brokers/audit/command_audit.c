@@ -1,10 +1,10 @@
 /* crashq audit: runs the standard failures against a scenario, or against the definitions of a RabbitMQ broker. */
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
-#include "real/brokers/audit/parts.h"
-#include "real/brokers/import/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
+#include "real/brokers/audit/internal.h"
+#include "real/brokers/import/import.h"
 #include "sim/scenario/load.h"
 
 struct audit_options {
@@ -58,10 +58,10 @@ static int audit_finish(struct audit *audit, const struct audit_options *options
         bool verbose = options->request.output.verbose;
         g_autofree char *of_models = audit_json(audit, false);
         struct page_wishes wishes = {.all = options->all || verbose, .verbose = verbose, .directory = directory};
-        struct chapter *chapter = chapter_of_json(of_models, wishes);
+        struct report *report = report_of_json(of_models, wishes);
         if (written)
-            chapter_labelled(chapter, BLOCK_CODE, "written", "%s", directory);
-        chapter_print(chapter);
+            report_labelled(report, BLOCK_CODE, "written", "%s", directory);
+        report_print(report);
     }
     if (!written)
         return EXIT_IO;

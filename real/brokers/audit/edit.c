@@ -1,5 +1,5 @@
 /* Builds parts of a scenario from YAML. */
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 
 #include <string.h>
 

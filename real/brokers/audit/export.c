@@ -1,9 +1,9 @@
 /* Writes definitions for review: JSON with one entry on each line, and the diff of two such texts. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <string.h>
 
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 /* ---- JSON ---- */
 

@@ -3,7 +3,7 @@
 #define CRASHQ_AUDIT_FINDINGS_H
 
 #include "real/brokers/audit/trial.h"
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 enum finding {
     FINDING_NONE,      /* no harm, or a tolerated outage */

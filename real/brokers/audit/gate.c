@@ -1,9 +1,9 @@
 /* Turns the risks of an audit into an exit status, for CI. A gate passes only if the audit could have failed it. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <math.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "real/brokers/audit/auditing.h"
 
 /* Further bits beside those of enum harm. A harm that only `any` names counts only where it is a risk. */

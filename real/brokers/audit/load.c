@@ -1,11 +1,11 @@
 /* The load of an audit. It must be dense enough to meet each failure, and light enough that outages show the failure
  * and not the capacity of the consumers. All other settings of the clients stay. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <math.h>
 
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "sim/scenario/load.h"
 
 enum {

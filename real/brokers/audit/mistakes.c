@@ -1,5 +1,5 @@
 /* The mistakes in policies and arguments. RabbitMQ 4.2.5 has refused each key that counts as refused here. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <string.h>
 

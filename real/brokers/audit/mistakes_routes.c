@@ -5,7 +5,7 @@
  * reported only if no key of such a binding can reach a queue. */
 #include <string.h>
 
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 enum { WORDS_MAX = 128 }; /* a routing key has at most 255 bytes */
 

@@ -4,7 +4,7 @@
  * A short failure can fall between two scrapes. So a failure is reported only if an alert fires for each of its nodes,
  * and for each of three timings of the scrapes. A rule with an obstacle (alert_rules.c) counts neither way: it makes
  * the verdict on a failure that the others miss "unknown". */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <math.h>
 

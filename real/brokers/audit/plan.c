@@ -1,7 +1,7 @@
 #include "real/brokers/audit/plan.h"
 
-#include "real/brokers/audit/door.h"
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/audit.h"
+#include "real/brokers/audit/internal.h"
 #include "sim/scenario/profile.h"
 
 static void step_clear(void *data)

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "models/base/bits.h"
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 #include "real/brokers/audit/script.h"
 #include "sim/scenario/profile.h"

@@ -6,7 +6,7 @@
 #include "analysis/text/words.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 
 #define SLOWER_MIN 1.1

@@ -1,5 +1,5 @@
 /* For each failure, the longest outage that is still a risk with the plan, and the timeout that makes it so long. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/load.h"

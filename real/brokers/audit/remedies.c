@@ -6,7 +6,7 @@
 #include "analysis/measures/measures.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"
 

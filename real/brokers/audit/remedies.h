@@ -2,7 +2,7 @@
 #ifndef CRASHQ_AUDIT_REMEDIES_H
 #define CRASHQ_AUDIT_REMEDIES_H
 
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "real/brokers/audit/harm.h"
 #include "sim/scenario/setting_names.h"
 

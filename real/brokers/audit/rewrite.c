@@ -4,7 +4,7 @@
  *   1. It changes the declaration of each queue, and computes the policy that the queue should have.
  *   2. It removes keys from a policy if all its queues want that.
  *   3. A queue that still gets another policy than the wanted one gets a new policy with a higher priority. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <string.h>
 

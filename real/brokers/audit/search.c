@@ -5,7 +5,7 @@
  * These comparisons are probes: each repeats only the case that gave the figure of its goal. A probe can miss a case
  * that has become the worst one, and a remedy can bring a new risk. So a round ends with the whole table of its plan,
  * whose harmful figures are the goals of the next round. Only the figures of this table are promised. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include <math.h>
 #include <string.h>

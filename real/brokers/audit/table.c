@@ -1,7 +1,7 @@
 #include "real/brokers/audit/table.h"
 
-#include "real/brokers/audit/door.h"
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/audit.h"
+#include "real/brokers/audit/internal.h"
 #include "sim/scenario/load.h"
 
 /* By queue of the whole scenario: its model in the reduced one, which has the same order. The caller frees it. */

@@ -45,7 +45,7 @@ static void figure_offer(const struct reading *reading, enum harm harm, double v
 static void outage_offer(const struct reading *reading, enum harm harm, const char *name)
 {
     struct measure outage = queue_measure(reading, name);
-    reading->source->trial->cells[reading->queue].figures[harm].at_least |= outage.range.cut != 0;
+    reading->source->trial->cells[reading->queue].figures[harm].at_least |= outage.range.censored != 0;
     figure_offer(reading, harm, outage.value);
 }
 

@@ -2,9 +2,9 @@
 #ifndef CRASHQ_AUDIT_TRIAL_H
 #define CRASHQ_AUDIT_TRIAL_H
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
+#include "real/brokers/audit/audit.h"
 #include "real/brokers/audit/batch.h"
-#include "real/brokers/audit/door.h"
 #include "real/brokers/audit/harm.h"
 #include "real/brokers/audit/setup.h"
 

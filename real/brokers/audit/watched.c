@@ -1,9 +1,9 @@
 /* A case of an audit, as a Prometheus would have scraped it. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 

@@ -1,5 +1,5 @@
 /* The brokers of an import: which one the files describe, its profile and its nodes. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #include <string.h>
 

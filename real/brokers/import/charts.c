@@ -5,7 +5,7 @@
  * 16.0.16, and of NATS's charts 0.19.17 and 2.14.2. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 enum { /* bits. Each has the last or the first version with its keys */
        KAFKA_23 = 1,

@@ -7,7 +7,7 @@
  * If a file has the rate of a queue, only its own producer feeds it, and it has the consumers of the file. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/load_limits.h"
 #include "sim/scenario/yaml_tree.h"
 

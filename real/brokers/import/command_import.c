@@ -1,6 +1,6 @@
 /* crashq import: prints the files of a broker as a scenario. */
-#include "real/brokers/import/door.h"
-#include "commands/cli/door.h"
+#include "real/brokers/import/import.h"
+#include "commands/cli/cli.h"
 
 struct import_options {
     struct input_options input;

@@ -1,5 +1,5 @@
 /* Reads rabbitmq.conf, which has a `key = value` on each line, into a mapping of texts. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #include <string.h>
 

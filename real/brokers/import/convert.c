@@ -1,9 +1,9 @@
 /* The steps of an import: it recognises and reads the files, chooses the profile, and writes the scenario. */
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"

@@ -3,7 +3,7 @@
  * Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"
 

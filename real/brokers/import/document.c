@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/text_file.h"

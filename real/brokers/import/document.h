@@ -3,7 +3,7 @@
 #ifndef CRASHQ_IMPORT_DOCUMENT_H
 #define CRASHQ_IMPORT_DOCUMENT_H
 
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 struct document {
     const char *name;

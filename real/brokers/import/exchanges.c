@@ -1,8 +1,8 @@
 /* The exchanges and bindings of the definitions as those of a scenario. */
 #include <string.h>
 
-#include "real/brokers/import/door.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/import.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define EXCHANGE_KEYS "name|vhost|type|durable|internal|arguments"

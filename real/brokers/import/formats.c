@@ -1,9 +1,9 @@
 /* The formats of the files that crashq imports. Each has a row in formats.c, and a file read_NAME.c. The formats that
  * crashq only knows by name have a row in refused.c. */
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 #include "real/brokers/import/document.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/keys.h"
 
 /* clang-format off */

@@ -1,7 +1,7 @@
 /* The broker and the version in the name of a container image, such as docker.io/library/rabbitmq:3.13-management. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 /* Without registry, owner and digest. The registry can have a port. */
 static char *last_part(const char *image)

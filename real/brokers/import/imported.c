@@ -1,6 +1,6 @@
 /* The input files of the commands that import. A function that returns NULL has printed the problem, and has set the
  * exit status. */
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

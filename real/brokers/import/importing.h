@@ -3,7 +3,7 @@
 #define CRASHQ_IMPORT_IMPORTING_H
 
 #include "real/brokers/import/document.h"
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "real/brokers/import/names.h"
 #include "real/brokers/import/notes.h"
 #include "sim/scenario/load.h"

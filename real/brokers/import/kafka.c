@@ -8,7 +8,7 @@
 
 #include "models/base/limits.h"
 #include "models/base/units.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/value.h"
 
 #define TOPIC_KEYS                                                                                                     \

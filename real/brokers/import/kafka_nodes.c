@@ -5,7 +5,7 @@
  * kafka_settings_join() takes from them what the controllers decide. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #define ROLES "\\A([\\s,'\"]|broker|controller)*+\\z"
 /* Nodes that differ in the last two are not one cluster. */

@@ -1,7 +1,7 @@
 /* The resources of Kubernetes in a file: its documents, and the items of the lists that `kubectl get` prints. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 static void resources_collect(GPtrArray *resources, const struct tree_node *node)
 {

@@ -2,7 +2,7 @@
  * container. Of several mounts above a directory, the deepest one has its files. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/text_file.h"
 
 #define KEEPS_DISK "; the scenario keeps the disk"

@@ -3,7 +3,7 @@
  *
  * A stream becomes a queue with one durable consumer, as in the profile. Fields and defaults are those of StreamConfig
  * and ConsumerConfig in nats-server 2.10 (stream.go, consumer.go): a limit of 0 or -1 is no limit. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 enum { REPLICAS_MAX = 5 };
 

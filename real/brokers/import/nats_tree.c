@@ -6,7 +6,7 @@
  * parsed alone, and its keys join the block that names it. crashq looks for it only among the files of the import. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/pasted.h"
 
 #define BLANKS " \t"

@@ -1,7 +1,7 @@
 /* Finds the policy of a queue or an exchange: the matching one of its virtual host with the highest priority. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 struct policy {
     const char *name;

@@ -1,7 +1,7 @@
 /* The queues of the definitions as those of a scenario: their type, their replicas and their rules. */
 #include "models/base/check.h"
 #include "models/base/limits.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #define QUEUE_KEYS "name|vhost|durable|arguments|type"
 

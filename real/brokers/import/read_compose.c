@@ -3,7 +3,7 @@
  * does not look at its own environment, so such a default is a guess. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #define UNREAD_COMMAND "a command that can change queues or settings is not read"
 

@@ -1,6 +1,6 @@
 /* Reads the definitions that RabbitMQ exports (`rabbitmqctl export_definitions`, GET /api/definitions). See
  * https://www.rabbitmq.com/docs/definitions for their format. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 /* Many files in YAML have `users` or `policies`, so there only the topology counts. */
 static unsigned definitions_recognize(const struct document *document)

@@ -6,7 +6,7 @@
  * they have a key of their own for replicas or storage. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #define REPLICAS "replicaCount|replicas"
 #define OFF_VOLUME "with it, the messages may lie outside the volume; the scenario keeps the disks"

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "models/base/limits.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/pasted.h"
 
 #define TOPIC_LINE "(?i)^[^#\\n]*?\\bTopic: *\\S+\\s+(TopicId|PartitionCount|Partition):"

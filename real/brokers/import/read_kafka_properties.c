@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "models/base/limits.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/pasted.h"
 
 #define BLANKS " \t\f"

@@ -1,6 +1,6 @@
 /* Reads the definitions that LavinMQ exports. They have the sections of RabbitMQ's, and `lavinmq_version`
  * (LavinMQ 2.9.1, definitions.cr). queues.c knows how its queues differ. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 /* GET /api/overview names the version, too. */
 static unsigned lavinmq_recognize(const struct document *document)

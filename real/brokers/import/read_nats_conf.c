@@ -7,7 +7,7 @@
 
 #include "models/base/limits.h"
 #include "models/base/units.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/value.h"
 
 /* In YAML, a key at the margin can have its value in the next lines. */

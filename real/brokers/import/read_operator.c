@@ -1,7 +1,7 @@
 /* Reads the resources of RabbitMQ's two operators for Kubernetes. Fields and defaults are those of the cluster operator
  * 2.22 (api/v1beta1, internal/resource/configmap.go) and of the messaging topology operator 1.20 (api/v1beta1). */
 #include "models/base/limits.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 /* `pairs`: a key of the definitions, and its key in `spec`. It ends with NULL. */
 static struct tree_node *entry_add(struct import *import, const struct tree_node *resource, const char *section,

@@ -1,6 +1,6 @@
 /* Reads rabbitmq.conf. config.c applies its settings when the version is known. */
 #include "real/brokers/import/importing.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 static unsigned conf_recognize(const struct document *document)
 {

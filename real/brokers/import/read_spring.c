@@ -6,7 +6,7 @@
  * later layer wins, .properties wins over YAML, and the file of a profile wins over both. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #define SECTION(name) "(?i)(^[ \\t]*(spring\\.)?|[{,] *)\"?" name "\"?[.:]"
 #define OF_BROKERS "^spring\\.(kafka|rabbitmq)\\."

@@ -1,5 +1,5 @@
 /* The first row that matches names the file, so the narrow signs come first. No message quotes the file. */
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* An import that has only its policies, and whose notes are never read. */
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 struct rulebook {
     struct import import;

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/value.h"

@@ -7,7 +7,7 @@
  * rabbit_quorum_queue.erl, gather_policy_config). */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 enum precedence {
     LOWER_WINS, /* a negative number means no limit */

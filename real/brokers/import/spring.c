@@ -7,7 +7,7 @@
 
 #include "analysis/measures/measures.h"
 #include "models/base/units.h"
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/value.h"
 
 #define DECIDING                                                                                                       \

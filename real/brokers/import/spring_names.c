@@ -1,7 +1,7 @@
 /* A setting of a client as the property of the Spring application from which the import took the clients. */
 #include <string.h>
 
-#include "real/brokers/import/parts.h"
+#include "real/brokers/import/internal.h"
 
 static char *rabbit_text(const char *listener, const char *set)
 {

@@ -1,16 +1,16 @@
 /* The driver's part of a run with a real program. The program is the last actor, and a host like any client. The driver
  * starts and ends its processes, turns its traffic into the events for which faults wait, and tells the caller the
  * things that only the driver knows (struct live_note). */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 #include "models/base/check.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/load.h"
 

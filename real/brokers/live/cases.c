@@ -1,7 +1,7 @@
 /* Each queue of a measurement as a case: whether the faults had an effect on it, and the facts that were really
  * measured (sim/scenario/facts.h). `make fidelity` turns the cases of all recordings into the table of the evidence. */
 #include "analysis/result/json.h"
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <math.h>
 

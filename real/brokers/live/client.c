@@ -1,5 +1,5 @@
 /* The process of a producer or consumer: steps models/client by the real clock, over sessions with real nodes. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <poll.h>
 #include <signal.h>

@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "models/base/bits.h"
-#include "real/brokers/live/parts.h"
-#include "real/supervisor/door.h"
+#include "real/brokers/live/internal.h"
+#include "real/supervisor/supervisor.h"
 
 #define PROBE_EVERY_NS (50 * NS_PER_MS)
 #define ASK_EVERY_MIN_NS (200 * NS_PER_MS)

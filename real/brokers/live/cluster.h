@@ -3,8 +3,8 @@
 #define CRASHQ_LIVE_CLUSTER_H
 
 #include "models/base/draw.h"
-#include "real/brokers/live/door.h"
 #include "real/brokers/live/lan.h"
+#include "real/brokers/live/live.h"
 
 #define CLUSTER_LOG "node%u.log" /* in the sandbox; nodes count from 1 */
 

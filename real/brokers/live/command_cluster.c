@@ -12,10 +12,10 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
-#include "real/brokers/live/parts.h"
+#include "commands/cli/cli.h"
+#include "real/brokers/live/internal.h"
 #include "real/brokers/live/recipe.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "sim/scenario/load.h"
 
 #define KEEPER_FILES SANDBOX_HOME "/keeper" /* its descriptors: the tracer passes none on */

@@ -1,10 +1,10 @@
 /* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
 #include "analysis/measures/timeline.h"
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
-#include "commands/study/folder/door.h"
-#include "real/brokers/live/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "commands/study/folder/folder.h"
+#include "real/brokers/live/live.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"
@@ -146,8 +146,8 @@ static int live_measure(struct live_runs *runs, const struct request *request)
     if (json != NULL && request->output.json)
         cli_print(json);
     else if (json != NULL)
-        chapter_print(
-            chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose, .directory = directory}));
+        report_print(
+            report_of_json(json, (struct page_wishes){.verbose = request->output.verbose, .directory = directory}));
     if (!result_write(&request->output, directory, &g_array_index(runs->files, struct result_file, 0), runs->files->len,
                       runs->recordings))
         return EXIT_IO;
@@ -240,7 +240,7 @@ static int live_compare(const struct scenario *scenario, const struct live_optio
     if (json != NULL && options->request.output.json)
         cli_print(json);
     else if (json != NULL)
-        chapter_print(chapter_of_prediction(json));
+        report_print(report_of_prediction(json));
     return status;
 }
 

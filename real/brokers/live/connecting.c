@@ -1,6 +1,6 @@
 /* A connection attempt in a thread of its own. The client libraries connect synchronously, and a client with several
  * connections must not wait for one silent node. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <stdatomic.h>
 #include <sys/eventfd.h>

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define BLOCK_BYTES 512
 

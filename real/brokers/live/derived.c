@@ -1,6 +1,6 @@
 /* The measures that a simulated node reports, and that the clients of a real broker can only infer. Each gets a value
  * if the history proves it, and has none otherwise. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <math.h>
 

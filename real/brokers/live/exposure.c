@@ -2,9 +2,9 @@
  *
  * No client sees a repair. So a node is unsound from its start with damaged files until the whole cluster has had no
  * fault for the time that a recovery may take. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "sim/run/faults/kinds.h"
 
 struct disks {

@@ -1,5 +1,5 @@
 /* The parts of a scenario that a live run on Kafka refuses or does not apply. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <signal.h>
 

@@ -1,7 +1,7 @@
 /* Creates the topics, asks for their state, and reads them at the end. Each function ends the threads of the library
  * before it returns, because this process forks the clients. */
 #include "models/base/check.h"
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define OFFSETS_TOPIC "__consumer_offsets"
 #define OFFSETS_REPLICAS 3 /* in real time */

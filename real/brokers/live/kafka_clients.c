@@ -5,7 +5,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define POLL_MS 100
 #define GLANCE_NS (2 * NS_PER_MS)

@@ -1,5 +1,5 @@
 /* The processes of Kafka. They are started without the scripts of the distribution, from the jars in its libs/. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define CONTROLLER_PORT 9093 /* of a node that is also a broker */
 #define CLUSTER_ID "Y3Jhc2hxY3Jhc2hxY3Jhcw"

@@ -1,5 +1,5 @@
 /* From the keys of a scenario to the settings of librdkafka. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define PROBLEM_BYTES 400
 #define SOCKET_TIMEOUT_MAX_MS 300000

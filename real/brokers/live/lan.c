@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 #include "models/base/check.h"
-#include "real/brokers/live/parts.h"
-#include "real/supervisor/door.h"
+#include "real/brokers/live/internal.h"
+#include "real/supervisor/supervisor.h"
 
 #define SUBNET "10.77.0."
 #define TOOL_PATIENCE_MS 60000

@@ -4,8 +4,8 @@
 #include <signal.h>
 
 #include "models/base/draw.h"
-#include "real/brokers/live/parts.h"
-#include "real/supervisor/door.h"
+#include "real/brokers/live/internal.h"
+#include "real/supervisor/supervisor.h"
 
 #define TICK_NS (5 * NS_PER_MS)         /* in real time */
 #define DRAIN_TICK_NS (100 * NS_PER_MS) /* in virtual time */

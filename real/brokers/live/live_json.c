@@ -1,7 +1,7 @@
 /* The result.json of real runs: that of a simulation, with the promises of the real broker and the member `live`. */
 #include <json.h>
 
-#include "real/brokers/live/door.h"
+#include "real/brokers/live/live.h"
 
 static json_object *live_object(const struct live_runs *runs, const struct prediction *prediction)
 {

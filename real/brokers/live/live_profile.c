@@ -1,5 +1,5 @@
 /* The profile with which a real broker is predicted. */
-#include "real/brokers/live/door.h"
+#include "real/brokers/live/live.h"
 
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"

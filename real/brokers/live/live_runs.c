@@ -1,10 +1,10 @@
 /* Real runs of a scenario, one after the other, as an experiment. */
 
-#include "analysis/result/door.h"
-#include "analysis/story/door.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
 #include "analysis/text/shipped.h"
-#include "commands/study/folder/door.h"
-#include "real/brokers/live/parts.h"
+#include "commands/study/folder/folder.h"
+#include "real/brokers/live/internal.h"
 #include "real/brokers/live/recipe.h"
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"

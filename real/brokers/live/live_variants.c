@@ -1,10 +1,10 @@
 /* Several variants of a scenario as one result. Each variant has a directory, as in a comparison. The result.json above
  * them repeats their results in the list `live_variants`, so that it suffices for the table and the figure. */
-#include "real/brokers/live/door.h"
+#include "real/brokers/live/live.h"
 
 #include <json.h>
 
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/version.h"
@@ -114,8 +114,8 @@ bool live_variants_tell(struct live_variants *variants, const struct request *re
     if (json != NULL && request->output.json)
         cli_print(json);
     else if (json != NULL)
-        chapter_print(
-            chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose, .directory = directory}));
+        report_print(
+            report_of_json(json, (struct page_wishes){.verbose = request->output.verbose, .directory = directory}));
     if (directory == NULL)
         return true;
     g_autoptr(GPtrArray) recordings = recordings_new();

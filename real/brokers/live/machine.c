@@ -1,5 +1,5 @@
 /* Measures the machine. Only in a sandbox, unless a function reads a log. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <fcntl.h>
 #include <sched.h>

@@ -8,7 +8,7 @@
 
 #include "models/base/bits.h"
 #include "real/brokers/live/cluster.h"
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #define CONSUMER "workers"
 #define SUBJECT_BYTES 96

@@ -1,5 +1,5 @@
 /* The processes of NATS, and their configuration. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include "sim/scenario/profile.h"
 

@@ -1,6 +1,6 @@
 /* When the messages of a real producer are due, and how long a real consumer works. A seed gives the times that it
  * gives in the simulator. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include "models/base/intmath.h"
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 #include "real/brokers/live/recipe.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

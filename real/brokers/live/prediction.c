@@ -5,9 +5,9 @@
 
 #include <math.h>
 
-#include "analysis/result/door.h"
 #include "analysis/result/json.h"
-#include "real/brokers/live/parts.h"
+#include "analysis/result/result.h"
+#include "real/brokers/live/internal.h"
 #include "sim/scenario/profile.h"
 
 #define SEEDS 200

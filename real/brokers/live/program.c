@@ -1,5 +1,5 @@
 /* Finds and starts other programs. A child lives in the network namespace that its parent is in at that moment. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 
 char *program_find(const char *directory, const char *name)
 {

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <sys/time.h>
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 #include "real/brokers/live/rabbitmq_rules.h"
 
 /* ---- sessions ---- */

@@ -1,6 +1,6 @@
 /* The nodes of RabbitMQ: their processes and settings, and the questions that AMQP cannot ask. These go to erl_call,
  * which answers in milliseconds; rabbitmqctl takes seconds. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <errno.h>
 #include <unistd.h>

@@ -9,11 +9,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
-#include "commands/cli/door.h"
-#include "real/brokers/live/parts.h"
+#include "analysis/launch/launch.h"
+#include "commands/cli/cli.h"
+#include "real/brokers/live/internal.h"
 #include "real/brokers/live/recipe.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "sim/scenario/text_file.h"
 
 #define SHELL "/bin/sh"

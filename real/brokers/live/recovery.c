@@ -2,7 +2,7 @@
  *
  * An outage ends with the last message that waited, so its measure says nothing about a queue that stays down. The
  * simulator looks into the nodes. A real run has only the last message of each producer as its proof. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 struct ending {
     bool struck;                      /* a fault has begun */

@@ -1,5 +1,5 @@
 /* See removals.c. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <glib.h>
 

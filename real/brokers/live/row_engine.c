@@ -2,7 +2,7 @@
  *
  * The judge is that of `live`. This file adds what a run that repeats can have: a fingerprint, a verdict on a cluster
  * that never recovers, and a time for each failure, from which a reduction begins. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include "models/base/digest.h"
 

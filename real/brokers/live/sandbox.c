@@ -5,7 +5,7 @@
  * If the keeper is killed, process 1 dies with it.
  *
  * In virtual time, the keeper is a new program (command_cluster.c), and process 1 is the tracer of the supervisor. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,8 +20,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
-#include "real/supervisor/door.h"
+#include "analysis/launch/launch.h"
+#include "real/supervisor/supervisor.h"
 
 #define KEEPER_POLL_MS 20
 #define OPEN_FILES_MAX 65536

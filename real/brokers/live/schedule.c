@@ -2,14 +2,14 @@
  *
  * The schedule keeps a list of hits: a fault and one of its targets. After each change it derives the state of all
  * lanes and processes from this list, so faults can overlap in any way. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <signal.h>
 
 #include "models/base/bits.h"
 #include "models/base/draw.h"
 #include "models/base/intmath.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator.h"
 

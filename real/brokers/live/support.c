@@ -1,6 +1,6 @@
 /* The parts of a scenario that a real run cannot follow. Both functions return an array that owns its texts. */
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/tree.h"

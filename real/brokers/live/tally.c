@@ -1,5 +1,5 @@
 /* The state of each message in each of its queues, as far as the clients have seen it. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 struct tally *tally_new(const struct world_shape *shape)
 {

@@ -1,13 +1,13 @@
 /* The events for which a fault can wait (`when`), in virtual time. A real node reports none. So they are the events of
  * the clients, the crashes and starts that the driver causes, the fsyncs that the supervisor sees, and new leaders,
  * which watchers find by asking. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <unistd.h>
 
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "sim/run/faults/kinds.h"
 
 #define WATCH_EVERY_US (100 * G_TIME_SPAN_MILLISECOND)

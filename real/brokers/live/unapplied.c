@@ -3,7 +3,7 @@
  *
  * A stored scenario has all its defaults written. So a key counts only if its value differs from the one that the
  * scenario would have without it. */
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

@@ -2,7 +2,7 @@
  *
  * A rule that reads a series which crashq lacks would look silent, or with absent() would fire. So each rule whose
  * result says nothing about a real cluster has an obstacle. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <string.h>
 

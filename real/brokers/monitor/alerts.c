@@ -4,13 +4,13 @@
  *
  * promtool gets a file of crashq's own. It has one group, so that the order of the rules is fixed, and a label tells
  * the position of each alert. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "analysis/launch/door.h"
-#include "commands/study/folder/door.h"
+#include "analysis/launch/launch.h"
+#include "commands/study/folder/folder.h"
 #include "models/base/units.h"
 
 #define FIRING "ALERTS{alertstate=\"firing\"}"

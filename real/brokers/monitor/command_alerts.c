@@ -1,13 +1,13 @@
 /* crashq alerts: when would Prometheus have raised an alert in a stored run? */
 #include <math.h>
 
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "analysis/result/json.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/shipped.h"
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "models/base/units.h"
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 
 struct alerts_options {
     GPtrArray *files;
@@ -32,12 +32,12 @@ static char *time_words(int64_t ns)
 
 static void table_print(const struct scraped *scraped, const GArray *alerts)
 {
-    struct chapter *chapter = chapter_new();
+    struct report *report = report_new();
     g_autofree char *whole = time_words(scraped->series.every_ns * (scraped->series.scrapes - 1));
     g_autofree char *every = time_words(scraped->series.every_ns);
-    chapter_add(chapter, BLOCK_ANSWER, "%u alert%s fired within %s, with a scrape and an evaluation every %s.",
-                alerts->len, alerts->len == 1 ? "" : "s", whole, every);
-    struct page_table *table = chapter_table(chapter, "", "k:alert|k:of|n:fires at|t:since the latest fault");
+    report_add(report, BLOCK_ANSWER, "%u alert%s fired within %s, with a scrape and an evaluation every %s.",
+               alerts->len, alerts->len == 1 ? "" : "s", whole, every);
+    struct page_table *table = report_table(report, "", "k:alert|k:of|n:fires at|t:since the latest fault");
     for (guint i = 0; i < alerts->len; i++) {
         const struct alert *alert = &g_array_index(alerts, struct alert, i);
         const struct scraped_fault *fault = fault_before(scraped->faults, alert);
@@ -47,7 +47,7 @@ static void table_print(const struct scraped *scraped, const GArray *alerts)
         cell_take(table, time_words(alert->fired_ns));
         cell_take(table, fault != NULL ? g_strdup_printf("%s after %s", after, fault->name) : g_strdup("no fault"));
     }
-    chapter_print(chapter);
+    report_print(report);
 }
 
 static void json_print(const struct scraped *scraped, const GArray *alerts)

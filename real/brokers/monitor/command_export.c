@@ -1,12 +1,12 @@
 /* crashq export: the metrics of a stored run, for Prometheus. */
 #include <stdlib.h>
 
-#include "analysis/figure/door.h"
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
+#include "analysis/figure/figure.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 
 struct export_options {
     GPtrArray *files;
@@ -44,12 +44,12 @@ static int metrics_write(const struct series *series, const char *file, gint64 e
     if (ferror(memory) || fclose(memory) != 0)
         host_out_of_memory();
     bool written = file == NULL || figure_files_write(&(struct figure_file){file, text, length}, 1);
-    struct chapter *chapter = chapter_new();
+    struct report *report = report_new();
     if (file == NULL)
         cli_print(text);
     else if (written)
-        chapter_labelled(chapter, BLOCK_CODE, "written", "%s", file);
-    chapter_print(chapter);
+        report_labelled(report, BLOCK_CODE, "written", "%s", file);
+    report_print(report);
     free(text);
     return written ? EXIT_HELD : EXIT_IO;
 }

@@ -3,9 +3,9 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "models/base/units.h"
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 struct probe_options {
     GPtrArray *files;

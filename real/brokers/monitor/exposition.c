@@ -1,5 +1,5 @@
 /* Reads the text format in which Prometheus scrapes metrics. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <stdbool.h>
 #include <string.h>

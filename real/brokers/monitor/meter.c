@@ -3,7 +3,7 @@
 
 #include "models/base/units.h"
 #include "models/contract/declaration.h"
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 #include "sim/scenario/profile.h"
 #include "sim/world/part.h"
 

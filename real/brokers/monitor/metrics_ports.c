@@ -1,6 +1,6 @@
 /* An HTTP port with /metrics for each node. The port of a dead process refuses connections, and that of a silent node
  * leaves requests unanswered. GLib's default main context drives the ports. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <errno.h>
 #include <event2/buffer.h>

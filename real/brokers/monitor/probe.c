@@ -1,5 +1,5 @@
 /* One number about a cluster, from the metrics of its nodes. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <math.h>
 #include <string.h>

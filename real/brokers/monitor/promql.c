@@ -1,6 +1,6 @@
 /* Finds out which series a query of Prometheus reads, and how far back. It only scans the words of the query: promtool
  * checks the grammar. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <string.h>
 

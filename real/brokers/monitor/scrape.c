@@ -1,5 +1,5 @@
 /* Fetches the metrics of several nodes at the same time. It uses no proxy, and follows no redirect. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <event2/buffer.h>
 #include <event2/event.h>

@@ -1,8 +1,8 @@
 /* Repeats a stored run, and scrapes its nodes on the way. */
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 
-#include "analysis/result/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/result/result.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 
 enum { SCRAPES_USUAL_MAX = 3600 };

@@ -1,5 +1,5 @@
 /* The time series that a Prometheus would have collected from the nodes of a run, with the labels job and instance. */
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a tap
  * remembers the open ones. */
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 
 #include "models/base/units.h"
 

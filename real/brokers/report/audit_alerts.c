@@ -31,7 +31,7 @@ void audit_alerts_answer_add(const struct subject *subject)
     if (left > 0)
         g_string_append_printf(text, " %u of %.0f rules could not be evaluated, and count%s neither way.", left,
                                left + field_number(alerts, "evaluated"), left == 1 ? "s" : "");
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
+    report_add(subject->report, BLOCK_ANSWER, "%s", text->str);
 }
 
 static char *verdict_words(struct json_object *failure)
@@ -50,7 +50,7 @@ static char *verdict_words(struct json_object *failure)
 static void unevaluated_add(const struct subject *subject, struct json_object *alerts)
 {
     guint count = field_count(alerts, "unevaluated"), shown = subject->wishes.all ? count : MIN(count, RULES_SHOWN_MAX);
-    struct page_table *table = chapter_table(subject->chapter, "", "k:rule not evaluated|t:reason");
+    struct page_table *table = report_table(subject->report, "", "k:rule not evaluated|t:reason");
     for (guint i = 0; i < shown; i++) {
         cell_add(table, field_text(field_item(alerts, "unevaluated", i), "alert"));
         cell_add(table, field_text(field_item(alerts, "unevaluated", i), "reason"));
@@ -63,8 +63,8 @@ void audit_alerts_add(const struct subject *subject)
     struct json_object *alerts = field(subject->result, "alerts"), *failure;
     if (alerts == NULL)
         return;
-    chapter_add(subject->chapter, BLOCK_SECTION, "Alerts");
-    struct page_table *table = chapter_table(subject->chapter, "", "k:failure|t:reported|t:alerts");
+    report_add(subject->report, BLOCK_SECTION, "Alerts");
+    struct page_table *table = report_table(subject->report, "", "k:failure|t:reported|t:alerts");
     for (guint i = 0; (failure = field_item(alerts, "failures", i)) != NULL; i++) {
         g_autoptr(GPtrArray) fired = field_texts(failure, "fired");
         cell_add(table, field_text(failure, "name"));
@@ -74,8 +74,8 @@ void audit_alerts_add(const struct subject *subject)
     }
     unevaluated_add(subject, alerts);
     g_autofree char *every = value_words(MEASURE_SECONDS, field_number(alerts, "every"));
-    chapter_add(subject->chapter, BLOCK_TEXT,
-                "The rules saw a scrape every %s, and the light load of the audit: more traffic reaches a limit on "
-                "counts sooner.",
-                every);
+    report_add(subject->report, BLOCK_TEXT,
+               "The rules saw a scrape every %s, and the light load of the audit: more traffic reaches a limit on "
+               "counts sooner.",
+               every);
 }

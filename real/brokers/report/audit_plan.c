@@ -96,7 +96,7 @@ void audit_plan_answer_add(const struct subject *subject, const struct sheet *sh
     if (steps == 0) {
         if (risks > 0 && field_is(subject->result, "planned", "true") &&
             field_is(field_item(subject->result, "risks", 0), "searched", "true"))
-            chapter_add(subject->chapter, BLOCK_ANSWER, "The audit has no plan that reduces these risks.");
+            report_add(subject->report, BLOCK_ANSWER, "The audit has no plan that reduces these risks.");
         return;
     }
     g_string_printf(text, "A plan of %u change%s ", steps, plural_ending(steps));
@@ -113,7 +113,7 @@ void audit_plan_answer_add(const struct subject *subject, const struct sheet *sh
     if (added->len > 0)
         g_string_append_printf(text, " Its price is new or greater harm: %s.", added->str);
     corrections_append(text, subject);
-    chapter_add(subject->chapter, BLOCK_ANSWER, "%s", text->str);
+    report_add(subject->report, BLOCK_ANSWER, "%s", text->str);
 }
 
 /* ---- steps ---- */
@@ -177,8 +177,8 @@ static void step_add(const struct subject *subject, const struct sheet *sheet, s
     g_autoptr(GPtrArray) queues = field_texts(step, "queues");
     g_autofree char *names = names_words(queues, 4);
     const char *advice = field_text(step, "text");
-    chapter_add(subject->chapter, BLOCK_TEXT, "%u. %c%s%s%s.", number, *advice != '\0' ? g_ascii_toupper(*advice) : '?',
-                advice + (*advice != '\0'), queues->len > 0 ? ": " : "", names);
+    report_add(subject->report, BLOCK_TEXT, "%u. %c%s%s%s.", number, *advice != '\0' ? g_ascii_toupper(*advice) : '?',
+               advice + (*advice != '\0'), queues->len > 0 ? ": " : "", names);
     g_autoptr(GString) text = g_string_new("gain   ");
     gain_append(text, sheet, field(step, "gain"));
     if (mistake_of(subject, step) != NULL)
@@ -187,7 +187,7 @@ static void step_add(const struct subject *subject, const struct sheet *sheet, s
     lines_append(subject, text, "change", field(step, "broker"));
     if (field(subject->result, "imported") == NULL)
         lines_append(subject, text, "--set", field(step, "set"));
-    chapter_add(subject->chapter, BLOCK_CODE, "%s", text->str);
+    report_add(subject->report, BLOCK_CODE, "%s", text->str);
 }
 
 static void remains_add(const struct subject *subject)
@@ -200,10 +200,10 @@ static void remains_add(const struct subject *subject)
         struct sheet_figure figure = {field_number(outage, "value"), field_is(outage, "at_least", "true"), SHEET_RISK};
         g_autofree char *words = harm_words(figure, harm, harm->words);
         g_autofree char *setting = field(outage, "timeout") != NULL ? timeout_words(field(outage, "timeout")) : NULL;
-        chapter_add(subject->chapter, BLOCK_TEXT, "An outage remains: %s in %s (%s).%s %s", words,
-                    field_text(outage, "queue"), field_text(outage, "failure"),
-                    field_is(outage, "outlasts", "true") ? " It lasts for the whole failure." : "",
-                    setting != NULL ? setting : "The audit found no timeout that shortens it.");
+        report_add(subject->report, BLOCK_TEXT, "An outage remains: %s in %s (%s).%s %s", words,
+                   field_text(outage, "queue"), field_text(outage, "failure"),
+                   field_is(outage, "outlasts", "true") ? " It lasts for the whole failure." : "",
+                   setting != NULL ? setting : "The audit found no timeout that shortens it.");
     }
 }
 
@@ -232,7 +232,7 @@ static void files_tell(const struct subject *subject, struct json_object *plan)
         g_string_append_printf(text, " They also lack settings that the broker refuses: %s.", removed);
     if (definitions && field_number(plan, "masked") > 0)
         g_string_append(text, " Replace each *** in them by your secret before you import them.");
-    chapter_add(subject->chapter, BLOCK_TEXT, "%s", text->str);
+    report_add(subject->report, BLOCK_TEXT, "%s", text->str);
 }
 
 static void files_add(const struct subject *subject, struct json_object *plan)
@@ -245,10 +245,10 @@ static void files_add(const struct subject *subject, struct json_object *plan)
             continue;
         while (length > FILE_BYTES_MAX || (length > 0 && text[length] != '\0' && text[length] != '\n'))
             length--;
-        chapter_add(subject->chapter, BLOCK_FOLDED, "plan/%s", field_text(file, "name"));
-        chapter_add(subject->chapter, BLOCK_CODE, "%.*s", (int)length, text);
+        report_add(subject->report, BLOCK_FOLDED, "plan/%s", field_text(file, "name"));
+        report_add(subject->report, BLOCK_CODE, "%.*s", (int)length, text);
         if (text[length] != '\0')
-            chapter_add(subject->chapter, BLOCK_NOTE, "The file has further lines.");
+            report_add(subject->report, BLOCK_NOTE, "The file has further lines.");
     }
 }
 
@@ -258,10 +258,10 @@ void audit_plan_add(const struct subject *subject, const struct sheet *sheet)
     guint steps = field_count(plan, "steps");
     bool recommended = field_is(field_item(plan, "steps", 0), "recommended", "true");
     if (steps + field_count(subject->result, "remaining_outages") > 0)
-        chapter_add(subject->chapter, BLOCK_SECTION, "The plan");
+        report_add(subject->report, BLOCK_SECTION, "The plan");
     if (steps > 0)
-        chapter_add(subject->chapter, BLOCK_TEXT, "The plan%s. Its changes were simulated together.",
-                    recommended ? " begins with what the broker's makers recommend" : "");
+        report_add(subject->report, BLOCK_TEXT, "The plan%s. Its changes were simulated together.",
+                   recommended ? " begins with what the broker's makers recommend" : "");
     for (guint i = 0; (step = field_item(plan, "steps", i)) != NULL; i++)
         step_add(subject, sheet, step, i + 1);
     remains_add(subject);

@@ -1,5 +1,5 @@
 /* The single risks of an audit. An audit of crashq 0.4.0 has no plan, but a remedy for each risk. Many risks have the
- * same remedy, so the chapter tells them in groups. */
+ * same remedy, so the report tells them in groups. */
 
 #include "real/brokers/report/audit_sheet.h"
 
@@ -214,16 +214,16 @@ static void group_add(const struct subject *subject, const struct group *group, 
     for (guint i = 0; i < group->members->len; i++)
         members_tell(subject, text, group->members, i);
     if (worst)
-        chapter_harm(subject->chapter, sheet_severity(risk->harm), "The worst risk: %c%s%s",
-                     g_ascii_tolower(*text->str), text->str + 1, remedy);
+        report_harm(subject->report, sheet_severity(risk->harm), "The worst risk: %c%s%s", g_ascii_tolower(*text->str),
+                    text->str + 1, remedy);
     bool example = risk->remedy != NULL && group->members->len > 1;
-    chapter_add(subject->chapter, BLOCK_TEXT, "%s%s%s%s%s", text->str, remedy, example ? " For " : "",
-                example ? risk->queue : "", example ? ":" : "");
+    report_add(subject->report, BLOCK_TEXT, "%s%s%s%s%s", text->str, remedy, example ? " For " : "",
+               example ? risk->queue : "", example ? ":" : "");
     for (guint i = 0; i < field_count(risk->remedy, "broker"); i++)
         g_string_append_printf(code, "\n# %s: %s", field_text(subject->result, "broker"),
                                field_text(field_item(risk->remedy, "broker", i), ""));
     if (code->len > 0)
-        chapter_add(subject->chapter, BLOCK_CODE, "%s", code->str);
+        report_add(subject->report, BLOCK_CODE, "%s", code->str);
 }
 
 static void groups_tell(const struct subject *subject, const GArray *risks)
@@ -232,8 +232,8 @@ static void groups_tell(const struct subject *subject, const GArray *risks)
     g_array_set_clear_func(groups, group_clear);
     for (guint i = 0; i < risks->len; i++)
         groups_add(subject, groups, &g_array_index(risks, struct risk, i));
-    chapter_add(subject->chapter, BLOCK_SECTION, "Risks and remedies");
-    chapter_add(subject->chapter, BLOCK_TEXT, "Risks, the worst first. Each remedy was simulated alone.");
+    report_add(subject->report, BLOCK_SECTION, "Risks and remedies");
+    report_add(subject->report, BLOCK_TEXT, "Risks, the worst first. Each remedy was simulated alone.");
     for (guint i = 0; i < groups->len; i++)
         group_add(subject, &g_array_index(groups, struct group, i), i == 0);
 }
@@ -245,13 +245,13 @@ void audit_risks_add(const struct subject *subject)
         return;
     if (field(subject->result, "planned") == NULL)
         groups_tell(subject, risks);
-    chapter_add(subject->chapter, BLOCK_FOLDED, "Each risk, and the run that shows it");
+    report_add(subject->report, BLOCK_FOLDED, "Each risk, and the run that shows it");
     struct page_table *table =
-        chapter_table(subject->chapter, "Risks, the worst first.", "k:queue|k:failure|t:harm|t:remedy");
+        report_table(subject->report, "Risks, the worst first.", "k:queue|k:failure|t:harm|t:remedy");
     for (guint i = 0; i < risks->len; i++)
         risk_row_add(subject, table, &g_array_index(risks, struct risk, i));
     if (subject->wishes.directory != NULL) {
         g_autofree char *run = run_words(&g_array_index(risks, struct risk, 0), subject->wishes.directory);
-        chapter_labelled(subject->chapter, BLOCK_CODE, "next", "%s", run);
+        report_labelled(subject->report, BLOCK_CODE, "next", "%s", run);
     }
 }

@@ -1,9 +1,9 @@
-/* The figures of a stored audit, for the files of its chapter. A row is a kind of queue. The audits of crashq 0.4.0
+/* The figures of a stored audit, for the files of its report. A row is a kind of queue. The audits of crashq 0.4.0
  * have no kinds, findings or plan, so there each queue is a row. */
 #ifndef CRASHQ_AUDIT_SHEET_H
 #define CRASHQ_AUDIT_SHEET_H
 
-#include "analysis/report/parts.h"
+#include "analysis/report/sections.h"
 
 enum { SHEET_HARMS = 7, SHEET_FAILURES_MAX = 16, SHEET_ROWS_SHOWN = 10 };
 
@@ -72,7 +72,7 @@ struct sheet_tally {
 };
 struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, const struct sheet_harm *harm);
 
-/* The parts of the chapter: audit_tables.c, audit_plan.c and audit_risks.c. */
+/* The parts of the report: audit_tables.c, audit_plan.c and audit_risks.c. */
 void audit_grids_add(const struct subject *subject, const struct sheet *sheet);
 void audit_tables_add(const struct subject *subject, const struct sheet *sheet);
 void audit_plan_answer_add(const struct subject *subject, const struct sheet *sheet);

@@ -122,9 +122,9 @@ static char *grid_label(const struct sheet_row *row, guint kinds)
 static void grid_add(const struct subject *subject, const struct sheet *sheet, enum sheet_side side)
 {
     g_autofree char *caption = grid_caption(subject, sheet, side);
-    struct page_table *table = chapter_table(subject->chapter, caption, "k:queue");
+    struct page_table *table = report_table(subject->report, caption, "k:queue");
     bool shown[SHEET_FAILURES_MAX];
-    chapter_last(subject->chapter)->page_only = true;
+    report_last(subject->report)->page_only = true;
     for (guint failure = 0; failure < sheet->failures->len; failure++) {
         g_autofree char *head = g_strdelimit(g_strdup(sheet->failures->pdata[failure]), "-", ' ');
         shown[failure] = failure_is_shown(sheet, failure);
@@ -148,11 +148,11 @@ void audit_grids_add(const struct subject *subject, const struct sheet *sheet)
     if (sheet->has[SIDE_PLAN])
         grid_add(subject, sheet, SIDE_PLAN);
     g_autofree char *tolerated = value_words(MEASURE_SECONDS, field_number(subject->result, "tolerated_outage"));
-    chapter_add(subject->chapter, BLOCK_NOTE,
-                "Each cell has the worst harm of a failure, in messages or seconds. Red: messages are gone. Yellow: "
-                "another risk, such as an outage above %s. Grey: the figure only repeats the length of the failure, "
-                "or an assumption about consumers. Green: no risk was found.",
-                tolerated);
+    report_add(subject->report, BLOCK_NOTE,
+               "Each cell has the worst harm of a failure, in messages or seconds. Red: messages are gone. Yellow: "
+               "another risk, such as an outage above %s. Grey: the figure only repeats the length of the failure, "
+               "or an assumption about consumers. Green: no risk was found.",
+               tolerated);
 }
 
 /* ---- the worst figures of each kind ---- */
@@ -189,12 +189,12 @@ static bool harm_is_counted(const struct sheet *sheet, size_t harm)
 static void summary_add(const struct subject *subject, const struct sheet *sheet)
 {
     bool planned = sheet->has[SIDE_PLAN], shown[SHEET_HARMS];
-    struct page_table *table = chapter_table(subject->chapter,
-                                             planned ? "The worst of all failures, now → with the plan. A figure in "
-                                                       "brackets is no risk. 'crashq audit --all' prints each failure."
-                                                     : "The worst of all failures. A figure in brackets is no risk. "
-                                                       "'crashq audit --all' prints each failure.",
-                                             "k:queue");
+    struct page_table *table = report_table(subject->report,
+                                            planned ? "The worst of all failures, now → with the plan. A figure in "
+                                                      "brackets is no risk. 'crashq audit --all' prints each failure."
+                                                    : "The worst of all failures. A figure in brackets is no risk. "
+                                                      "'crashq audit --all' prints each failure.",
+                                            "k:queue");
     for (size_t harm = 0; harm < SHEET_HARMS; harm++) {
         shown[harm] = harm_is_counted(sheet, harm);
         if (shown[harm])
@@ -248,7 +248,7 @@ static void failures_add(const struct subject *subject, const struct sheet *shee
         for (guint at = 0; at < (all ? row->queues->len : 1) * sheet->failures->len; at++) {
             guint failure = at % sheet->failures->len;
             if (table == NULL || (all && page_table_rows(table) > TABLE_ROWS_MAX)) {
-                table = chapter_table(subject->chapter, table == NULL ? caption : "", "k:queue|k:failure");
+                table = report_table(subject->report, table == NULL ? caption : "", "k:queue|k:failure");
                 for (size_t harm = 0; harm < SHEET_HARMS; harm++)
                     column_add(table, 'n', sheet_harms[harm].head);
             }
@@ -261,8 +261,8 @@ static void failures_add(const struct subject *subject, const struct sheet *shee
 
 static void kinds_add(const struct subject *subject, const struct sheet *sheet)
 {
-    struct page_table *table = chapter_table(subject->chapter, "Equal queues.", "k:simulated|t:stands for");
-    chapter_last(subject->chapter)->page_only = true;
+    struct page_table *table = report_table(subject->report, "Equal queues.", "k:simulated|t:stands for");
+    report_last(subject->report)->page_only = true;
     for (guint i = 0; i < sheet->rows->len; i++) {
         const GPtrArray *queues = sheet_row(sheet, i)->queues;
         if (queues->len == 1)
@@ -274,18 +274,18 @@ static void kinds_add(const struct subject *subject, const struct sheet *sheet)
 
 void audit_tables_add(const struct subject *subject, const struct sheet *sheet)
 {
-    struct chapter *chapter = subject->chapter;
-    chapter_add(chapter, BLOCK_SECTION, "The figures");
+    struct report *report = subject->report;
+    report_add(report, BLOCK_SECTION, "The figures");
     summary_add(subject, sheet);
-    chapter_add(chapter, BLOCK_NOTE,
-                "The figures are numbers of messages and lengths of outages. ≥ marks a lower bound.");
-    chapter_add(chapter, subject->wishes.all ? BLOCK_SECTION : BLOCK_FOLDED, "Each queue in each failure");
+    report_add(report, BLOCK_NOTE,
+               "The figures are numbers of messages and lengths of outages. ≥ marks a lower bound.");
+    report_add(report, subject->wishes.all ? BLOCK_SECTION : BLOCK_FOLDED, "Each queue in each failure");
     failures_add(subject, sheet, SIDE_NOW);
     if (sheet->has[SIDE_PLAN])
         failures_add(subject, sheet, SIDE_PLAN);
     kinds_add(subject, sheet);
-    struct page_table *table = chapter_table(chapter, "Definitions of the columns.", "k:column|d:definition");
-    chapter_last(chapter)->page_only = true;
+    struct page_table *table = report_table(report, "Definitions of the columns.", "k:column|d:definition");
+    report_last(report)->page_only = true;
     for (size_t i = 0; i < SHEET_HARMS; i++) {
         cell_add(table, sheet_harms[i].head);
         cell_add(table, sheet_harms[i].definition);

@@ -1,5 +1,5 @@
 /* The permissions of a link's user, for each command. A change of them takes effect at once. */
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 static bool access_check(struct channel *channel, enum right right, const char *kind, const char *name)
 {

@@ -2,7 +2,7 @@
  * error, and tag 0 does not cover deliveries that the client has not got yet. */
 #include <inttypes.h>
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 static void refuse_tag(struct channel *channel, uint64_t tag)
 {

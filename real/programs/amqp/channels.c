@@ -1,5 +1,5 @@
 /* Channels: their life, their commands in order, and their requests to the node. */
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #define UPDATE_SECRET_METHOD 0x000A0046U
 

@@ -1,6 +1,6 @@
 /* Consumers, basic.get and basic.qos. Direct reply-to is a consumer of a queue that lives as long as it does. */
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #define QUORUM_PREFETCH 2000 /* in place of none: UNLIMITED_PREFETCH_COUNT in rabbit_fifo_client.erl */
 

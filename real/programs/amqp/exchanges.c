@@ -1,5 +1,5 @@
 /* The class `exchange`, and the bindings of queues. */
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #define ALTERNATE "alternate-exchange"
 

@@ -1,6 +1,6 @@
 #include "real/programs/amqp/gateway.h"
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #define POOL_PAGE_BYTES 16384
 

@@ -1,8 +1,8 @@
 /* The class `connection`: protocol header, login, limits and close. The channel of its methods is channel 0. */
 #include <string.h>
 
+#include "real/programs/amqp/internal.h"
 #include "real/programs/amqp/operator.h"
-#include "real/programs/amqp/parts.h"
 #include "sim/scenario/version.h"
 
 static amqp_table_t server_properties(amqp_pool_t *pool, const char *version)

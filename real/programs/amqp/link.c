@@ -1,6 +1,6 @@
 /* The work of a link: its packets, the frames of its node, its timers and its end. */
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #define SPARE_BYTES_MAX 65536 /* that an empty backlog keeps */
 

@@ -1,6 +1,6 @@
 #include "real/programs/amqp/operator.h"
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 struct directory *gateway_directory(struct gateway *gateway)
 {

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 /* ---- flow ---- */
 

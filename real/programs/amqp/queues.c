@@ -1,5 +1,5 @@
 /* The class `queue` without bindings, and queues that delete themselves. */
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 const char *queues_name(struct channel *channel, amqp_bytes_t name)
 {

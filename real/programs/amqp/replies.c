@@ -1,5 +1,5 @@
 /* Methods and errors for the client, and notes for the user. Errors have the codes and texts of RabbitMQ 4.2. */
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* The scenario as real clients see it: its definitions, and the messages of its producers. */
 #include <inttypes.h>
 
-#include "real/programs/amqp/door.h"
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/amqp.h"
+#include "real/programs/amqp/internal.h"
 
 static char *exchange_name(const struct scenario *scenario, uint32_t exchange)
 {

@@ -2,7 +2,7 @@
  * of its channel, and succeeds when all these queues have confirmed. It is not atomic. */
 #include <string.h>
 
-#include "real/programs/amqp/parts.h"
+#include "real/programs/amqp/internal.h"
 
 /* An uncommitted publish. */
 struct routed {

@@ -4,7 +4,7 @@
 
 #include <json.h>
 
-#include "real/programs/management/door.h"
+#include "real/programs/management/management.h"
 
 enum status {
     STATUS_OK = 200,

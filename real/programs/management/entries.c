@@ -1,5 +1,5 @@
 /* Users and permissions in JSON: an entry of a file of definitions, or the body of a request. */
-#include "real/programs/management/door.h"
+#include "real/programs/management/management.h"
 
 enum { TAGS_MAX = 32 };
 

@@ -1,9 +1,9 @@
 /* The way of a request: login, route, authorisation, body, answer. The statuses and texts are those of RabbitMQ 4.2. */
-#include "real/programs/management/door.h"
+#include "real/programs/management/management.h"
 
 #include <string.h>
 
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "real/programs/management/call.h"
 
 enum { PARTS_MAX = 8, TARGET_BYTES_MAX = 4096, POOL_PAGE_BYTES = 16384 };

@@ -1,6 +1,6 @@
 /* The certificate with which the nodes speak TLS: the user's, or one that a generated authority has signed. Generated
  * keys stay in memory. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <errno.h>
 #include <glib/gstdio.h>

@@ -1,6 +1,6 @@
 /* The command that `crashq serve` runs, with all processes that it starts. A keeper (keeper.c) is their parent,
  * or in virtual time the supervisor. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "commands/cli/door.h"
+#include "commands/cli/cli.h"
 #include "models/base/units.h"
 
 #define GRACE_NS (5 * NS_PER_S) /* at the end of the run */

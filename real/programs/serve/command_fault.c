@@ -1,8 +1,8 @@
 /* crashq fault: injects a fault into the cluster of a running `crashq serve`. */
 #include <string.h>
 
-#include "commands/cli/door.h"
-#include "real/programs/serve/door.h"
+#include "commands/cli/cli.h"
+#include "real/programs/serve/serve.h"
 
 struct fault_options {
     GPtrArray *files;

@@ -1,6 +1,6 @@
 /* crashq serve: opens the simulated cluster to real clients. */
-#include "real/programs/amqp/door.h"
-#include "real/programs/serve/door.h"
+#include "real/programs/amqp/amqp.h"
+#include "real/programs/serve/serve.h"
 
 static int serve_main(const void *parsed)
 {

@@ -1,5 +1,5 @@
 /* The files of a RabbitMQ or LavinMQ broker, from which `crashq serve` starts. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include "sim/scenario/text_file.h"
 

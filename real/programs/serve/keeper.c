@@ -3,7 +3,7 @@
  * It starts the command and adopts the command's orphans (PR_SET_CHILD_SUBREAPER). So its descendants are exactly the
  * processes of the program, whichever group or session they have joined, and it signals no others. When its socket
  * closes, it ends them all. This also happens if crashq is killed. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <dirent.h>
 #include <errno.h>

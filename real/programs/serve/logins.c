@@ -1,12 +1,12 @@
 /* The users and virtual hosts with which `crashq serve` starts: from its options, from the variables of RabbitMQ's
  * container image, and from definitions. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <string.h>
 #include <unistd.h>
 
 #include "models/base/check.h"
-#include "real/programs/management/door.h"
+#include "real/programs/management/management.h"
 
 #define GUEST "guest"
 #define HIDDEN "PASSWORD"

@@ -1,5 +1,5 @@
 /* The HTTP ports of the management API. Faults reach them as they reach the AMQP ports of their nodes. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <errno.h>
 #include <event2/buffer.h>
@@ -12,7 +12,7 @@
 
 #include "models/base/host.h"
 #include "models/base/units.h"
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 enum { PATIENCE_S = 60, CONVERSATION_US = G_USEC_PER_SEC, POLL_US = 100 };
 

@@ -2,7 +2,7 @@
  *
  * An id can be the message-id, the correlation-id, a header, a field of a JSON body, a short body, or its last word.
  * Only digests are kept, and only in memory, because a short text could be guessed from one. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <json-c/json.h>
 #include <string.h>

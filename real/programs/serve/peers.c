@@ -1,6 +1,6 @@
 /* Tells the processes of a program apart. The kernel names the inode of the client's socket, and /proc the process that
  * has it open. Only descendants of crashq are examined. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <glib.h>
 #include <linux/inet_diag.h>

@@ -1,5 +1,5 @@
 /* The AMQP port of a node on one address. It treats new connections as the machine of that node would. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

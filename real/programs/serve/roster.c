@@ -3,7 +3,7 @@
  *
  * Arguments can be passwords, so a name has only the program, its file, and one plain word that tells it from another
  * process. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <signal.h>
 #include <unistd.h>

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/timerfd.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
 #include "models/base/units.h"
-#include "real/brokers/monitor/door.h"
-#include "real/programs/serve/parts.h"
+#include "real/brokers/monitor/monitor.h"
+#include "real/programs/serve/internal.h"
 
 #define LOOPBACK "127.0.0.1"
 #define SLICE_NS (20 * NS_PER_MS)

@@ -1,5 +1,5 @@
 /* The kinds of ports that each node of `crashq serve` can have, and the options that ask for them. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 const struct service_row service_rows[SERVICES] = {
     [SERVICE_AMQP] = {"amqp", "amqp", "port", "AMQP_URL", "AMQP_URLS", .tls = false},

@@ -1,14 +1,14 @@
 /* One run with real clients, from the options to the result. After the run, crashq repeats it from the recorded inputs
  * with oracle and measures, as `crashq run` would, and prints and writes that result. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <errno.h>
 
 #include <glib/gstdio.h>
 
-#include "analysis/result/door.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/trace/door.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 
 /* ---- before the run ---- */
@@ -92,7 +92,7 @@ static int result_print(const struct experiment *experiment, const struct reques
     if (request->output.json)
         cli_print(json);
     else if (!request->output.quiet || status != EXIT_HELD)
-        chapter_print(chapter_of_json(json, wishes));
+        report_print(report_of_json(json, wishes));
     return status;
 }
 

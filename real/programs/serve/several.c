@@ -1,5 +1,5 @@
 /* Several commands in one: `A --and B`. A shell starts them together, and ends with the last one. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include "sim/scenario/text_file.h"
 

@@ -2,7 +2,7 @@
  *
  * While a node is silent, the gateway still reads from its clients, so that the verdict knows their publishes. Their
  * frames wait in the wires, and the gateway's own output, such as heartbeats, waits here. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -10,7 +10,7 @@
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/units.h"
 
 #define READ_BYTES 65536

@@ -3,9 +3,9 @@
  *
  * The cluster has one table of exchanges and bindings. A message is routed when its client publishes it, so that the
  * measures know its queues even if it never reaches a node. The stage has no oracle; the repetition of the run has. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
 

@@ -1,6 +1,6 @@
 /* Tells the user the faults of a running cluster, performs those of the program's processes, and takes the requests of
  * `crashq fault`. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <signal.h>
 

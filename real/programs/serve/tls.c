@@ -1,5 +1,5 @@
 /* TLS between a socket and its link. It only converts bytes, so that a silent node can also withhold the handshake. */
-#include "real/programs/serve/parts.h"
+#include "real/programs/serve/internal.h"
 
 #include <openssl/err.h>
 

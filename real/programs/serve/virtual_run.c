@@ -2,7 +2,7 @@
  *
  * The second run is a copy of this process, which is made before the first run and waits until it is needed. So both
  * begin with the same scenario, users and date. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/result/door.h"
-#include "commands/cli/door.h"
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
 
 #define DAY_S (24 * 60 * 60)
 

@@ -1,6 +1,6 @@
 /* The ledger of a program: a file to which it appends the lines `want ID`, `refused ID`, `done ID` and `once ID`. The
  * patterns of program.ledger make such lines of its output. Each goes to a sink, with a number in place of its id. */
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"

@@ -1,6 +1,6 @@
 /* From a plan to its record, which is all that a result, --resume and a shard know of it.
  *
- * A record is the answer of a run (real/programs/trial/door.h) without story and files, and with these members:
+ * A record is the answer of a run (real/programs/test_run/test_run.h) without story and files, and with these members:
  *
  *     name, description, queues   of a standard failure; `queues` is classic or quorum if both are tried
  *     reduced                     of some runs that did not hold: the answer of the simplest plan with its mistake,
@@ -8,13 +8,13 @@
  *     further                     the same for other mistakes of the run, each as the first problem of its answer
  *
  * Later releases merge these records, so their members keep their meanings. */
-#include "real/programs/conduct/door.h"
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
+#include "real/programs/verdict/verdict.h"
 
 #include <json-c/json.h>
 
-#include "commands/study/experiment/door.h"
-#include "real/programs/trial/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "real/programs/test_run/test_run.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define REDUCTIONS_MAX 10
@@ -34,7 +34,7 @@ static struct json_object *plan_run(struct rig *rig, const struct traits *traits
 
 static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
 {
-    return field_is(answer, "outcome", trial_word(outcome));
+    return field_is(answer, "outcome", test_run_word(outcome));
 }
 
 /* Any problem of the run can be one that only needs time. A command that has failed gains nothing from it. */
@@ -42,9 +42,9 @@ static bool more_time_may_help(struct json_object *answer)
 {
     struct json_object *problem;
     if (outcome_is(answer, OUTCOME_UNTESTED))
-        return !field_is(answer, "key", TRIAL_TOO_BUSY);
+        return !field_is(answer, "key", TEST_RUN_TOO_BUSY);
     for (guint i = 0; (problem = field_item(answer, "problems", i)) != NULL; i++)
-        if (conduct_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
+        if (verdict_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
             return true;
     return false;
 }
@@ -172,7 +172,7 @@ static struct json_object *halt_answer(const struct rig *rig, const struct trait
     g_autofree char *text =
         g_strconcat(crashed ? "the command failed after it got " : "the program acknowledged none of ",
                     rig->bodies != NULL ? "the messages of --bodies" : "the messages that crashq made up", NULL);
-    text_add(problem, "outcome", trial_word(OUTCOME_UNTESTED));
+    text_add(problem, "outcome", test_run_word(OUTCOME_UNTESTED));
     text_add(problem, "key", "feed_refused");
     text_add(problem, "text", text);
     text_add(problem, "remedy",
@@ -180,7 +180,7 @@ static struct json_object *halt_answer(const struct rig *rig, const struct trait
              "their sender in the same command.");
     json_object_array_add(problems, problem);
     json_object_object_add(answer, "problems", problems);
-    text_add(answer, "outcome", trial_word(OUTCOME_UNTESTED));
+    text_add(answer, "outcome", test_run_word(OUTCOME_UNTESTED));
     text_add(answer, "key", "feed_refused");
     return answer;
 }

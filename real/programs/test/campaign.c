@@ -3,12 +3,12 @@
 
 #include <json-c/json.h>
 
-#include "analysis/report/door.h"
-#include "commands/study/folder/door.h"
-#include "commands/study/runner/door.h"
+#include "analysis/report/report.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/runner/runner.h"
 #include "models/base/units.h"
-#include "real/programs/conduct/door.h"
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
+#include "real/programs/verdict/verdict.h"
 #include "sim/scenario/load.h"
 
 #define DIGESTED_BYTES_MAX (64 << 20)
@@ -85,7 +85,7 @@ static bool record_accept(void *context, const struct task *task, void *text)
     if (field(record, "key") != NULL)
         record_is_first(&(struct numbered){campaign, task->number}, record);
     g_ptr_array_add(campaign->records, record);
-    campaign->failed += field_is(record, "outcome", trial_word(OUTCOME_FAILED));
+    campaign->failed += field_is(record, "outcome", test_run_word(OUTCOME_FAILED));
     return true;
 }
 

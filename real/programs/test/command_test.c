@@ -1,9 +1,9 @@
 /* crashq test: runs an unchanged program in virtual time under the standard failures, and searches for more. */
-#include "commands/study/folder/door.h"
-#include "commands/study/shards/door.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/shards/shards.h"
 #include "models/base/units.h"
-#include "real/programs/serve/door.h"
-#include "real/programs/test/door.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/test/test.h"
 
 #define BUDGET_NS (60 * NS_PER_S)
 #define REAL_BUDGET_NS (180 * NS_PER_S)

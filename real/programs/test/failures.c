@@ -1,8 +1,8 @@
 /* The standard failures of `crashq test`: a table, and the plans that its rows give for one program. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 
 #define STREAM_NS (40 * NS_PER_S)
 #define WATCHED_NS (15 * NS_PER_S)

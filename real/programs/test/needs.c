@@ -1,7 +1,7 @@
 /* Adds the things that a program lacks to its scenario. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "sim/scenario/text_file.h"
 
 #define BODY "{\"id\": \"{{id}}\", \"n\": {{n}}}"

@@ -1,8 +1,8 @@
 /* The simplifications of a plan, and its scenario. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
+#include "real/brokers/audit/audit.h"
 #include "sim/scenario/value.h"
 
 #define SECONDS(count) ((count)*NS_PER_S)

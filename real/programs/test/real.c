@@ -1,10 +1,10 @@
 /* The rig of a test beside a real broker. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
-#include "real/brokers/audit/door.h"
-#include "real/brokers/live/door.h"
-#include "real/programs/serve/door.h"
-#include "real/programs/trial/door.h"
+#include "real/brokers/audit/audit.h"
+#include "real/brokers/live/live.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/test_run/test_run.h"
 #include "sim/scenario/load.h"
 
 /* The parts of a request that need crashq's own broker. False: an error was printed. */

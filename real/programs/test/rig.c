@@ -1,5 +1,5 @@
-/* The things that all runs of one `crashq test` share, and the start of a run (real/programs/trial/door.h). */
-#include "real/programs/test/parts.h"
+/* The things that all runs of one `crashq test` share, and the start of a run (real/programs/test_run/test_run.h). */
+#include "real/programs/test/internal.h"
 
 #include <errno.h>
 #include <glib-unix.h>
@@ -8,11 +8,11 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-#include "analysis/launch/door.h"
-#include "analysis/report/door.h"
-#include "real/brokers/audit/door.h"
-#include "real/programs/serve/door.h"
-#include "real/programs/trial/door.h"
+#include "analysis/launch/launch.h"
+#include "analysis/report/report.h"
+#include "real/brokers/audit/audit.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/test_run/test_run.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
@@ -210,7 +210,7 @@ static void core_leave(struct rig *rig, guint core)
 }
 
 /* A signal from the terminal reaches only crashq, so no run is judged as if its program had ended by itself. */
-static void trial_detach(gpointer core)
+static void test_run_detach(gpointer core)
 {
     cpu_set_t only;
     CPU_ZERO(&only);
@@ -223,7 +223,7 @@ static void trial_detach(gpointer core)
 }
 
 /* Returns 0 after an error. */
-static GPid trial_start(struct rig *rig, const int files[LAUNCH_FILES], bool learns, guint core)
+static GPid test_run_start(struct rig *rig, const int files[LAUNCH_FILES], bool learns, guint core)
 {
     g_autoptr(GPtrArray) words = g_ptr_array_new();
     g_autofree char *file = rig->file != NULL ? g_canonicalize_filename(rig->file, NULL) : NULL;
@@ -240,7 +240,7 @@ static GPid trial_start(struct rig *rig, const int files[LAUNCH_FILES], bool lea
     g_autoptr(GError) error = NULL;
     struct launch launch = {.words = (const char *const *)words->pdata,
                             .file = "/proc/self/exe",
-                            .prepare = trial_detach,
+                            .prepare = test_run_detach,
                             .context = GUINT_TO_POINTER(core)};
     GPid id = launch_start(&launch, files, &error);
     if (id == 0 && error_is_first(rig, EXIT_IO))
@@ -249,14 +249,14 @@ static GPid trial_start(struct rig *rig, const int files[LAUNCH_FILES], bool lea
 }
 
 /* Reads to the end. After an interrupt or an error of another run, it ends this one. */
-static GString *answer_read(struct rig *rig, int from, GPid trial)
+static GString *answer_read(struct rig *rig, int from, GPid test_run)
 {
     GString *text = g_string_new(NULL);
     char bytes[BUFSIZ];
     bool told = false;
     for (ssize_t count = -1; count != 0;) {
         if (!told && (told = cli_interrupted() || g_atomic_int_get(&rig->status) != EXIT_HELD))
-            kill(trial, SIGTERM);
+            kill(test_run, SIGTERM);
         count = poll(&(struct pollfd){.fd = from, .events = POLLIN}, 1, INTERRUPT_MS) > 0
                     ? read(from, bytes, sizeof bytes)
                     : -1;
@@ -265,7 +265,7 @@ static GString *answer_read(struct rig *rig, int from, GPid trial)
     return text;
 }
 
-static void trial_failed(struct rig *rig, int output, int wait_status)
+static void test_run_failed(struct rig *rig, int output, int wait_status)
 {
     int status =
         WIFEXITED(wait_status) && WEXITSTATUS(wait_status) != EXIT_HELD ? WEXITSTATUS(wait_status) : EXIT_INTERNAL;
@@ -281,14 +281,14 @@ static void trial_failed(struct rig *rig, int output, int wait_status)
         cli_say(stderr, "crashq: signal %d has ended a run\n", WTERMSIG(wait_status));
 }
 
-static struct json_object *trial_await(struct rig *rig, GPid trial, int answer, int output)
+static struct json_object *test_run_await(struct rig *rig, GPid test_run, int answer, int output)
 {
-    g_autoptr(GString) text = answer_read(rig, answer, trial);
+    g_autoptr(GString) text = answer_read(rig, answer, test_run);
     g_autofree char *problem = NULL;
-    int status = launch_wait(trial);
+    int status = launch_wait(test_run);
     struct json_object *tree = status == 0 ? stored_json_parse(text->str, &problem) : NULL;
     if (tree == NULL)
-        trial_failed(rig, output, status);
+        test_run_failed(rig, output, status);
     return tree;
 }
 
@@ -301,10 +301,10 @@ struct json_object *rig_run(struct rig *rig, const struct tree_node *scenario, b
     if (!ready && error_is_first(rig, EXIT_IO))
         cli_say(stderr, "crashq: cannot prepare a run: %s. Use fewer --jobs\n", g_strerror(errno));
     guint core = learns ? 0 : core_take(rig);
-    int files[] = {input, output, output, [TRIAL_DESCRIPTOR] = ends[1]};
-    GPid trial = ready ? trial_start(rig, files, learns, core) : 0;
+    int files[] = {input, output, output, [TEST_RUN_DESCRIPTOR] = ends[1]};
+    GPid test_run = ready ? test_run_start(rig, files, learns, core) : 0;
     close(ends[1]);
-    struct json_object *answer = trial != 0 ? trial_await(rig, trial, ends[0], output) : NULL;
+    struct json_object *answer = test_run != 0 ? test_run_await(rig, test_run, ends[0], output) : NULL;
     core_leave(rig, core);
     close(ends[0]);
     close(output);

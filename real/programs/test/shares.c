@@ -3,12 +3,12 @@
  * Such a run strikes them one after the other, and ends at the first one that does not hold. Only an answer `held`
  * counts. Each other failure runs alone, so no finding depends on an earlier fault. The groups follow from the list of
  * the plans alone, so --jobs, --resume and shards do not change a record. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
 #include <json-c/json.h>
 
-#include "real/brokers/audit/door.h"
-#include "real/programs/trial/door.h"
+#include "real/brokers/audit/audit.h"
+#include "real/programs/test_run/test_run.h"
 
 #define TURNS_MAX 7 /* a longer run saves little more, and keeps other processors idle */
 
@@ -75,9 +75,9 @@ void plans_share(struct rig *rig, const struct traits *traits, GArray *plans)
 
 static struct json_object *share_run(struct rig *rig, const struct traits *traits, const struct share *share)
 {
-    struct tree_node *root = edit_value("{" TRIAL_TURNS ": []}");
+    struct tree_node *root = edit_value("{" TEST_RUN_TURNS ": []}");
     for (guint i = 0; i < share->plans->len; i++)
-        g_ptr_array_add(tree_get(root, TRIAL_TURNS)->items,
+        g_ptr_array_add(tree_get(root, TEST_RUN_TURNS)->items,
                         plan_scenario(rig, traits, &g_array_index(share->plans, struct plan, i)));
     struct json_object *answer = rig_run(rig, root, false);
     tree_free(root);
@@ -93,7 +93,7 @@ struct json_object *share_answer(struct rig *rig, const struct traits *traits, c
     if (!share->has_run)
         share->answer = share_run(rig, traits, share);
     share->has_run = true;
-    struct json_object *held = field_item(share->answer, TRIAL_TURNS, plan->turn), *copy = NULL;
+    struct json_object *held = field_item(share->answer, TEST_RUN_TURNS, plan->turn), *copy = NULL;
     if (held != NULL)
         CHECK(json_object_deep_copy(held, &copy, NULL) == 0);
     return copy;

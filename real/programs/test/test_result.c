@@ -1,13 +1,13 @@
 /* The result of `crashq test`, from its records (attempt.c). docs/reference/results.md describes its files. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
 #include <math.h>
 
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 #include "analysis/result/json.h"
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
-#include "real/programs/conduct/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
+#include "real/programs/verdict/verdict.h"
 #include "sim/scenario/profile.h"
 
 #define RECORD_DEPTH_MAX 16
@@ -26,8 +26,8 @@ struct summary {
     const GPtrArray *records;
     struct json_object *program;
     GArray *findings;
-    guint runs, standard, outcomes[TRIAL_ROWS]; /* the last ones: of the search */
-    guint touched;                              /* runs in which a fault has reached the program */
+    guint runs, standard, outcomes[TEST_RUN_ROWS]; /* the last ones: of the search */
+    guint touched;                                 /* runs in which a fault has reached the program */
 };
 
 /* ---- the program ---- */
@@ -172,11 +172,11 @@ static void finding_count(struct summary *summary, struct json_object *record, g
         return;
     struct finding finding = {.key = g_steal_pointer(&key),
                               .reduced = reduced,
-                              .outcome = trial_row_of(record)->outcome,
+                              .outcome = test_run_row_of(record)->outcome,
                               .first = run,
                               .last = run,
                               .runs = 1,
-                              .only_classic = field_is(reduced, "with_quorum", trial_word(OUTCOME_HELD))};
+                              .only_classic = field_is(reduced, "with_quorum", test_run_word(OUTCOME_HELD))};
     g_array_append_val(summary->findings, finding);
 }
 
@@ -185,7 +185,7 @@ static void findings_count(struct summary *summary, struct json_object *record, 
     struct json_object *problem = field_item(record, "problems", 0);
     finding_count(summary, record, run, problem != NULL ? problem : record);
     for (guint i = 1; (problem = field_item(record, "problems", i)) != NULL; i++)
-        if (trial_row_of(problem)->outcome == OUTCOME_FAILED && field_is(problem, "follows", "false"))
+        if (test_run_row_of(problem)->outcome == OUTCOME_FAILED && field_is(problem, "follows", "false"))
             finding_count(summary, record, run, problem);
 }
 
@@ -220,10 +220,10 @@ static struct summary summary_new(const GPtrArray *records)
         struct json_object *record = records->pdata[run];
         if (record == NULL)
             continue;
-        const struct trial_row *row = trial_row_of(record);
+        const struct test_run_row *row = test_run_row_of(record);
         summary.runs++;
         summary.standard += field(record, "name") != NULL;
-        summary.outcomes[row - trial_rows] += field(record, "name") == NULL;
+        summary.outcomes[row - test_run_rows] += field(record, "name") == NULL;
         summary.touched += row->outcome != OUTCOME_SKIPPED && field_count(record, "struck") > 0;
         if (row->outcome > OUTCOME_HELD)
             findings_count(&summary, record, run);
@@ -323,7 +323,7 @@ static void others_json(struct json *json, const struct summary *summary)
         struct json_object *record = summary->records->pdata[run], *problem;
         for (guint i = 1; !field_is(record, "exited", "true") && (problem = field_item(record, "problems", i)) != NULL;
              i++)
-            if (trial_row_of(problem)->outcome == OUTCOME_FAILED &&
+            if (test_run_row_of(problem)->outcome == OUTCOME_FAILED &&
                 g_hash_table_add(known, (char *)field_text(problem, "key")))
                 json_copy(json, NULL, problem);
     }
@@ -336,11 +336,11 @@ static void runs_with_json(struct json *json, const struct summary *summary)
     guint lost = 0, unexplained = 0, permitted = 0, twice = 0;
     for (guint run = 0; run < summary->records->len; run++) {
         struct json_object *record = summary->records->pdata[run];
-        if (record == NULL || trial_row_of(record)->outcome == OUTCOME_FAILED)
+        if (record == NULL || test_run_row_of(record)->outcome == OUTCOME_FAILED)
             continue;
         bool is_open = field_is(record, "blame_open", "true");
         lost += field_number(record, "lost") > 0 && !is_open;
-        unexplained += is_open && trial_row_of(record)->outcome == OUTCOME_HELD;
+        unexplained += is_open && test_run_row_of(record)->outcome == OUTCOME_HELD;
         permitted += field_number(record, "permitted") > 0;
         twice += field_number(record, "twice") > 0;
     }
@@ -373,8 +373,8 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     rows_json(&json, summary);
     json_open(&json, "search", '{');
     json_unsigned(&json, "runs", summary->runs - summary->standard);
-    for (size_t i = 0; i < TRIAL_ROWS; i++)
-        json_unsigned(&json, trial_rows[i].word, summary->outcomes[i]);
+    for (size_t i = 0; i < TEST_RUN_ROWS; i++)
+        json_unsigned(&json, test_run_rows[i].word, summary->outcomes[i]);
     json_close(&json, '}');
     runs_with_json(&json, summary);
     texts_json(&json, "limits", limits, NULL);
@@ -448,9 +448,9 @@ int test_result_present(const GPtrArray *records, const struct request *request,
     if (request->output.json)
         cli_print(json);
     else
-        chapter_print(chapter_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
-                                                                 .program = command != NULL ? program->str : NULL,
-                                                                 .directory = directory}));
+        report_print(report_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
+                                                               .program = command != NULL ? program->str : NULL,
+                                                               .directory = directory}));
     if (!folder_write(records, json, request, directory))
         return exit_worst(status, EXIT_IO);
     if (!request->output.json)

@@ -3,11 +3,11 @@
  * Each such run shows things that the program lacks: queues, exchanges, bindings for its messages, and messages for its
  * consumers. They are added to the scenario of the rig, until a run needs nothing more. That run gives the moments at
  * which faults can strike. */
-#include "real/programs/test/parts.h"
+#include "real/programs/test/internal.h"
 
 #include "models/base/units.h"
-#include "real/brokers/audit/door.h"
-#include "real/programs/trial/door.h"
+#include "real/brokers/audit/audit.h"
+#include "real/programs/test_run/test_run.h"
 
 #define ROUNDS_MAX 25
 #define LEARNING "240s"            /* longer than three usual heartbeat timeouts */
@@ -181,10 +181,10 @@ static void problem_weigh(struct traits *traits, const struct rig *rig)
     bool crashed = field_is(answer, "key", "command_failed") && rig->bodies == NULL;
     traits->rejects_feed = traits->feeds->len > 0 && field_number(answer, "deliveries") > 0 &&
                            (crashed || (field_number(answer, "survey.completed") == 0 &&
-                                        !field_is(answer, "outcome", trial_word(OUTCOME_FAILED))));
-    traits->halts = traits->rejects_feed || field_is(answer, "outcome", trial_word(OUTCOME_FAILED)) ||
-                    field_is(answer, "key", TRIAL_NO_LOGIN) || field_is(answer, "key", TRIAL_IDLE) ||
-                    field_is(answer, "key", TRIAL_TOO_BUSY);
+                                        !field_is(answer, "outcome", test_run_word(OUTCOME_FAILED))));
+    traits->halts = traits->rejects_feed || field_is(answer, "outcome", test_run_word(OUTCOME_FAILED)) ||
+                    field_is(answer, "key", TEST_RUN_NO_LOGIN) || field_is(answer, "key", TEST_RUN_IDLE) ||
+                    field_is(answer, "key", TEST_RUN_TOO_BUSY);
 }
 
 void traits_init(struct traits *traits)

@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/figure/door.h"
+#include "analysis/figure/figure.h"
 
 #define LIVELY_S 30 /* the visible time */
 

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "analysis/launch/door.h"
+#include "analysis/launch/launch.h"
 
 #define SHELL(script) ((const char *[]){"sh", "-c", script, NULL})
 

@@ -93,7 +93,7 @@ static void an_outage_that_was_cut_short_fails_or_is_untested(void **state)
 {
     struct trial *trial = *state;
     measure_set(trial, "outage.publish.longest", 5);
-    g_array_index(trial->run.program, struct measure, 0).range = (struct value_range){CUT_BY_RUN_END, 5, INFINITY};
+    g_array_index(trial->run.program, struct measure, 0).range = (struct value_range){CENSORED_BY_RUN_END, 5, INFINITY};
     trial->permits[harm_name_of_severity(SEVERITY_UNAVAILABLE)] = 10;
     assert_int_equal(verdict(trial), OUTCOME_UNTESTED);
     trial->permits[harm_name_of_severity(SEVERITY_UNAVAILABLE)] = 4;

@@ -14,7 +14,7 @@ enum { RUNS = 10 };
 
 static struct value_range from(double at_least, double at_most)
 {
-    return (struct value_range){CUT_BY_RUN_END, at_least, at_most};
+    return (struct value_range){CENSORED_BY_RUN_END, at_least, at_most};
 }
 
 static void an_expectation_holds_only_for_the_whole_range(G_GNUC_UNUSED void **state)

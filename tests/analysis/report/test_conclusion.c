@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <json-c/json.h>
 
-#include "analysis/report/door.h"
+#include "analysis/report/report.h"
 
 #define MEASURES(value, width)                                                                                         \
     "'measures': {'messages.lost': {'mean': 0}, 'latency.confirm.p50': {'mean': " #value ", 'half_width': " #width "}" \
@@ -30,12 +30,12 @@ static GStrv conclusion_of(const char *entries)
 {
     g_autofree char *json = g_strdelimit(g_strdup_printf("[%s]", entries), "'", '"');
     struct json_object *result = json_tokener_parse(json);
-    struct chapter *chapter = chapter_new();
-    entries_conclude(chapter, result);
+    struct report *report = report_new();
+    entries_conclude(report, result);
     json_object_put(result);
-    chapter_rank(chapter);
-    GStrv sentences = chapter_conclusion(chapter);
-    chapter_free(chapter);
+    report_rank(report);
+    GStrv sentences = report_conclusion(report);
+    report_free(report);
     return sentences;
 }
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/result/door.h"
+#include "analysis/result/result.h"
 
 static struct json_object *parsed(const char *text)
 {

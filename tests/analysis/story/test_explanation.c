@@ -8,10 +8,10 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "commands/study/experiment/door.h"
-#include "commands/study/trace/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/trace/trace.h"
 #include "models/broker/broker.h"
-#include "models/inspector/inspector.h"
+#include "models/invariants/invariants.h"
 #include "sim/scenario/load.h"
 
 typedef int (*step_function)(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs);
@@ -174,7 +174,7 @@ static void a_reconnection_between_two_deliveries_is_told(void **state)
     expect_text(story, "app.1 disconnected from n1\n.*app.1 connected to n1\n.*redelivered is broken", true);
 }
 
-/* ---- causes that the inspector names, without the faults that would turn them into harm ---- */
+/* ---- causes that the invariant checker names, without the faults that would turn them into harm ---- */
 
 #define VERIFIED "duration: 3s\ncluster: {nodes: 3, verify: true, sizes: {log-slack: 1KiB}}\n" PRODUCER
 #define GROUP                                                                                                          \
@@ -338,7 +338,7 @@ static void each_kind_of_mismatch_has_words_with_its_values(void **state)
     (void)state;
     struct scenario *scenario = loaded(QUORUM PRODUCER);
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
-    for (uint64_t kind = MISMATCH_NONE + 1; kind < MISMATCH_KINDS || inspector_rule(kind) != NULL; kind++) {
+    for (uint64_t kind = MISMATCH_NONE + 1; kind < MISMATCH_KINDS || invariants_rule(kind) != NULL; kind++) {
         struct mismatch mismatch = {.kind = kind, .values = {1, 1, 1, 1}, .message = UINT64_C(3) << 32 | 9};
         g_autofree char *expected = mismatch_expected(shape, &mismatch), *seen = mismatch_seen(shape, &mismatch);
         assert_non_null(expected);

@@ -1,5 +1,5 @@
 /* The formats of a trace: valid JSON, and a diagram in which no text hides another one. */
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 #include "tests/support/json_text.h"
 #include "tests/support/recorded_trace.h"

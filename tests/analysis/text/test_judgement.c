@@ -88,13 +88,13 @@ static void only_the_word_held_is_read_as_held(void **state)
     const char *const others[] = {"vacuous", "not judged", "HELD", "held ", "passed", ""};
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
         assert_int_equal(verdict_outcome(others[i]), OUTCOME_UNTESTED);
-        assert_int_equal(trial_row_named(others[i])->outcome, OUTCOME_FAILED);
+        assert_int_equal(test_run_row_named(others[i])->outcome, OUTCOME_FAILED);
     }
     assert_int_equal(verdict_outcome(NULL), OUTCOME_UNTESTED);
     for (enum outcome_kind outcome = OUTCOME_HELD; outcome < OUTCOME_KINDS; outcome++)
         assert_int_equal(verdict_outcome(outcome_rows[outcome].verdict), outcome);
-    for (size_t i = 0; i < TRIAL_ROWS; i++)
-        assert_ptr_equal(trial_row_named(trial_rows[i].word), &trial_rows[i]);
+    for (size_t i = 0; i < TEST_RUN_ROWS; i++)
+        assert_ptr_equal(test_run_row_named(test_run_rows[i].word), &test_run_rows[i]);
 }
 
 static void junit_shows_only_a_held_case_as_passed(void **state)

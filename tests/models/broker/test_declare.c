@@ -303,7 +303,8 @@ static void queues_come_and_go_at_any_moment_and_leave_no_message_behind(void **
             const struct broker *broker = broker_of(cluster->node[node].node);
             assert_true(cluster->node[node].client_open[PUBLISHER] && cluster->node[node].client_open[CONSUMER]);
             assert_int_equal(broker->node.pool.messages, 0);
-            assert_int_equal(broker->tickets + broker->parcels + broker->buffered + broker->subscriptions, 0);
+            assert_int_equal(
+                broker->pending_confirms + broker->routed_copies + broker->buffered + broker->subscriptions, 0);
         }
         cluster_free(cluster);
     }

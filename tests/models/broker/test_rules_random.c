@@ -205,7 +205,7 @@ static void nothing_is_left(struct game *game)
     for (uint16_t self = 0; self < RULE_NODES; self++) {
         const struct node *node = game->lab.cluster->node[self].node;
         const struct broker *broker = broker_of(node);
-        assert_int_equal(broker->buffered + broker->tickets + broker->parcels + broker->alarms, 0);
+        assert_int_equal(broker->buffered + broker->pending_confirms + broker->routed_copies + broker->alarms, 0);
         assert_int_equal(broker->subscriptions, self == game->lab.at ? 2 : 0);
         assert_int_equal(node->pool.memory_bytes | node->pool.disk_bytes, 0);
         assert_true(broker->rulebook_table == 0 || rulebook_of(node)->overdue == 0);

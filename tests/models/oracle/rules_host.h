@@ -11,7 +11,7 @@ static inline struct oracle_host *rules_prepare(struct queue_rules rules)
     static const struct dead_turn turns[] = {{1, ORDERS, 0, 0, LOGS, 2}, {1, ORDERS, 1, 0, ORDERS, 1}};
     static const uint16_t trails[ACTORS] = {[WEB] = 1};
     struct oracle_host *host = host_prepare(PROPERTIES(PROPERTY_ALARM));
-    host->config.rules = host->config.ledgers = host->config.audits = 1;
+    host->config.rules = host->config.shadows = host->config.audits = 1;
     host->config.spare = 4;
     host->queues[ORDERS].promised = host->queues[LOGS].promised =
         properties_or(PROPERTIES(PROPERTY_SERVES), PROPERTIES_OF_RULES);

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_TESTS_HOST_SUBJECTS_H
 #define CRASHQ_TESTS_HOST_SUBJECTS_H
 
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "tests/real/supervisor/subject_tools.h"
 
 #define ABOUT(value, expected) MUST(ABS((value) - (expected)) < 0.02)

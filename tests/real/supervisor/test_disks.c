@@ -9,7 +9,7 @@
 #include <sys/statvfs.h>
 
 #include "models/base/units.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "tests/real/supervisor/disk_histories.h"
 
 #define NODE 0

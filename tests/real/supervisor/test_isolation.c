@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 
 #define NOBODY 65534
 #define FAILED 1

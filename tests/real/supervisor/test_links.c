@@ -11,8 +11,8 @@
 #include <sys/ioctl.h>
 
 #include "models/base/units.h"
-#include "real/supervisor/door.h"
 #include "real/supervisor/hosts.h"
+#include "real/supervisor/supervisor.h"
 #include "tests/real/supervisor/subject_tools.h"
 
 #define PORT 5672

@@ -10,7 +10,7 @@
 #include <linux/filter.h>
 
 #include "models/base/units.h"
-#include "real/supervisor/door.h"
+#include "real/supervisor/supervisor.h"
 #include "tests/real/supervisor/subjects.h"
 
 #define END_NS (10000 * NS_PER_S)

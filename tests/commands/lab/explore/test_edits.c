@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/explore/parts.h"
+#include "commands/lab/explore/internal.h"
 
 static void assert_edit(const char *before, struct edit edit, const char *after)
 {

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "commands/lab/search/branches.h"
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 #include "commands/study/experiment/beginning.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"

@@ -7,10 +7,10 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/replay/door.h"
-#include "commands/lab/search/parts.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/lab/search/internal.h"
 #include "commands/lab/search/swarm.h"
-#include "commands/study/trace/door.h"
+#include "commands/study/trace/trace.h"
 #include "models/base/bits.h"
 #include "models/base/draw.h"
 #include "models/base/host.h"

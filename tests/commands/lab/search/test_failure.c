@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "commands/lab/search/door.h"
+#include "commands/lab/search/search.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

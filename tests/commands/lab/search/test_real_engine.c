@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/door.h"
-#include "commands/study/trace/door.h"
+#include "commands/lab/search/search.h"
+#include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 

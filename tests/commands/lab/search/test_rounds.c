@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/door.h"
+#include "commands/lab/search/search.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"

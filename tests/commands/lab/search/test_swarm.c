@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "commands/lab/search/guide.h"
-#include "commands/lab/search/parts.h"
+#include "commands/lab/search/internal.h"
 #include "commands/lab/search/range.h"
 #include "commands/lab/search/swarm.h"
 #include "models/base/units.h"

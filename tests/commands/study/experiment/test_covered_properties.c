@@ -9,9 +9,9 @@
 #include <json.h>
 #include <string.h>
 
-#include "analysis/report/door.h"
-#include "commands/lab/replay/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/report/report.h"
+#include "commands/lab/replay/replay.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "tests/support/assert_properties.h"
@@ -79,16 +79,16 @@ static void the_entries_of_both_properties_have_the_violation(void **state)
 static void the_test_cases_of_both_properties_fail(void **state)
 {
     (void)state;
-    struct subject subject = {.result = result_new(), .chapter = chapter_new()};
+    struct subject subject = {.result = result_new(), .report = report_new()};
     g_autoptr(GString) failed = g_string_new(NULL);
     property_results_add(&subject);
-    for (guint i = 0; i < subject.chapter->cases->len; i++) {
-        const struct judgement *one = &g_array_index(subject.chapter->cases, struct judgement, i);
+    for (guint i = 0; i < subject.report->cases->len; i++) {
+        const struct judgement *one = &g_array_index(subject.report->cases, struct judgement, i);
         if (one->outcome == OUTCOME_FAILED)
             g_string_append_printf(failed, "%s; ", one->key);
     }
     assert_string_equal(failed->str, "property detection; property fencing; ");
-    chapter_free(subject.chapter);
+    report_free(subject.report);
     json_object_put(subject.result);
 }
 

@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "analysis/measures/latency_bins.h"
+#include "commands/study/experiment/runs.h"
 #include "commands/study/experiment/experiment.h"
-#include "commands/study/experiment/door.h"
 #include "sim/scenario/load.h"
 
 static const char lossy[] = "duration: 5s\n"

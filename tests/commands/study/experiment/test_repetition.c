@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "analysis/measures/timeline.h"
-#include "commands/study/experiment/door.h"
+#include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
@@ -121,11 +121,11 @@ static void a_repetition_stops_at_its_time_and_has_no_measures_if_its_events_run
     (void)state;
     struct first_run run = first_run(drawn_faults[0], 1);
     struct run_result *early = run_repeat(run.shape, 1, run.occurrences, G_GINT64_CONSTANT(2525000000), G_MAXUINT64);
-    struct run_result *cut = run_repeat(run.shape, 1, run.occurrences, NS_NEVER, 100);
+    struct run_result *censored = run_repeat(run.shape, 1, run.occurrences, NS_NEVER, 100);
     assert_int_equal((int)result_value(early, "messages.attempted"), 50);
-    assert_null(cut->measures);
+    assert_null(censored->measures);
     run_result_free(early);
-    run_result_free(cut);
+    run_result_free(censored);
     first_run_clear(&run);
 }
 

@@ -10,10 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "analysis/report/door.h"
-#include "commands/cli/door.h"
-#include "commands/lab/check/door.h"
-#include "commands/lab/run/parts.h"
+#include "analysis/report/report.h"
+#include "commands/cli/cli.h"
+#include "commands/lab/check/check.h"
+#include "commands/lab/run/internal.h"
 #include "models/broker/broker.h"
 #include "sim/scenario/load.h"
 
@@ -144,7 +144,7 @@ static int step_that_fails_once(struct node *node, const struct broker_input *in
 static void check_print(const void *checked)
 {
     g_autofree char *json = checked_json(checked, FALSE);
-    chapter_print(chapter_of_json(json, (struct page_wishes){0}));
+    report_print(report_of_json(json, (struct page_wishes){0}));
 }
 
 static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_differs(void **state)

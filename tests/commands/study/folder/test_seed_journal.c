@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "commands/study/experiment/door.h"
-#include "commands/study/folder/door.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 
 static const struct output_options resuming = {.resume = TRUE, .quiet = TRUE};

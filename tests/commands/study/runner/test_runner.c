@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "commands/study/folder/door.h"
-#include "commands/study/runner/door.h"
+#include "commands/study/folder/folder.h"
+#include "commands/study/runner/runner.h"
 
 /* A record is "SEED.PART". */
 struct notes {

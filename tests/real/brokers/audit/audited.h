@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "real/brokers/import/door.h"
+#include "real/brokers/import/import.h"
 #include "sim/scenario/load.h"
 
 #define V3 "'rabbit_version': '3.13.7', "

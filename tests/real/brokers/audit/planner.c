@@ -1,7 +1,7 @@
 /* Writes the plan with the named remedies for the file of a broker, whether or not an audit would choose them.
  * Usage: planner RESULT_DIR 'REMEDY...' FILE [FILE] [KEY=VALUE...] */
 #include "models/base/check.h"
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

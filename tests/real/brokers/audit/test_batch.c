@@ -8,8 +8,8 @@
 
 #include <string.h>
 
+#include "real/brokers/audit/audit.h"
 #include "real/brokers/audit/batch.h"
-#include "real/brokers/audit/door.h"
 #include "sim/scenario/load.h"
 
 enum { CASES_MAX = 4 };

@@ -1,5 +1,5 @@
 /* The mistakes that an audit finds in definitions, and the correct files that look like them. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "tests/real/brokers/audit/audited.h"
 
 /* `expected` is a pattern for all texts, with a newline after each. */

@@ -1,5 +1,5 @@
 /* The changed definitions of a plan. Each test imports their text again, as a broker would. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "tests/real/brokers/audit/audited.h"
 
 typedef struct changed {

@@ -1,5 +1,5 @@
 /* Each change that a plan simulates stands in its files, in the terms of its broker. These tests simulate nothing. */
-#include "real/brokers/audit/parts.h"
+#include "real/brokers/audit/internal.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/profile.h"
 #include "tests/real/brokers/audit/audited.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "analysis/measures/agreement.h"
-#include "real/brokers/live/door.h"
+#include "real/brokers/live/live.h"
 #include "sim/scenario/load.h"
 
 static const char text[] = "duration: 10s\n"

@@ -1,10 +1,10 @@
 /* The first lines for histories of the clients of a real broker. */
 #include "tests/sim/scenario/loaded.h"
 
-#include "analysis/report/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/report/report.h"
+#include "commands/study/experiment/experiment.h"
 #include "real/brokers/live/broker.h"
-#include "real/brokers/live/door.h"
+#include "real/brokers/live/live.h"
 
 enum { NODE, PRODUCER, CONSUMER };
 
@@ -64,14 +64,14 @@ static void concludes(const char *set, const char *badge, const char *const *lin
     live_runs_keep(&runs, &runs.plan, history);
     live_runs_judge(&runs);
     g_autofree char *json = report_json(runs.experiment, runs.experiment->results->pdata[0], FALSE);
-    struct chapter *chapter = chapter_of_json(json, (struct page_wishes){0});
-    g_auto(GStrv) conclusion = chapter_conclusion(chapter);
-    g_autofree char *all = g_strjoinv("\n", conclusion), *shown = chapter_badge(chapter);
+    struct report *report = report_of_json(json, (struct page_wishes){0});
+    g_auto(GStrv) conclusion = report_conclusion(report);
+    g_autofree char *all = g_strjoinv("\n", conclusion), *shown = report_badge(report);
     for (guint i = 0; lines[i] != NULL; i++)
         if (conclusion[i] == NULL || !g_str_has_prefix(conclusion[i], lines[i]))
             fail_msg("statement %u is not '%s':\n%s", i + 1, lines[i], all);
     assert_string_equal(shown, badge);
-    chapter_free(chapter);
+    report_free(report);
     live_runs_clear(&runs);
     scenario_free(scenario);
 }

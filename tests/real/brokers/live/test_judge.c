@@ -6,7 +6,7 @@
 #include "analysis/measures/agreement.h"
 #include "analysis/measures/expect.h"
 #include "real/brokers/live/broker.h"
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 #include "tests/support/assert_properties.h"
 
 enum { NODE, PRODUCER, CONSUMER };

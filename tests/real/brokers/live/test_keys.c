@@ -2,7 +2,7 @@
  * walks the table of keys, so a new key that a run would ignore fails here. */
 #include "tests/sim/scenario/loaded.h"
 
-#include "real/brokers/live/parts.h"
+#include "real/brokers/live/internal.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"

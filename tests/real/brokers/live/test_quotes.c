@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/story/door.h"
+#include "analysis/story/story.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 #include "sim/run/simulator.h"
 #include "tests/support/small_scenario.h"
 

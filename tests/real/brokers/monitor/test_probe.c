@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 
 #define NODE "rabbitmq_identity_info 1\n"
 #define READY "rabbitmq_queue_messages_ready"

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "models/base/units.h"
-#include "real/brokers/monitor/door.h"
+#include "real/brokers/monitor/monitor.h"
 #include "sim/scenario/load.h"
 
 static void assert_reads(const char *query, const char *selectors, int64_t lookback_s)

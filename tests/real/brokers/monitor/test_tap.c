@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "real/brokers/monitor/parts.h"
+#include "real/brokers/monitor/internal.h"
 
 struct lab {
     struct tap *tap;

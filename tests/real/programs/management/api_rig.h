@@ -2,7 +2,7 @@
 #ifndef CRASHQ_TESTS_API_RIG_H
 #define CRASHQ_TESTS_API_RIG_H
 
-#include "real/programs/management/door.h"
+#include "real/programs/management/management.h"
 #include "tests/real/programs/amqp/rig.h"
 
 #define API_SLOT 2 /* the socket of the API's own connections */

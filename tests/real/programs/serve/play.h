@@ -10,13 +10,13 @@
 
 #include <cmocka.h>
 
-#include "analysis/report/door.h"
-#include "analysis/result/door.h"
-#include "commands/study/experiment/door.h"
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
 #include "models/broker/exchange.h"
-#include "real/programs/conduct/door.h"
-#include "real/programs/serve/door.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/verdict/verdict.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -220,7 +220,7 @@ static inline int play_end(struct play *play, enum guest_ending how)
     g_ptr_array_add(play->experiment->results, play->result);
     experiment_judge(play->experiment);
     if (play->result->failure != NULL || properties_any(run_violated(play->experiment, play->result))) {
-        chapter_print(chapter_of_json(report_json(play->experiment, play->result, FALSE), (struct page_wishes){0}));
+        report_print(report_of_json(report_json(play->experiment, play->result, FALSE), (struct page_wishes){0}));
         fail_msg("%s", play->yaml);
     }
     assert_true(digest_equal(live->guest->fingerprint, play->scenario->guest->fingerprint));
@@ -239,7 +239,7 @@ static inline void notice_loss(struct play *play, uint32_t wire)
 
 static inline uint64_t deeds(const struct play *play, enum deed deed)
 {
-    return play->result->conduct->deeds[deed].count;
+    return play->result->program_verdict->deeds[deed].count;
 }
 
 static inline uint64_t measured(const struct play *play, const char *path)

@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "commands/cli/door.h"
-#include "real/programs/serve/door.h"
-#include "real/programs/serve/parts.h"
+#include "commands/cli/cli.h"
+#include "real/programs/serve/internal.h"
+#include "real/programs/serve/serve.h"
 
 static uid_t disguise;
 

@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "models/base/units.h"
-#include "real/programs/serve/door.h"
-#include "real/programs/test/parts.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/test/internal.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 

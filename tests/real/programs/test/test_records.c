@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "models/base/units.h"
-#include "real/programs/test/parts.h"
-#include "real/programs/trial/parts.h"
+#include "real/programs/test/internal.h"
+#include "real/programs/test_run/internal.h"
 
 #define FIRST(more) "{'name': 'none', 'outcome': 'held', 'program': {'name': 'p', 'standard': 2, " more "}}"
 #define WORKS FIRST("'receives': true")

@@ -1,0 +1,16 @@
+#include "analysis/report/censored_note.h"
+
+bool entry_harm_is_censored(struct json_object *entry)
+{
+    return field(entry, "cut") != NULL && !g_str_has_prefix(field_text(entry, "cut.measure"), "latency.");
+}
+
+char *entry_censored_words(struct json_object *entry)
+{
+    if (field(entry, "cut") == NULL)
+        return NULL;
+    const char *advice = field_text(entry, "cut.advice");
+    return g_strdup_printf("Some %s are only bounds, because %s%s%s.",
+                           entry_harm_is_censored(entry) ? "values" : "latencies", field_text(entry, "cut.why"),
+                           *advice != '\0' ? ". " : "", advice);
+}

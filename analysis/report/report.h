@@ -1,0 +1,134 @@
+/* Words each result once, for the terminal, HTML, Markdown, LaTeX and JUnit XML. */
+#ifndef CRASHQ_ANALYSIS_REPORT_H
+#define CRASHQ_ANALYSIS_REPORT_H
+
+#include "analysis/report/page.h"
+#include "analysis/report/result_report.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
+
+/* ---- bounds.c ---- */
+
+/* The bound for an event that occurred in no run, such as "With 95 % confidence, the chance of a loss in a run with a
+ * fault is below 6.89 %." If no run counts, the sentence says that there is no bound. */
+char *bound_sentence(struct json_object *entry, const char *event);
+/* The same for several variants or points (struct json_object): a bound that holds for each of them. */
+char *bound_sentence_of_all(const GPtrArray *entries, const char *event);
+/* The chance of the harm that `share`, a member of the variant's `runs_with`, counts. */
+char *bound_cell(struct json_object *variant, struct json_object *share);
+
+/* States in how many runs a fault struck. If none struck, no case of the report stays passed. */
+void struck_answer_add(const struct subject *subject);
+/* Warns below a figure if its results include runs that do not count. */
+void struck_caption_append(GString *caption, const struct results *results);
+
+/* ---- causes.c ---- */
+
+/* For a table: the cause of an entry of `summary.outages`. The caller frees it. */
+char *outage_cause_words(struct json_object *result, struct json_object *outage);
+/* The same as sentences, each after a space. */
+void outage_cause_append(GString *text, struct json_object *result, struct json_object *outage);
+/* The cause of the largest "loss", or the longest outage of "publish" or "delivery", or the harm with another key of
+ * harm_kinds, in the run that the proof is about, as sentences after a space. Nothing if this run has no such harm. */
+void largest_cause_append(GString *text, struct json_object *result, const char *of);
+/* The sentences for a member `timeout`: its key, its proof and its real name. The caller frees them. */
+char *timeout_words(struct json_object *timeout);
+/* They are an answer if the proof of the result has that member. */
+void timeout_answer_add(const struct subject *subject);
+
+/* A table of the losses and their causes, if there are several, and a note on the proof. */
+void causes_add(const struct subject *subject);
+
+/* ---- conclusion.c ---- */
+
+/* The whole conclusion for a list of variants or points. Later statements become notes. */
+void entries_conclude(struct report *report, struct json_object *list);
+
+/* ---- film_logs.c ---- */
+
+struct film_logs;
+struct json;
+
+/* The messages of `queue` around this time, unless film_logs_follow() chooses others. */
+struct film_logs *film_logs_new(const struct world_shape *shape, uint32_t queue, int64_t around_ns);
+void film_logs_free(struct film_logs *logs);
+/* Before the events: each message of recorder_foreach_gone(), and then the first lost one. */
+void film_logs_gone(void *logs, const struct message *message);
+void film_logs_follow(struct film_logs *logs, const struct message *message);
+
+void film_logs_event(void *logs, const struct event *event);
+void film_logs_transfer(void *logs, const struct transfer *transfer);
+bool film_logs_may_show(const struct transfer *transfer);
+/* Whether later events of messages would change nothing. */
+bool film_logs_are_complete(const struct film_logs *logs);
+
+/* The moment in seconds since which the queue cannot deliver the followed message; NAN: it is not known. */
+double film_logs_moment(const struct film_logs *logs);
+/* What happened at that moment. `lost` is the number for the whole run;
+ * `of` is "" or such as " with async". The caller frees the sentence. */
+char *film_logs_sentence(const struct film_logs *logs, double lost, const char *of);
+/* Lost messages without a known moment are counted at `end`. */
+void film_logs_write(const struct film_logs *logs, struct json *json, double lost, double end);
+
+/* ---- film.c ---- */
+
+struct film;
+struct recorder;
+
+/* The recorder knows the lengths of the queues. Without it, the film shows no queues. */
+struct film *film_new(const struct subject *subject, const struct world_shape *shape, const struct recorder *recorder);
+void film_free(struct film *film);
+void film_event(void *film, const struct event *event);
+/* Notes the connections of clients, which are not all events. */
+void film_observed(struct film *film, int64_t time_ns, const struct observation *seen);
+/* Notes the lengths of the queues. */
+void film_sample(struct film *film, int64_t time_ns);
+/* After the run: adds logs to the film, which need the events once more. NULL: there is no queue. */
+struct film_logs *film_logs_begin(struct film *film);
+/* The time of the last change of a leader, in seconds. */
+double film_last_election(const struct film *film);
+/* With the logs of a loss, it also adds the poster. `of` is "", or names the variant: " with async". */
+void film_add(const struct film *film, const struct subject *subject, const char *of);
+/* A player from timeline.csv and faults.csv alone, for a run that cannot be repeated. */
+void film_add_stored(const struct subject *subject);
+
+/* ---- formats.c ---- */
+
+struct page_format {
+    const char *name, *ending; /* for --as; of the file after -o */
+    bool (*write)(GString *out, const GPtrArray *reports);
+    bool stories;  /* it shows them, so the command must repeat runs */
+    bool pictures; /* it shows figures and the player */
+    bool labels;   /* its tables use the labels of the scenario */
+};
+
+extern const struct page_format page_formats[]; /* ends with a NULL name */
+
+/* ---- outcomes.c ---- */
+
+/* The broken promises and failed expectations of a run or a variant in sentences; "" if there are none. The caller
+ * frees the text. */
+/* "Expected: ... Seen: ..." of a broken property; "" if an earlier release has not stored them. The caller frees it. */
+char *mismatch_words(struct json_object *broken);
+/* Adds the two sentences as blocks. */
+void mismatch_add(struct report *report, struct json_object *broken);
+char *run_failures(struct json_object *run);
+/* The same as a table, with the time and the message of each failure. */
+void failure_table_add(const struct subject *subject);
+/* The message of the stored run that shows a broken promise, a loss or a failed expectation; "" if there is none. */
+const char *run_telling_message(struct json_object *run);
+/* The entry of `broken` for durability that is not promised; NULL: none. */
+struct json_object *durability_finding(struct json_object *run);
+/* The properties of a run that broke although the configuration does not promise them. */
+void findings_add(const struct subject *subject);
+/* The test cases of the expectations, and a table of those that did not fail. */
+void expectations_add(const struct subject *subject);
+/* The test cases of the properties of a run or a check, and those that held or were not tested. */
+void property_results_add(const struct subject *subject);
+const char *property_meaning(const char *name);
+
+/* The begin of the caption of a table of differences. The name of a variant and a comma follow. */
+#define DIFFERENCES_TO "Differences to "
+#define COLUMN_FOR_EACH ", with a column for each value of " /* a path and a full stop follow */
+
+#endif

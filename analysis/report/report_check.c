@@ -1,0 +1,404 @@
+/* The report of `crashq check`.
+ *
+ * A running check prints the line of each round and of each trace at once, from the report of its result so far. So
+ * these lines must not depend on how the search ends. */
+#include <math.h>
+
+#include <json-c/json.h>
+
+#include "analysis/report/sections.h"
+
+/* Format 1 has only `trace`. */
+static struct json_object *trace_at(struct json_object *result, guint index)
+{
+    if (field(result, "traces") != NULL)
+        return field_item(result, "traces", index);
+    return index == 0 ? field(result, "trace") : NULL;
+}
+
+static bool trace_is_violation(struct json_object *result, struct json_object *trace)
+{
+    return field(trace, "violation") != NULL ? field_is(trace, "violation", "true")
+                                             : result_outcome(result) == OUTCOME_FAILED;
+}
+
+static bool trace_is_bug(struct json_object *trace)
+{
+    return field_is(trace, "property", "check");
+}
+
+/* The violation, or else the finding with the worst harm. */
+static struct json_object *trace_leading(struct json_object *result)
+{
+    struct json_object *leading = trace_at(result, 0), *trace;
+    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++)
+        if (trace_is_violation(result, trace) || trace_is_bug(trace) ||
+            property_harm(field_text(trace, "property")).severity >
+                property_harm(field_text(leading, "property")).severity)
+            leading = trace;
+    return leading;
+}
+
+/* ---- counterexamples ---- */
+
+static void found_add(const struct subject *subject, struct json_object *trace)
+{
+    bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
+    const char *why = "";
+    if (!violation)
+        why = unpromised ? ", which this configuration does not promise"
+                         : " where this configuration does not promise it";
+    else if (unpromised)
+        why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
+    struct property_harm harm = property_harm(field_text(trace, "property"));
+    if (harm.severity != SEVERITY_NONE)
+        report_harm(subject->report, harm.severity, "%s%s.", harm.sentence,
+                    violation ? "" : ", and this configuration permits it");
+    if (!trace_is_bug(trace))
+        report_labelled(subject->report, BLOCK_ANSWER, violation ? "VIOLATED" : "finding", "%s can break%s",
+                        field_text(trace, "property"), why);
+    else if (field(trace, "failed_check") == NULL)
+        report_labelled(subject->report, BLOCK_ANSWER, "BUG", "a check in the code fails");
+    else
+        report_labelled(subject->report, BLOCK_ANSWER, "BUG", "a check in the code fails at %s:%s: '%s'",
+                        field_text(trace, "failed_check.file"), field_text(trace, "failed_check.line"),
+                        field_text(trace, "failed_check.fact"));
+}
+
+char *actions_words(const char *text)
+{
+    static const char *const rules[][2] = {
+        {" cut [0-9]+ power( kept [0-9]+)?( torn [a-z]+)?", ", cut short by a power-off"},
+        {" cut [0-9]+", ", cut short by a crash"},
+        {"( -|->)( \\S+) #2\\b", "\\1\\2"}, /* the slot of a connection */
+        {"\\bbreak (\\S+ - \\S+) keep 0 0\\b", "disconnect \\1"},
+        {"\\bbreak (\\S+) - (\\S+) keep 0 ([0-9]+)", "disconnect \\1 - \\2, \\3 in flight to \\2"},
+        {"\\bbreak (\\S+) - (\\S+) keep ([0-9]+) 0\\b", "disconnect \\1 - \\2, \\3 in flight to \\1"},
+        {"\\bbreak (\\S+ - \\S+) keep ([0-9]+) ([0-9]+)", "disconnect \\1, \\2 and \\3 in flight"},
+        {"\\b(timer \\S+) topics\\b", "\\1 group or retention"},
+        {"\\b(timer \\S+) rules\\b", "\\1 TTL, dead letter or lost node"},
+    };
+    char *words = g_utf8_make_valid(text, -1);
+    for (size_t i = 0; i < G_N_ELEMENTS(rules); i++) {
+        g_autoptr(GRegex) pattern = g_regex_new(rules[i][0], 0, 0, NULL);
+        g_autofree char *before = words;
+        words = g_regex_replace(pattern, before, -1, 0, rules[i][1], 0, NULL);
+    }
+    return words;
+}
+
+static void step_add(struct page_table *table, double first, double last, const char *action, const char *events)
+{
+    cell_take(table, last > first ? g_strdup_printf("%.0f-%.0f", first, last) : g_strdup_printf("%.0f", first));
+    cell_take(table, actions_words(action));
+    if (events != NULL)
+        cell_add(table, events);
+}
+
+/* The end of a counterexample matters most. Returns the first of `count` rows that fits beside two others. */
+static guint steps_skip(guint count)
+{
+    return count + 2 > TABLE_ROWS_MAX ? count + 2 - TABLE_ROWS_MAX : 0;
+}
+
+static void start_add(struct page_table *table, struct json_object *result, struct json_object *story)
+{
+    g_autoptr(GPtrArray) down = field_texts(story, "down");
+    g_autofree char *names = list_words(down);
+    cell_add(table, "start");
+    cell_take(table, g_strdup_printf("the run at " MOMENT, field_number(result, "bounds.from")));
+    cell_take(table, g_strconcat(down->len > 0 ? "without " : "", names, NULL));
+}
+
+static void story_fill(struct page_table *table, struct json_object *trace, struct json_object *story)
+{
+    guint skipped = steps_skip(field_count(story, "steps"));
+    struct json_object *step;
+    if (skipped > 0)
+        step_add(table, 1, field_number(field_item(story, "steps", skipped - 1), "last"), "left out", "");
+    for (guint i = skipped; (step = field_item(story, "steps", i)) != NULL; i++) {
+        double first = field_number(step, "first");
+        guint index = first >= 1 && first <= G_MAXUINT ? (guint)first - 1 : G_MAXUINT;
+        step_add(table, first, field_number(step, "last"),
+                 field_is(step, "kind", "start")      ? "the start"
+                 : field_is(step, "kind", "election") ? "an election"
+                                                      : field_text(field_item(trace, "actions", index), ""),
+                 field_text(step, "events"));
+    }
+}
+
+static void actions_fill(struct page_table *table, struct json_object *trace)
+{
+    guint count = field_count(trace, "actions"), skipped = steps_skip(count);
+    if (skipped > 0)
+        step_add(table, 1, skipped, "left out", NULL);
+    for (guint i = skipped; i < count; i++)
+        step_add(table, i + 1, i + 1, field_text(field_item(trace, "actions", i), ""), NULL);
+}
+
+/* Earlier releases did not store the story. The caller puts it. */
+static struct json_object *story_get(const struct subject *subject, struct json_object *trace)
+{
+    if (field(trace, "story") != NULL || subject->wishes.retell == NULL)
+        return json_object_get(field(trace, "story"));
+    g_autofree char *json = subject->wishes.retell->actions(subject, trace);
+    return json != NULL ? json_tokener_parse(json) : NULL;
+}
+
+static void counterexample_add(const struct subject *subject, struct json_object *trace)
+{
+    struct report *report = subject->report;
+    struct json_object *story = story_get(subject, trace);
+    guint count = field_count(trace, "actions");
+    g_autofree char *breaks =
+        trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(field_text(trace, "property"), " breaks", NULL);
+    g_autofree char *caption = g_strdup_printf("%s after %u action%s:", breaks, count, plural_ending(count));
+    report_add(report, BLOCK_SECTION, "How %s", breaks);
+    mismatch_add(report, story);
+    struct page_table *table =
+        report_table(report, caption, story != NULL ? "n:step|k:action|t:events" : "n:step|t:action");
+    if (story == NULL) {
+        actions_fill(table, trace);
+        report_add(report, BLOCK_NOTE,
+                   "These are the stored actions. Their events are left out, because crashq %s "
+                   "does not reach the stored state with them.",
+                   CRASHQ_VERSION);
+    } else {
+        if (!isnan(field_number(subject->result, "bounds.from")))
+            start_add(table, subject->result, story);
+        story_fill(table, trace, story);
+        if (subject->wishes.figures && subject->wishes.retell != NULL)
+            subject->wishes.retell->diagram(subject, trace, table);
+    }
+    row_mark(table, count > 0);
+    if (field_number(trace, "replay_differs_at") > 0)
+        report_add(report, BLOCK_TEXT,
+                   "A replay differs from the search at action %s: a step depends on state that its canonical form "
+                   "lacks, or it is not deterministic.",
+                   field_text(trace, "replay_differs_at"));
+    json_object_put(story);
+}
+
+void check_story_add(const struct subject *subject)
+{
+    if (trace_leading(subject->result) != NULL)
+        counterexample_add(subject, trace_leading(subject->result));
+}
+
+/* ---- the covered schedules ---- */
+
+/* " (kill, power-off or disconnect)". Earlier releases did not store them. */
+static void fault_kinds_append(GString *text, struct json_object *result, double faults)
+{
+    guint count = field_count(result, "fault_kinds");
+    if (field(result, "fault_kinds") == NULL)
+        return;
+    g_string_append(text, count == 0 ? " (none is allowed" : " (");
+    for (guint i = 0; i < count; i++) {
+        g_string_append(text, i == 0 ? "" : i + 1 < count ? ", " : " or ");
+        g_string_append(text, field_text(field_item(result, "fault_kinds", i), ""));
+    }
+    double damaged = fmin(field_number(field(result, "bounds"), "corruptions"), faults); /* each needs a crash */
+    if (field(field(result, "bounds"), "corruptions") != NULL && isnan(damaged))
+        g_string_append(text, "; damaged logs: any");
+    else if (field(field(result, "bounds"), "corruptions") != NULL)
+        g_string_append_printf(text, "; damaged logs: up to %.0f", damaged);
+    g_string_append_c(text, ')');
+}
+
+/* `faults` is NAN for any number. `before` is the round that was covered last, or NULL. */
+static char *round_words(struct json_object *result, struct json_object *round, double faults,
+                         struct json_object *before)
+{
+    double reorderings = field_number(round, "reorderings");
+    if (field_is(before, "faults", field_text(round, "faults")) && field_number(before, "reorderings") < reorderings)
+        return g_strdup_printf("... and %.0f action%s out of order", reorderings, plural_ending(reorderings));
+    GString *text = g_string_new("every schedule ");
+    if (faults == 0) {
+        g_string_append(text, "without faults");
+    } else if (isnan(faults)) {
+        fault_kinds_append(g_string_append(text, "with any number of faults"), result, faults);
+    } else {
+        g_string_append_printf(text, "with %.0f fault%s", faults, plural_ending(faults));
+        fault_kinds_append(text, result, faults);
+        g_string_append(text, " at any moment");
+    }
+    if (field_is(round, "slow_disks", "true"))
+        g_string_append(text, ", slow disks, everything else in its usual order");
+    else if (reorderings == 0)
+        g_string_append(text, ", everything else in its usual order");
+    else if (!isnan(reorderings))
+        g_string_append_printf(text, ", %.0f action%s out of order", reorderings, plural_ending(reorderings));
+    else if (field_is(round, "reduced", "false"))
+        g_string_append(text, ", everything else in any order");
+    else
+        g_string_append_printf(text,
+                               ", any other actions out of order, but %safter the last fault only those of the same "
+                               "node or client",
+                               field_is(round, "reduced", "true") ? "" : "with check.reduced ");
+    return g_string_free(text, FALSE);
+}
+
+static void rounds_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *round, *before = NULL;
+    for (guint i = 0; (round = field_item(result, "covered", i)) != NULL; i++, before = round) {
+        g_autofree char *words = round_words(result, round, field_number(round, "faults"), before);
+        report_labelled(subject->report, BLOCK_TEXT, "covered", "%s; %s states", words, field_text(round, "states"))
+            ->detail = field_is(result, "complete", "true") || result_outcome(result) >= OUTCOME_FAILED;
+    }
+    if (before != NULL)
+        report_add(subject->report, BLOCK_NOTE,
+                   "Each line is a finished round, with the states of its search so far. With check.reduced, an "
+                   "action out of order after the last fault concerns the same node or client as the usual one.");
+    round = field(result, "unfinished");
+    if (field(result, "truncated_by") == NULL)
+        return;
+    /* The round without faults is never listed as covered, so the first one that is missing has a fault. */
+    double faults = field_number(round, "faults");
+    faults = faults == 0 && !field_is(result, "bounds.faults", "0") ? 1 : faults;
+    g_autofree char *words = round != NULL ? round_words(result, round, faults, NULL) : NULL;
+    report_labelled(subject->report, BLOCK_ANSWER, "unfinished", "the search ended early (reason: %s)%s%s",
+                    field_text(result, "truncated_by"), words != NULL ? ", in the round for " : "",
+                    words != NULL ? words : "");
+    if (field_is(result, "truncated_by", "interruption"))
+        report_case(subject->report, OUTCOME_UNTESTED, "the search was interrupted", "the search finished");
+}
+
+static void bounds_add(const struct subject *subject)
+{
+    struct json_object *bounds = field(subject->result, "bounds");
+    g_autoptr(GPtrArray) keys = field_keys(bounds, "");
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (guint i = 0; i < keys->len; i++) {
+        const char *key = keys->pdata[i];
+        bool alias =
+            field(bounds, "kills") != NULL && (g_str_equal(key, "crashes") || g_str_equal(key, "power_losses"));
+        if (!alias)
+            g_string_append_printf(text, "%s%s: %s", text->len > 0 ? ", " : "", key, field_text(bounds, key));
+    }
+    report_add(subject->report, BLOCK_TEXT, "The bounds of the search were %s.", text->str);
+}
+
+/* The bounds that the lines of the rounds do not show. */
+static void load_add(const struct subject *subject)
+{
+    double messages = field_number(subject->result, "bounds.messages");
+    double from_s = field_number(subject->result, "bounds.from");
+    if (result_outcome(subject->result) >= OUTCOME_FAILED || isnan(messages))
+        return;
+    report_labelled(subject->report, BLOCK_TEXT, "bounds",
+                    "at most %.0f message%s from each producer (check.messages)%s%s", messages, plural_ending(messages),
+                    field_is(subject->result, "bounds.timeouts", "0") ? ", no early timeout (check.timeouts)" : "",
+                    field_is(subject->result, "bounds.faults", "0") ? ", no fault (check.faults)" : "");
+    if (!isnan(from_s))
+        report_labelled(subject->report, BLOCK_TEXT, "start",
+                        "the state of one run at " MOMENT " (check.from); another seed reaches another state", from_s);
+}
+
+static void outcome_add(const struct subject *subject, const char *outcome)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    struct json_object *property;
+    for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++)
+        if (g_str_equal(outcome, field_is(property, "broken", "true")  ? "broken"
+                                 : field_number(property, "steps") > 0 ? "held"
+                                                                       : "untested"))
+            g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", field_text(property, "name"));
+    if (names->len > 0)
+        report_labelled(subject->report, BLOCK_TEXT, outcome, "%s", names->str)->detail = true;
+}
+
+/* ---- the conclusion ---- */
+
+/* Returns the words of the verdict. `last` is the last trace, or NULL. */
+static const char *conclusion_add(const struct subject *subject, struct json_object *last)
+{
+    struct report *report = subject->report;
+    struct json_object *result = subject->result;
+    if (trace_is_bug(last)) {
+        report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
+        return "BUG in crashq";
+    }
+    if (result_outcome(result) == OUTCOME_FAILED) {
+        report_add(report, BLOCK_ANSWER, "The search found a violation: %s can break%s.", field_text(last, "property"),
+                   field(last, "expected") == NULL      ? ""
+                   : field_is(last, "expected", "true") ? ", although the scenario expects it to hold"
+                                                        : ", although the configuration promises it");
+        return "VIOLATED";
+    }
+    bool complete = field_is(result, "complete", "true"), held = result_outcome(result) == OUTCOME_HELD;
+    if (!held && !complete && field_count(result, "covered") == 0)
+        return "VACUOUS";
+    report_add(report, BLOCK_ANSWER, "No promised property breaks in %s.%s",
+               complete ? "any schedule within the bounds" : "the covered schedules. Others are not ruled out",
+               last != NULL ? " Other properties can break." : "");
+    return !held ? "VACUOUS" : complete ? "held; the search is complete" : "held in the covered schedules";
+}
+
+/* The texts of a list in the result, as words; NULL: it is empty. */
+static char *listed_words(struct json_object *result, const char *key, const char *quote)
+{
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(result, key); i++)
+        g_ptr_array_add(texts, g_strconcat(quote, field_text(field_item(result, key, i), ""), quote, NULL));
+    return texts->len > 0 ? list_words(texts) : NULL;
+}
+
+static void left_out_add(const struct subject *subject)
+{
+    g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
+    g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
+    bool decides = result_outcome(subject->result) == OUTCOME_UNTESTED;
+    if (faults != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "In place of %s, the check tries the kinds of faults in its bounds, at any moment. "
+                   "It kills no client, and each node that fails counts as one fault.",
+                   faults);
+    if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
+        report_add(
+            subject->report, BLOCK_ANSWER,
+            "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
+            expectations);
+    for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
+        report_case(subject->report, decides ? OUTCOME_UNTESTED : OUTCOME_SKIPPED,
+                    "untested, because a check tests only losses before a delivery", "expect %s",
+                    field_text(field_item(subject->result, "expectations_left_out", i), ""));
+}
+
+void report_of_check(struct subject *subject)
+{
+    struct report *report = subject->report;
+    struct json_object *result = subject->result, *trace, *last = NULL;
+    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++, last = trace) {
+        found_add(subject, trace);
+        guint first = report->blocks->len;
+        counterexample_add(subject, trace);
+        if (trace != trace_leading(result))
+            report_details_from(report, first);
+    }
+    const char *verdict = conclusion_add(subject, last);
+    left_out_add(subject);
+    report_add(report, BLOCK_SECTION, "Coverage")->page_only = true;
+    rounds_add(subject);
+    load_add(subject);
+    outcome_add(subject, "broken");
+    outcome_add(subject, "held");
+    outcome_add(subject, "untested");
+    report_labelled(
+        report, BLOCK_TEXT, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
+        field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
+        ->detail = true;
+    g_autofree char *left_out =
+        result_outcome(result) < OUTCOME_FAILED ? listed_words(result, "expectations_left_out", "'") : NULL;
+    report_labelled(report, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
+                    left_out != NULL ? left_out : "");
+    bounds_add(subject);
+    property_results_add(subject);
+    g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
+    bool is_main = trace_leading(result) == (result_outcome(result) >= OUTCOME_FAILED ? last : trace_at(result, 0));
+    if (last != NULL)
+        next_command_add(subject, "trace", is_main ? "" : file, "");
+    repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))
+                                                : g_string_new("crashq replay ."));
+}

@@ -1,0 +1,203 @@
+/* The report of `crashq compare`. */
+#include "analysis/figure/figure.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
+#include "analysis/report/sections.h"
+
+enum { COLUMNS_MAX = 5, STORIES_MAX = 3 };
+
+static const char *name_at(const struct subject *subject, guint index)
+{
+    return field_text(field_item(subject->result, "variants", index), "name");
+}
+
+static char *value_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
+{
+    return interval_words(trait->path, trait_value(trait, field_item(subject->result, "variants", variant)), false);
+}
+
+static char *difference_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
+{
+    struct json_object *row;
+    guint index = 0;
+    while ((row = field_item(subject->result, "differences", index)) != NULL &&
+           !(field_is(row, "measure", trait->path) && field_is(row, "variant", name_at(subject, variant))))
+        index++;
+    g_autofree char *words = interval_words(trait->path, field_interval(row, "difference"), true);
+    int value = (int)strcspn(words, "\n");
+    return g_strdup_printf("%.*s%s%s", value, words, field_is(row, "real", "true") ? " *" : "", words + value);
+}
+
+/* A column for each variant from `first` on, in as many tables as a printed page needs. */
+static void tables_add(const struct subject *subject, const GPtrArray *traits, guint first, const char *caption,
+                       char *(*cell)(const struct subject *subject, guint variant, const struct harm_kind *trait))
+{
+    for (guint count = field_count(subject->result, "variants"), end; first < count; first = end) {
+        guint tables = 1 + (count - first - 1) / COLUMNS_MAX;
+        end = first + 1 + (count - first - 1) / tables;
+        struct page_table *table = report_table(subject->report, caption, "k:measure");
+        for (guint variant = first; variant < end; variant++)
+            column_add(table, 'n', name_at(subject, variant));
+        for (guint i = 0; i < traits->len; i++) {
+            cell_take(table, trait_name(traits->pdata[i]));
+            for (guint variant = first; variant < end; variant++)
+                cell_take(table, cell(subject, variant, traits->pdata[i]));
+        }
+    }
+}
+
+static void measures_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *measures = field(field_item(result, "variants", 0), "measures");
+    g_autoptr(GPtrArray) paths = field_keys(measures, ""), variants = entries_of(field(result, "variants"));
+    g_autoptr(GPtrArray) differing = g_ptr_array_new(), agreeing = g_ptr_array_new(), stored = g_ptr_array_new();
+    g_autoptr(GArray) traits = traits_of(variants);
+    for (guint i = 0; i < traits->len; i++) {
+        struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
+        g_ptr_array_add(trait_differs(trait, variants) ? differing : agreeing, trait);
+        if (trait->key == NULL)
+            g_ptr_array_add(stored, trait);
+    }
+    g_autofree char *values = intervals_caption("The measures in which the variants differ", measures);
+    g_autofree char *alike = intervals_caption("The measures in which the runs show no difference", measures);
+    g_autofree char *differences =
+        g_strdup_printf("%s%s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
+                        DIFFERENCES_TO, name_at(subject, 0), field_text(result, "differences_tested"));
+    report_add(subject->report, BLOCK_SECTION, "Measures");
+    tables_add(subject, differing, 0, values, value_cell);
+    intervals_note_add(subject);
+    guint details = subject->report->blocks->len;
+    tables_add(subject, agreeing, 0, alike, value_cell);
+    tables_add(subject, stored, 1, differences, difference_cell);
+    if (field(result, "runs_for_medians") != NULL)
+        report_add(subject->report, BLOCK_TEXT,
+                   "With %s differences, a difference of medians needs at least %s runs to be significant.",
+                   field_text(result, "differences_tested"), field_text(result, "runs_for_medians"));
+    report_add(subject->report, BLOCK_NOTE, "The tests are Student's t test for means, and the sign test for medians.");
+    report_details_from(subject->report, details);
+    definitions_add(subject, paths);
+}
+
+static void shares_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) paths = field_keys(field_item(subject->result, "variants", 0), "runs_with");
+    struct page_table *table = report_table(subject->report, "Runs with harm, and its chance with 95 % confidence.",
+                                            "k:runs with|k:variant|n:runs|t:chance|t:queues");
+    report_last(subject->report)->detail = true;
+    struct json_object *variant;
+    for (guint i = 0; i < paths->len; i++)
+        for (guint at = 0; (variant = field_item(subject->result, "variants", at)) != NULL; at++) {
+            struct json_object *share = field(field(variant, "runs_with"), paths->pdata[i]);
+            g_autoptr(GPtrArray) queues = g_ptr_array_new();
+            if (!(field_number(share, "runs") > 0))
+                continue;
+            for (guint queue = 0; queue < field_count(share, "queues"); queue++)
+                g_ptr_array_add(queues, (gpointer)field_text(field_item(share, "queues", queue), ""));
+            cell_take(table, measure_name(paths->pdata[i]));
+            cell_add(table, field_text(variant, "name"));
+            cell_take(table, g_strdup_printf("%s of %s", field_text(share, "hits"), field_text(share, "runs")));
+            cell_take(table, bound_cell(variant, share));
+            cell_take(table, list_words(queues));
+            row_mark(table, field_number(share, "hits") > 0);
+        }
+    report_add(subject->report, BLOCK_NOTE, "The intervals of the chances are exact (Clopper-Pearson).");
+}
+
+static void figures_add(const struct subject *subject)
+{
+    report_add(subject->report, BLOCK_SECTION, "Figures");
+    if (tradeoff_has_harm(subject->results))
+        figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "The harms that differ, worst first."});
+    figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
+    figure_add(subject, (struct figure_wish){.kind = "compare", .lead = "Each variant against the first."});
+    seeds_figure_add(subject);
+}
+
+static char *permitted_words(struct json_object *variant)
+{
+    g_autoptr(GPtrArray) nouns = g_ptr_array_new();
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (entry_harm(variant, kind).centre > 0)
+            g_ptr_array_add(nouns, (gpointer)kind->noun);
+    g_autofree char *list = list_words(nouns);
+    return nouns->len > 0 ? g_strdup_printf("Permitted harm: %s.", list) : g_strdup("");
+}
+
+/* An earlier release stored the failures only in the folder of the variant. */
+static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
+                         struct json_object *run)
+{
+    enum outcome_kind outcome = result_outcome(variant);
+    g_autofree char *failures = run_failures(field(variant, "broken") != NULL ? variant : run);
+    const char *untested = field_text(variant, "vacuous");
+    g_autofree char *reason = g_strconcat(failures, *failures != '\0' && *untested != '\0' ? " " : "", untested, NULL);
+    cell_add(table, field_text(variant, "name"));
+    cell_add(table, field_text(variant, "verdict"));
+    cell_take(table, outcome == OUTCOME_HELD && *reason == '\0' ? permitted_words(variant) : g_strdup(reason));
+    row_mark(table, outcome != OUTCOME_HELD);
+    report_case(subject->report, outcome, reason, "variant %s", field_text(variant, "name"));
+}
+
+/* The folder of a variant keeps its outages and one of its runs. */
+static void variants_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    struct json_object *variant;
+    report_add(report, BLOCK_SECTION, "Verdicts and outages");
+    shares_add(subject);
+    struct page_table *verdicts = report_table(report, "Verdicts.", "k:variant|k:verdict|t:reason");
+    struct page_block *verdicts_block = report_last(report);
+    report_add(report, BLOCK_NOTE,
+               "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
+               "permit losses.");
+    guint details = report->blocks->len;
+    bool played = false; /* the first variant that lost a message has the player */
+    struct page_table *outages =
+        report_table(report, "The longest outages that each variant has stored.", "k:variant|" OUTAGE_COLUMNS);
+    for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
+        if (subject->directory == NULL) {
+            verdict_fill(subject, verdicts, variant, NULL);
+            continue;
+        }
+        struct subject run = subject_inside(subject, name_at(subject, i));
+        g_autofree char *of = g_strconcat(" with ", name_at(subject, i), NULL);
+        verdict_fill(subject, verdicts, variant, run.result);
+        outages_fill(outages, run.result, name_at(subject, i));
+        if (i == 0)
+            outages_note_add(&run);
+        guint blocks = report->blocks->len;
+        run.wishes.slider = subject->wishes.slider && !played && field_number(run.result, "messages.lost") > 0;
+        played |= run.wishes.slider;
+        if ((stories < STORIES_MAX || run.wishes.slider) && subject->wishes.retell != NULL)
+            subject->wishes.retell->run(&run, of);
+        stories += report->blocks->len > blocks;
+        subject_close(&run);
+    }
+    verdicts_block->detail = verdicts->marked->len == 0;
+    report_details_from(report, details);
+}
+
+static GString *comparison_command(const struct subject *subject)
+{
+    g_autoptr(GString) names = g_string_new(NULL), replays = g_string_new(NULL);
+    for (guint i = 0; i < field_count(subject->result, "variants"); i++) {
+        g_string_append_printf(names, "%s%s", i > 0 ? "," : "", name_at(subject, i));
+        command_add(g_string_append(replays, i > 0 ? "\ncrashq replay" : "crashq replay"), "", name_at(subject, i));
+    }
+    return subject->source != NULL ? command_begin(subject, "compare", names->str) : g_steal_pointer(&replays);
+}
+
+void report_of_comparison(struct subject *subject)
+{
+    entries_conclude(subject->report, field(subject->result, "variants"));
+    seeds_origin_add(subject, "seed");
+    later_losses_answer_add(subject);
+    idle_answer_add(subject);
+    precision_answer_add(subject);
+    evidence_answers_add(subject, "variants");
+    if (subject->wishes.figures)
+        figures_add(subject);
+    measures_add(subject);
+    variants_add(subject);
+    repeat_add(subject, comparison_command(subject));
+}

@@ -1,0 +1,226 @@
+/* The report of `crashq hunt`. */
+#include <math.h>
+
+#include "analysis/report/report.h"
+#include "analysis/report/sections.h"
+
+enum { REDUCED_MAX = 10 };
+
+static bool hunt_is_swarm(const struct subject *subject)
+{
+    return field(subject->result, "marks_before_round") != NULL;
+}
+
+static void reduced_add(const struct subject *subject, const char *cause, guint number)
+{
+    g_autofree char *folder = hunt_cause_folder(cause, hunt_is_swarm(subject));
+    g_autofree char *file = g_build_filename(folder, "repro.yaml", NULL), *of = g_strdup_printf(" of cause %u", number);
+    if (!subject_has(subject, file))
+        return;
+    struct subject run = subject_inside(subject, folder);
+    bool checked = g_str_has_suffix(cause, HUNT_IN_CHECKER);
+    g_autofree char *failures =
+        checked ? g_strdup("'crashq check' finds the failure in it.") : run_failures(run.result);
+    g_autoptr(GString) line = g_string_new("crashq replay");
+    command_add(line, "", folder);
+    report_add(run.report, BLOCK_SECTION, "Cause %u: %s", number, cause);
+    report_add(run.report, BLOCK_TEXT, "The hunt reduced the first failing seed to this scenario. %s", failures);
+    if (run.source != NULL)
+        report_add(run.report, BLOCK_CODE, "%s", run.source);
+    report_add(run.report, BLOCK_CODE, "%s", line->str);
+    run.wishes.slider = false;
+    if (checked)
+        check_story_add(&run);
+    else
+        outages_fill(report_table(run.report, "Outages of the reduced run.", OUTAGE_COLUMNS), run.result, NULL);
+    if (!checked && subject->wishes.retell != NULL)
+        subject->wishes.retell->run(&run, of);
+    subject_close(&run);
+}
+
+static void answers_add(const struct subject *subject, double failed, double undecided, const GPtrArray *causes)
+{
+    struct report *report = subject->report;
+    double runs = field_number(subject->result, "runs");
+    g_autofree char *list = list_words(causes);
+    report_add(report, BLOCK_ANSWER, "%.0f of %.0f seeds failed, from seed %s on.", failed, runs,
+               field_text(subject->result, "seed"));
+    if (field(subject->result, "rounds") != NULL)
+        origin_add(subject, "%s round%s of faults in each", field_text(subject->result, "rounds"),
+                   plural_ending(field_number(subject->result, "rounds")));
+    if (causes->len > 0)
+        report_add(report, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
+    struct json_object *group;
+    for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL && i < REDUCED_MAX; i++) {
+        g_autofree char *mismatch = mismatch_words(group);
+        if (*mismatch != '\0')
+            report_add(report, BLOCK_ANSWER, "Seed %s: %s. %s", field_text(group, "first"), field_text(group, "cause"),
+                       mismatch);
+    }
+    if (undecided > 0)
+        report_add(report, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
+    double testing = field_number(subject->result, "runs_testing_all");
+    if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject))
+        report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
+                   field_text(subject->result, "struck.of_runs"));
+    g_autofree char *bound = bound_sentence(subject->result, "a failure");
+    /* The seeds of a swarm are not independent. */
+    if (result_outcome(subject->result) == OUTCOME_HELD && !hunt_is_swarm(subject))
+        report_add(report, BLOCK_ANSWER, "%s", bound);
+}
+
+static void branches_add(const struct subject *subject)
+{
+    struct json_object *branches = field(subject->result, "branches");
+    double seeds = field_number(branches, "seeds");
+    if (seeds > 0)
+        report_add(subject->report, BLOCK_ANSWER, "%.0f seed%s also tried %s short futures from rare states.", seeds,
+                   plural_ending(seeds), field_text(branches, "futures"));
+}
+
+/* Earlier releases drew no checks. */
+static void checks_add(const struct subject *subject)
+{
+    struct json_object *checks = field(subject->result, "checks");
+    double seeds = field_number(checks, "seeds"), skipped = field_number(checks, "skipped");
+    if (seeds > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "%.0f seed%s also drew a small check. They explored %s states, and %s finished a round.", seeds,
+                   plural_ending(seeds), field_text(checks, "states"), field_text(checks, "with_a_round"));
+    if (skipped > 0)
+        report_add(subject->report, BLOCK_ANSWER, "The fixed keys did not suit the model checker in %.0f seed%s.",
+                   skipped, plural_ending(skipped));
+}
+
+/* Earlier releases counted only the seeds with a loss. Their swarms counted none. */
+static double harm_seeds(struct json_object *risk, const struct harm_kind *kind)
+{
+    return kind == harm_kind_named("lost") ? field_number(risk, "runs_with_loss")
+                                           : field_number(field(risk, "runs_with_harm"), kind->key);
+}
+
+static void harms_add(const struct subject *subject)
+{
+    struct json_object *risk = field(subject->result, "at_risk");
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
+        if (harm_seeds(risk, kind) > 0)
+            report_harm(subject->report, kind->severity, "%s in %.0f of %s seeds.", kind->sentence,
+                        harm_seeds(risk, kind), field_text(risk, "runs"));
+}
+
+/* The settings of a swarm are drawn, so its harm says little: it takes one line, behind the findings. */
+static void drawn_harms_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    struct json_object *risk = field(subject->result, "at_risk");
+    const struct harm_kind *worst = NULL;
+    for (guint i = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
+        block->leads = block->kind == BLOCK_ANSWER;
+    }
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        if (!(harm_seeds(risk, kind) > 0))
+            continue;
+        if (worst == NULL)
+            report_add(report, BLOCK_SECTION, "Harm with the drawn settings")->detail = true;
+        worst = worst == NULL || kind->severity > worst->severity ? kind : worst;
+        report->severities |= 1U << kind->severity;
+        report_add(report, BLOCK_TEXT, "%s in %.0f of %s seeds.", kind->sentence, harm_seeds(risk, kind),
+                   field_text(risk, "runs"));
+    }
+    g_autofree char *harm = worst == NULL ? g_strdup(risk == NULL ? " This result does not record the harm." : "")
+                                          : g_strdup_printf(" %s in %.0f of %s seeds.", worst->sentence,
+                                                            harm_seeds(risk, worst), field_text(risk, "runs"));
+    report_harm(report, worst != NULL ? worst->severity : SEVERITY_NONE,
+                "A swarm also draws settings that permit harm, so only a broken promise or a failed expectation "
+                "fails a seed.%s",
+                harm);
+}
+
+static void missed_add(const struct subject *subject, const GPtrArray *marks)
+{
+    guint reached = 0, missed = field_count(subject->result, "marks_missed");
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; i < marks->len; i++)
+        reached += field_number(field(field(subject->result, "marks"), marks->pdata[i]), "seeds") > 0;
+    for (guint i = 0; i < missed; i++) {
+        g_string_append(names, i > 0 ? ", " : " They never reached these (see 'crashq list marks'): ");
+        g_string_append(names, field_text(field_item(subject->result, "marks_missed", i), ""));
+    }
+    if (reached + missed == 0) /* the model has no marks */
+        return;
+    report_add(subject->report, BLOCK_SECTION, "Marks")->detail = true;
+    report_add(subject->report, BLOCK_TEXT, "The seeds reached %u of %u marks.%s%s", reached, reached + missed,
+               names->str, missed > 0 ? "." : "");
+}
+
+static void marks_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) marks = field_keys(subject->result, "marks");
+    if (marks->len == 0)
+        return;
+    if (field(subject->result, "marks_missed") != NULL)
+        missed_add(subject, marks);
+    report_add(subject->report, BLOCK_FOLDED, "Rare situations");
+    struct page_table *table =
+        report_table(subject->report, "The seeds that reached each rare situation. 'crashq list marks' explains them.",
+                     "t:mark|n:seeds");
+    for (guint i = 0; i < marks->len; i++) {
+        cell_add(table, marks->pdata[i]);
+        cell_add(table, field_text(field(field(subject->result, "marks"), marks->pdata[i]), "seeds"));
+    }
+}
+
+void report_of_hunt(struct subject *subject)
+{
+    struct report *report = subject->report;
+    struct json_object *group;
+    g_autoptr(GPtrArray) causes = g_ptr_array_new();
+    double failed = 0, undecided = 0;
+    if (field_count(subject->result, "causes") > 0)
+        report_add(report, BLOCK_SECTION, "Causes");
+    struct page_table *table =
+        report_table(report, "Seeds that did not hold, by their cause:", "n:seeds|n:first seed|t:cause");
+    for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
+        const char *cause = field_text(group, "cause");
+        bool fails = hunt_cause_outcome(cause) == OUTCOME_FAILED;
+        g_autofree char *mismatch = mismatch_words(group);
+        g_autofree char *message =
+            g_strdup_printf("in %s of the seeds, first in seed %s%s%s", field_text(group, "seeds"),
+                            field_text(group, "first"), *mismatch != '\0' ? ". " : "", mismatch);
+        *(fails ? &failed : &undecided) += fmax(1, field_number(group, "seeds"));
+        cell_add(table, field_text(group, "seeds"));
+        cell_add(table, field_text(group, "first"));
+        cell_add(table, cause);
+        report_case(report, hunt_cause_outcome(cause), message, "%s", cause);
+        if (fails)
+            g_ptr_array_add(causes, (char *)cause);
+        if (fails && causes->len <= REDUCED_MAX)
+            reduced_add(subject, cause, causes->len);
+    }
+    answers_add(subject, failed, undecided, causes);
+    branches_add(subject);
+    checks_add(subject);
+    if (hunt_is_swarm(subject))
+        drawn_harms_add(subject);
+    else
+        harms_add(subject);
+    if (failed == 0) /* it qualifies a verdict that held */
+        later_losses_answer_add(subject);
+    idle_answer_add(subject);
+    marks_add(subject);
+    bool fixed = subject_has(subject, "fixed.yaml");
+    GString *line = command_begin(subject, "hunt", subject_variant(subject));
+    if (hunt_is_swarm(subject))
+        g_string_replace(line, "scenario.yaml", fixed ? "--swarm fixed.yaml" : "--swarm", 1);
+    command_add(line, "--seed", field_text(subject->result, "seed"));
+    if (field(subject->result, "rounds") != NULL)
+        command_add(line, "--rounds", field_text(subject->result, "rounds"));
+    if (field(subject->result, "checks.every") != NULL &&
+        !field_is(subject->result, "checks.every", G_STRINGIFY(HUNT_CHECK_EVERY)))
+        command_add(line, "--check-every", field_text(subject->result, "checks.every"));
+    repeat_add(subject, line);
+    if (hunt_is_swarm(subject) && !fixed)
+        report_add(report, BLOCK_NOTE,
+                   "This swarm did not store its fixed keys. Add the file and each --set that it had.");
+}

@@ -1,0 +1,184 @@
+/* The report of `crashq replay`, from the text of its --json. */
+#include "analysis/report/internal.h"
+#include "analysis/report/sections.h"
+
+#define AS_FINDING " (a finding, because it is not promised)"
+
+static bool is_finding(struct json_object *result, const char *property)
+{
+    struct json_object *breach;
+    for (guint i = 0; (breach = field_item(result, "breaches", i)) != NULL; i++)
+        if (field_is(breach, "property", property))
+            return !field_is(breach, "violation", "true");
+    return false;
+}
+
+/* Such as "durability broken, expectation 'lost = 0' failed", or "nothing broken". */
+static char *outcome_words(struct json_object *result, const char *key)
+{
+    struct json_object *outcome = field(result, key);
+    const char *property = field_text(outcome, "property"), *expectation = field_text(outcome, "expectation");
+    if (*expectation == '\0')
+        return g_strdup_printf("%s broken", *property != '\0' ? property : "nothing");
+    if (*property == '\0')
+        return g_strdup_printf("expectation '%s' failed", expectation);
+    return g_strdup_printf("%s broken%s, expectation '%s' failed", property,
+                           is_finding(result, property) ? AS_FINDING : "", expectation);
+}
+
+static void change_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    g_autofree char *writer = stored_writer(field_text(result, "written_by.version"),
+                                            g_ascii_strtoull(field_text(result, "written_by.format"), NULL, 10));
+    report_add(subject->report, BLOCK_ANSWER, "Written by %s; the simulation has changed, and this is that of %s.",
+               writer, field_text(result, "crashq"));
+    if (field(result, "search") == NULL)
+        return;
+    g_autofree char *reason = actions_words(field_text(result, "search.reason"));
+    report_add(subject->report, BLOCK_ANSWER, "The stored actions no longer apply (%s).", reason);
+    report_add(subject->report, BLOCK_ANSWER, "crashq searched again within the stored bounds: %s states.",
+               field_text(result, "search.states"));
+}
+
+static void other_broker_add(const struct subject *subject, const char *before, const char *now, bool failed)
+{
+    struct json_object *result = subject->result;
+    report_add(subject->report, BLOCK_ANSWER, "The result was made with %s, but this replay with %s.",
+               field_text(result, "other_broker.recorded"), field_text(result, "other_broker.replayed"))
+        ->leads = true;
+    report_add(subject->report, BLOCK_ANSWER, "Before: %s; now: %s.%s", before, now,
+               failed && !field_is(result, "violated", "true")
+                   ? " One seed does not rule the failure out; 'crashq hunt' tries others."
+                   : "")
+        ->leads = true;
+}
+
+static void outcome_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    struct json_object *result = subject->result;
+    g_autofree char *before = outcome_words(result, "recorded"), *now = outcome_words(result, "replayed");
+    bool changed = field_is(result, "changed", "true"), stopped = field(result, "stopped") != NULL;
+    bool failed = field(result, "recorded.property") != NULL || field(result, "recorded.expectation") != NULL;
+    const char *finding =
+        field(result, "replayed.property") != NULL && !field_is(result, "violated", "true") ? AS_FINDING : "";
+    if (field(result, "other_broker") != NULL) {
+        other_broker_add(subject, before, now, failed);
+    } else if (!field_is(result, "reproduced", "true")) {
+        g_autofree char *why = actions_words(field_text(result, "stopped"));
+        report_add(report, BLOCK_ANSWER, "NOT reproduced: before: %s; now: %s.", before, stopped ? why : now);
+        if (changed && failed && !stopped && field(result, "search.stopped_by") != NULL)
+            report_add(report, BLOCK_ANSWER, "The search ended early (%s), so the same failure is not ruled out.",
+                       field_text(result, "search.stopped_by"));
+        else if (changed && failed && !stopped)
+            report_add(report, BLOCK_ANSWER, "The same failure no longer occurs %s.",
+                       field(result, "search") != NULL ? "within these bounds"
+                                                       : "with this seed; 'crashq hunt' tries others");
+    } else if (changed && !failed) {
+        report_add(report, BLOCK_ANSWER, "Reproduced: nothing broken, as before.");
+    } else if (changed) {
+        report_add(report, BLOCK_ANSWER, "Reproduced: %s%s; the same failure still occurs.", now, finding);
+    } else if (field_is(result, "identical", "true")) {
+        report_add(report, BLOCK_ANSWER, "Reproduced: %s%s, with identical events.", now, finding);
+    } else {
+        report_add(report, BLOCK_ANSWER, "The outcome is the same (%s), but the events differ.", now);
+        report_add(report, BLOCK_ANSWER, "The file may have been edited, or another build%s may have written it.",
+                   result_is_real(result) ? " or machine" : "");
+    }
+}
+
+static void harms_add(const struct subject *subject)
+{
+    struct property_harm broken = property_harm(field_text(subject->result, "replayed.property"));
+    if (field(subject->result, "harm") == NULL && broken.severity != SEVERITY_NONE)
+        report_harm(subject->report, broken.severity, "%s.", broken.sentence);
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        struct interval amount = entry_harm(subject->result, kind);
+        g_autofree char *words =
+            range_words(harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT, amount.centre, amount.range);
+        bool told = g_str_has_prefix(kind->key, "kept") &&
+                    amount.centre == entry_harm(subject->result, harm_kind_named("abandoned")).centre;
+        g_autofree char *sentence = entries_harm_sentence(&subject->result, 1, kind);
+        if (amount.centre > 0 && !told)
+            report_harm(subject->report, kind->severity, "%s: %s%s.", sentence,
+                        harm_is_time(kind) && amount.range.censored == 0 ? "up to " : "", words);
+    }
+}
+
+static void actions_add(const struct subject *subject)
+{
+    guint count = field_count(subject->result, "actions");
+    struct page_table *table = NULL;
+    for (guint i = 0; i < count; i++) {
+        struct json_object *action = field_item(subject->result, "actions", i);
+        if (i % TABLE_ROWS_MAX == 0)
+            table = report_table(subject->report, "", "n:step|k:action|t:effect");
+        cell_take(table, g_strdup_printf("%u", i + 1));
+        cell_take(table, actions_words(field_text(action, "action")));
+        cell_take(table,
+                  g_strconcat(field(action, "breaks") != NULL ? "breaks " : "", field_text(action, "breaks"), NULL));
+        row_mark(table, field(action, "breaks") != NULL);
+    }
+    mismatch_add(subject->report, subject->result);
+}
+
+static void run_add(const struct subject *subject)
+{
+    static const char *const remarks[][2] = {
+        {"program.failures", "FAILED"}, {"program.undecided", "untested"}, {"program.notes", "note"}};
+    struct json_object *result = subject->result, *item;
+    origin_add(subject, "seed %s", field_text(result, "seed"));
+    struct page_table *table = report_table(subject->report, "", "k:property|n:first broken at|t:concerns");
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++) {
+        cell_add(table, field_text(item, "property"));
+        cell_take(table, g_strdup_printf(EVENT_MOMENT, field_number(item, "time")));
+        cell_add(table, field_text(item, "subject"));
+    }
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++)
+        if (field(result, "real") != NULL && field_is(item, "property", "durability"))
+            report_add(subject->report, BLOCK_TEXT,
+                       "A real loss has the time at which a consumer processed a later message of the same producer, "
+                       "or else that of the end of the run.");
+    for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++)
+        if (field_is(item, "property", field_text(result, "replayed.property")))
+            mismatch_add(subject->report, item);
+    if (subject->wishes.retell != NULL)
+        subject->wishes.retell->run(subject, "");
+    if (field(result, "ended_early") != NULL)
+        report_add(subject->report, BLOCK_TEXT, "The run stopped at " EVENT_MOMENT ": %s.",
+                   field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));
+    for (size_t kind = 0; kind < G_N_ELEMENTS(remarks); kind++)
+        for (guint i = 0; (item = field_item(result, remarks[kind][0], i)) != NULL; i++)
+            report_labelled(subject->report, BLOCK_TEXT, remarks[kind][1], "%s", field_text(item, ""));
+}
+
+/* A replay that stopped has no fingerprint. */
+static void events_add(const struct subject *subject, const char *outcome)
+{
+    struct json_object *events = field(subject->result, outcome);
+    const char *fingerprint = field_text(events, "fingerprint");
+    report_labelled(subject->report, BLOCK_TEXT, outcome, "%s %s%s%s", field_text(events, "steps"),
+                    field_is(subject->result, "scheduler", "timed") ? "events" : "actions",
+                    *fingerprint != '\0' ? ", fingerprint " : "", fingerprint);
+}
+
+void report_of_replay(struct subject *subject)
+{
+    outcome_add(subject);
+    harms_add(subject);
+    if (field(subject->result, "original_verdict") != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "The verdict is that of the whole result, of which this is one part: %s. 'crashq report' says why.",
+                   field_text(subject->result, "original_verdict"));
+    if (field_is(subject->result, "changed", "true"))
+        change_add(subject);
+    if (field_is(subject->result, "scheduler", "timed"))
+        run_add(subject);
+    else
+        actions_add(subject);
+    if (!field_is(subject->result, "identical", "true"))
+        events_add(subject, "recorded");
+    events_add(subject, "replayed");
+    next_command_add(subject, "trace", "", "");
+}

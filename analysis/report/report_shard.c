@@ -1,0 +1,13 @@
+/* The report of a command with --shard. A shard has no verdict, so it is no kind of result. */
+#include "analysis/report/result_report.h"
+
+struct report *report_of_shard(const char *scenario, guint number, guint shards, guint64 runs, guint64 whole)
+{
+    struct report *report = report_new();
+    report->title = g_strdup(scenario);
+    report_add(report, BLOCK_ANSWER,
+               "This is shard %u/%u: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
+               " runs. 'crashq merge' gives the verdict.",
+               number, shards, runs, whole);
+    return report;
+}

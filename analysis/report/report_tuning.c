@@ -1,0 +1,290 @@
+/* The report of `crashq tune`. */
+#include <math.h>
+
+#include "analysis/report/censored_note.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
+#include "analysis/report/sections.h"
+
+enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };
+
+#define SAY(subject, ...) report_add((subject)->report, BLOCK_ANSWER, __VA_ARGS__)
+
+/* ---- the conclusion ---- */
+
+static guint outcome_count(const struct subject *subject, const char *outcome)
+{
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++)
+        count += field_is(candidate, "outcome", outcome);
+    return count;
+}
+
+/* A difference to a bound is a bound, even if the result has stored it without one. */
+static struct interval winner_difference(struct json_object *winner)
+{
+    struct interval difference = field_interval(winner, "difference"), before = field_interval(winner, "before");
+    if (difference.range.censored == 0 && before.range.censored != 0 && isinf(before.range.at_most)) {
+        difference.range = (struct value_range){before.range.censored, -INFINITY, difference.centre};
+        difference.low = -INFINITY;
+    }
+    return difference;
+}
+
+static bool present_is_better(const struct subject *subject, struct json_object *winner)
+{
+    struct interval difference = winner_difference(winner);
+    return field(winner, "before_failure") == NULL && field(winner, "before_vacuous") == NULL &&
+           (field_is(subject->result, "tune.goal", "maximize") ? difference.high < 0 : difference.low > 0);
+}
+
+static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    g_autofree char *values = sweep_setting(winner, NULL);
+    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "confirmed"), false);
+    SAY(subject, "%she best candidate found is %s, whose %s is %s on %s fresh seeds.",
+        present_is_better(subject, winner) ? "Keep the present settings: t" : "T", values, path, figure,
+        field_text(subject->result, "runs"))
+        ->leads = true;
+}
+
+static void harms_say(const struct subject *subject, struct json_object *winner)
+{
+    g_autoptr(GPtrArray) harms = g_ptr_array_new_with_free_func(g_free);
+    enum severity worst = SEVERITY_NONE;
+    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
+        if (!(entry_harm(winner, kind).centre > 0))
+            continue;
+        g_autofree char *amount = entry_harm_words(winner, kind), *sentence = entries_harm_sentence(&winner, 1, kind);
+        g_ptr_array_add(harms, g_strdup_printf("%c%s (%s)", g_ascii_tolower(*sentence), sentence + 1, amount));
+        subject->report->severities |= 1U << kind->severity;
+        worst = MAX(worst, kind->severity);
+    }
+    g_autofree char *list = names_words(harms, G_MAXUINT);
+    if (harms->len > 0)
+        report_harm(subject->report, worst, "With this candidate, %s.", list);
+}
+
+static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    struct interval difference = winner_difference(winner);
+    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "before"), false);
+    if (field_number(winner, "before.count") == 0)
+        SAY(subject, "The present settings give no value of this measure.");
+    else if (field(winner, "before_failure") != NULL)
+        SAY(subject, "The present settings give %s, and fail: %s.", figure, field_text(winner, "before_failure"));
+    else if (field(winner, "before_vacuous") != NULL)
+        SAY(subject, "The present settings give %s, but %s.", figure, field_text(winner, "before_vacuous"));
+    else if (!(difference.low > 0) && !(difference.high < 0))
+        SAY(subject, "The present settings give %s: these runs show no gain from a change.", figure);
+    else
+        SAY(subject, "The present settings give %s, which is %s.", figure,
+            present_is_better(subject, winner) ? "better" : "worse");
+}
+
+static void price_say(const struct subject *subject, struct json_object *winner)
+{
+    g_autoptr(GPtrArray) chosen = g_ptr_array_new(), present = g_ptr_array_new();
+    g_ptr_array_add(chosen, winner);
+    g_ptr_array_add(present, field(winner, "present"));
+    g_autofree char *price = price_words(NULL, chosen, present);
+    if (*price != '\0')
+        SAY(subject, "The price of the change is %s.", price);
+}
+
+/* The candidates that the real broker or client refuses, with the first few reasons. */
+static void excluded_say(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) reasons = g_ptr_array_new();
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
+        const char *reason = field_text(candidate, "reason");
+        count += field_is(candidate, "excluded", "true");
+        if (field_is(candidate, "excluded", "true") &&
+            !g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, NULL))
+            g_ptr_array_add(reasons, (char *)reason);
+    }
+    g_autofree char *list = names_words(reasons, 3);
+    if (count > 0)
+        SAY(subject, "%u candidate%s excluded, because %s.", count, count > 1 ? "s are" : " is", list);
+}
+
+static void limits_say(const struct subject *subject, struct json_object *winner)
+{
+    double measured = field_number(winner, "confirmed.count");
+    g_autofree char *bound = bound_sentence(subject->result, "a failure"), *censored = entry_censored_words(winner);
+    if (censored != NULL)
+        SAY(subject, "%s", censored);
+    if (measured < field_number(subject->result, "runs"))
+        SAY(subject, "Only %.0f of the fresh runs have this measure.", measured);
+    if (field_number(winner, "expectations") > 0)
+        SAY(subject, "All expectations held. %s", bound);
+    else
+        SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
+}
+
+/* The untested candidates whose value is not clearly worse than that of the winner. */
+static void untested_say(const struct subject *subject, struct json_object *winner)
+{
+    struct interval best = field_interval(winner, "confirmed");
+    bool maximize = field_is(subject->result, "tune.goal", "maximize");
+    struct json_object *candidate;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
+        struct interval own = field_interval(candidate, "interval");
+        bool worse = maximize ? is_clearly_above(best, own) : is_clearly_above(own, best);
+        count += field_is(candidate, "outcome", "untested") && !worse;
+    }
+    if (count > 0)
+        SAY(subject, "%u candidate%s could not be tested, and may be better.", count, plural_ending(count));
+}
+
+static void delivery_say(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    const struct harm_kind *publishing = harm_kind_named("publish_outage");
+    const struct harm_kind *delivery = harm_kind_named("delivery_outage");
+    if (harm_kind_at(path) == publishing &&
+        is_clearly_above(entry_harm(winner, delivery), field_interval(winner, "confirmed")))
+        SAY(subject, "Note: this measure covers only publishing. Delivery stood still for longer: try --minimize %s",
+            delivery->path);
+}
+
+static void rivals_say(const struct subject *subject, struct json_object *winner)
+{
+    double finalists = field_number(winner, "equal_finalists"), dropped = field_number(winner, "equal_dropped");
+    if (finalists > 0)
+        SAY(subject, "The search cannot tell the winner from %.0f other finalist%s.", finalists,
+            plural_ending(finalists));
+    if (dropped > 0)
+        SAY(subject,
+            "%.0f dropped candidate%s at least as good as the winner on the first seeds; a sweep would decide.",
+            dropped, dropped > 1 ? "s were" : " was");
+}
+
+static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
+    if (result_outcome(subject->result) == OUTCOME_BUG)
+        SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.")->leads =
+            true;
+    if (winner != NULL) {
+        winner_say(subject, winner, path);
+        harms_say(subject, winner);
+        before_say(subject, winner, path);
+        price_say(subject, winner);
+        untested_say(subject, winner);
+    } else if (untested > 0) {
+        SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
+            untested);
+    } else {
+        SAY(subject, "No candidate qualifies: %u of %u failed. Try other values, or expect less.", count, count);
+    }
+    excluded_say(subject);
+    report_conclude(subject->report);
+    if (winner != NULL) {
+        limits_say(subject, winner);
+        rivals_say(subject, winner);
+        delivery_say(subject, winner, path);
+    }
+}
+
+/* ---- the rest ---- */
+
+static void winner_add(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    struct report *report = subject->report;
+    struct json_object *change;
+    g_autoptr(GString) lines = g_string_new(NULL);
+    for (guint i = 0; (change = field_item(winner, "changes", i)) != NULL; i++) {
+        const char *from = field(change, "from") != NULL ? field_text(change, "from") : "not set";
+        bool same = field_is(change, "to", from);
+        g_string_append_printf(lines, "%s: %s  # %s%s\n", field_text(change, "path"), field_text(change, "to"),
+                               same ? "unchanged" : "now ", same ? "" : from);
+        if (field(change, "broker") != NULL)
+            g_string_append_printf(lines, "  # real broker: %s\n", field_text(change, "broker"));
+    }
+    report_add(report, BLOCK_SECTION, "The best candidate");
+    report_add(report, BLOCK_TEXT, "The lines to change for the winner:");
+    report_add(report, BLOCK_CODE, "%s", lines->str);
+    struct page_table *table = report_table(report, "The winner on fresh seeds, with 95 % confidence intervals.",
+                                            "t:measure|n:before|n:winner|n:difference");
+    report_last(report)->detail = true;
+    cell_take(table, measure_name(path));
+    cell_take(table, interval_words(path, field_interval(winner, "before"), false));
+    cell_take(table, interval_words(path, field_interval(winner, "confirmed"), false));
+    cell_take(table, interval_words(path, winner_difference(winner), true));
+}
+
+static struct page_table *candidates_table(struct report *report, const char *caption, const GPtrArray *keys)
+{
+    struct page_table *table = report_table(report, caption, "");
+    for (guint i = 0; i < keys->len; i++)
+        column_add(table, 't', keys->pdata[i]);
+    column_add(table, 'n', "runs");
+    column_add(table, 'n', "value");
+    column_add(table, 't', "outcome");
+    return table;
+}
+
+/* Candidates with the same outcome follow each other. */
+static void candidates_add(const struct subject *subject, const char *path)
+{
+    struct report *report = subject->report;
+    struct json_object *candidate, *result = subject->result;
+    g_autoptr(GPtrArray) keys = field_keys(field_item(result, "candidates", 0), "values");
+    g_autofree char *definition = measure_definition(path), *measure = measure_name(path);
+    g_autoptr(GString) more = g_string_new(NULL);
+    guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
+    report_add(report, BLOCK_SECTION, "Candidates");
+    figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
+    struct page_table *best =
+        candidates_table(report, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
+    report_add(report, BLOCK_NOTE, "Value: %s (%s).", measure, definition);
+    struct page_table *others = candidates_table(report, "The other candidates.", keys);
+    report_last(report)->detail = true;
+    for (guint i = 0, alike = 0; (candidate = field_item(result, "candidates", i)) != NULL; i++) {
+        const char *outcome = field_text(candidate, "outcome"), *reason = field_text(candidate, "reason");
+        bool bound = g_str_equal(outcome, "untested") && field_interval(candidate, "interval").range.censored != 0;
+        const char *shown = field_is(candidate, "excluded", "true") ? "excluded" : bound ? "only a bound" : outcome;
+        struct page_table *table = ++alike <= most ? best : others;
+        for (guint key = 0; key < keys->len; key++)
+            cell_add(table, field_text(field(candidate, "values"), keys->pdata[key]));
+        cell_add(table, field_text(candidate, "runs"));
+        cell_take(table, interval_words(path, field_interval(candidate, "interval"), false));
+        cell_take(table, g_strconcat(shown, *reason != '\0' ? ": " : "", reason, NULL));
+        if (field_is(field_item(result, "candidates", i + 1), "outcome", outcome))
+            continue;
+        if (alike > most)
+            g_string_append_printf(more, "%s%u %s", more->len > 0 ? ", " : "", alike - most, outcome);
+        alike = 0;
+    }
+    if (more->len > 0)
+        report_add(report, BLOCK_TEXT, "result.json also has the other candidates: %s.", more->str);
+    report_labelled(report, BLOCK_TEXT, "runs", "%s; the full sweep has %s", field_text(result, "tune.runs_used"),
+                    field_text(result, "tune.runs_of_sweep"));
+}
+
+void report_of_tuning(struct subject *subject)
+{
+    struct json_object *winner = field(subject->result, "winner");
+    const char *path = field_text(subject->result, "tune.measure");
+    guint count = field_count(subject->result, "candidates");
+    bool maximize = field_is(subject->result, "tune.goal", "maximize");
+    origin_add(subject, "%u candidate%s", count, plural_ending(count));
+    origin_add(subject, "%s %s", maximize ? "maximize" : "minimize", path);
+    if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
+        answers_copy(subject, "tune.conclusion", "");
+    else
+        answers_add(subject, winner, path);
+    later_losses_answer_add(subject);
+    if (field(subject->result, "idle") != NULL)
+        idle_answer_add(subject);
+    if (winner != NULL)
+        winner_add(subject, winner, path);
+    candidates_add(subject, path);
+    GString *line = command_begin(subject, "tune", field_text(subject->result, "variant"));
+    command_add(line, maximize ? "--maximize" : "--minimize", path);
+    repeat_add(subject, line);
+}

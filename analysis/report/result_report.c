@@ -1,0 +1,364 @@
+#include "analysis/report/result_report.h"
+
+#include <math.h>
+
+#include <json-c/json.h>
+
+#include "analysis/report/report.h"
+#include "analysis/result/result.h"
+#include "models/base/check.h"
+#include "sim/scenario/profile.h"
+#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml_tree.h"
+
+static const struct result_kind {
+    const char *sign; /* a field that earlier rows do not have */
+    const char *name;
+    void (*write)(struct subject *subject);
+    bool seeds; /* results_read() understands it */
+    const char *each;
+    const char *real_name; /* if a real broker made the runs; NULL: the same */
+} result_kinds[] = {
+    {"test.failures", "Test of a program", report_of_test, false, "", NULL},
+    {"tune.measure", "Tuning", report_of_tuning, true, " of each finalist", NULL},
+    {"reproducer", "Replay", report_of_replay, false, "", NULL},
+    {"cells", "Audit", report_of_audit, false, " of each case", NULL},
+    {"live_variants", "Variants on a real broker", report_of_live_variants, true, "", NULL},
+    {"variants", "Simulated comparison", report_of_comparison, true, " of each variant", "Comparison"},
+    {"points", "Simulated sweep", report_of_sweep, true, " of each combination", "Sweep"},
+    {"causes", "Hunt", report_of_hunt, false, "", NULL},
+    {"transitions", "Model check", report_of_check, false, "", NULL},
+    {"live.broker", "Measurement of a real broker", report_of_run, true, "", NULL},
+    {"messages.attempted", "Simulation", report_of_run, true, "", "Real broker in virtual time"},
+};
+
+void subject_fail(const struct subject *subject, int status)
+{
+    *subject->status = exit_worst(*subject->status, status);
+}
+
+bool subject_has(const struct subject *subject, const char *file)
+{
+    return subject->directory != NULL && directory_has(subject->directory, file);
+}
+
+static void source_open(struct subject *subject)
+{
+    g_autofree char *path = g_build_filename(subject->directory, "scenario.yaml", NULL);
+    subject->source = stored_read(path, subject->status);
+    if (subject->source != NULL && (subject->tree = stored_tree_parse(subject->source)) == NULL)
+        subject_fail(subject, stored_refuse(path, "it is not a scenario"));
+}
+
+static void subject_open(struct subject *subject)
+{
+    if (*subject->status == EXIT_HELD)
+        subject->result = stored_json_tree(subject->directory, subject->status);
+    if (subject->result != NULL && subject_has(subject, "scenario.yaml"))
+        source_open(subject);
+}
+
+struct subject subject_inside(const struct subject *subject, const char *name)
+{
+    struct subject inner = {.report = subject->report,
+                            .wishes = subject->wishes,
+                            .directory = g_build_filename(subject->directory, name, NULL),
+                            .status = subject->status};
+    if (strchr(name, '/') != NULL || g_str_equal(name, ".."))
+        subject_fail(subject, stored_refuse(subject->directory, "result.json names '%s', which lies outside", name));
+    subject_open(&inner);
+    if (field(inner.result, "messages") != NULL)
+        summary_migrate(inner.result, NULL);
+    return inner;
+}
+
+void subject_close(struct subject *subject)
+{
+    g_free(subject->directory);
+    json_object_put(subject->result);
+    results_free(subject->results);
+    g_free(subject->source);
+    g_clear_pointer(&subject->tree, tree_free);
+}
+
+char *subject_yardstick(const struct subject *subject, const char *key)
+{
+    struct tree_node *scenario = stored_tree_load(subject->directory, "repro.yaml");
+    const char *value = stored_tree_text(stored_tree_member(scenario, "measures"), key);
+    char *words = *value != '\0' ? g_strdup(value) : g_strconcat("measures.", key, NULL);
+    g_clear_pointer(&scenario, tree_free);
+    return words;
+}
+
+const char *subject_variant(const struct subject *subject)
+{
+    const struct tree_node *variants = subject->tree != NULL ? tree_get(subject->tree, "variants") : NULL;
+    if (variants == NULL || variants->kind != TREE_MAP ||
+        field_is(subject->result, "scenario", stored_tree_text(subject->tree, "name")))
+        return NULL;
+    for (guint i = 0; i < variants->items->len; i += 2) {
+        const char *name = ((const struct tree_node *)variants->items->pdata[i])->text;
+        g_autofree char *ending = g_strdup_printf(" (%s)", name);
+        if (g_str_has_suffix(field_text(subject->result, "scenario"), ending))
+            return name;
+    }
+    return NULL;
+}
+
+/* ---- parts of every report ---- */
+
+void command_add(GString *line, const char *option, const char *value)
+{
+    bool plain = *value != '\0' && value[strspn(value, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "._-,/=")] == '\0';
+    g_autofree char *word = plain ? g_strdup(value) : text_shell_quoted(value);
+    g_string_append_printf(line, " %s%s%s", option, *option != '\0' ? " " : "", word);
+}
+
+GString *command_begin(const struct subject *subject, const char *command, const char *only)
+{
+    GString *line = g_string_new(NULL);
+    g_string_printf(line, "crashq %s scenario.yaml", command);
+    if (field(subject->result, "runs") != NULL)
+        command_add(line, "--runs", field_text(subject->result, "runs"));
+    if (only != NULL && !g_str_equal(only, "base"))
+        command_add(line, "--only", only);
+    return line;
+}
+
+void repeat_add(const struct subject *subject, GString *line)
+{
+    enum { SOURCE_BYTES_MAX = 20000 };
+    struct report *report = subject->report;
+    report_add(report, BLOCK_SECTION, "Repeat it")->page_only = true;
+    report_add(report, BLOCK_TEXT,
+               "In the folder of the result, with crashq %s:", field_text(subject->result, "crashq"));
+    if (subject->directory != NULL || subject->wishes.repeat != NULL)
+        report_labelled(report, BLOCK_CODE, "repeat", "%s",
+                        subject->wishes.repeat != NULL ? subject->wishes.repeat : line->str);
+    g_string_free(line, TRUE);
+    if (subject->source != NULL && strlen(subject->source) <= SOURCE_BYTES_MAX) {
+        g_autofree char *compact = tree_yaml_short(subject->tree);
+        report_add(report, BLOCK_FOLDED, "scenario.yaml");
+        report_add(report, BLOCK_CODE, "%s", compact);
+    }
+}
+
+void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument)
+{
+    const char *directory = subject->wishes.directory;
+    for (guint i = 0; i < subject->report->blocks->len; i++)
+        if (g_strcmp0(((const struct page_block *)subject->report->blocks->pdata[i])->label, "next") == 0)
+            return;
+    if (directory == NULL)
+        return;
+    g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, inside, NULL);
+    g_autoptr(GString) line = g_string_new("crashq ");
+    command_add(g_string_append(line, command), "", path);
+    if (*argument != '\0')
+        command_add(line, g_str_equal(command, "report") ? "-o" : "", argument);
+    report_labelled(subject->report, BLOCK_CODE, "next", "%s", line->str);
+}
+
+void answers_copy(const struct subject *subject, const char *path, const char *before)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(subject->result, path, i)) != NULL; i++) {
+        const char *text = field_text(item, "");
+        report_add(subject->report, BLOCK_ANSWER, "%s%s%s", before, text, g_str_has_suffix(text, ".") ? "" : ".");
+    }
+}
+
+void origin_add(const struct subject *subject, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *before = subject->report->origin, *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    subject->report->origin = g_strconcat(before, " · ", text, NULL);
+}
+
+void seeds_origin_add(const struct subject *subject, const char *path)
+{
+    guint64 first = g_ascii_strtoull(field_text(subject->result, path), NULL, 10);
+    double runs = field_number(subject->result, "runs");
+    if (field(subject->result, path) != NULL && runs > 1 && runs < 1e15)
+        origin_add(subject, "seeds %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT, first, first + (guint64)runs - 1);
+    else if (field(subject->result, path) != NULL)
+        origin_add(subject, "seed %" G_GUINT64_FORMAT, first);
+}
+
+static void head_write(const struct subject *subject, const struct result_kind *kind)
+{
+    struct report *report = subject->report;
+    struct json_object *result = subject->result;
+    double runs = field_number(result, "runs"), asked = field_number(result, "asked");
+    report->origin = g_strdup(kind->real_name != NULL && result_is_real(result) ? kind->real_name : kind->name);
+    report->verbose = subject->wishes.verbose;
+    if (!isnan(runs))
+        origin_add(subject, "%.0f run%s%s", runs, plural_ending(runs), kind->each);
+    report->title = g_strdup(field_text(result, "scenario"));
+    report->verdict = g_strdup(field_text(result, "verdict"));
+    if (runs < asked || field_is(result, "unfinished", "true")) {
+        g_autofree char *of = runs < asked ? g_strdup_printf(" of %.0f", asked) : g_strdup("");
+        const struct page_block *early =
+            report_add(report, BLOCK_ANSWER, "crashq ended %safter %.0f%s runs. The result covers only these.",
+                       runs < asked ? "" : "early, ", runs, of);
+        report_case(report, OUTCOME_UNTESTED, early->text, "all runs finished");
+    }
+    const char *undecided = field_text(field_item(field(result, "program"), "undecided", 0), "");
+    if (field(result, "vacuous") != NULL && !g_str_has_prefix(undecided, field_text(result, "vacuous")))
+        report_add(report, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
+    if (field(result, "stopped") != NULL)
+        report_add(report, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
+    if (field(result, "evidence") != NULL && field(result, "live") == NULL)
+        report_labelled(report, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
+    answers_copy(subject, "doubts", "");
+    struct json_object *note;
+    for (guint i = 0; (note = field_item(result, "real.notes", i)) != NULL; i++)
+        report_labelled(report, BLOCK_ANSWER, "note", "%s", field_text(note, ""));
+    if (*stored_tree_text(subject->tree, "description") != '\0') {
+        report_add(report, BLOCK_SECTION, "The scenario, in its author's words")->page_only = true;
+        report_add(report, BLOCK_TEXT, "%s", stored_tree_text(subject->tree, "description"));
+    }
+}
+
+static bool passes_with(struct json_object *entry, guint revision)
+{
+    for (guint i = 0; i < field_count(entry, "passing_revisions"); i++)
+        if (field_number(field_item(entry, "passing_revisions", i), "") == revision)
+            return true;
+    return false;
+}
+
+/* For a run, or for the variants of a comparison, which share the key. */
+static void revision_note_add(const struct subject *subject)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GString) keys = g_string_new(NULL);
+    struct json_object *variant;
+    guint32 failing = 0; /* bit per revision */
+    for (guint i = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
+        if (field(variant, "passing_revisions") == NULL)
+            continue;
+        g_ptr_array_add(names, (gpointer)(guintptr)field_text(variant, "name"));
+        for (guint revision = 1; revision <= PROFILE_REVISION; revision++)
+            failing |= (guint32)!passes_with(variant, revision) << revision;
+    }
+    for (guint revision = PROFILE_REVISION; revision > 0; revision--)
+        if (names->len > 0 ? (failing >> revision & 1) == 0 : passes_with(subject->result, revision))
+            g_string_append_printf(keys, "%s'profile-revision: %u'", keys->len > 0 ? " or " : "", revision);
+    g_autofree char *list = list_words(names);
+    if (keys->len > 0)
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "The failure%s%s goes away with %s. That is no remedy, because an earlier revision is less "
+                        "true to the broker. It matters only if the scenario was written for an earlier release.",
+                        names->len > 0 ? " of " : "", list, keys->str);
+}
+
+/* The command that puts a doubtful prediction, or a case of an audit, to the real broker. Of a sweep, it runs the first
+ * doubtful point. */
+static void ask_add(const struct subject *subject)
+{
+    struct json_object *first = field(subject->result, "ask") != NULL ? subject->result : NULL, *entry;
+    const char *list = field(subject->result, "points") != NULL ? "points" : "variants";
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; (entry = field_item(subject->result, list, i)) != NULL; i++) {
+        first = first == NULL && field(entry, "ask") != NULL ? entry : first;
+        if (g_str_equal(list, "variants") && field(entry, "ask") != NULL &&
+            field_is(entry, "ask.broker", field_text(first, "ask.broker")))
+            g_string_append_printf(names, "%s%s", names->len > 0 ? "," : "", field_text(entry, "name"));
+    }
+    if (first == NULL || (subject->directory != NULL && !subject_has(subject, field_text(first, "ask.scenario"))))
+        return;
+    bool compares = strchr(names->str, ',') != NULL;
+    const char *directory = subject->wishes.directory != NULL ? subject->wishes.directory : "";
+    g_autofree char *path =
+        g_build_filename(*directory == '-' ? "." : "", directory, field_text(first, "ask.scenario"), NULL);
+    g_autoptr(GString) line = g_string_new(compares ? "crashq compare" : "crashq run");
+    command_add(line, "", path);
+    if (compares || field(first, "ask.only") != NULL)
+        command_add(line, "--only", compares ? names->str : field_text(first, "ask.only"));
+    g_autoptr(GPtrArray) varied = field_keys(first, "values");
+    for (guint i = 0; i < varied->len; i++) {
+        const char *value = field_text(field_member(field(first, "values"), varied->pdata[i]), "");
+        g_autofree char *set = g_strconcat(varied->pdata[i], "=", value, NULL);
+        command_add(line, "--set", set);
+    }
+    if (!compares)
+        command_add(line, "--seed", field_text(first, "ask.seed"));
+    command_add(line, "--broker", field_text(first, "ask.broker"));
+    report_labelled(subject->report, BLOCK_CODE, "real", "%s", line->str);
+}
+
+/* The stored verdict is a case of its own, so a failed result always fails in CI. Its message is the first statement
+ * before their ranking, which names the failure. */
+static void tail_write(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    struck_answer_add(subject);
+    revision_note_add(subject);
+    ask_add(subject);
+    next_command_add(subject, "report", "", "report.html");
+    origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
+    report_case(report, verdict_outcome(report->verdict), report_headline(report), "verdict");
+    if (report_holds_in_doubt(report))
+        report_case(report, OUTCOME_SKIPPED, HELD_IN_DOUBT ", which has a rule that crashq lacks", "real broker");
+    /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
+    if (result_outcome(subject->result) == OUTCOME_HELD && judgements_first(report->cases, OUTCOME_FAILED) != NULL) {
+        g_free(report->verdict);
+        report->verdict = g_strdup(outcome_rows[OUTCOME_FAILED].verdict);
+        report_labelled(report, BLOCK_TEXT, "verdict",
+                        "VIOLATED in a variant; the exit status is 0, because only 'expect' fails a comparison");
+    }
+    report_rank(report);
+    if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
+        report_add(report, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
+                   field_text(subject->result, "crashq"), CRASHQ_VERSION);
+}
+
+static void subject_write(struct subject *subject)
+{
+    const struct result_kind *kind = result_kinds, *end = result_kinds + G_N_ELEMENTS(result_kinds);
+    g_autoptr(GPtrArray) directories = g_ptr_array_new();
+    while (kind < end && field(subject->result, kind->sign) == NULL)
+        kind++;
+    bool lacks_real = prediction_add == NULL && field(subject->result, "live") != NULL;
+    if (kind == end || kind->write == NULL || lacks_real || field(subject->result, "verdict") == NULL) {
+        subject_fail(subject, stored_refuse(subject->directory, "result.json is not the result of a known command"));
+        return;
+    }
+    g_ptr_array_add(directories, subject->directory);
+    if (kind->seeds && subject->directory != NULL &&
+        (subject->results = results_read(directories, NULL, subject->status)) == NULL)
+        return;
+    head_write(subject, kind);
+    kind->write(subject);
+    tail_write(subject);
+}
+
+struct report *report_read(const char *directory, struct page_wishes wishes, int *ret_status)
+{
+    struct subject subject = {
+        .report = report_new(), .wishes = wishes, .directory = g_strdup(directory), .status = ret_status};
+    *ret_status = EXIT_HELD;
+    subject_open(&subject);
+    if (*ret_status == EXIT_HELD)
+        subject_write(&subject);
+    if (*ret_status != EXIT_HELD)
+        g_clear_pointer(&subject.report, report_free);
+    subject_close(&subject);
+    return subject.report;
+}
+
+struct report *report_of_json(const char *json, struct page_wishes wishes)
+{
+    int status = EXIT_HELD;
+    struct subject subject = {
+        .report = report_new(), .wishes = wishes, .result = json_tokener_parse(json), .status = &status};
+    CHECK(subject.result != NULL);
+    subject_write(&subject);
+    CHECK(status == EXIT_HELD);
+    subject_close(&subject);
+    return subject.report;
+}

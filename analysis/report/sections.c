@@ -1,0 +1,273 @@
+#include "analysis/report/sections.h"
+
+#include <math.h>
+
+#include "analysis/figure/figure.h"
+#include "analysis/report/internal.h"
+#include "analysis/report/report.h"
+
+/* ---- figures ---- */
+
+enum { NARROW_PX = 333, WIDE_PX = 720, SVG_BYTES_MAX = 700000, DOTS_MAX = 1000 };
+
+/* The description names the patch level of gnuplot. */
+static void description_remove(GString *svg)
+{
+    const char *begin = strstr(svg->str, "<desc>"), *end = begin != NULL ? strstr(begin, "</desc>") : NULL;
+    if (end != NULL)
+        g_string_erase(svg, begin - svg->str, end + strlen("</desc>") - begin);
+}
+
+/* NULL: `refusal` has the reason, or the subject has failed. */
+static GString *svg_draw(const struct subject *subject, const struct figure_wish *wish, double width_px,
+                         const struct figure_texts *texts, GString *caption, GString *refusal)
+{
+    const struct figure_kind *kind = figure_kind_find(wish->kind);
+    char *measures[] = {(char *)wish->measure, NULL};
+    g_autoptr(GString) script = g_string_new(NULL), table = g_string_new(NULL);
+    struct drawing drawing = {.size.width_px = width_px,
+                              .measures = wish->measure != NULL ? measures : NULL,
+                              .coarse = true,
+                              .script = script,
+                              .table = table,
+                              .caption = g_string_truncate(caption, 0),
+                              .refusal = g_string_truncate(refusal, 0)};
+    /* One title, or one label of an axis, would not suit all figures of a page. */
+    drawing.texts = &(struct figure_texts){.labels = texts->labels, .shown = texts->shown};
+    int status = kind->draw(&drawing, subject->results);
+    if (status != EXIT_HELD) {
+        subject_fail(subject, refusal->len > 0 ? EXIT_HELD : status);
+        return NULL;
+    }
+    faults_note(&drawing, subject->results);
+    g_autofree char *whole = figure_script_whole(&drawing, kind, "svg", GNUPLOT_OUTPUT);
+    g_autoptr(GString) svg = whole != NULL ? gnuplot_draw(whole) : NULL;
+    if (svg == NULL) {
+        subject_fail(subject, EXIT_IO);
+        return NULL;
+    }
+    description_remove(svg);
+    if (svg->len <= SVG_BYTES_MAX)
+        return g_steal_pointer(&svg);
+    g_string_assign(refusal, "it has too many marks for a page");
+    return NULL;
+}
+
+void figure_add(const struct subject *subject, struct figure_wish wish)
+{
+    g_autoptr(GString) caption = g_string_new(NULL), refusal = g_string_new(NULL);
+    if (!subject->wishes.figures || *subject->status != EXIT_HELD)
+        return;
+    struct figure_texts *texts = figure_texts_new();
+    figure_texts_read(texts, subject->directory);
+    GString *narrow = svg_draw(subject, &wish, NARROW_PX, texts, caption, refusal);
+    GString *wide = narrow != NULL && wish.wide ? svg_draw(subject, &wish, WIDE_PX, texts, caption, refusal) : NULL;
+    figure_texts_free(texts);
+    if (narrow == NULL) {
+        report_add(subject->report, BLOCK_NOTE, "The figure of 'crashq plot --kind %s' is left out: %s.", wish.kind,
+                   refusal->str);
+        return;
+    }
+    struck_caption_append(caption, subject->results);
+    struct page_block *block = report_add(subject->report, BLOCK_FIGURE, "%s %s", wish.lead, caption->str);
+    block->figure.narrow = narrow;
+    block->figure.wide = wide;
+    block->figure.about = figure_kind_find(wish.kind)->line;
+}
+
+void seeds_figure_add(const struct subject *subject)
+{
+    size_t seeds = subject->wishes.figures ? results_seeds(subject->results) : 0;
+    if (seeds > 1 && seeds * subject->results->variants->len <= DOTS_MAX)
+        figure_add(subject, (struct figure_wish){.kind = "seeds", .lead = "The spread over the runs."});
+}
+
+/* ---- measures ---- */
+
+char *measure_cell(const char *path)
+{
+    g_autofree char *name = measure_name(path);
+    return g_str_equal(name, path) ? g_strdup(path) : g_strconcat(name, "\n", path, NULL);
+}
+
+void definitions_add(const struct subject *subject, const GPtrArray *paths)
+{
+    struct page_table *table = report_table(subject->report, "Definitions of the measures.", "t:measure|d:definition");
+    report_last(subject->report)->page_only = true;
+    for (guint i = 0; i < paths->len; i++) {
+        cell_take(table, measure_cell(paths->pdata[i]));
+        cell_take(table, measure_definition(paths->pdata[i]));
+    }
+}
+
+char *intervals_caption(const char *title, struct json_object *measures)
+{
+    bool medians = field_interval(measures, "latency.confirm.p50").of_median;
+    struct interval lost = field_interval(measures, "messages.lost");
+    if (!isnan(lost.centre) && isnan(lost.low))
+        return g_strconcat(title, ": values of one run.", NULL);
+    return g_strconcat(title, ": means", medians ? " (medians for percentiles)" : "", " with 95 % intervals.", NULL);
+}
+
+void intervals_note_add(const struct subject *subject)
+{
+    report_add(subject->report, BLOCK_NOTE,
+               "Numbers of messages are per run. The confidence interval of a mean is Student's, and that of a median "
+               "comes from order statistics. An interval ends at 0 if the measure cannot be negative. It is left out "
+               "if its ends are equal, or if there are too few runs: a median needs 6.");
+}
+
+/* ---- limits of a conclusion ---- */
+
+void precision_answer_add(const struct subject *subject)
+{
+    struct json_object *precision = field(subject->result, "precision");
+    double wanted = field_number(precision, "wanted"), reached = field_number(precision, "reached");
+    g_autofree char *goal = value_words(MEASURE_SHARE, wanted), *share = value_words(MEASURE_SHARE, reached);
+    if (reached <= wanted)
+        report_add(subject->report, BLOCK_ANSWER, "The precision of %s was reached.", goal);
+    else if (precision != NULL)
+        report_add(subject->report, BLOCK_ANSWER, "The precision of %s was NOT reached: %s has %s. Increase --runs.",
+                   goal, field_text(precision, "measure"), isnan(reached) ? "no interval, or one around 0" : share);
+}
+
+static void idle_remedy_add(const struct subject *subject, struct json_object *idle)
+{
+    if (field(idle, "consumer") == NULL) {
+        report_add(subject->report, BLOCK_ANSWER,
+                   "To test with a backlog, let the fault strike after the first confirms.");
+        return;
+    }
+    if (field(idle, "log") != NULL) { /* a stalled member still fetches */
+        report_add(subject->report, BLOCK_ANSWER,
+                   "To test with a backlog, stop the consumers from before the fault until after it: {at: TIME, stop: "
+                   "consumer %s, restart: DURATION}",
+                   field_text(idle, "consumer"));
+        return;
+    }
+    report_add(subject->report, BLOCK_ANSWER,
+               "To test with a backlog, give the consumers a prefetch and stall them from before the fault until "
+               "after it: {at: TIME, stall: consumer %s, for: DURATION}",
+               field_text(idle, "consumer"));
+}
+
+/* Earlier releases stored only the number of waiting messages of each run. */
+static bool values_show_idle(const struct result_variant *variant)
+{
+    size_t count, empty = 0;
+    g_autofree double *waiting = result_values(variant, "messages.at_risk", &count);
+    for (size_t run = 0; run < count; run++)
+        empty += waiting[run] == 0;
+    return 2 * empty > count && result_interval(variant, "messages.lost").centre == 0 &&
+           !(result_interval(variant, "messages.dead_letters_lost").centre > 0);
+}
+
+static void idle_entries_add(const struct subject *subject, struct json_object *entries)
+{
+    const GPtrArray *stored = subject->results != NULL ? subject->results->variants : NULL;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    struct json_object *last = NULL;
+    guint count = entries != NULL ? field_count(entries, "") : 1;
+    bool one_queue = true;
+    for (guint i = 0; i < count; i++) {
+        struct json_object *entry = field_item(entries, "", i), *idle = field(entry, "idle");
+        if (idle != NULL ? !(field_number(idle, "queue_count") > 0)
+                         : stored == NULL || i >= stored->len || !values_show_idle(stored->pdata[i]))
+            continue;
+        g_ptr_array_add(names, (gpointer)field_text(entry, "name"));
+        one_queue = one_queue && field_number(idle, "queue_count") == 1 &&
+                    (last == NULL || field_is(last, "queue", field_text(idle, "queue")));
+        last = idle;
+    }
+    g_autofree char *which = field(subject->result, "points") != NULL
+                                 ? g_strdup_printf("%u of %u combinations", names->len, count)
+                                 : list_words(names);
+    if (names->len > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: no confirmed message was waiting in %s when a fault struck%s%s. That says little about "
+                   "losses.",
+                   one_queue ? field_text(last, "queue") : "some queue", entries != NULL ? ", in most runs of " : "",
+                   which);
+    if (last != NULL)
+        idle_remedy_add(subject, last);
+}
+
+#define COVER_ALL "To limit all harm, expect 'harm: none' or, for example, 'harm: {duplicates: any, outage: 10s}'."
+
+/* Each expectation once, with the first entry in which it held beside a larger harm. */
+static void not_covered_append(GString *text, struct json_object *entry, const char *name, GHashTable *told)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "not_covered", i)) != NULL; i++) {
+        if (!g_hash_table_add(told, (gpointer)(guintptr)field_text(item, "expectation")))
+            continue;
+        g_string_append_printf(text, "'%s' does not cover %s", field_text(item, "expectation"),
+                               field_text(item, "harm"));
+        if (name != NULL)
+            g_string_append_printf(text, " with %s", name);
+        if (name != NULL || field_number(entry, "runs") > 1)
+            g_string_append_printf(text, " in seed %s", field_text(item, "seed"));
+        g_string_append(text, ". ");
+    }
+}
+
+/* A hunt counts these seeds for all of its expectations together. */
+static void seeds_not_covered_append(GString *text, struct json_object *risk)
+{
+    guint count = field_count(risk, "expectations");
+    for (guint i = 0; i < count; i++)
+        g_string_append_printf(text, "%s'%s'", i > 0 ? " or " : "",
+                               field_text(field_item(risk, "expectations", i), ""));
+    g_string_append_printf(text, "%s does not cover a larger harm in %s of %s seeds. ",
+                           count == 0 ? "an expectation" : "", field_text(risk, "runs_not_covered"),
+                           field_text(risk, "runs"));
+}
+
+/* Earlier releases stored only the harm. */
+static bool had_later_loss(struct json_object *entry)
+{
+    return field(entry, "not_covered") == NULL &&
+           (field_number(entry, "harm.lost_after_delivery.hits") > 0 || field_number(entry, "harm.erased.hits") > 0);
+}
+
+void later_losses_answer_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *entry;
+    const char *list = field(result, "points") != NULL ? "points" : "variants";
+    g_autoptr(GPtrArray) entries = entries_of(field(result, list));
+    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GString) text = g_string_new(NULL);
+    bool earlier = had_later_loss(field(result, "summary"));
+    not_covered_append(text, field(result, "summary"), NULL, told);
+    not_covered_append(text, field(result, "winner"), NULL, told);
+    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++) {
+        g_autofree char *name = entry_words(entries, entry);
+        not_covered_append(text, entry, name, told);
+        earlier = earlier || had_later_loss(entry);
+    }
+    if (field_number(result, "at_risk.runs_not_covered") > 0)
+        seeds_not_covered_append(text, field(result, "at_risk"));
+    if (earlier)
+        g_string_append(text, "'lost' does not cover the messages lost after a delivery. ");
+    if (text->len > 0)
+        report_labelled(subject->report, BLOCK_ANSWER, "but", "%s" COVER_ALL, text->str);
+}
+
+void idle_answer_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *idle = field(result, "idle");
+    double others = field_number(idle, "queue_count") - 1;
+    if (idle == NULL)
+        idle_entries_add(subject, field(result, field(result, "points") != NULL ? "points" : "variants"));
+    if (!(others >= 0))
+        return;
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (field_number(idle, "of_runs") > 1)
+        g_string_printf(text, ", in %s of %s runs", field_text(idle, "in_runs"), field_text(idle, "of_runs"));
+    if (others > 0)
+        g_string_append_printf(text, " (likewise in %.0f more queue%s)", others, plural_ending(others));
+    report_add(subject->report, BLOCK_ANSWER,
+               "Note: no confirmed message was waiting in %s when a fault struck%s. That says little about losses.",
+               field_text(idle, "queue"), text->str);
+    idle_remedy_add(subject, idle);
+}

@@ -1,0 +1,46 @@
+/* Figures, tables and statements that several kinds of reports have. */
+#ifndef CRASHQ_REPORT_SECTIONS_H
+#define CRASHQ_REPORT_SECTIONS_H
+
+#include "analysis/report/report.h"
+#include "analysis/report/result_report.h"
+#include "analysis/report/run_tables.h"
+
+struct figure_wish {
+    const char *kind;
+    const char *lead;    /* the beginning of the caption */
+    const char *measure; /* NULL: those that the kind chooses */
+    bool wide;
+};
+/* Draws subject->results. If the kind cannot show them, a note takes the place of the figure. */
+void figure_add(const struct subject *subject, struct figure_wish wish);
+/* The value of each seed, unless there are too many for a page. */
+void seeds_figure_add(const struct subject *subject);
+
+/* The name of a measure above its path. The caller frees it. */
+char *measure_cell(const char *path);
+void definitions_add(const struct subject *subject, const GPtrArray *paths);
+/* The caption and the note for cells of interval_words(), with intervals such as the members of `measures`. The caller
+ * frees the caption. */
+char *intervals_caption(const char *title, struct json_object *measures);
+void intervals_note_add(const struct subject *subject);
+
+/* States whether --precision was reached, if it was given. */
+void precision_answer_add(const struct subject *subject);
+/* Continues the verdict if `lost` or the limit of an outage held beside a larger harm of its kind. */
+void later_losses_answer_add(const struct subject *subject);
+/* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
+ * of its variants or points. */
+void idle_answer_add(const struct subject *subject);
+/* conclusion.c: one line for each different `evidence` and doubt in a list of variants or points. */
+void evidence_answers_add(const struct subject *subject, const char *list);
+
+/* The statements about a run: its losses, its outages, and the other effects of its faults. */
+void loss_answer_add(const struct subject *subject);
+void outage_answers_add(const struct subject *subject);
+void effect_answers_add(const struct subject *subject);
+
+/* Of a variant or a point. The caller frees it. */
+char *entry_name(struct json_object *entry);
+
+#endif

@@ -1,0 +1,50 @@
+/* `crashq check`: explores schedules with faults at every moment. */
+#ifndef CRASHQ_LAB_CHECK_H
+#define CRASHQ_LAB_CHECK_H
+
+#include <glib.h>
+
+#include "sim/check/check.h"
+
+/* A check and its result. */
+
+struct checked {
+    const struct scenario *scenario;
+    const struct world_shape *shape;
+    struct check_result result;
+    struct world_snapshot *start;      /* the first state; NULL: a new world */
+    struct property_set broken_before; /* of check_start() */
+    struct property_set expected;      /* see properties_expected() */
+    bool running;                      /* `result` has only the rounds and traces so far */
+    char losing_run[112];              /* of checked_compare_runs(): the options of a run with a loss, or "" */
+    gint64 began_us;
+    double seconds;
+};
+
+/* Whether a check can test an expectation of this kind. */
+bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
+/* A search has no clock and few messages, so it can miss a loss that needs a certain timing or load. After the search,
+ * this looks for one in a few runs of the scenario, with its own faults and with single crashes. */
+void checked_compare_runs(struct checked *checked);
+/* A list of struct judgement. */
+GArray *checked_judgements(const struct checked *checked);
+/* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to
+ * files. Free it with g_free(). */
+char *checked_json(const struct checked *checked, gboolean wall);
+/* Writes the result folder. False: an error was printed. */
+struct output_options;
+gboolean checked_write(const struct checked *checked, const struct output_options *output, const char *directory);
+
+/* ---- counterexample.c ---- */
+
+struct json;
+
+/* Repeats the actions from `start` (NULL: a new world), and writes their story as the object `key`. It does not read
+ * the fingerprints of the trace. */
+void counterexample_json(struct json *json, const char *key, const struct world_shape *shape,
+                         const struct world_snapshot *start, const struct check_trace *trace);
+/* What the broken property of a trace expected, and what happened. */
+struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
+                                        const struct check_trace *trace);
+
+#endif

@@ -1,0 +1,90 @@
+/* Repeats the run or the counterexample of a reproducer. */
+#ifndef CRASHQ_LAB_REPLAY_H
+#define CRASHQ_LAB_REPLAY_H
+
+#include <glib.h>
+
+#include "analysis/result/result.h"
+#include "analysis/text/judgement.h"
+#include "sim/check/check.h"
+
+/* ---- check_start.c ----
+ * The first state and the memory of a check, which its repetition needs too. */
+
+/* The state in which the check starts if the scenario has `check.from: 12s`: that of a run at this time. NULL: a new
+ * world. *ret_broken (may be NULL) gets the promised or expected properties that this run has broken. False: the run
+ * reached a limit of the simulator; an error was printed. */
+bool check_start(const struct scenario *scenario, struct world_snapshot **ret_start, struct property_set *ret_broken);
+
+/* The memory that a check may use without --memory, in bytes; 0: unknown. */
+guint64 check_memory_default(void);
+
+/* ---- check_terms.c ---- */
+
+/* The properties that the scenario expects to hold. If it expects that no message is lost, durability is included,
+ * even if the configuration does not promise it. */
+struct property_set properties_expected(const struct scenario *scenario);
+/* The properties that all queues promise as long as no fault happens. */
+struct property_set properties_without_faults(const struct scenario *scenario);
+bool expectation_forbids_loss(const struct scenario_expectation *expectation); /* in at least one queue */
+/* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */
+const char *trace_name(const struct check_trace *trace);
+/* The texts of its actions (char*); free with g_ptr_array_unref. */
+GPtrArray *trace_texts(const struct world_shape *shape, const struct check_trace *trace);
+
+/* ---- search_again.c ---- */
+
+struct new_search {
+    GPtrArray *actions;     /* char*, owned: the way to the property, or else to a violation; NULL: there is none */
+    const char *stopped_by; /* such as "time"; NULL: it ended by itself */
+    guint64 states;
+};
+
+/* Checks the scenario within its own bounds. `start` is that of check_start(). */
+struct new_search search_again(const struct world_shape *shape, const struct world_snapshot *start,
+                               const char *property, gboolean quiet);
+
+/* ---- replay.c ---- */
+
+struct replay {
+    const struct repro *recorded;
+    const struct scenario *scenario;
+    struct experiment *experiment; /* TIMED: the one run */
+    const char *property;          /* the broken property; NULL: none */
+    char *expectation;             /* TIMED: the failed expectation; NULL: none */
+    char fingerprint[33];
+    guint64 steps;
+    gboolean violated;        /* the broken property was promised or expected; otherwise it is a finding */
+    char *stopped;            /* why the repetition stopped early; NULL: it did not */
+    char *bug;                /* LISTED: the CHECK that failed; NULL: none */
+    const GPtrArray *texts;   /* LISTED: char*, the stored actions or those of the search */
+    struct action *actions;   /* LISTED: the first `steps` of them were applied */
+    const char **broke;       /* LISTED: for each action, the property that it broke, or NULL */
+    char *expected, *seen;    /* LISTED: of the broken property */
+    char *outdated;           /* LISTED: why the stored actions no longer apply; NULL: there was no search */
+    struct new_search search; /* valid with `outdated` */
+    /* Of the result that has the reproducer, which can cover more than its one run or trace. SKIPPED: not known */
+    enum outcome_kind original;
+    bool of_several; /* runs */
+};
+
+/* Fills `replay`, which needs replay_clear() in any case. Unless it returns EXIT_HELD, an error was printed. */
+int replay_run(struct replay *replay, const struct repro *repro, const struct scenario *scenario, gboolean quiet);
+void replay_clear(struct replay *replay);
+
+bool replay_same(const struct replay *replay);      /* outcome */
+bool replay_identical(const struct replay *replay); /* events */
+/* Whether the reproducer names another broker, version or runtime, or only one of the two runs is real. */
+bool replay_has_other_broker(const struct replay *replay);
+/* Whether another release wrote the reproducer, and simulated other events. */
+bool replay_changed(const struct replay *replay);
+
+/* ---- replay_json.c ---- */
+
+const struct outcome_row *replay_rank(const struct replay *replay);
+/* Free it with g_free(). */
+char *replay_json(const struct replay *replay);
+/* After replay_changed(), names that release on standard error, and says whether the same failure still occurs. */
+void replay_change_say(const struct replay *replay);
+
+#endif

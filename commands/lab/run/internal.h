@@ -1,0 +1,65 @@
+/* The functions that the files of this folder share. Other folders do not include this header. */
+#ifndef CRASHQ_RUN_INTERNAL_H
+#define CRASHQ_RUN_INTERNAL_H
+
+#include "analysis/measures/comparison.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/experiment.h"
+#include "commands/study/folder/folder.h"
+
+/* A comparison of variants. */
+
+struct comparing {
+    const struct scenario *base; /* the scenario without a variant */
+    guint64 seed;
+    guint64 seeds, asked;          /* fewer seeds than asked for: interrupted */
+    GPtrArray *experiments;        /* struct experiment, one for each variant, all with the same number of runs */
+    const struct measures ***runs; /* [variant][seed] */
+    char **paths;                  /* compared measures */
+    struct comparison *comparison;
+};
+
+/* Free it with g_free(). */
+char *compare_json(const struct comparing *comparing, const struct request *request, int status);
+
+/* ---- determinism.c ----
+ * --verify-determinism: runs the same scenario in two processes and compares all events. The processes have different
+ * memory addresses, so dependences on addresses are found. */
+
+/* Prints the result. A difference is an internal error (exit status 70). */
+int determinism_verify(const struct scenario *scenario, const char *file, const struct input_options *input,
+                       guint64 seed);
+
+/* ---- sweep.c ---- */
+
+struct sweep {
+    const char *command, *file; /* as on the command line, for commands that repeat a run */
+    const struct request *request;
+    struct resume *resume;
+    const struct scenario *base; /* has the source of the file */
+    guint64 seed;
+    const GPtrArray *variants;                  /* struct scenario; all have the same points */
+    int (*judge)(const GPtrArray *experiments); /* returns the exit status */
+
+    GPtrArray *experiments; /* one for each point of the first variant, then of the second one, ... */
+    char **paths;           /* measures, those in `expect` first */
+    guint expected;
+};
+
+/* Runs the sweep, tells its result, and writes it. Returns the exit status. */
+int sweep_run(struct sweep *sweep, const char *directory);
+char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */
+
+/* ---- tell.c ---- */
+
+/* Each function prints result.json itself if the request has --json. */
+void run_tell(const struct experiment *experiment, const struct request *request, const char *file,
+              const char *directory);
+/* Of a comparison or a sweep. `command` and `file` are as on the command line. */
+void study_tell(const char *json, const char *command, const struct request *request, const char *file, guint64 seed,
+                const char *directory);
+/* Calls result_write(), and names the directory. Returns the exit status. */
+int files_store(const struct request *request, const char *directory, const struct result_file *files, size_t count,
+                const GPtrArray *recordings);
+
+#endif

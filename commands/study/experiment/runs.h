@@ -1,0 +1,147 @@
+/* Runs a scenario with one or more seeds in parallel, and judges the results. Results do not depend on the number of
+ * jobs. */
+#ifndef CRASHQ_EXPERIMENT_RUNS_H
+#define CRASHQ_EXPERIMENT_RUNS_H
+
+#include "analysis/measures/expect.h"
+#include "analysis/measures/measures.h"
+#include "commands/cli/cli.h"
+#include "commands/study/experiment/guest_judge.h"
+#include "commands/study/runner/runner.h"
+
+struct beginning;
+struct proof;
+struct real_history;
+
+struct breach {      /* the first violation of a property; without one, its first breach */
+    int64_t time_ns; /* NS_NEVER: no breach */
+    struct message message;
+    guint64 violations; /* of this property in the whole run */
+    struct mismatch mismatch;
+};
+
+/* Beside enum fault_skip: a fault of a disk has begun, and its node has not noticed it. */
+enum { SKIP_UNREAD = SKIP_NO_DATA + 1, SKIP_UNUSED };
+
+struct fault_outcome { /* in one run */
+    uint16_t struck;   /* 1: at least once */
+    uint16_t reason;   /* enum fault_skip of the first occurrence without effect; 0: none */
+    uint32_t actor;    /* ... and its target and time */
+    int64_t time_ns;
+};
+
+/* Notes an event in the outcome of its fault. `outcomes` is by fault. */
+void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_event *event);
+
+struct run_result { /* run_record.c stores each member for --resume */
+    guint64 seed;
+    struct measures *measures;
+    struct history_totals totals;
+    struct property_set breached;
+    struct breach *breaches;                 /* one for each of them; see run_breach() */
+    struct fault_outcome *faults;            /* by fault */
+    char *failure;                           /* why the run stopped early, see run_stopped(); NULL: it did not */
+    gboolean broken;                         /* ... because a CHECK failed */
+    gint64 wall_us;                          /* duration of this run */
+    struct program_verdict *program_verdict; /* of a guest, whose runs are never resumed; otherwise NULL */
+    struct guest_verdict guest;              /* ... and its verdict */
+    struct busy_times *busy;                 /* by group of consumers; NULL if the measures are compact */
+    GArray *latencies;                       /* struct latency_bin; NULL: histograms.csv does not count this run */
+    struct real_history *history;            /* of a real broker, unless the measures are compact; otherwise NULL */
+    struct beginning *beginning;             /* for the proof of a single run; NULL: it was not saved */
+};
+
+/* The value of a measure in one run; NAN: not measured. */
+double result_value(const struct run_result *result, const char *path);
+const struct breach *run_breach(const struct run_result *result, uint32_t property);
+/* The same for a change; adds the entry if it is missing. It is valid until the next call. */
+struct breach *run_breach_entry(struct run_result *result, uint32_t property);
+
+struct experiment {
+    const struct scenario *scenario;
+    struct world_shape *shape;
+    GPtrArray *results;          /* struct run_result in the order of seeds; fewer than `asked` if interrupted */
+    GArray *expectations;        /* struct expectation_result */
+    struct measure_names *names; /* of compact measures; NULL: there are none */
+    guint64 asked;               /* number of runs; larger than the number of results if interrupted */
+    double precision;            /* that the result must report on; 0: none */
+    gint64 wall_us;
+    struct proof *proof;        /* NULL: no cause was sought */
+    uint32_t passing_revisions; /* bit per revision; see experiment_try_revisions() */
+};
+
+/* Runs one seed. With `may_cut`, an interrupt stops the run at *ret_cut_ns, and the result is NULL. */
+struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns);
+/* The same, with may_cut. The result is also NULL if the run has not ended after about this many events. */
+struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
+/* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */
+struct run_result *run_one_bounded(const struct world_shape *shape, guint64 seed, guint64 events_max);
+/* The same for a search. It finds the `sorts` of the run (may be NULL), and with `idle_ends` omits an idle drain. */
+struct run_result *run_one_searched(const struct world_shape *shape, guint64 seed, guint64 events_max, bool idle_ends,
+                                    struct step_sorts *sorts);
+/* Repeats a seed with these faults (struct occurrence) until a time, or to the end (NS_NEVER). Only `seed`, `totals`,
+ * `busy` and `measures` are set. `measures` is NULL if an interrupt, a limit or `events_max` stopped the run before. */
+struct run_result *run_repeat(const struct world_shape *shape, guint64 seed, const GArray *occurrences,
+                              int64_t until_ns, guint64 events_max);
+/* The same for the seed of a run of this shape. It continues from the saved beginning of that run, if there is one. */
+struct run_result *run_repeat_from(const struct world_shape *shape, const struct run_result *run,
+                                   const GArray *occurrences, int64_t until_ns, guint64 events_max);
+void run_result_free(struct run_result *result);
+
+/* NULL: interrupted before the first run was finished; an error was printed. After an interrupt, several runs finish
+ * those in progress; a single run is stopped. */
+struct experiment *experiment_run(const struct scenario *scenario, guint64 seed, guint64 runs, guint jobs,
+                                  gboolean quiet);
+/* Runs each scenario with the same seeds. After an interrupt, all experiments have the same number of results: the
+ * seeds that are finished for every scenario. Free it with g_ptr_array_unref(). */
+GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 runs, guint jobs, gboolean quiet);
+/* The same with the runner and the --runs of a command. With --precision, it adds seeds until the intervals of the
+ * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
+GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
+                                     struct runner *runner);
+/* Runs and writes only the shard that --shard names. Returns the exit status. */
+int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory);
+/* Sets `proof` for experiment_telling_run(), which must have no guest; a real broker gets no proof. The result
+ * depends only on the scenario and the seeds, unless an interrupt ends the repetitions. */
+void experiment_prove(struct experiment *experiment);
+/* If the experiment has failed with today's profiles, sets `passing_revisions` to the earlier ones with which its
+ * first failing seeds pass. `base` has the source of the file. */
+void experiment_try_revisions(struct experiment *experiment, const struct scenario *base);
+void experiment_free(struct experiment *experiment);
+
+/* For callers that choose the runs themselves: an experiment without results. */
+struct experiment *experiment_new(const struct scenario *scenario);
+/* Sets `names`, unless it is set. Any thread may call it. */
+void experiment_name_measures(struct experiment *experiment);
+/* Runs one seed, and returns it with compact measures. Any thread may call it. */
+struct run_result *experiment_run_compact(struct experiment *experiment, guint64 seed);
+/* Sets `expectations` from the results so far. */
+void experiment_judge(struct experiment *experiment);
+
+#define JUDGED_PROMISES "promises" /* the key of the judgement on the promised properties of all runs */
+/* A list of struct judgement. If something was not tested, it has the reason also beside a failure. */
+GArray *experiment_judgements(const struct experiment *experiment);
+/* The exit status for that list. */
+int experiment_status(const struct experiment *experiment);
+/* Why this run alone does not test a promise or an expectation, whatever its faults did; NULL: it tests all. */
+char *run_untested(const struct experiment *experiment, const struct run_result *result);
+/* The properties that are broken although promised, or (run_findings) broken but not promised. */
+struct property_set run_violated(const struct experiment *experiment, const struct run_result *result);
+struct property_set run_findings(const struct experiment *experiment, const struct run_result *result);
+/* Whether the analysis found lost messages in a queue that promises durability. */
+gboolean run_lost_promised(const struct experiment *experiment, const struct run_result *result);
+/* The outcome that a reproducer of this run must show again: the first broken property, promised ones first, and the
+ * first expectation that fails for this run alone. NULL: none. */
+const char *run_broken_property(const struct experiment *experiment, const struct run_result *result);
+const char *run_failed_expectation(const struct experiment *experiment, const struct run_result *result);
+/* Whether each expectation about every run held or failed in this one. */
+bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result);
+/* The most interesting run for the report: the first with a violation, otherwise the first real one with a `failure`,
+ * otherwise the first with a finding, otherwise the first. */
+const struct run_result *experiment_telling_run(const struct experiment *experiment);
+
+/* The name of the variant, or "base" for the scenario itself. */
+const char *scenario_variant(const struct scenario *scenario);
+const char *experiment_variant(const struct experiment *experiment);
+
+#endif

@@ -1,0 +1,190 @@
+/* The leader of a partition. It derives offsets, ages and sizes from notes, which a failover, a copy or a restart must
+ * keep right. The invariant checker keeps them for each record instead.
+ *
+ *   term 1   a  b  c        A record is named by its term and offset. A term begins at an offset, behind a record of
+ *   term 2         x  y     an earlier term. So the leader of term 3 has a, b, x and z.
+ *   term 3            z */
+#include "models/invariants/internal.h"
+
+#define TERM_SHIFT 40
+
+struct branch {
+    uint64_t first;  /* offset */
+    uint64_t before; /* the term of the record before it; 0: unknown */
+};
+
+struct numbered {
+    uint64_t message; /* message_key() */
+    uint64_t term;
+    uint64_t index; /* of its operation */
+    uint64_t bytes; /* of this record and the earlier ones */
+    int64_t wall_ns;
+};
+static_assert(sizeof(struct numbered) <= OBJECT_BYTES, "it is the object of a map");
+
+static struct lineage *lineage_of(const struct step_check *check)
+{
+    const struct invariants *invariants = check->invariants;
+    return (struct lineage *)arena_table(&invariants->arena, invariants->lineage_table) + check->queue;
+}
+
+/* Without replication, a trim waits for no fsync, so a power loss can take the notes that offsets depend on. */
+static bool lineage_holds(const struct step_check *check)
+{
+    const struct invariants *invariants = check->invariants;
+    return check->replica->span.term != 0 && !lineage_of(check)->broken && !invariants->amnesia &&
+           (is_replicated(check) || !invariants->config.power_loss);
+}
+
+/* Moves to the earlier term of a branch. */
+static const struct branch *branch_before(const struct step_check *check, const struct branch *branch, uint64_t *term)
+{
+    *term = branch->before < *term ? branch->before : 0;
+    return object_find(check, &lineage_of(check)->terms, *term);
+}
+
+/* NULL: the log of this leader has never had this offset, or its term is unknown. */
+static const struct numbered *record_at(const struct step_check *check, uint64_t offset)
+{
+    uint64_t term = check->replica->span.term;
+    const struct branch *branch = object_find(check, &lineage_of(check)->terms, term);
+    while (branch != NULL && offset < branch->first)
+        branch = branch_before(check, branch, &term);
+    return object_find(check, &lineage_of(check)->records, term << TERM_SHIFT | offset);
+}
+
+/* The offset behind the records of this term and of earlier ones. */
+static uint64_t term_end(const struct step_check *check, uint64_t last)
+{
+    uint64_t term = check->replica->span.term, end = check->replica->span.end;
+    const struct branch *branch = object_find(check, &lineage_of(check)->terms, term);
+    for (; branch != NULL && term > last; branch = branch_before(check, branch, &term))
+        end = branch->first;
+    return end;
+}
+
+/* ---- observations ---- */
+
+static void span_begins(const struct step_check *check, const struct observation *seen)
+{
+    struct tracked_replica *replica = check->replica;
+    struct branch *branch = object_make(check, &lineage_of(check)->terms, seen->message.body);
+    if (branch != NULL)
+        *branch = (struct branch){.first = seen->value, .before = seen->message.epoch};
+    replica->span.term = seen->message.body;
+    replica->span.start = seen->position;
+    replica->span.end = seen->value;
+}
+
+static void record_numbered(const struct step_check *check, const struct observation *seen)
+{
+    struct tracked_replica *replica = check->replica;
+    const struct numbered *before = seen->value > 0 ? record_at(check, seen->value - 1) : NULL;
+    struct numbered record = {.message = message_key(&seen->message),
+                              .term = replica->span.term,
+                              .index = (uint32_t)replica->made,
+                              .bytes = (before != NULL ? before->bytes : 0) + seen->message.size_bytes,
+                              .wall_ns = check->step->in->wall_ns};
+    struct numbered *stored = object_make(check, &lineage_of(check)->records, record.term << TERM_SHIFT | seen->value);
+    if (stored != NULL)
+        *stored = record;
+    replica->span.end = seen->value + 1;
+}
+
+static void retention_judge(const struct step_check *check, const struct observation *seen)
+{
+    const struct retention *retention = &check->config->topic.retention;
+    const struct numbered *removed = record_at(check, seen->value - 1);
+    const struct numbered *last = record_at(check, check->replica->span.end - 1);
+    if (removed == NULL || last == NULL)
+        return;
+    int64_t age_ns = check->step->in->wall_ns - removed->wall_ns;
+    if (seen->reason != REMOVAL_EXPIRED)
+        JUDGE(check, RETENTION_SIZE, last->bytes - removed->bytes >= retention->bytes, retention->bytes,
+              last->bytes - removed->bytes, seen->value);
+    else if (!check->invariants->config.wrong_clock)
+        JUDGE(check, RETENTION_TIME, age_ns + ROUNDING_NS >= retention->time_ns, (uint64_t)retention->time_ns,
+              (uint64_t)age_ns, seen->value - 1, removed->message);
+}
+
+/* A leader that has half a copy, or has lost transient records, gives new offsets to the records behind a gap.
+ * OBSERVE_SPANS can be deferred until a later term. */
+void offsets_observed(const struct step_check *check, const struct observation *seen)
+{
+    struct tracked_replica *replica = check->replica;
+    bool elected = seen->kind == OBSERVE_ROLE && seen->value == ROLE_ELECT;
+    bool changes = seen->kind == OBSERVE_NUMBERED || seen->kind == OBSERVE_TRIMMED;
+    lineage_of(check)->broken |= (elected && replica->copying) || (changes && replica->span.term == 0) ||
+                                 (seen->kind == OBSERVE_APPENDED && seen->position == 0);
+    if (elected)
+        replica->span.term = 0;
+    else if (seen->kind == OBSERVE_SPANS && (!is_replicated(check) || seen->tag == replica->term))
+        span_begins(check, seen);
+    if (!changes || !lineage_holds(check))
+        return;
+    if (seen->kind == OBSERVE_NUMBERED) {
+        record_numbered(check, seen);
+    } else {
+        retention_judge(check, seen);
+        replica->span.start = seen->value;
+    }
+}
+
+/* ---- frames ---- */
+
+/* With too few replicas in sync, the watermark stands where an earlier set has left it. */
+static void watermark_judge(const struct step_check *check, const struct numbered *record)
+{
+    const struct tracked_replica *replica = check->replica;
+    uint32_t least = check->config->min_in_sync, members = replica->in_sync | replica->ballot.view.in_sync;
+    if (!is_replicated(check) || !check->config->delivers_committed || !replica->leads ||
+        bits_count(replica->in_sync) < least || bits_count(replica->ballot.view.in_sync) < least)
+        return;
+    uint64_t position = position_of(replica->term, record->index);
+    uint32_t holders = followers_with(check, position) | 1U << check->actor;
+    JUDGE(check, WATERMARK, (members & ~holders) == 0, position_of(record->term, record->index), members, holders);
+}
+
+/* The frame of a folded record has no producer and sequence number, so only its term is compared. */
+static void record_judge(const struct step_check *check, uint16_t slot, const struct frame *frame)
+{
+    static const struct numbered none;
+    const struct numbered *record = record_at(check, frame->tag);
+    record = record != NULL ? record : &none;
+    bool named = frame->message.sequence != 0;
+    JUDGE(check, OFFSET_KEPT, frame->count == record->term && (!named || check->subject == record->message), frame->tag,
+          record->message, record->term, slot_actor(check, slot));
+    if (named)
+        watermark_judge(check, record);
+}
+
+/* The leader forgets the terms before its first record, so a truncation there can also end at that record. The latest
+ * offset is the watermark, which the invariant checker does not know. */
+static void seek_judge(const struct step_check *check, uint16_t slot, const struct frame *request,
+                       const struct frame *answer)
+{
+    uint64_t start = check->replica->span.start, end = check->replica->span.end, offset = request->tag;
+    if ((request->flags & FETCH_DETECTS) && request->message.epoch != 0) {
+        uint64_t truncated = term_end(check, request->message.epoch);
+        offset = truncated < offset ? truncated : offset;
+    }
+    bool outside = offset < start || offset > end;
+    bool latest = outside && (request->flags & FETCH_LATEST) && answer->tag >= start && answer->tag <= end;
+    offset = outside ? start : offset;
+    JUDGE(check, SEEK,
+          (latest || answer->tag == offset) && (answer->count != SEEK_AS_ASKED || answer->tag == request->tag),
+          slot_actor(check, slot), request->tag, offset, answer->tag);
+}
+
+void offsets_sent(const struct step_check *check, uint16_t slot, const struct frame *frame)
+{
+    const struct broker_input *in = check->step->in;
+    if (!lineage_holds(check))
+        return;
+    bool answers = in->kind == INPUT_FRAME && in->connection == slot && in->frame.kind == FRAME_FETCH &&
+                   (in->frame.flags & FETCH_BEGINS) && in->frame.queue == frame->queue;
+    if (frame->kind == FRAME_FETCHED)
+        record_judge(check, slot, frame);
+    else if (frame->kind == FRAME_FETCHING && answers && frame == &check->step->outputs[0].u.frame)
+        seek_judge(check, slot, &in->frame, frame);
+}

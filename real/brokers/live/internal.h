@@ -1,0 +1,383 @@
+/* The functions that the files of this folder share. Other folders do not include this header. */
+#ifndef CRASHQ_LIVE_INTERNAL_H
+#define CRASHQ_LIVE_INTERNAL_H
+
+#include <glib.h>
+#include <librdkafka/rdkafka.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+#include "analysis/measures/measures.h"
+#include "models/base/draw.h"
+#include "real/brokers/live/broker.h"
+#include "real/brokers/live/cluster.h"
+#include "real/brokers/live/lan.h"
+#include "real/brokers/live/live.h"
+#include "real/brokers/live/log.h"
+#include "real/brokers/live/witness.h"
+#include "sim/scenario/logs.h"
+#include "sim/world/event.h"
+#include "sim/world/shape.h"
+
+/* ---- beside.c ---- */
+
+/* The caller frees the text. The results of the next two live as long as the driver. */
+char *live_program_text(const struct live_program *program);
+struct live_program live_program_read(const char *text);
+const struct world_shape *live_program_shape(const char *file, const char *text);
+
+/* Whether a fault can wait for this enum event_kind. */
+bool beside_sees(uint32_t event);
+/* For struct live_broker: `one` (or NULL) has the URL of the first node, and `all` has those of all nodes. */
+char **beside_variables(const struct cluster *cluster, const char *one, const char *all, const char *scheme,
+                        const char *path);
+
+/* It lives as long as its process. */
+struct beside *beside_new(struct cluster *cluster);
+/* Around each scenario. */
+void beside_begin(struct beside *beside);
+void beside_finish(struct beside *beside);
+/* Around the faults of each tick. The second one returns when the next tick is due, of live_clock_ns(). */
+void beside_look(struct beside *beside);
+int64_t beside_release(struct beside *beside);
+
+bool beside_start(struct beside *beside);
+void beside_end(struct beside *beside, const struct scenario_fault *fault);
+/* The first process of the command has ended. */
+void beside_reaped(struct beside *beside, int status);
+bool beside_has_exited(const struct beside *beside);
+
+/* As triggers_await() and triggers_read(). */
+void beside_await(struct beside *beside, uint64_t events);
+void beside_happenings_take(struct beside *beside, GArray *happenings);
+/* Bit per node to which the program has a connection. Unless `all`, only the one that it has used last. */
+uint32_t beside_nodes(const struct beside *beside, bool all);
+uint32_t beside_leader(const struct beside *beside);
+
+void beside_fault_tell(struct beside *beside, const struct history_event *event);
+void beside_serves_tell(uint32_t node);
+
+/* ---- cases.c ---- */
+
+/* Writes the member `cases`. */
+struct json;
+void cases_json(struct json *json, const struct prediction *prediction);
+
+/* ---- client.c ---- */
+
+/* Runs until the process is killed. */
+_Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor);
+
+/* ---- connecting.c ---- */
+
+/* Writes to the eventfd `wake` when the attempt has ended. `timeout_ns` 0: none. */
+struct connecting *connecting_begin(const struct live_broker *broker, const struct session *wanted, uint32_t node,
+                                    int64_t timeout_ns, int wake);
+bool connecting_has_ended(const struct connecting *connecting);
+/* Frees an attempt that has ended, and returns its session. NULL: it has failed. */
+struct session *connecting_take(struct connecting *connecting);
+/* Frees an attempt and closes its session, now or when it ends. */
+void connecting_release(struct connecting *connecting);
+
+/* ---- damage.c ---- */
+
+/* Draws the place of the damage with `key`. False: the node has no message in its files. */
+bool damage_hide(struct cluster *cluster, uint32_t node, const struct scenario_fault *fault, uint64_t key);
+/* Before each start of the node. */
+void damage_expose(struct cluster *cluster, uint32_t node);
+/* At the end. Damage that no node has met tests nothing. */
+void damage_doubt(const struct cluster *cluster);
+
+/* ---- judge.c ----
+ * Turns the log of a real run into measures, verdicts about properties, and the events of its trace. */
+
+struct live_judgement { /* the caller frees `measures`, `latencies` and `events` */
+    struct measures *measures;
+    GArray *latencies;            /* struct latency_bin */
+    struct history_totals totals; /* a property that was not exercised is not tested */
+    GArray *events;               /* struct event, with one EVENT_BROKEN or EVENT_LOST for each breach */
+    uint64_t undecided;           /* missing messages that may have reached a delivery limit; they count as exhausted */
+};
+
+/* `unpromised`: bits of the properties that the broker does not promise, whatever the shape says. */
+struct live_judgement live_judge(const struct world_shape *shape, const struct live_log *log, const bool *unpromised);
+/* Whether a breach in this queue breaks a promise. */
+bool live_is_promised(const struct world_shape *shape, const bool *unpromised, uint32_t queue, enum property property);
+
+/* ---- exposure.c ---- */
+
+/* By queue: it had too many damaged disks to promise durability. The caller frees it. */
+bool *exposure_find(const struct world_shape *shape, const struct live_log *log);
+
+/* ---- kafka.c ----
+ * Kafka with KRaft, through librdkafka. Queue number 1 is the topic q1, and its consumers are the group q1. Node
+ * number 1 has the node.id 1.
+ *
+ * Retries, idempotence, groups and commits are the subject of the measurement. So the clients are not those of the
+ * simulator, but small programs that leave all of this to the library. */
+
+#define KAFKA_PORT 9092 /* also of a node that is only a controller */
+#define KAFKA_ALL_BROKERS UINT32_MAX
+#define KAFKA_ABSENT "no broker knows its topic"
+
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_message_t, rd_kafka_message_destroy)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy)
+
+struct kafka_name {
+    char text[16];
+};
+
+static inline struct kafka_name kafka_name_of(uint32_t queue)
+{
+    struct kafka_name name;
+    g_snprintf(name.text, sizeof name.text, "q%u", queue + 1);
+    return name;
+}
+
+/* ---- kafka_server.c and kafka_admin.c: see struct live_broker ---- */
+
+bool kafka_find(const char *directory, struct installation *installation);
+bool kafka_start(struct cluster *cluster, uint32_t node, const char *home);
+int64_t kafka_waited_ns(uint32_t node);
+/* The time from the first attempt of the last process to register with the controller until its success. 0: the output
+ * of the node does not have both. */
+int64_t kafka_registration_ns(const char *output);
+
+char *kafka_declare(const struct cluster *cluster);
+char *kafka_list(const struct cluster *cluster, uint32_t queue);
+uint32_t kafka_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
+bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
+bool kafka_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
+bool kafka_redelivers(const struct cluster *cluster, uint32_t queue);
+
+/* ---- kafka_settings.c ---- */
+
+/* Each line is "NAME=VALUE". The caller frees the text. */
+char *kafka_producer_settings(const struct scenario *scenario, const struct scenario_producer *producer);
+char *kafka_consumer_settings(const struct scenario *scenario, const struct scenario_consumer *consumer);
+/* NULL: the library refuses a setting, and the caller frees *ret_problem. */
+rd_kafka_conf_t *kafka_conf_new(const char *settings, char **ret_problem);
+/* Takes ownership of `conf`. The handle first connects to this node, or to one of KAFKA_ALL_BROKERS. NULL: as above. */
+rd_kafka_t *kafka_handle_new(const struct cluster *cluster, rd_kafka_type_t type, rd_kafka_conf_t *conf, uint32_t node,
+                             char **ret_problem);
+
+/* ---- kafka_clients.c ---- */
+
+_Noreturn void kafka_client_run(const struct cluster *cluster, uint32_t actor);
+
+/* ---- live_runs.c ---- */
+
+/* Judges a complete log. The `history` of the result has only its events. */
+struct run_result *live_result(const struct live_plan *plan, const struct live_log *log);
+/* Such as "load and faults, 12 of 60 s". The caller frees it. */
+char *live_stage_text(const struct scenario *scenario, const struct live_log *log);
+
+/* ---- machine.c ---- */
+
+struct processor_time { /* of the processors that this process may use, in ticks */
+    double busy, all;
+};
+struct processor_time machine_processor_time(void);
+
+/* Medians: half of a round trip to a host, and a small write with fdatasync(). */
+int64_t machine_latency_ns(const struct lan *lan);
+int64_t machine_fsync_ns(void);
+
+/* The median time of one trip between two processes, with their waking and their work. It follows from the confirms
+ * before the first fault for which a producer has waited alone, or from the deliveries of a log without confirms.
+ * 0: there is none. */
+int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape);
+
+/* ---- nats_server.c: see struct live_broker ---- */
+
+#define NATS_PORT 4222
+
+bool nats_find(const char *directory, struct installation *installation);
+void nats_settings_check(const struct live_plan *plan, GPtrArray *lines);
+bool nats_start(struct cluster *cluster, uint32_t node, const char *home);
+
+/* ---- pace.c ---- */
+
+struct pace {
+    const struct live_order *order;
+    int64_t duration_ns;
+    int64_t arrival_ns; /* the last one that was drawn */
+    uint64_t arrivals;
+    struct stream times;
+};
+
+struct pace pace_of(const struct cluster *cluster, uint32_t actor);
+/* The time of the next message, or NS_NEVER if it would come after the load phase. */
+int64_t pace_arrival_ns(struct pace *pace, const struct scenario_producer *producer, int64_t now_ns);
+/* The time after which a stalled consumer looks again whether it can go on. */
+int64_t pace_stall_ns(const struct pace *pace, int64_t now_ns);
+int64_t pace_service_ns(struct pace *pace, const struct scenario_consumer *consumer);
+
+/* ---- program.c ---- */
+
+/* The absolute path of a program in `directory` or in a bin or sbin below it. Without a directory: on PATH, or in the
+ * sbin of the system. NULL: there is none. The caller frees it. */
+char *program_find(const char *directory, const char *name);
+/* The path `relative` to the directory that really contains the program, behind all links. The caller frees it. */
+char *program_beside(const char *program, const char *relative);
+
+/* For a new process: the driver blocks the signals for which it waits. The second one also restores their actions. */
+void program_signals_unblock(void);
+void program_signals_reset(void *context);
+
+/* Starts it in a new process group, and appends all output to the file `log`. Returns 0 after an error. */
+pid_t program_start(const char *const *argv, char **environment, const char *log, GError **error);
+/* Runs a program to its end, or kills it after `patience_ms`. Returns whether it succeeded. *ret_output is always set,
+ * and the caller frees it. */
+bool program_run(const char *const *argv, const char *input, int patience_ms, char **ret_output);
+
+/* ---- triggers.c ---- */
+
+struct happening {
+    uint32_t event, actor, queue; /* enum event_kind; the queue can be EVENT_NO_QUEUE */
+};
+
+struct triggers {
+    const struct cluster *cluster;
+    uint64_t read;    /* events of the log */
+    GArray *watchers; /* pid_t */
+    int elections;    /* a pipe of struct happening from them */
+    bool of_fsyncs;
+};
+
+/* Why a fault cannot wait for this event, or NULL. The caller frees it. */
+char *trigger_obstacle(const struct live_plan *plan, const struct scenario_trigger *when);
+/* They live as long as their process. */
+void triggers_init(struct triggers *triggers, const struct cluster *cluster);
+/* From now on, only these events wake the driver: a bit for each enum event_kind. */
+void triggers_await(struct triggers *triggers, uint64_t events);
+/* Appends each struct happening since the last call. */
+void triggers_read(struct triggers *triggers, GArray *happenings);
+
+/* ---- unapplied.c ---- */
+
+/* Whether a run in virtual time applies a key such as "queues.*.fsync". */
+bool live_setting_is_applied(const struct live_broker *broker, const char *pattern);
+/* These add obstacles: the settings that such a run cannot apply, and the lines of broker.config that clash. */
+void live_unapplied_check(const struct live_plan *plan, GPtrArray *lines);
+void live_config_check(const struct live_plan *plan, GPtrArray *lines);
+/* Whether a line of broker.config sets a name that matches this regular expression. */
+bool live_config_sets(const struct scenario *scenario, const char *names);
+
+/* ---- rabbitmq_server.c ---- */
+
+#define RABBITMQ_PORT 5672
+#define RABBITMQ_PATIENCE_S 20 /* for each request outside of the scenario */
+
+/* Members of struct live_broker. */
+bool rabbitmq_find(const char *directory, struct installation *installation);
+void rabbitmq_settings_check(const struct live_plan *plan, GPtrArray *lines);
+bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home);
+uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
+bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
+bool rabbitmq_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
+char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms);
+
+/* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
+/* Each node runs, and knows the others unless the queues are active. */
+char *rabbitmq_cluster_check(const struct cluster *cluster);
+/* Moves the replicas and the leader of a declared queue to their nodes. */
+char *rabbitmq_replicas_place(const struct cluster *cluster, uint32_t index);
+
+/* ---- tally.c ---- */
+
+struct tally_copy {
+    uint32_t sent, fresh; /* publishes; deliveries without the flag `redelivered` */
+    uint32_t delivered, processed, requeued;
+    bool answered; /* or given up, or sent without confirms */
+    bool confirmed, kept;
+    bool passed;                      /* a log has it before the position of its group */
+    bool refused;                     /* by a consumer, without requeue */
+    bool acked;                       /* a consumer has sent a positive ack */
+    uint16_t deaths;                  /* that the witness has seen */
+    uint16_t letter_delivered;        /* the deaths of the last delivery */
+    const struct scenario_turn *turn; /* of the last death; NULL: its queue has no dead letters */
+    bool puzzling;                    /* the witness has missed a death */
+};
+
+struct tally_queue {
+    int64_t open;    /* confirmed, sent without confirms or delivered, and not processed */
+    int64_t waiting; /* confirmed and not delivered */
+};
+
+struct tally {
+    const struct world_shape *shape;
+    GArray **copies;            /* by actor: struct tally_copy, by sequence and then by queue */
+    struct tally_queue *queues; /* the last one: no queue */
+    int64_t unanswered;
+};
+
+struct tally *tally_new(const struct world_shape *shape);
+void tally_free(struct tally *tally);
+void tally_add(struct tally *tally, const struct observation *seen);
+/* The copy in the queue live_origin(message), until the next tally_add(). NULL: it was not meant for this queue. */
+struct tally_copy *tally_find(const struct tally *tally, const struct message *message);
+/* Whether no producer waits for an answer, and no consumer for a message. */
+bool tally_is_done(const struct tally *tally);
+
+/* Whether a missing message may have left by a rule that the witness has not seen. `shaken`: see cluster.h. */
+bool tally_is_doubtful(const struct tally *tally, bool shaken);
+
+/* Each queue of a producer, for `position` 0 to further_count. The number of queues stands for no queue. */
+static inline uint16_t producer_queue_at(const struct scenario *scenario, const struct scenario_producer *producer,
+                                         uint32_t position)
+{
+    return (uint16_t)(position == 0 ? MIN(producer->queue, scenario->queue_count) : producer->further[position - 1]);
+}
+
+/* ---- derived.c ---- */
+
+struct derived_queue {
+    uint64_t absent; /* confirmed and processed records that were not found in the log */
+    bool was_read;
+    bool may_loop; /* a group may repeat its records without a commit */
+    bool rejections_unknown, exhaustion_unknown;
+};
+
+/* `queues` has an entry for each queue. */
+void derived_observe(struct derived_queue *queues, const struct scenario *scenario, const struct observation *seen);
+void derived_record_close(struct derived_queue *queue, const struct tally_copy *copy);
+/* `nodes_struck`: a fault has struck a node or one of its links. */
+void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
+                 const struct derived_queue *queues, bool nodes_struck);
+
+/* ---- recovery.c ---- */
+
+/* Adds a struct downtime that lasts for each such queue. The tally has the whole log. */
+void recovery_judge(const struct live_log *log, const struct tally *tally, struct recorder *recorder);
+
+/* ---- removals.c ----
+ * The witness reports expired and dropped messages only at the end of a run, so they would seem to wait until then.
+ * But a queue keeps the order of each producer. When it delivers a message, it has removed the earlier ones that it
+ * has skipped. */
+
+struct removals;
+
+struct removals *removals_new(const struct live_log *log);
+void removals_free(struct removals *removals);
+/* Sets the index in the log of the next removal that this delivery has passed. It names each one once. False: none. */
+bool removals_next(struct removals *removals, const struct message *delivered, uint64_t *ret_index);
+
+/* ---- schedule.c ---- */
+
+/* It lives as long as its process. */
+struct schedule *schedule_new(struct cluster *cluster);
+/* Begins and ends the faults that are due. */
+void schedule_advance(struct schedule *schedule);
+/* Ends all faults for ever. */
+void schedule_heal(struct schedule *schedule);
+/* When the next fault will begin or end, since the load phase began; NS_NEVER: none will. */
+int64_t schedule_due_ns(const struct schedule *schedule);
+
+/* The kind that hits each target: that of the fault, or the way of a rolling restart. */
+static inline const struct fault_kind *fault_applied(const struct scenario_fault *fault)
+{
+    return fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
+}
+
+#endif

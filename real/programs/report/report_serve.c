@@ -1,0 +1,48 @@
+/* The verdict on the real program of `crashq serve`: the member `program` of a result. */
+#include "analysis/report/sections.h"
+
+void program_failures_add(const struct subject *subject)
+{
+    struct json_object *program = field(subject->result, "program");
+    struct json_object *failure = field_item(program, "failures", 0), *undecided = field_item(program, "undecided", 0);
+    if (program == NULL)
+        return;
+    guint first = subject->report->blocks->len;
+    answers_copy(subject, "program.failures", "The program FAILED: ");
+    if (failure != NULL && field(program, "first_lost") != NULL)
+        ((struct page_block *)subject->report->blocks->pdata[first])->severity = SEVERITY_LOST;
+    answers_copy(subject, "program.undecided", "Undecided: ");
+    enum outcome_kind outcome = failure != NULL ? OUTCOME_FAILED : undecided != NULL ? OUTCOME_UNTESTED : OUTCOME_HELD;
+    if (outcome != OUTCOME_HELD || field_number(program, "connections") > 0)
+        report_case(subject->report, outcome, field_text(failure != NULL ? failure : undecided, ""),
+                    "the program copes");
+}
+
+static void virtual_time_add(const struct subject *subject, struct json_object *record)
+{
+    struct json_object *limit = NULL;
+    for (guint i = 0; (limit = field_item(record, "limits", i)) != NULL; i++)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: the clock fell back to the real pace, because %s. Another run can differ.",
+                   field_text(limit, ""));
+    if (field_is(record, "second_run", "same"))
+        report_add(subject->report, BLOCK_ANSWER, "The failure is repeatable: a second run had the same fingerprint.");
+    if (field_is(record, "second_run", "different"))
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Note: a second run had another fingerprint, so the failure may not repeat. Files of an earlier "
+                   "run are the usual cause: keep them in $TMPDIR.");
+}
+
+void program_notes_add(const struct subject *subject)
+{
+    struct json_object *program = field(subject->result, "program");
+    double connections = field_number(program, "connections"), messages = field_number(program, "messages");
+    double deliveries = field_number(program, "deliveries");
+    if (connections > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "The program opened %.0f connection%s, published %.0f message%s, sent %s again, and got %.0f %s.",
+                   connections, plural_ending(connections), messages, plural_ending(messages),
+                   field_text(program, "sent_again"), deliveries, deliveries == 1 ? "delivery" : "deliveries");
+    answers_copy(subject, "program.notes", "Note: ");
+    virtual_time_add(subject, field(program, "virtual_time"));
+}

@@ -1,0 +1,405 @@
+/* The report of `crashq test`: the conclusion, a table of the standard failures, and each finding with its story. */
+#include <math.h>
+
+#include "analysis/report/sections.h"
+#include "analysis/text/say.h"
+#include "analysis/text/words.h"
+
+enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
+
+static char *list_text(struct json_object *object, const char *path)
+{
+    g_autoptr(GPtrArray) texts = field_texts(object, path);
+    return list_words(texts);
+}
+
+/* Whether the run without faults has a problem, and is the only one. */
+static bool test_halted(struct json_object *test)
+{
+    return field_count(test, "failures") == 1 && field_count(test, "only") == 0;
+}
+
+/* ---- the conclusion ---- */
+
+static enum severity finding_severity(struct json_object *finding)
+{
+    const char *key = field_text(finding, "key");
+    if (g_str_has_prefix(key, "lost_") || g_str_has_suffix(key, "_not_sent_again") ||
+        g_str_has_suffix(key, "_not_done") || g_str_has_prefix(key, "removed_"))
+        return SEVERITY_LOST;
+    return g_str_equal(key, "done_twice") ? SEVERITY_DUPLICATED : SEVERITY_STUCK;
+}
+
+static char *problem_sentence(struct json_object *problem)
+{
+    return g_strconcat(field_text(problem, "text"), ".", field(problem, "remedy") != NULL ? " " : NULL,
+                       field_text(problem, "remedy"), NULL);
+}
+
+/* crashq has guessed the type of the queues that it has created. */
+static void guess_answer(const struct subject *subject, struct json_object *test)
+{
+    g_autoptr(GPtrArray) numbers = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(test, "findings"); i++)
+        if (field_is(field_item(test, "findings", i), "only_classic", "true"))
+            g_ptr_array_add(numbers, g_strdup_printf("%u", i + 1));
+    if (numbers->len == 0)
+        return;
+    g_autofree char *list = list_words(numbers);
+    report_add(subject->report, BLOCK_ANSWER,
+               "Finding%s %s occurred only with classic queues. If yours are quorum queues, add --queues quorum.",
+               plural_ending(numbers->len), list);
+}
+
+static void findings_answer(const struct subject *subject, struct json_object *test)
+{
+    struct json_object *finding;
+    guint count = field_count(test, "findings");
+    enum severity severity = SEVERITY_NONE;
+    for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++) {
+        g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
+        g_autofree char *number = count > 1 ? g_strdup_printf(" (finding %u)", i + 1) : g_strdup("");
+        severity = i == 0 ? finding_severity(finding) : severity; /* a report sorts by it, and these have their order */
+        report_harm(subject->report, severity, "The program FAILED%s%s: %s",
+                    field(finding, "faults") != NULL && field_count(finding, "faults") == 0 ? " without any fault" : "",
+                    number, sentence);
+        report_case(subject->report, OUTCOME_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
+    }
+    for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
+        g_autofree char *sentence = problem_sentence(finding);
+        if (field(finding, "follows") == NULL)
+            report_add(subject->report, BLOCK_ANSWER, "In some of these runs, also: %s", sentence);
+    }
+    guess_answer(subject, test);
+    for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++) {
+        g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
+        report_add(subject->report, BLOCK_ANSWER, "Undecided: %s", sentence);
+        report_case(subject->report, OUTCOME_UNTESTED, sentence, "undecided %u", i + 1);
+    }
+    if (result_outcome(subject->result) != OUTCOME_HELD)
+        return;
+    double standard = 0;
+    for (guint i = 0; i < field_count(test, "failures"); i++) {
+        struct json_object *row = field_item(test, "failures", i);
+        standard += test_run_row_of(row)->outcome == OUTCOME_HELD && !field_is(row, "name", "none");
+    }
+    double searched = field_number(test, "search.held");
+    g_autofree char *search =
+        searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched) : g_strdup(". There was no search");
+    report_add(subject->report, BLOCK_ANSWER,
+               "The program coped with the faults in %.0f run%s of the standard failures%s.", standard,
+               plural_ending(standard), search);
+}
+
+/* Beside a finding, harm that the program cannot prevent must not take the first line. */
+static void harm_answer(const struct subject *subject, struct json_object *test)
+{
+    bool ranks = field_count(test, "findings") == 0;
+    double lost = field_number(test, "runs_with.lost"), twice = field_number(test, "runs_with.twice");
+    double permitted = field_number(test, "runs_with.permitted_loss");
+    double unexplained = field_number(test, "runs_with.unexplained_loss");
+    if (unexplained > 0)
+        report_harm(
+            subject->report, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+            "Messages were lost with a node in %.0f run%s, by the program or by the broker, as may-lose permits.",
+            unexplained, plural_ending(unexplained));
+    if (lost > 0)
+        report_harm(
+            subject->report, ranks ? SEVERITY_LOST : SEVERITY_NONE,
+            "The broker lost confirmed messages in %.0f run%s, as a classic or temporary queue may. A durable "
+            "quorum queue prevents that, and --set expect.lost=0 --set expect.messages.unprocessed=0 makes it a "
+            "finding.",
+            lost, plural_ending(lost));
+    if (permitted > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "In %.0f run%s, messages were lost without harm: their work was done or never wanted, or may-lose "
+                   "permits the loss.",
+                   permitted, plural_ending(permitted));
+    if (twice > 0 && !field_is(test, "ledger", "true"))
+        report_harm(
+            subject->report, ranks ? SEVERITY_DUPLICATED : SEVERITY_NONE,
+            "The program received messages twice in %.0f run%s, as with any broker. Its work must be safe to repeat.",
+            twice, plural_ending(twice));
+}
+
+static void setting_answer(const struct subject *subject, struct json_object *test)
+{
+    struct report *report = subject->report;
+    g_autofree char *queues = list_text(test, "created"), *exchanges = list_text(test, "exchanges");
+    g_autofree char *fed = list_text(test, "fed"), *unfed = list_text(test, "unfed");
+    g_autoptr(GPtrArray) deeds = g_ptr_array_new_with_free_func(g_free);
+    if (*queues != '\0')
+        g_ptr_array_add(deeds, g_strdup_printf("created the %s%squeue%s %s", field_text(test, "created_as"),
+                                               field(test, "created_as") != NULL ? " " : "",
+                                               plural_ending(field_count(test, "created")), queues));
+    if (*exchanges != '\0')
+        g_ptr_array_add(deeds, g_strdup_printf("created the topic exchange%s %s",
+                                               plural_ending(field_count(test, "exchanges")), exchanges));
+    if (*fed != '\0')
+        g_ptr_array_add(deeds,
+                        g_strdup_printf("fed %s with %s", fed,
+                                        field_is(test, "made_up", "true") ? "made-up JSON messages" : "the bodies"));
+    g_autofree char *list = list_words(deeds);
+    if (deeds->len > 0)
+        report_add(report, BLOCK_ANSWER, "crashq %s.", list);
+    if (field_is(test, "older_profile", "true"))
+        report_add(report, BLOCK_ANSWER,
+                   "Note: RabbitMQ 4.2 refuses the frame_max of this client, so crashq simulated %s.",
+                   field_text(test, "profile"));
+    if (field_is(test, "bodies_unused", "true"))
+        report_add(report, BLOCK_ANSWER, "Note: --bodies had no effect, because no consumer lacked messages.");
+    if (test_halted(test))
+        report_add(report, BLOCK_ANSWER, "No failure was tried, because the run without faults must hold first.");
+    else if (*unfed != '\0')
+        report_add(report, BLOCK_ANSWER, "Not tested: the work on messages from %s, because none arrived.", unfed);
+    g_autofree char *only = list_text(test, "only");
+    if (*only != '\0')
+        report_add(report, BLOCK_ANSWER, "Not tested: the failures other than %s, because of --only.", only);
+    double ended = field_number(test, "search.ended_first");
+    for (guint i = 0; i < field_count(test, "failures"); i++)
+        ended += field_is(field_item(test, "failures", i), "outcome", "ended_first");
+    if (ended > 0)
+        report_add(
+            report, BLOCK_ANSWER,
+            "Not tested: the recovery in %.0f run%s, in which the command ended first. Let it work for some minutes.",
+            ended, plural_ending(ended));
+    if (field(test, "ledger_problem") != NULL)
+        report_add(report, BLOCK_ANSWER, "Not tested: the work in the ledger, because %s.",
+                   field_text(test, "ledger_problem"));
+    else if (field_is(test, "losses_tested", "false"))
+        report_add(
+            report, BLOCK_ANSWER,
+            "Losses were not tested, because crashq does not see the messages of a real broker. Let the program print "
+            "the id of each one, and add --ledger 'want=sent (\\S+)' --ledger 'done=got (\\S+)'.");
+    else if (!field_is(test, "ledger", "true") && !test_halted(test))
+        report_add(report, BLOCK_ANSWER,
+                   "Not tested: work that is never published, acknowledged too early or done twice. For that, append "
+                   "'want ID' and 'done ID' to the file $CRASHQ_LEDGER, or match lines of the output with --ledger.");
+    if (field_is(test, "kept_writes", "true"))
+        report_add(report, BLOCK_ANSWER,
+                   "Note: the machine permitted no overlay, so each run saw the files of the earlier ones, except in "
+                   "$TMPDIR.");
+    struct json_object *limit;
+    for (guint i = 0; (limit = field_item(test, "limits", i)) != NULL; i++)
+        report_add(report, BLOCK_ANSWER,
+                   "Note: the clock fell back to the real pace, because %s. Another test can differ.",
+                   field_text(limit, ""));
+}
+
+/* ---- the table ---- */
+
+static char *outcome_cell(struct json_object *row, bool numbered)
+{
+    const struct test_run_row *kind = test_run_row_of(row);
+    if (kind->outcome == OUTCOME_FAILED)
+        return numbered ? g_strdup_printf("FAILED, finding %s", field_text(row, "finding")) : g_strdup("FAILED");
+    if (kind->outcome != OUTCOME_HELD)
+        return g_strdup(kind->shown);
+    GString *text = g_string_new(kind->shown);
+    double back = field_number(row, "back"), lost = field_number(row, "lost");
+    if (!isnan(back))
+        g_string_append_printf(text, ", back in %.1f s", back);
+    if (lost > 0)
+        g_string_append_printf(text, ", %.0f lost", lost);
+    return g_string_free(text, FALSE);
+}
+
+static void row_case(const struct subject *subject, struct json_object *row)
+{
+    const struct test_run_row *kind = test_run_row_of(row);
+    const char *message = kind->skipped != NULL ? kind->skipped : field_text(row, "problem");
+    report_case(subject->report, kind->outcome, message, "%s%s%s", field_text(row, "name"),
+                field(row, "queues") != NULL ? ", " : "", field_text(row, "queues"));
+}
+
+static void search_add(const struct subject *subject, struct json_object *search)
+{
+    const char *const words[] = {test_run_word(OUTCOME_FAILED), test_run_word(OUTCOME_HELD),
+                                 test_run_word(OUTCOME_UNTESTED), TEST_RUN_ENDED_FIRST, TEST_RUN_UNTOUCHED};
+    g_autoptr(GString) counts = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(words); i++)
+        if (field_number(search, words[i]) > 0)
+            g_string_append_printf(counts, "%s %s %s", counts->len > 0 ? "," : ":", field_text(search, words[i]),
+                                   test_run_row_named(words[i])->shown);
+    if (counts->len > 0)
+        report_add(subject->report, BLOCK_TEXT, "The search made %s more run%s%s.", field_text(search, "runs"),
+                   plural_ending(field_number(search, "runs")), counts->str);
+}
+
+static void failures_add(const struct subject *subject, struct json_object *test)
+{
+    struct json_object *row;
+    bool both = false, returned = false, numbered = field_count(test, "findings") > 1;
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        both |= field_is(row, "queues", "quorum");
+        returned |= test_run_row_of(row)->outcome == OUTCOME_HELD && !isnan(field_number(row, "back"));
+        row_case(subject, row);
+    }
+    if (test_halted(test))
+        return;
+    report_add(subject->report, BLOCK_SECTION, "Failures");
+    const char *broker = field_text(test, field(test, "broker") != NULL ? "broker" : "profile");
+    g_autofree char *caption =
+        g_strdup_printf("On %s node%s%s%s; a fault of one node hits that of the program:", field_text(test, "nodes"),
+                        plural_ending(field_number(test, "nodes")), *broker != '\0' ? " of " : "", broker);
+    struct page_table *table =
+        report_table(subject->report, caption,
+                     both ? "k:failure|t:classic queue|t:quorum queue|t:fault" : "k:failure|t:outcome|t:fault");
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        struct json_object *next = field_item(test, "failures", i + 1);
+        bool is_quorum = field_is(row, "queues", "quorum");
+        struct json_object *quorum = is_quorum ? row : field_is(next, "name", field_text(row, "name")) ? next : NULL;
+        i += quorum != NULL && !is_quorum;
+        cell_add(table, field_text(row, "name"));
+        cell_take(table, is_quorum ? g_strdup("") : outcome_cell(row, numbered));
+        if (both)
+            cell_take(table, quorum != NULL ? outcome_cell(quorum, numbered) : g_strdup(""));
+        cell_add(table, field_text(row, "description"));
+        row_mark(table, field(row, "finding") != NULL || field(quorum, "finding") != NULL);
+    }
+    if (returned && field(test, "broker") != NULL)
+        report_add(subject->report, BLOCK_TEXT,
+                   "'back in' is the longest time from the failure of a connection to the first answer on a new one.");
+    search_add(subject, field(test, "search"));
+}
+
+/* ---- findings ---- */
+
+/* Its own folder keeps the result with the scenario. */
+static void real_repeat_add(GString *line, struct json_object *test, struct json_object *finding, const char *directory)
+{
+    g_autofree char *again =
+        g_strconcat(*directory != '\0' ? directory : "again", *directory != '\0' ? "-again" : NULL, NULL);
+    g_string_printf(line, "crashq test --only %s%s --force", field_count(finding, "faults") > 0 ? "scenario" : "none",
+                    field_count(test, "serve_options") > 0 ? "" : " --keep-writes");
+    command_add(line, "--out", again);
+}
+
+static char *repeat_line(const struct subject *subject, struct json_object *finding)
+{
+    const char *directory = subject->wishes.directory != NULL ? subject->wishes.directory : "";
+    g_autofree char *path =
+        g_build_filename(*directory == '-' ? "." : "", directory, field_text(finding, "folder"), "scenario.yaml", NULL);
+    GString *line = g_string_new("crashq serve --virtual-time");
+    bool is_real = field(subject->result, "test.broker") != NULL;
+    if (is_real)
+        real_repeat_add(line, field(subject->result, "test"), finding, directory);
+    for (guint i = 0; !is_real && i < field_count(subject->result, "test.serve_options"); i++)
+        command_add(line, "", field_text(field_item(subject->result, "test.serve_options", i), ""));
+    command_add(line, "", path);
+    g_string_append_printf(line, " --%s", subject->wishes.program != NULL ? subject->wishes.program : " COMMAND");
+    return g_string_free(line, FALSE);
+}
+
+static void faults_add(struct report *report, struct json_object *finding, bool fails)
+{
+    guint count = field_count(finding, "faults");
+    g_autoptr(GString) faults = g_string_new(NULL);
+    for (guint i = 0; i < count; i++)
+        g_string_append_printf(faults, "- %s\n", field_text(field_item(finding, "faults", i), ""));
+    if (count == 0)
+        return;
+    bool reduced = fails && !field_is(finding, "second_run", "none");
+    report_add(report, BLOCK_TEXT, "%s%s%s%s%s:",
+               count > 1 ? (reduced ? "The smallest faults that show it" : "Its faults")
+               : reduced ? "The smallest fault that shows it"
+                         : "Its fault",
+               field(finding, "queues") != NULL ? ", with a " : "", field_text(finding, "queues"),
+               field(finding, "queues") != NULL ? " queue" : "",
+               field_is(finding, "apart", "true") ? ", while the queues are on another node than the program" : "");
+    report_add(report, BLOCK_CODE, "%s", faults->str);
+}
+
+static void finding_add(const struct subject *subject, struct json_object *finding, guint number, bool fails)
+{
+    struct report *report = subject->report;
+    struct json_object *item;
+    const char *title = fails ? "Finding" : "Undecided";
+    double runs = field_number(finding, "runs");
+    report_add(report, BLOCK_SECTION, "%s %u", title, number)->detail = number > FINDINGS_TOLD;
+    report_add(report, BLOCK_TEXT, "%s %u, in %.0f run%s: %s.", title, number, runs, plural_ending(runs),
+               field_text(field_item(finding, "problems", 0), "text"));
+    for (guint i = 1; (item = field_item(finding, "problems", i)) != NULL; i++) {
+        g_autofree char *sentence = problem_sentence(item);
+        bool has_failed = test_run_row_of(item)->outcome == OUTCOME_FAILED;
+        if (field_is(item, "follows", "true") && has_failed)
+            report_add(report, BLOCK_TEXT, "As a result, %s.", field_text(item, "text"));
+        else if (field(item, "follows") != NULL ? !fails : !field_is(finding, "key", "command_failed"))
+            report_add(report, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also undecided", sentence);
+    }
+    faults_add(report, finding, fails);
+    struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");
+    for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
+        cell_take(table, g_strdup_printf(MOMENT, field_number(item, "time")));
+        cell_add(table, field_text(item, "source"));
+        cell_add(table, field_text(item, "text"));
+        row_mark(table, field_is(item, "source", "fault"));
+    }
+    if (field(finding, "folder") == NULL)
+        return;
+    g_autofree char *line = repeat_line(subject, finding);
+    report_add(report, BLOCK_TEXT, "%s %s, also after a change of the program:",
+               field_is(finding, "second_run", "same") ? "A second run had the same fingerprint."
+               : field_is(finding, "second_run", "different")
+                   ? "A second run had another fingerprint, so it may not repeat."
+               : field_count(finding, "limits") > 0 ? "The clock had the real pace, so it may not repeat."
+                                                    : "The run is stored.",
+               subject->wishes.directory != NULL ? "This command repeats it"
+                                                 : "In the folder of the result, this command repeats it");
+    report_add(report, BLOCK_CODE, "%s", line);
+}
+
+void report_of_test(struct subject *subject)
+{
+    struct json_object *test = field(subject->result, "test"), *finding;
+    origin_add(subject, "seed %s", field_text(subject->result, "seed"));
+    findings_answer(subject, test);
+    harm_answer(subject, test);
+    setting_answer(subject, test);
+    failures_add(subject, test);
+    for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++)
+        finding_add(subject, finding, i + 1, true);
+    for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++)
+        finding_add(subject, finding, i + 1, false);
+}
+
+/* ---- the folder of one finding beside a real broker ---- */
+
+/* Reads the result above the folder into the subject, which needs subject_close(). NULL: an error was printed. */
+static struct json_object *finding_open(struct subject *subject, const char *directory, guint *ret_number)
+{
+    g_autofree char *whole = g_canonicalize_filename(directory, NULL), *folder = g_path_get_basename(whole);
+    const char *list = g_str_has_prefix(folder, "undecided") ? "test.undecided" : "test.findings";
+    subject->wishes.directory = subject->directory = g_path_get_dirname(whole);
+    subject->result = stored_json_tree(subject->directory, subject->status);
+    struct json_object *finding;
+    for (*ret_number = 1; (finding = field_item(subject->result, list, *ret_number - 1)) != NULL; ++*ret_number)
+        if (field_is(finding, "folder", folder))
+            return finding;
+    cli_say(stderr, "crashq: %s is a finding of a test, and needs the result.json in the folder above it\n", directory);
+    subject_fail(subject, EXIT_USAGE);
+    return NULL;
+}
+
+struct report *report_of_finding(const char *directory, int *ret_status)
+{
+    struct subject subject = {.status = ret_status};
+    guint number = 0;
+    struct json_object *finding = finding_open(&subject, directory, &number);
+    if (finding != NULL) {
+        subject.report = report_new();
+        subject.report->verbose = true;
+        finding_add(&subject, finding, number, g_str_has_prefix(field_text(finding, "folder"), "finding"));
+    }
+    subject_close(&subject);
+    return subject.report;
+}
+
+char *finding_command(const char *directory, int *ret_status)
+{
+    struct subject subject = {.status = ret_status};
+    struct json_object *finding = finding_open(&subject, directory, &(guint){0});
+    char *line = finding != NULL ? repeat_line(&subject, finding) : NULL;
+    subject_close(&subject);
+    return line;
+}

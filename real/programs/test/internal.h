@@ -1,0 +1,163 @@
+/* The functions that the files of this folder share. Other folders do not include this header. */
+#ifndef CRASHQ_TEST_INTERNAL_H
+#define CRASHQ_TEST_INTERNAL_H
+
+#include "real/programs/test/test.h"
+
+/* ---- traits.c ---- */
+
+#define FEED_CALM "uniform(100ms..900ms)"
+#define FEED_FAST "uniform(1ms..99ms)"
+#define FEED_FAST_FACTOR 10
+#define FEED_THIN "uniform(1100ms..1900ms)"
+#define FEED_THIN_FACTOR 3
+
+/* The `nth` event of a kind, or some time after it. */
+struct moment {
+    const char *event;
+    uint32_t nth;
+    int64_t after_ns;
+    int64_t time_ns; /* of the event, in the last run without faults */
+};
+
+struct traits {
+    GPtrArray *queues, *exchanges, *feeds; /* char*: the names that were added; the last ones are producers */
+    GPtrArray *fed, *unfed;                /* char*: the queues of these producers; others that got no message */
+    struct json_object *answer;            /* of the last run */
+    bool halts;                            /* that run has a problem, which would hide all others */
+    bool rejects_feed;                     /* ... because the program cannot use the messages of the feeds */
+    bool is_old;                           /* it needs RIG_OLDER_PROFILE */
+    uint32_t node, subscriptions;
+    int64_t heartbeat_ns;
+    int64_t length_ns; /* after which it ends by itself; 0: it does not */
+    int64_t seen_ns;   /* the length of the last run */
+    double rate;       /* events per second */
+    bool is_real;      /* the clock had the real pace */
+    /* After its start-up, in which a program may well refuse to run without its broker. Never empty. */
+    GArray *moments;
+    struct moment usual, answered;       /* with a message on its way; soon after a confirm */
+    struct moment working, acknowledged; /* in the middle of a piece of work; after it */
+    struct moment rejected;              /* it rejects a message without requeue; `event` can be NULL */
+    bool works, wants, discards; /* it has such a middle; its ledger has lines `want`; it rejects messages for good */
+};
+
+void traits_init(struct traits *traits);
+/* False: see rig_run(). */
+bool traits_learn(struct traits *traits, struct rig *rig);
+void traits_clear(struct traits *traits);
+/* One such run; see rig_run(). */
+struct json_object *traits_survey(struct rig *rig);
+/* Sets the members from `node` on from `answer`. */
+void traits_measure(struct traits *traits);
+
+/* ---- plan.c ----
+ * The plan of one run: its faults, and the setting in which they strike. A plan becomes an ordinary scenario of
+ * `crashq serve`. Its faults wait for events of the program, so they hit the same step of a changed program. */
+
+#define PLAN_FAULTS_MAX 3
+
+enum aim {
+    AIM_PROGRAM,
+    AIM_NODE,  /* of the program */
+    AIM_HOME,  /* of its queues, with `apart` */
+    AIM_SPLIT, /* the first node of the program is one side, and all others are the other side */
+    AIM_ALL,
+};
+
+struct planned_fault {
+    const char *action;
+    enum aim aim;
+    int64_t length_ns; /* until it has ended; 0: it has no length */
+    const char *keys;  /* that give this length; NULL: `restart` or `for` */
+    struct moment moment;
+};
+
+struct plan {
+    const char *name, *description; /* of a standard failure; otherwise NULL */
+    uint64_t seed;
+    bool of_file;        /* it has the faults and the length of the file */
+    bool quorum;         /* the type of the added queues, if both are tried */
+    bool apart;          /* the queues are not on the node of the program */
+    bool fast;           /* the feeds */
+    int64_t latency_ns;  /* of slow links; 0: the links are those of the rig */
+    int64_t watched_ns;  /* the run goes on so much longer, to show the pace of the work */
+    const char *forbids; /* NULL, or a note of the verdict that fails this run */
+    bool patient;        /* the run goes on for minutes after the faults */
+    struct share *share; /* the boot that it can share, or NULL */
+    guint turn;          /* ... and its place there */
+    uint32_t count;
+    struct planned_fault faults[PLAN_FAULTS_MAX];
+};
+
+/* Whether a run can afford `fast`. */
+bool plan_may_be_fast(const struct traits *traits);
+bool fault_ends_program(const struct planned_fault *fault);
+
+/* The plan of the search with this seed. */
+struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64_t seed);
+/* The search of --only: one of the standard `plans` with this seed, and a little later. */
+struct plan plan_vary(const GArray *plans, uint64_t seed);
+/* Simplification number `step` of a plan. False: there are no more steps. The result can equal the plan. */
+bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan);
+bool plan_equal(const struct plan *one, const struct plan *other);
+
+/* The caller frees the tree. */
+struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan);
+
+/* ---- failures.c ---- */
+
+bool failure_is_standard(const char *name);
+/* The names of all. The caller frees the text. */
+char *failures_text(void);
+/* Why a failure of --only does not apply to the program. The caller frees it. NULL: all apply. */
+char *failures_problem(const struct rig *rig, const struct traits *traits);
+/* Whether each failure is tried with both types of queues. */
+bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
+/* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
+GArray *plans_standard(const struct rig *rig, const struct traits *traits);
+
+/* ---- real.c ---- */
+
+/* The end of rig_load() if the tree names a real broker. `has_nodes`: the user has given their number. */
+int real_load(struct rig *rig, bool has_nodes);
+
+/* ---- shares.c ---- */
+
+/* Lets the standard `plans` share the boots of a real broker, if the program works steadily. */
+void plans_share(struct rig *rig, const struct traits *traits, GArray *plans);
+/* The answer of a plan that has held in a shared run, which the caller frees. NULL: it must run alone. */
+struct json_object *share_answer(struct rig *rig, const struct traits *traits, const struct plan *plan);
+
+/* ---- attempt.c ---- */
+
+/* Whether a run with this outcome and key needs the member `reduced`. */
+typedef bool attempt_is_new(void *context, struct json_object *answer);
+
+/* NULL: see rig_run(). Any thread may call it. */
+struct json_object *attempt_perform(struct rig *rig, const struct traits *traits, struct plan plan,
+                                    attempt_is_new *is_new, void *context);
+
+/* ---- needs.c ---- */
+
+/* Reads the survey of traits->answer, changes the rig, and lists the additions in the traits. False: none. */
+bool needs_meet(struct traits *traits, struct rig *rig);
+/* Whether a framework keeps this queue or exchange for its commands, events, delays or replies. */
+bool name_is_internal(const char *name);
+/* Makes the added queues quorum queues. */
+void needs_replicate(const struct traits *traits, struct tree_node *scenario);
+
+/* ---- test_result.c ---- */
+
+/* The member `program` of the first record. `standard` is the number of the standard failures. */
+struct json_object *program_described(const struct rig *rig, const struct traits *traits, guint standard);
+/* NULL: the text is no record. */
+struct json_object *record_parse(const char *text);
+/* The same for runs that belong to one finding. The caller frees it. */
+char *record_key(struct json_object *record);
+
+/* Returns the text of result.json, which the caller frees. Records can be NULL, except for the first. */
+char *test_result_json(const GPtrArray *records, bool unfinished, int *ret_status);
+/* Prints and writes the result, and returns the exit status. `command` is NULL if it is not known. */
+int test_result_present(const GPtrArray *records, const struct request *request, const char *directory, char **command);
+
+#endif

@@ -1,0 +1,56 @@
+/* `crashq test`: a real program under every failure. It learns the program (traits.c), makes a plan for each run
+ * (plan.c), judges and reduces it (attempt.c), and sums up all runs (campaign.c, test_result.c). */
+#ifndef CRASHQ_PROGRAMS_TEST_H
+#define CRASHQ_PROGRAMS_TEST_H
+
+#include <sched.h>
+
+#include "analysis/result/result.h"
+#include "commands/cli/cli.h"
+#include "sim/scenario/tree.h"
+
+/* ---- rig.c ---- */
+
+#define RIG_PROFILE "rabbitmq-4.2"
+#define RIG_OLDER_PROFILE "rabbitmq-3.13"
+#define RIG_DISCARD_WRITES "--discard-writes" /* the default of a test */
+
+struct rig {
+    const struct request *request;
+    char **command;
+    const char *bodies;     /* NULL: there are none */
+    const char *queues;     /* the type of the added queues; NULL: both */
+    const char *file;       /* the scenario among the files of the request, or NULL */
+    GPtrArray *definitions; /* char*: the other files, as options of `serve` */
+    GPtrArray *only;        /* char*: the failures that --only has chosen; empty: all */
+    char *broker;           /* a real one, such as "NATS 2.10.23"; NULL: crashq's own */
+    const char *recipe;     /* the text of that broker's recipe, or NULL */
+    GPtrArray *shares;      /* see shares.c; can be NULL */
+    bool guesses_profile;
+    GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
+    struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */
+    struct scenario *scenario; /* the same without these things */
+    uint64_t seed;
+    gint status;  /* of the first run that could not be judged; atomic */
+    GMutex mutex; /* protects the next member */
+    uint16_t core_runs[CPU_SETSIZE];
+};
+
+/* Sets the other members from those up to `queues`, and `serving`. Returns the exit status; an error was printed. */
+int rig_load(struct rig *rig);
+void rig_clear(struct rig *rig);
+
+/* Runs the command in a scenario, and returns the answer. Any thread may call it. NULL: crashq was interrupted, or
+ * `status` is set and an error was printed. */
+struct json_object *rig_run(struct rig *rig, const struct tree_node *scenario, bool learns);
+
+/* Appends the words for a shell, each after a space. */
+void words_append(GString *line, char *const *words, size_t count);
+
+/* ---- campaign.c ---- */
+
+/* `budget_ns` counts from now; 0: there is no limit of time. Both return the exit status. */
+int campaign_run(struct rig *rig, int64_t budget_ns);
+int campaign_merge(const struct request *request);
+
+#endif

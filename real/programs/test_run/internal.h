@@ -1,0 +1,103 @@
+/* The functions that the files of this folder share. Other folders do not include this header. */
+#ifndef CRASHQ_TEST_RUN_INTERNAL_H
+#define CRASHQ_TEST_RUN_INTERNAL_H
+
+#include "analysis/result/json.h"
+#include "real/brokers/live/live.h"
+#include "real/programs/serve/serve.h"
+#include "real/programs/verdict/verdict.h"
+
+/* ---- beside.c ---- */
+
+/* Makes the run, and writes its answer. Returns the exit status. */
+int beside_perform(const struct serve_options *options, struct tree_node *tree, bool learns, FILE *answer);
+
+/* ---- protocols.c ---- */
+
+struct protocol;
+
+/* Both set *protocol if the port, or a note of crashq's own broker, tells it. */
+void protocol_dialled(const struct protocol **protocol, uint16_t port);
+void protocol_noted(const struct protocol **protocol, const char *text);
+/* Rewords the problem of a program that has not logged in. `protocol` can be NULL. */
+void protocol_advise(const struct protocol *protocol, GArray *problems);
+
+/* ---- sights.c ---- */
+
+struct sights { /* see struct sighted_run */
+    GArray *sightings, *processes;
+    GPtrArray *work;
+    struct guest_end end;
+    struct run_story *story;
+    bool *struck;                    /* by fault */
+    const struct protocol *protocol; /* of a port that no node has, or NULL */
+};
+
+/* Copies the news at this offset, and the note of NEWS_TOLD. Returns the offset of the next one. */
+size_t news_at(const struct live_log *log, size_t at, struct news *ret_news, struct live_note *ret_note);
+/* `from` is the offset of the scenario's NOTE_BEGINS. */
+struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to);
+void sights_clear(struct sights *sights);
+struct digest sights_fingerprint(const struct sights *sights);
+
+/* ---- problems.c ----
+ * Problems are a list of struct judgement. They borrow their remedies from the verdict. */
+
+/* The caller frees the list. */
+GArray *problems_of_verdict(const struct program_verdict *verdict);
+void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text, const char *remedy);
+void problems_add_too_busy(GArray *problems);
+/* A word of test_run_rows. */
+const char *problems_outcome(const GArray *problems, const struct program_verdict *verdict, bool has_faults);
+/* Writes `key` and `problems`, of which there must be one. */
+void problems_json(struct json *json, const GArray *problems, const struct program_verdict *verdict);
+/* The numbers of an answer that do not depend on the broker. Beside a real one, also `lost`. */
+void verdict_numbers_json(struct json *json, const struct program_verdict *verdict);
+
+/* ---- run_story.c ---- */
+
+struct run_story;
+
+/* `output` is the descriptor of the file to which the program writes. The story frees the space that it has read. */
+struct run_story *run_story_new(int output);
+void run_story_free(struct run_story *story);
+
+void run_story_recorded(struct run_story *story, const struct stage *stage, const struct history_event *event);
+void run_story_noted(struct run_story *story, int64_t time_ns, const char *text, bool of_fault);
+/* A fault begins; the ledger gets a line. run_story_recorded() needs neither. */
+void run_story_struck(struct run_story *story, int64_t time_ns);
+void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign);
+/* Reads the new output, which gets this time. The file does not tell its writers apart. */
+void run_story_listen(struct run_story *story, int64_t now_ns);
+/* Takes the news of the supervisor. From the first one on, the story no longer reads the file. */
+void run_story_hear(struct run_story *story, const struct news *news, const char *bytes);
+
+/* Adds the steps that only the verdict can tell. */
+void run_story_judged(struct run_story *story, const struct program_verdict *verdict);
+/* Ends the story, and writes it. */
+void run_story_json(struct json *json, struct run_story *story, const struct guest_end *end);
+/* The last lines of the output up to then, each with its time. */
+const char *run_story_output(const struct run_story *story);
+
+/* ---- survey.c ---- */
+
+#define SURVEY_TIMES_MAX 1000U
+#define SURVEY_NAMES_MAX 20U /* in each list */
+
+struct survey;
+
+struct survey *survey_new(void);
+void survey_free(struct survey *survey);
+
+/* The hooks of a watcher. */
+void survey_recorded(struct survey *survey, const struct stage *stage, const struct history_event *event);
+void survey_published(struct survey *survey, const struct publication *publication, uint32_t queues);
+void survey_missed(struct survey *survey, const char *virtual_host, const char *name, bool is_exchange);
+void survey_turned(struct survey *survey, const struct stage *stage, struct gateway *gateway);
+
+uint64_t survey_events(const struct survey *survey);
+/* Whether a longer run would teach little more. */
+bool survey_suffices(const struct survey *survey, const struct stage *stage);
+void survey_json(struct json *json, const struct survey *survey, const struct scenario *scenario);
+
+#endif

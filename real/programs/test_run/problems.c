@@ -1,0 +1,120 @@
+/* The problems of a run, with any broker: its remarks that have not held, the gravest first. */
+#include <math.h>
+
+#include "real/programs/test_run/internal.h"
+#include "real/programs/test_run/test_run.h"
+
+#define AFTER_NO_LOGIN                                                                                                 \
+    "Read its output in the story. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
+    "the command does not start, need --share-network."
+
+void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text, const char *remedy)
+{
+    judgement_add(problems, outcome, key, g_strdup(text))->remedy = remedy;
+}
+
+void problems_add_too_busy(GArray *problems)
+{
+    problems_add(problems, OUTCOME_UNTESTED, TEST_RUN_TOO_BUSY,
+                 "the program handles too many messages for a run through a failure",
+                 "Computation takes no virtual time. Let it pause between messages, or end after some thousand.");
+}
+
+static void remarks_take(GArray *problems, const struct program_verdict *verdict, enum outcome_kind outcome)
+{
+    for (guint i = 0; i < verdict->remarks->len; i++) {
+        const struct judgement *remark = &g_array_index(verdict->remarks, struct judgement, i);
+        g_autofree char *beginning = g_strndup(remark->text, strcspn(remark->text, G_CSET_DIGITS));
+        const char *key = remark->key != NULL ? remark->key : beginning;
+        if (remark->outcome == outcome && !g_str_equal(key, "untouched") &&
+            !(outcome == OUTCOME_UNTESTED && remark->too_soon && verdict->had_no_time))
+            problems_add(problems, outcome, key, remark->text, remark->remedy);
+    }
+}
+
+GArray *problems_of_verdict(const struct program_verdict *verdict)
+{
+    GArray *problems = judgements_new();
+    if (verdict->connections == 0) {
+        g_autofree char *text =
+            verdict->end->status != 0
+                ? g_strdup_printf("the command ended with status %u, and did not log in", verdict->end->status)
+                : g_strdup("the program did not log in");
+        problems_add(problems, OUTCOME_UNTESTED, TEST_RUN_NO_LOGIN, text, AFTER_NO_LOGIN);
+        return problems;
+    }
+    remarks_take(problems, verdict, OUTCOME_FAILED);
+    remarks_take(problems, verdict, OUTCOME_UNTESTED);
+    return problems;
+}
+
+const char *problems_outcome(const GArray *problems, const struct program_verdict *verdict, bool has_faults)
+{
+    if (problems->len > 0)
+        return test_run_word(judgements_rank(problems)->outcome);
+    if (has_faults && (!verdict->struck || verdict->deeds[DEED_UNTOUCHED].count > 0))
+        return TEST_RUN_UNTOUCHED;
+    return judgements_first(verdict->remarks, OUTCOME_UNTESTED) != NULL ? TEST_RUN_ENDED_FIRST
+                                                                        : test_run_word(OUTCOME_HELD);
+}
+
+struct ranked {
+    const struct judgement *problem;
+    struct mistake mistake;
+};
+
+/* A run that is too busy has ended early, which explains all its other doubts. */
+static gint ranked_compare(gconstpointer one, gconstpointer other)
+{
+    const struct ranked *a = one, *b = other;
+    if (a->problem->outcome != b->problem->outcome)
+        return (int)b->problem->outcome - (int)a->problem->outcome;
+    int busy = g_str_equal(b->problem->key, TEST_RUN_TOO_BUSY) - g_str_equal(a->problem->key, TEST_RUN_TOO_BUSY);
+    return busy != 0 ? busy : (int)a->mistake.rank - (int)b->mistake.rank;
+}
+
+void problems_json(struct json *json, const GArray *problems, const struct program_verdict *verdict)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct ranked));
+    for (guint i = 0; i < problems->len; i++) {
+        const struct judgement *problem = &g_array_index(problems, struct judgement, i);
+        g_array_append_vals(all, &(struct ranked){problem, verdict_mistake(verdict, problem->key)}, 1);
+    }
+    g_array_sort(all, ranked_compare); /* it is stable */
+    json_string(json, "key", g_array_index(all, struct ranked, 0).problem->key);
+    json_open(json, "problems", '[');
+    for (guint i = 0; i < all->len; i++) {
+        const struct ranked *it = &g_array_index(all, struct ranked, i);
+        json_open(json, NULL, '{');
+        json_string(json, "outcome", test_run_word(it->problem->outcome));
+        json_string(json, "key", it->problem->key);
+        json_string(json, "text", it->problem->text);
+        json_string(json, "remedy", it->problem->remedy);
+        json_string(json, "mistake", it->mistake.name);
+        json_unsigned(json, "rank", it->mistake.rank);
+        json_bool(json, "follows", i > 0 && it->mistake.follows);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+void verdict_numbers_json(struct json *json, const struct program_verdict *verdict)
+{
+    bool returned = verdict->connection.returns + verdict->consumer.returns > 0;
+    json_bool(json, "exited", verdict->end->how == GUEST_EXITED);
+    json_decimal(json, "ended", verdict->end->time_ns, 9);
+    json_unsigned(json, "connections", verdict->connections);
+    json_unsigned(json, "ledger", verdict->ledger.lines);
+    json_unsigned(json, "unroutable", verdict->deeds[DEED_UNROUTABLE].count);
+    json_unsigned(json, "permitted", verdict->deeds[DEED_PERMITTED].count);
+    json_unsigned(json, "discarded", verdict->deeds[DEED_DISCARDED].count);
+    json_unsigned(json, "wanted", verdict->ledger.wanted);
+    json_unsigned(json, "done", verdict->ledger.done);
+    json_unsigned(json, "twice", verdict->deeds[DEED_TWICE].count);
+    json_number(json, "back",
+                returned ? (double)MAX(verdict->connection.longest_ns, verdict->consumer.longest_ns) / 1e9 : NAN);
+    if (verdict->shape != NULL)
+        return;
+    json_unsigned(json, "lost", verdict->deeds[DEED_BROKER].count);
+    json_bool(json, "blame_open", verdict->deeds[DEED_BROKER].count > 0);
+}

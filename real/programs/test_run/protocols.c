@@ -1,0 +1,45 @@
+/* Advice for a program that has found no broker, because it speaks another protocol. */
+#include "real/programs/test_run/internal.h"
+#include "real/programs/test_run/test_run.h"
+
+#define OR_SERVER " If that server is only its database, start it in the same command."
+
+static const struct protocol {
+    const char *name; /* as the handshake of crashq's own broker names it */
+    uint16_t ports[2];
+    const char *remedy;
+} protocols[] = {
+    {"NATS", {4222}, "Add --broker nats."},
+    {"Kafka", {9092}, "Add --broker kafka."},
+    {"AMQP 1.0", {0}, "It needs a real broker: add --broker artemis, or --broker rabbitmq for version 4."},
+    {"MQTT", {1883}, "Add --broker mosquitto."},
+    {"STOMP", {61613}, "Add --broker artemis."},
+    {"Redis", {6379, 26379}, "Add --broker valkey." OR_SERVER},
+    {"AMQP", {5672}, "Use --broker rabbitmq or artemis, or remove --broker."},
+};
+
+void protocol_dialled(const struct protocol **protocol, uint16_t port)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(protocols) && *protocol == NULL && port != 0; i++)
+        if (protocols[i].ports[0] == port || protocols[i].ports[1] == port)
+            *protocol = &protocols[i];
+}
+
+void protocol_noted(const struct protocol **protocol, const char *text)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(protocols); i++) {
+        g_autofree char *words = g_strconcat("the client speaks ", protocols[i].name, ",", NULL);
+        if (strstr(text, words) != NULL)
+            *protocol = &protocols[i];
+    }
+}
+
+void protocol_advise(const struct protocol *protocol, GArray *problems)
+{
+    struct judgement *problem = problems->len > 0 ? &g_array_index(problems, struct judgement, 0) : NULL;
+    if (protocol == NULL || problem == NULL || !g_str_equal(problem->key, TEST_RUN_NO_LOGIN))
+        return;
+    g_free(problem->text);
+    problem->text = g_strdup_printf("the program speaks %s, and found no such broker", protocol->name);
+    problem->remedy = protocol->remedy;
+}

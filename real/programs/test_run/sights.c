@@ -1,0 +1,279 @@
+/* Reads the news of one scenario of a run beside a real broker. It makes the sightings for the verdict, and the story.
+ *
+ * Earlier scenarios of the same run leave only their processes and open connections, which then count from the time
+ * 0. */
+#include "real/programs/test_run/internal.h"
+
+#include "models/base/digest.h"
+#include "models/base/units.h"
+#include "sim/run/faults/kinds.h"
+
+#define STRIKE_NS (2 * NS_PER_MS) /* the targets of one fault are told within this time */
+#define TARGETS_SHOWN 8
+
+struct reading {
+    struct sights *sights;
+    const struct scenario *scenario;
+    struct roster *roster;
+    struct work_ledger *ledger;
+    int64_t began_ns, now_ns; /* NS_NEVER: its scenario has not begun */
+    GHashTable *connections;  /* the program's port -> the struct sighting of its SEEN_DIALLED or SEEN_OPENED */
+    uint32_t dials;
+    int32_t writer; /* of the last bytes in the file of the ledger */
+    /* The last fault, while more targets can follow */
+    struct live_note strike;
+    guint sighting, targets;
+    int64_t strike_ns;
+    GString *line;
+};
+
+static struct sighting *sighting_at(const struct reading *reading, guint index)
+{
+    return &g_array_index(reading->sights->sightings, struct sighting, index);
+}
+
+static void sighting_add(const struct reading *reading, struct sighting sighting)
+{
+    sighting.time_ns = reading->now_ns;
+    if (reading->began_ns != NS_NEVER)
+        g_array_append_val(reading->sights->sightings, sighting);
+}
+
+static G_GNUC_PRINTF(2, 3) void story_tell(const struct reading *reading, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    if (reading->began_ns != NS_NEVER)
+        run_story_noted(reading->sights->story, reading->now_ns, text, false);
+}
+
+static const char *actor_name(const struct reading *reading, uint32_t actor)
+{
+    return actor < reading->scenario->node_count ? reading->scenario->nodes[actor].name : SERVED_GUEST;
+}
+
+static void line_take(void *context, enum guest_sign sign, uint64_t number, int32_t process)
+{
+    const struct reading *reading = context;
+    sighting_add(reading,
+                 (struct sighting){.kind = SEEN_LINE,
+                                   .process = roster_number(reading->roster, process != 0 ? process : reading->writer),
+                                   .flags = sign,
+                                   .value = number});
+    run_story_listed(reading->sights->story, reading->now_ns, sign);
+}
+
+/* ---- connections ---- */
+
+static void traffic_read(struct reading *reading, const struct news *news, const struct traffic_news *traffic)
+{
+    static const struct {
+        enum sighting_kind kind;
+        const char *words; /* before the node */
+    } rows[] = {[TRAFFIC_DIALLED] = {SEEN_DIALLED, NULL},
+                [TRAFFIC_REFUSED] = {SEEN_REFUSED, "the program is refused by"},
+                [TRAFFIC_OPENED] = {SEEN_OPENED, "the program connects to"},
+                [TRAFFIC_SENT] = {SEEN_SENT, NULL},
+                [TRAFFIC_RECEIVED] = {SEEN_RECEIVED, NULL},
+                [TRAFFIC_CLOSED] = {SEEN_CLOSED, "the program closes a connection to"},
+                [TRAFFIC_BROKEN] = {SEEN_BROKEN, "the program loses a connection to"}};
+    gpointer port = GUINT_TO_POINTER(traffic->own_port);
+    if (traffic->peer == reading->scenario->node_count) /* its own localhost */
+        protocol_dialled(&reading->sights->protocol, traffic->port);
+    if (traffic->peer >= reading->scenario->node_count)
+        return;
+    if (traffic->kind == TRAFFIC_DIALLED) {
+        struct sighting dial = {.process = roster_number(reading->roster, news->process),
+                                .connection = ++reading->dials,
+                                .node = traffic->peer};
+        g_hash_table_insert(reading->connections, port, g_memdup2(&dial, sizeof dial));
+    }
+    struct sighting *connection = g_hash_table_lookup(reading->connections, port);
+    if (connection == NULL)
+        return;
+    struct sighting sighting = *connection;
+    sighting.kind = rows[traffic->kind].kind;
+    sighting.value = traffic->bytes;
+    sighting_add(reading, sighting);
+    if (rows[traffic->kind].words != NULL)
+        story_tell(reading, "%s %s", rows[traffic->kind].words, actor_name(reading, sighting.node));
+    if (traffic->kind <= TRAFFIC_OPENED)
+        connection->kind = sighting.kind;
+    if (traffic->kind == TRAFFIC_REFUSED || traffic->kind >= TRAFFIC_CLOSED)
+        g_hash_table_remove(reading->connections, port);
+}
+
+static gint connection_compare(gconstpointer one, gconstpointer other)
+{
+    return (int)((const struct sighting *)one)->connection - (int)((const struct sighting *)other)->connection;
+}
+
+static void scenario_begin(struct reading *reading, int64_t time_ns)
+{
+    g_autoptr(GList) open = g_list_sort(g_hash_table_get_values(reading->connections), connection_compare);
+    reading->began_ns = time_ns;
+    roster_use_ledger(reading->roster, reading->ledger);
+    for (const GList *at = open; at != NULL; at = at->next) {
+        struct sighting dial = *(const struct sighting *)at->data;
+        dial.kind = SEEN_DIALLED;
+        sighting_add(reading, dial);
+        if (((const struct sighting *)at->data)->kind == SEEN_OPENED)
+            sighting_add(reading, *(const struct sighting *)at->data);
+    }
+}
+
+/* ---- faults ---- */
+
+static void strike_end(struct reading *reading)
+{
+    if (reading->line->len > 0)
+        run_story_noted(reading->sights->story, reading->strike_ns, reading->line->str, true);
+    g_string_truncate(reading->line, 0);
+    reading->targets = 0;
+}
+
+/* The driver learns whether a reset has hit anything only afterwards, but the cause must precede its effects. */
+static void strike_begin(struct reading *reading, const struct live_note *note, const struct scenario_fault *fault)
+{
+    GArray *sightings = reading->sights->sightings;
+    bool begins = note->history == HISTORY_FAULT_BEGINS;
+    struct sighting sighting = {.time_ns = reading->now_ns, .kind = begins ? SEEN_FAULT_BEGINS : SEEN_FAULT_ENDS};
+    guint at = sightings->len;
+    for (; begins && fault->kind == &fault_disconnect && at > 0 && sighting_at(reading, at - 1)->kind == SEEN_BROKEN &&
+           reading->now_ns - sighting_at(reading, at - 1)->time_ns < STRIKE_NS;
+         at--)
+        sighting.time_ns = sighting_at(reading, at - 1)->time_ns;
+    sighting.flags = ((fault_effects(fault) & FAULT_CRASHES) != 0 ? STRIKES_DEAD : 0) |
+                     ((fault_effects(fault) & ~FAULT_DELAYS) == 0 ? STRIKES_SLOW : 0);
+    g_array_insert_val(sightings, at, sighting);
+    reading->strike = *note;
+    reading->sighting = at;
+    reading->strike_ns = sighting.time_ns;
+    if (begins)
+        run_story_struck(reading->sights->story, sighting.time_ns);
+    if (begins || fault->kind->ends_with != NULL)
+        g_string_printf(reading->line, "%s %s", fault->name, begins ? "hits" : "ends for");
+}
+
+static void fault_read(struct reading *reading, const struct live_note *note)
+{
+    const struct scenario_fault *fault = &reading->scenario->faults[note->fault];
+    uint32_t program = reading->scenario->node_count;
+    if (note->history != HISTORY_FAULT_BEGINS && note->history != HISTORY_FAULT_ENDS)
+        return;
+    if (note->fault != reading->strike.fault || note->history != reading->strike.history ||
+        reading->now_ns - reading->strike_ns >= STRIKE_NS)
+        strike_end(reading);
+    if (reading->targets++ == 0)
+        strike_begin(reading, note, fault);
+    reading->sights->struck[note->fault] = true;
+    if (MAX(note->actor, note->value) == program)
+        sighting_at(reading, reading->sighting)->flags |= STRIKES_PROGRAM;
+    else
+        sighting_at(reading, reading->sighting)->value |= UINT64_C(1) << note->actor | UINT64_C(1) << note->value;
+    if (reading->line->len == 0 || reading->targets > TARGETS_SHOWN)
+        return;
+    g_string_append_printf(reading->line, "%s %s", reading->targets > 1 ? "," : "", actor_name(reading, note->actor));
+    if (note->value != note->actor)
+        g_string_append_printf(reading->line, " %s %s", fault->one_way ? "->" : "<->",
+                               actor_name(reading, note->value));
+}
+
+/* ---- all news ---- */
+
+static void note_read(struct reading *reading, const struct live_note *note)
+{
+    struct sights *sights = reading->sights;
+    reading->writer = note->kind == NOTE_LEDGER ? (int32_t)note->actor : reading->writer;
+    if (note->kind == NOTE_FAULT)
+        fault_read(reading, note);
+    else if (note->kind == NOTE_LEDGER)
+        work_ledger_take(reading->ledger, note->text, note->value);
+    else if (note->kind == NOTE_SERVES)
+        story_tell(reading, "%s accepts connections again", actor_name(reading, note->actor));
+    else if (note->kind == NOTE_STARTED && sights->sightings->len > 0)
+        story_tell(reading, "the command starts again");
+    else if (note->kind == NOTE_KILLED)
+        story_tell(reading, "the program has not ended within its grace time, and gets SIGKILL");
+    else if (note->kind == NOTE_EXITED)
+        sights->end = (struct guest_end){.how = GUEST_EXITED, .time_ns = reading->now_ns, .status = note->value};
+}
+
+size_t news_at(const struct live_log *log, size_t at, struct news *ret_news, struct live_note *ret_note)
+{
+    memcpy(ret_news, log->news + at, sizeof *ret_news);
+    if (ret_news->kind == NEWS_TOLD)
+        memcpy(ret_note, log->news + at + sizeof *ret_news, MIN(ret_news->bytes, sizeof *ret_note));
+    return at + sizeof *ret_news + ret_news->bytes;
+}
+
+static void news_read(struct reading *reading, struct news news, const struct live_note *note, const char *bytes)
+{
+    bool has_begun = reading->began_ns != NS_NEVER;
+    struct traffic_news traffic;
+    reading->now_ns = news.time_ns = has_begun ? news.time_ns - reading->began_ns : 0;
+    if (news.kind == NEWS_TRAFFIC)
+        traffic_read(reading, &news, memcpy(&traffic, bytes, sizeof traffic));
+    else if (news.kind == NEWS_TOLD && has_begun)
+        note_read(reading, note);
+    else if (news.kind != NEWS_OUTPUT || has_begun)
+        roster_hear(reading->roster, &news, bytes);
+    if (has_begun)
+        run_story_hear(reading->sights->story, &news, bytes);
+}
+
+struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to)
+{
+    struct sights sights = {.sightings = g_array_new(FALSE, FALSE, sizeof(struct sighting)),
+                            .processes = served_processes_new(),
+                            .work = g_ptr_array_new_with_free_func(g_free),
+                            .story = run_story_new(-1),
+                            .struck = g_new0(bool, scenario->fault_count + 1),
+                            .end.how = GUEST_OUTLASTED};
+    struct reading reading = {.sights = &sights,
+                              .scenario = scenario,
+                              .roster = roster_new(sights.processes),
+                              .began_ns = NS_NEVER,
+                              .connections = g_hash_table_new_full(NULL, NULL, NULL, g_free),
+                              .line = g_string_new(NULL)};
+    reading.ledger = work_ledger_for(scenario, (struct ledger_sink){line_take, &reading, sights.work});
+    struct news news;
+    struct live_note note;
+    for (size_t at = 0, next; at < to && sights.end.how != GUEST_EXITED; at = next) {
+        next = news_at(log, at, &news, &note);
+        if (at == from)
+            scenario_begin(&reading, news.time_ns);
+        news_read(&reading, news, &note, log->news + at + sizeof news);
+    }
+    sights.end.time_ns = reading.now_ns;
+    strike_end(&reading);
+    work_ledger_end(reading.ledger, sights.end.how == GUEST_EXITED);
+    roster_end(reading.roster);
+    work_ledger_free(reading.ledger);
+    roster_free(reading.roster);
+    g_hash_table_unref(reading.connections);
+    g_string_free(reading.line, TRUE);
+    return sights;
+}
+
+void sights_clear(struct sights *sights)
+{
+    g_array_unref(sights->sightings);
+    g_array_unref(sights->processes);
+    g_ptr_array_unref(sights->work);
+    run_story_free(sights->story);
+    g_free(sights->struck);
+}
+
+struct digest sights_fingerprint(const struct sights *sights)
+{
+    struct digest running = digest_fold_u64((struct digest){0}, sights->end.status);
+    for (guint i = 0; i < sights->sightings->len; i++) {
+        const struct sighting *it = &g_array_index(sights->sightings, struct sighting, i);
+        const uint64_t words[] = {(uint64_t)it->time_ns, it->kind, it->connection, it->node, it->flags, it->value};
+        running = digest_fold(running, digest_bytes(words, sizeof words, 0));
+    }
+    return running;
+}

@@ -1,0 +1,43 @@
+/* `crashq trial`: one run of `crashq test`, in a process of its own because it enters namespaces. */
+#ifndef CRASHQ_PROGRAMS_TEST_RUN_H
+#define CRASHQ_PROGRAMS_TEST_RUN_H
+
+/* The interface of the hidden command `crashq trial [OPTIONS] FILE -- COMMAND`, which is `serve --virtual-time` with an
+ * answer for a program.
+ *
+ * Standard input has the scenario; FILE only gives the folder of its paths. Standard output and error must be one
+ * readable file, which takes the output of COMMAND and the errors of crashq. A run that could be judged exits with 0,
+ * and writes one JSON object to TEST_RUN_DESCRIPTOR:
+ *
+ *     outcome        a word of test_run_rows
+ *     key            failed, undecided: the same for runs with the same kind of problem
+ *     problems       failed, undecided: sentences with their remedies, that of `key` first
+ *     story, files   failed, undecided: see run_story.c; the result of `serve` by the names of its files, in base64
+ *     struck         whether each fault has struck
+ *     fingerprint    of the run, and of the end of the command
+ *     limits         the reasons for the real pace
+ *     kept_writes    --discard-writes has not worked
+ *     held, untested the expectations that have held, and the others that have not failed
+ *     survey         with --learn: see survey.c
+ *     and the numbers of numbers_json() in command_trial.c */
+
+#include "real/programs/serve/serve.h"
+
+#define TEST_RUN_DESCRIPTOR 3
+#define TEST_RUN_SCENARIO_FILE "scenario.yaml"
+#define TEST_RUN_TOO_BUSY "too_busy" /* a key */
+#define TEST_RUN_NO_LOGIN "no_login" /* another one */
+#define TEST_RUN_IDLE "idle"         /* another one */
+#define TEST_RUN_TURNS "turns"
+#define TEST_RUN_EVENTS_MAX 400000U /* publishes, confirms, deliveries and acknowledgements in one run */
+
+/* ---- beside.c ----
+ * If the scenario names a real broker, the command runs beside its servers. Standard input can then have a list of
+ * scenarios in the member TEST_RUN_TURNS, which share one run. The same member of the answer has the answers of the
+ * first ones that have held. */
+
+bool beside_is_wanted(const struct tree_node *tree);
+/* The scenario of such a run. `file` can be NULL. NULL: its problems were printed. */
+struct scenario *beside_scenario_load(const char *file, const struct tree_node *tree, const char *const *sets);
+
+#endif

@@ -1,0 +1,83 @@
+/* Causes. A deed says which harm occurred, and its cause says which mistake the history shows behind it. The remedy
+ * follows from the cause, so it advises nothing that the program does already. */
+#ifndef CRASHQ_VERDICT_CAUSES_H
+#define CRASHQ_VERDICT_CAUSES_H
+
+enum deed_cause {
+    CAUSE_UNKNOWN, /* the words of the deed apply */
+    /* the end of a process */
+    CAUSE_UNCAUGHT,
+    CAUSE_DIES_OF_OUTAGE,
+    CAUSE_QUITS,
+    /* connections */
+    CAUSE_NEVER_DIALS,
+    CAUSE_SECOND_LOSS,
+    CAUSE_GIVES_UP,
+    CAUSE_ONE_NODE,
+    CAUSE_DEAF,
+    /* consumers */
+    CAUSE_NOT_SUBSCRIBED,
+    CAUSE_CANCELLED,
+    CAUSE_CHANNEL_CLOSED,
+    CAUSE_NOT_FOUND,
+    CAUSE_LOCKED,
+    CAUSE_REQUEUES,
+    CAUSE_STOPS_WORKING,
+    CAUSE_BACK_BUT_IDLE,
+    CAUSE_KEEPS_FAILING,
+    CAUSE_OLD_LEADER,
+    CAUSE_TAKES_FOR_POISON,
+    CAUSE_LETTER_UNROUTED,
+    /* publishers */
+    CAUSE_WAITS_ON_OLD,
+    CAUSE_WAITS_FOR_ANSWER,
+    CAUSE_NO_CONFIRMS,
+    CAUSE_RESENDS_SOME,
+    CAUSE_NO_OUTBOX,
+    CAUSE_NOT_PERSISTENT,
+    CAUSE_NOT_DURABLE,
+    CAUSE_SHARED_CHANNEL,
+    /* acknowledgements */
+    CAUSE_AUTO_ACK,
+    CAUSE_EARLY_ACK,
+    CAUSE_ACK_BEFORE_OUTPUT,
+    CAUSE_SKIPS_REDELIVERY,
+    /* settings that a new channel lacks, the gravest first */
+    CAUSE_DROPS_CONFIRMS,
+    CAUSE_DROPS_MANUAL_ACK,
+    CAUSE_DROPS_PERSISTENCE,
+    CAUSE_DROPS_PREFETCH,
+    /* losses beside a real broker */
+    CAUSE_NO_ANSWER_AWAITED,
+    CAUSE_ERROR_IGNORED,
+    CAUSE_KEPT_IN_MEMORY,
+    CAUSE_SUBSCRIBER_AWAY,
+    CAUSE_IDS_BEGIN_AGAIN,
+    CAUSE_RESUMES_LATE,
+    CAUSE_ON_ITS_WAY,
+    CAUSE_KILLED_AT_WORK,
+    CAUSE_ANSWERED_EARLY,
+    CAUSE_NOT_REDELIVERED,
+    CAUSE_NOT_STORED,
+    CAUSE_BROKER,
+    CAUSE_EITHER,
+    CAUSE_DROPPED,
+    CAUSES,
+};
+
+/* The settings of a client library. */
+enum client_setting { SETTING_NONE, SETTING_CONFIRMS, SETTING_PERSISTENT, SETTING_MANUAL_ACK, SETTINGS };
+
+struct cause_row {
+    const char *mistake; /* runs with the same one belong to one finding; NULL: the key of the deed */
+    const char *remedy;
+    const char *one, *many; /* NULL: the words of the deed */
+    enum client_setting setting;
+};
+
+extern const struct cause_row cause_rows[CAUSES];
+
+/* A sentence about this setting in the library that a handshake has named, or NULL. The caller frees it. */
+char *client_advice(const char *product, enum client_setting setting);
+
+#endif

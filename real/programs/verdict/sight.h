@@ -1,0 +1,90 @@
+/* The state with which sight*.c judge a program beside a real broker (sighting.h):
+ *
+ *   sight.c           reads the sightings into faults, connections and work
+ *   sight_progress.c  whether each process is back and at work, and why not
+ *   sight_losses.c    which wanted work is lost, and who has lost it */
+#ifndef CRASHQ_VERDICT_SIGHT_H
+#define CRASHQ_VERDICT_SIGHT_H
+
+#include "real/programs/verdict/verdict_state.h"
+
+#define ADJACENT_NS (20 * NS_PER_MS) /* a line and a transfer so close to each other belong together */
+
+struct seen_fault {
+    int64_t began_ns, ended_ns; /* NS_NEVER: it has not ended */
+    uint64_t nodes;
+    uint32_t flags;
+};
+
+/* An attempt to connect, and the connection that it has led to. NS_NEVER: it has not happened. */
+struct call {
+    uint32_t process, node;
+    int64_t dialled_ns, opened_ns, ended_ns;
+    int64_t sent_ns, received_ns; /* the last times; 0: never */
+    int64_t greeted_ns;           /* its first bytes came; 0: none have */
+    bool lost;                    /* it broke, or the program closed it during a fault */
+};
+
+struct errand {                 /* a piece of work */
+    int64_t wanted_ns, done_ns; /* its last line `want`, and its first line `done`; NS_NEVER: none */
+    int64_t answered_ns;        /* the last answer to its sender before that `want` */
+    guint line;                 /* the index of that `want` among the sightings */
+    uint32_t sender, once;
+    bool answered; /* the broker answered its sender between the previous `want` and this one */
+};
+
+/* The time at which a sender writes `want`, as the work before the first fault shows it. */
+enum habit_of_sender {
+    AFTER_ANSWER,
+    BEFORE_ANSWER, /* the broker answers later */
+    WITHOUT_ANSWER,
+};
+
+struct sight {
+    struct program_verdict *verdict;
+    const GArray *sightings;
+    GArray *outages, *calls, *errands; /* errands by their numbers */
+    int64_t struck_ns, last_struck_ns; /* the first and the last fault began; NS_NEVER: none has */
+    int64_t disturbed_ns, due_ns;      /* the last one began or ended; the program must be at work again */
+    enum habit_of_sender habit;
+    uint32_t worker;   /* the process of the last line `done` */
+    int64_t worked_ns; /* ... and its time; 0: there is none */
+};
+
+static inline const struct sighting *sighting_at(const struct sight *sight, guint index)
+{
+    return &g_array_index(sight->sightings, struct sighting, index);
+}
+
+static inline const struct call *call_at(const struct sight *sight, guint index)
+{
+    return &g_array_index(sight->calls, struct call, index);
+}
+
+static inline struct errand *errand_at(const struct sight *sight, guint number)
+{
+    return &g_array_index(sight->errands, struct errand, number);
+}
+
+static inline const struct seen_fault *outage_at(const struct sight *sight, guint index)
+{
+    return &g_array_index(sight->outages, struct seen_fault, index);
+}
+
+static inline bool fault_hits_node(const struct seen_fault *fault, uint32_t node)
+{
+    return (fault->flags & STRIKES_PROGRAM) == 0 && (fault->nodes >> node & 1) != 0;
+}
+
+/* sight.c: the process that has written a line of the ledger. */
+uint32_t line_writer(const struct sight *sight, guint index);
+
+/* sight_progress.c */
+void progress_judge(const struct sight *sight);
+/* Reports that the worker has done nothing since its last line, although work is waiting. */
+void progress_worker_stopped(const struct sight *sight, enum outcome_kind weight);
+
+/* sight_losses.c */
+void losses_judge(const struct sight *sight);
+
+#endif

@@ -1,0 +1,356 @@
+/* Judges, without the protocol, whether each process is back and at work after the faults.
+ *
+ * The ledger shows work directly. Without it, the measure is the rhythm of a process's transfers before the first
+ * fault, against which heartbeats are rare. A listener gets bytes that it has not just asked for. Its silence is a
+ * finding only while another process still sends, because a sender may have finished. */
+#include "real/programs/verdict/sight.h"
+
+#define SETTLED_NS (300 * NS_PER_MS) /* the handshake of a connection is over */
+#define BEAT_NS (50 * NS_PER_MS)     /* transfers that are closer together count once */
+#define STEADY_COUNT 3
+#define EXPECTED_MIN 10 /* a rhythm must predict so many transfers, or their absence says nothing */
+#define COLLAPSE 8      /* ... and so many times fewer are a silence */
+
+/* The connections of a process at the end of the run. */
+struct standing {
+    const struct call *lost; /* the last one that it lost, or NULL */
+    bool was_back;           /* that one had replaced a lost one */
+    bool is_back, is_deaf;   /* a later one gets bytes; an old one is open, and has been silent since the fault */
+    bool is_connected;
+    uint32_t dials;               /* since the loss, and without success */
+    uint64_t nodes;               /* ... their targets */
+    int64_t dialled_ns, pause_ns; /* ... the last one, and the longest time between two */
+    int64_t back_ns;
+};
+
+struct rhythm {
+    uint32_t count;
+    int64_t first_ns, last_ns;
+};
+
+struct transfers {
+    struct rhythm before, after; /* the first fault; the return of the process */
+    uint32_t unasked;            /* of those before */
+    int64_t from_ns;             /* of `after` */
+};
+
+static bool node_was_hit(const struct sight *sight, const struct call *call, uint32_t flags, bool is_over)
+{
+    for (guint i = 0; i < sight->outages->len; i++) {
+        const struct seen_fault *outage = &g_array_index(sight->outages, struct seen_fault, i);
+        if ((outage->nodes >> call->node & 1) != 0 && (outage->flags & flags) == flags &&
+            (outage->ended_ns != NS_NEVER) == is_over && outage->began_ns >= call->dialled_ns &&
+            call->received_ns <= outage->began_ns + ADJACENT_NS)
+            return true;
+    }
+    return false;
+}
+
+static struct standing standing_of(const struct sight *sight, uint32_t process)
+{
+    struct standing standing = {0};
+    int64_t first_lost_ns = NS_NEVER;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct call *call = call_at(sight, i);
+        if (call->process != process || !call->lost || call->received_ns == 0)
+            continue;
+        first_lost_ns = MIN(first_lost_ns, call->ended_ns);
+        standing.lost = standing.lost == NULL || call->ended_ns >= standing.lost->ended_ns ? call : standing.lost;
+    }
+    standing.was_back = standing.lost != NULL && standing.lost->dialled_ns >= first_lost_ns;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct call *call = call_at(sight, i);
+        if (call->process != process)
+            continue;
+        bool is_open = call->opened_ns != NS_NEVER && call->ended_ns == NS_NEVER;
+        bool is_deaf = is_open && node_was_hit(sight, call, STRIKES_DEAD, true);
+        bool works = call->received_ns != 0 && !call->lost;
+        standing.is_deaf |= is_deaf;
+        standing.is_connected |= (is_open && !is_deaf) || (works && call->received_ns > sight->disturbed_ns);
+        if (works && standing.lost != NULL && call->dialled_ns >= first_lost_ns) {
+            standing.is_back = true;
+            standing.back_ns = is_open ? call->opened_ns : standing.back_ns;
+        } else if (standing.lost != NULL && call->dialled_ns >= standing.lost->ended_ns && call != standing.lost) {
+            standing.pause_ns =
+                standing.dials++ > 0 ? MAX(standing.pause_ns, call->dialled_ns - standing.dialled_ns) : 0;
+            standing.dialled_ns = call->dialled_ns;
+            standing.nodes |= UINT64_C(1) << call->node;
+        }
+    }
+    return standing;
+}
+
+static const char *dials_words(const struct sight *sight, const struct standing *standing)
+{
+    const struct scenario *scenario = sight->verdict->scenario;
+    bool is_one = scenario->node_count > 1 && (standing->nodes & (standing->nodes - 1)) == 0;
+    const char *node = is_one ? scenario->nodes[__builtin_ctzll(standing->nodes)].name : "";
+    return verdict_keep(sight->verdict, g_strdup_printf("it made %u attempt%s to connect in %.1f s%s%s",
+                                                        standing->dials, plural_ending(standing->dials),
+                                                        in_seconds(standing->dialled_ns - standing->lost->ended_ns),
+                                                        is_one ? ", only to " : "", node));
+}
+
+static bool nodes_are_down(const struct sight *sight, uint64_t nodes)
+{
+    uint64_t down = 0, all = (UINT64_C(1) << sight->verdict->scenario->node_count) - 1;
+    for (guint i = 0; i < sight->outages->len; i++) {
+        const struct seen_fault *outage = &g_array_index(sight->outages, struct seen_fault, i);
+        down |= outage->ended_ns == NS_NEVER && outage->flags == STRIKES_DEAD ? outage->nodes : 0;
+    }
+    return (nodes & ~down) == 0 && down != all;
+}
+
+/* Sets the cause of a process that has no working connection. One that still dials may only wait for the broker. */
+static void absence_explain(const struct sight *sight, const struct standing *standing, struct instance *absence)
+{
+    int64_t end_ns = sight->verdict->end->time_ns;
+    if (standing->dials == 0) {
+        absence->cause = standing->is_deaf ? CAUSE_DEAF : standing->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
+        return;
+    }
+    absence->detail = dials_words(sight, standing);
+    bool goes_on = end_ns - standing->dialled_ns <= MAX(patience_ns(sight->verdict), 3 * standing->pause_ns);
+    bool waited = end_ns - standing->lost->ended_ns >= patience_ns(sight->verdict);
+    if (!goes_on) {
+        absence->cause = CAUSE_GIVES_UP;
+    } else if (waited && nodes_are_down(sight, standing->nodes)) {
+        absence->cause = CAUSE_ONE_NODE;
+        absence->weight = OUTCOME_FAILED;
+    } else {
+        absence->weight = OUTCOME_UNTESTED;
+    }
+}
+
+/* Sets the cause of a process that is connected and still reports an error. The sightings do not show who leads, but a
+ * node that has failed has usually lost the lead. */
+static void error_explain(const struct sight *sight, struct instance *halt)
+{
+    const struct scenario *scenario = sight->verdict->scenario;
+    const struct call *last = NULL;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct call *call = call_at(sight, i);
+        if (call->process == halt->process && (last == NULL || call->received_ns > last->received_ns))
+            last = call;
+    }
+    halt->cause = CAUSE_KEEPS_FAILING;
+    if (last == NULL || last->received_ns < sight->verdict->end->time_ns - patience_ns(sight->verdict))
+        return;
+    for (guint i = 0; i < sight->outages->len && scenario->node_count > 1; i++)
+        if (fault_hits_node(outage_at(sight, i), last->node))
+            halt->cause = CAUSE_OLD_LEADER;
+    halt->detail = verdict_keep(sight->verdict,
+                                g_strdup_printf("it still gets answers from %s%s", scenario->nodes[last->node].name,
+                                                halt->cause == CAUSE_OLD_LEADER ? ", which had failed" : ""));
+}
+
+/* Reports that an activity of a process has stopped. Its connections tell why. */
+static void halt_add(const struct sight *sight, uint32_t process, bool consumes, struct instance halt)
+{
+    const struct served_process *record = process_record(sight->verdict, process);
+    struct standing standing = standing_of(sight, process);
+    enum deed deed = consumes ? DEED_CONSUMER_AWAY : DEED_PUBLISHER_STALLED;
+    int64_t lately_ns = MAX(sight->due_ns, sight->verdict->end->time_ns - patience_ns(sight->verdict));
+    halt.process = process;
+    halt.message.route = UINT16_MAX;
+    if (record->ended_ns != NS_NEVER) {
+        halt.cause = record->status == 0 && !record->dismissed ? CAUSE_QUITS : CAUSE_UNKNOWN;
+        halt.detail = standing.dials > 0 ? dials_words(sight, &standing) : NULL;
+    } else if (standing.is_deaf || (!standing.is_connected && standing.lost != NULL)) {
+        absence_explain(sight, &standing, &halt);
+    } else if (record->error != NULL && record->error_ns > MAX(halt.time_ns, lately_ns)) {
+        error_explain(sight, &halt);
+        deed = consumes ? DEED_CONSUMER_STALLED : deed;
+    } else if (standing.is_back) {
+        halt.cause = !consumes ? CAUSE_WAITS_ON_OLD : CAUSE_BACK_BUT_IDLE;
+    } else {
+        halt.cause = consumes ? CAUSE_STOPS_WORKING : CAUSE_WAITS_FOR_ANSWER;
+        deed = consumes ? DEED_CONSUMER_STALLED : deed;
+    }
+    deed_add(sight->verdict, deed, halt);
+}
+
+/* After a restart, the successor of the worker is to blame. */
+void progress_worker_stopped(const struct sight *sight, enum outcome_kind weight)
+{
+    const struct served_process *last = process_record(sight->verdict, sight->worker);
+    uint32_t worker = sight->worker;
+    for (uint32_t later = worker + 1; later <= sight->verdict->roster->len && last->ended_ns != NS_NEVER; later++)
+        if (g_strcmp0(process_record(sight->verdict, later)->name, last->name) == 0)
+            worker = later;
+    halt_add(sight, worker, true, (struct instance){.weight = weight, .time_ns = sight->worked_ns});
+}
+
+/* ---- rhythms ---- */
+
+static bool rhythm_add(struct rhythm *rhythm, int64_t now_ns)
+{
+    if (rhythm->count > 0 && now_ns - rhythm->last_ns < BEAT_NS)
+        return false;
+    rhythm->first_ns = rhythm->count++ == 0 ? now_ns : rhythm->first_ns;
+    rhythm->last_ns = now_ns;
+    return true;
+}
+
+static int64_t rhythm_gap_ns(const struct rhythm *rhythm)
+{
+    return (rhythm->last_ns - rhythm->first_ns) / MAX(rhythm->count - 1, 1);
+}
+
+/* Whether it went on until this time. */
+static bool rhythm_reaches(const struct rhythm *rhythm, int64_t time_ns)
+{
+    return rhythm->count >= STEADY_COUNT && rhythm->last_ns + 3 * rhythm_gap_ns(rhythm) >= time_ns;
+}
+
+static struct transfers traffic_of(const struct sight *sight, uint32_t process, enum sighting_kind kind,
+                                   int64_t back_ns)
+{
+    struct transfers traffic = {.from_ns = MAX(sight->disturbed_ns, back_ns) + SETTLED_NS};
+    int64_t opened_ns = NS_NEVER, sent_ns = 0;
+    for (guint i = 0; i < sight->sightings->len; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->process != process || seen->kind == SEEN_LINE)
+            continue;
+        opened_ns = seen->kind == SEEN_OPENED ? MIN(opened_ns, seen->time_ns) : opened_ns;
+        if (seen->kind == kind && seen->time_ns >= traffic.from_ns)
+            rhythm_add(&traffic.after, seen->time_ns);
+        else if (seen->kind == kind && seen->time_ns <= sight->struck_ns && seen->time_ns - SETTLED_NS >= opened_ns &&
+                 rhythm_add(&traffic.before, seen->time_ns))
+            traffic.unasked += seen->time_ns - sent_ns > ADJACENT_NS;
+        sent_ns = seen->kind == SEEN_SENT ? seen->time_ns : sent_ns;
+    }
+    return traffic;
+}
+
+static bool traffic_has_collapsed(const struct sight *sight, const struct transfers *traffic)
+{
+    if (!rhythm_reaches(&traffic->before, sight->struck_ns))
+        return false;
+    int64_t expected = (sight->verdict->end->time_ns - traffic->from_ns) / rhythm_gap_ns(&traffic->before);
+    return expected >= EXPECTED_MIN && traffic->after.count < expected / COLLAPSE;
+}
+
+static bool process_listens(const struct sight *sight, uint32_t process)
+{
+    struct transfers received = traffic_of(sight, process, SEEN_RECEIVED, 0);
+    return received.before.count >= STEADY_COUNT && 2 * received.unasked > received.before.count;
+}
+
+static bool another_sends(const struct sight *sight, uint32_t listener)
+{
+    for (uint32_t process = 1; process <= sight->verdict->roster->len; process++) {
+        if (process == listener || process_record(sight->verdict, process)->ended_ns != NS_NEVER)
+            continue;
+        struct transfers sent = traffic_of(sight, process, SEEN_SENT, 0);
+        if (sent.before.count >= STEADY_COUNT && sent.after.count >= EXPECTED_MIN &&
+            !traffic_has_collapsed(sight, &sent) && rhythm_reaches(&sent.after, sight->verdict->end->time_ns) &&
+            !process_listens(sight, process))
+            return true;
+    }
+    return false;
+}
+
+/* ---- processes ---- */
+
+/* A sender may have finished just before the fault. It had not if it then sent a message without a line, or if its last
+ * work is still open. Returns whether it has lines. */
+static bool wants_judge(const struct sight *sight, uint32_t process, const struct standing *standing,
+                        enum outcome_kind weight)
+{
+    struct rhythm wants = {0};
+    bool is_open = false, was_busy = false;
+    for (guint i = 0; i < sight->sightings->len; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->kind == SEEN_SENT && seen->process == process && wants.count > 1) {
+            int64_t since_ns = seen->time_ns - wants.last_ns, gap_ns = rhythm_gap_ns(&wants);
+            was_busy |= since_ns > gap_ns / 2 && since_ns <= 2 * gap_ns;
+        } else if (seen->kind == SEEN_LINE && (seen->flags == SIGN_WANT || seen->flags == SIGN_REFUSED) &&
+                   line_writer(sight, i) == process) {
+            rhythm_add(&wants, seen->time_ns);
+            is_open = sight->worked_ns != 0 && errand_at(sight, (guint)seen->value)->done_ns == NS_NEVER;
+            was_busy = false;
+        }
+    }
+    bool with_fault = rhythm_reaches(&wants, sight->struck_ns) &&
+                      wants.last_ns <= sight->last_struck_ns + rhythm_gap_ns(&wants) + ADJACENT_NS;
+    bool complains = process_record(sight->verdict, process)->error_ns >= wants.last_ns && !standing->is_connected;
+    if (with_fault && (was_busy || is_open || complains || !standing->is_connected))
+        halt_add(sight, process, false,
+                 (struct instance){.weight = was_busy || is_open || complains ? weight : OUTCOME_UNTESTED,
+                                   .time_ns = wants.last_ns});
+    return wants.count > 0;
+}
+
+static void process_judge(const struct sight *sight, uint32_t process)
+{
+    struct program_verdict *verdict = sight->verdict;
+    struct standing standing = standing_of(sight, process);
+    int64_t due_ns = MAX(sight->due_ns, standing.lost != NULL ? standing.lost->ended_ns + patience_ns(verdict) : 0);
+    enum outcome_kind weight = due_ns <= verdict->end->time_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
+    bool has_wants = wants_judge(sight, process, &standing, weight);
+    if (has_wants || (process == sight->worker && verdict->ledger.wanted > 0))
+        return;
+    bool listens = process_listens(sight, process) || process == sight->worker;
+    struct transfers traffic = traffic_of(sight, process, listens ? SEEN_RECEIVED : SEEN_SENT, standing.back_ns);
+    struct instance halt = {.weight = weight, .time_ns = sight->last_struck_ns};
+    bool was_steady = rhythm_reaches(&traffic.before, sight->struck_ns);
+    if (!standing.is_connected && (standing.lost != NULL || standing.is_deaf)) {
+        if (was_steady || listens)
+            halt_add(sight, process, listens, halt);
+    } else if (traffic_has_collapsed(sight, &traffic) && listens && another_sends(sight, process)) {
+        halt_add(sight, process, true, halt);
+    } else if (traffic_has_collapsed(sight, &traffic) && !listens && traffic.after.count < STEADY_COUNT) {
+        halt.weight = OUTCOME_UNTESTED;
+        halt_add(sight, process, false, halt);
+    }
+}
+
+/* A process that has dialled in vain for a while before its end has given up. */
+static void end_explain(const struct sight *sight, struct instance *end, uint32_t process)
+{
+    struct standing standing = standing_of(sight, process);
+    if (standing.dials < 2 || standing.is_back)
+        return;
+    end->cause = CAUSE_DIES_OF_OUTAGE;
+    end->detail = dials_words(sight, &standing);
+}
+
+/* Work waits while more of it is open than at any time before the first fault. */
+static void lines_pace_judge(const struct sight *sight)
+{
+    struct program_verdict *verdict = sight->verdict;
+    g_autoptr(GArray) finished_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    int64_t open = 0, calm_open = 0, calm_ns = 0;
+    for (guint i = 0; i < sight->sightings->len; i++) {
+        const struct sighting *seen = sighting_at(sight, i);
+        if (seen->kind != SEEN_LINE || seen->flags < SIGN_WANT || seen->flags > SIGN_ONCE)
+            continue;
+        if (seen->flags >= SIGN_DONE)
+            g_array_append_val(finished_ns, seen->time_ns);
+        const struct errand *errand = errand_at(sight, (guint)seen->value);
+        if (errand->wanted_ns != NS_NEVER)
+            open += seen->flags == SIGN_WANT                                       ? errand->line == i
+                    : seen->flags >= SIGN_DONE && errand->done_ns == seen->time_ns ? -1
+                                                                                   : 0;
+        calm_open = seen->time_ns < sight->struck_ns ? MAX(calm_open, open) : calm_open;
+        calm_ns = open <= calm_open ? seen->time_ns : calm_ns;
+    }
+    if (open > calm_open && sight->due_ns != NS_NEVER && verdict->deeds[DEED_CONSUMER_AWAY].count == 0)
+        pace_judge(
+            verdict, finished_ns, MAX(calm_ns, sight->disturbed_ns + patience_short_ns(verdict)),
+            (struct instance){.time_ns = sight->struck_ns, .message.route = UINT16_MAX, .process = sight->worker});
+}
+
+void progress_judge(const struct sight *sight)
+{
+    struct program_verdict *verdict = sight->verdict;
+    for (uint32_t process = 1; process <= verdict->roster->len; process++)
+        if (process_record(verdict, process)->ended_ns == NS_NEVER)
+            process_judge(sight, process);
+    lines_pace_judge(sight);
+    if (verdict->deeds[DEED_DIED].count > 0)
+        end_explain(sight, &verdict->deeds[DEED_DIED].first, verdict->deeds[DEED_DIED].first.process);
+    if (verdict->deeds[DEED_QUIT].count > 0 && sight->calls->len > 0)
+        end_explain(sight, &verdict->deeds[DEED_QUIT].first, call_at(sight, sight->calls->len - 1)->process);
+}

@@ -1,0 +1,47 @@
+/* The history of a program beside a real broker. crashq does not see the protocol there, only faults, connections, the
+ * sizes of their transfers, and the ledger. */
+#ifndef CRASHQ_VERDICT_SIGHTING_H
+#define CRASHQ_VERDICT_SIGHTING_H
+
+#include "analysis/result/result.h"
+
+enum sighting_kind {
+    SEEN_FAULT_BEGINS, /* value: the nodes that it hits, as bits; flags: enum sighting_flag */
+    SEEN_FAULT_ENDS,   /* with the same value and flags; its nodes or the program start again */
+    SEEN_DIALLED,      /* `process` calls connect() for `connection` to `node` */
+    SEEN_REFUSED,      /* ... which fails */
+    SEEN_OPENED,       /* ... or succeeds */
+    SEEN_CLOSED,       /* by the program, or by the end of its process */
+    SEEN_BROKEN,       /* a reset, an end of file or a timeout has reached the program */
+    SEEN_SENT,         /* value: bytes. The order of these two and of the lines tells whether a request had an answer */
+    SEEN_RECEIVED,
+    SEEN_LINE, /* of the ledger. flags: enum guest_sign; value: the number that its ledger_sink got; process 0: unknown
+                */
+};
+
+enum sighting_flag {
+    STRIKES_PROGRAM = 1, /* its processes, its connections or its links, and no node */
+    STRIKES_DEAD = 2,    /* processes end: by kill, stop, power-off or a rolling restart */
+    STRIKES_SLOW = 4,    /* it only delays */
+};
+
+struct sighting {
+    int64_t time_ns;
+    enum sighting_kind kind;
+    uint32_t process;    /* a number of the roster, from 1 */
+    uint32_t connection; /* the same number for all events of a connection, and for no other */
+    uint32_t node;       /* an index of the scenario's nodes */
+    uint32_t flags;
+    uint64_t value;
+};
+
+/* The verdict borrows all but the sightings. */
+struct sighted_run {
+    const struct scenario *scenario; /* it needs no guest */
+    const GArray *sightings;         /* in the order of time, up to the end */
+    const GArray *processes;         /* struct served_process, from process 1 on */
+    const GPtrArray *work;           /* the escaped ids of the ledger, from work 1 on */
+    const struct guest_end *end;
+};
+
+#endif

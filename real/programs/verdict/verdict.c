@@ -1,0 +1,233 @@
+/* Gives the events of a history to the parts of the verdict (verdict_state.h), and counts protocol errors. */
+#include "models/base/check.h"
+#include "real/programs/verdict/verdict_state.h"
+
+#define CODE_PRECONDITION_FAILED 406
+#define CODE_FRAME_ERROR 501
+#define CODE_CHANNEL_ERROR 504
+#define CODE_UNEXPECTED_FRAME 505
+/* class << 16 | method */
+#define METHOD_CHANNEL_CLOSE 0x00140028
+#define METHOD_CHANNEL_CLOSE_OK 0x00140029
+#define METHOD_BASIC_ACK 0x003C0050
+#define METHOD_BASIC_REJECT 0x003C005A
+#define METHOD_BASIC_NACK 0x003C0078
+
+static void session_free(gpointer session)
+{
+    g_clear_pointer(&((struct session *)session)->subscriptions, g_array_unref);
+    g_free(session);
+}
+
+struct program_verdict *verdict_new(const struct world_shape *shape, struct recorder *recorder)
+{
+    const struct scenario *scenario = shape->scenario;
+    struct program_verdict *verdict = g_new0(struct program_verdict, 1);
+    struct follow *follow = verdict->follow = g_new0(struct follow, 1);
+    verdict->shape = shape;
+    verdict->scenario = scenario;
+    verdict->end = &scenario->guest->end;
+    verdict->work = served_of(scenario)->work;
+    verdict->roster = served_of(scenario)->processes;
+    verdict->texts = g_ptr_array_new_with_free_func(g_free);
+    follow->recorder = recorder;
+    follow->end = &scenario->guest->end;
+    recorder_waits_end_at(recorder, follow->end->time_ns);
+    follow->sessions = g_ptr_array_new_with_free_func(session_free);
+    follow->processes = g_array_new(FALSE, FALSE, sizeof(struct process));
+    follow->queues = g_new0(struct queue_seen, scenario_queue_room(scenario));
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        follow->queues[queue].leader = scenario->queues[queue].first;
+    follow->messages = messages_new();
+    follow->letters = letters_seen_new();
+    follow->paces = paces_new(scenario_queue_room(scenario));
+    follow->habits = habits_new();
+    follow->presence = presence_new();
+    follow->senders = senders_new();
+    follow->workers = workers_new(scenario_queue_room(scenario));
+    follow->book = work_new();
+    return verdict;
+}
+
+static void follow_free(struct follow *follow)
+{
+    messages_free(follow->messages);
+    letters_seen_free(follow->letters);
+    paces_free(follow->paces);
+    habits_free(follow->habits);
+    presence_free(follow->presence);
+    senders_free(follow->senders);
+    workers_free(follow->workers);
+    work_free(follow->book);
+    g_ptr_array_unref(follow->sessions);
+    g_array_unref(follow->processes);
+    g_free(follow->queues);
+    g_free(follow);
+}
+
+void verdict_free(struct program_verdict *verdict)
+{
+    if (verdict == NULL)
+        return;
+    g_clear_pointer(&verdict->follow, follow_free);
+    g_clear_pointer(&verdict->remarks, g_array_unref);
+    g_ptr_array_unref(verdict->texts);
+    g_free(verdict);
+}
+
+const char *verdict_keep(const struct program_verdict *verdict, char *text)
+{
+    g_ptr_array_add(verdict->texts, text);
+    return text;
+}
+
+bool ledger_count(struct ledger_summary *ledger, uint32_t sign, uint64_t number)
+{
+    bool has_work = sign >= SIGN_WANT && sign <= SIGN_ONCE;
+    if (has_work) {
+        ledger->lines++;
+        ledger->by_word[sign]++;
+    } else if (sign == SIGN_BAD_LINE && ledger->bad_lines++ == 0) {
+        ledger->first_bad_line = number;
+    }
+    ledger->overflows |= sign == SIGN_OVERFLOW;
+    return has_work;
+}
+
+void deed_add(struct program_verdict *verdict, enum deed deed, struct instance instance)
+{
+    CHECK(instance.weight != OUTCOME_SKIPPED);
+    struct deed_count *count = &verdict->deeds[deed];
+    if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && verdict->detailed && verdict->follow != NULL) {
+        const struct process *process = &g_array_index(verdict->follow->processes, struct process, instance.process);
+        instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
+    }
+    count->count++;
+    if (instance.weight > count->first.weight) {
+        count->gravest = 0;
+        count->first = instance;
+    }
+    if (instance.weight != count->first.weight)
+        return;
+    count->gravest++;
+    if (instance.time_ns < count->first.time_ns)
+        count->first = instance;
+}
+
+/* DEEDS: a correct program can cause this error, for example by asking for a queue that is down. The closes of a
+ * channel by its two ends can cross, so one of them may find it closed. */
+static enum deed error_deed(uint32_t code, uint64_t method)
+{
+    if (code == CODE_PRECONDITION_FAILED &&
+        (method == METHOD_BASIC_ACK || method == METHOD_BASIC_REJECT || method == METHOD_BASIC_NACK))
+        return DEED_UNKNOWN_TAG;
+    if (code == CODE_FRAME_ERROR || code == CODE_UNEXPECTED_FRAME)
+        return DEED_FRAME_ORDER;
+    if (code == CODE_CHANNEL_ERROR && method != METHOD_CHANNEL_CLOSE && method != METHOD_CHANNEL_CLOSE_OK)
+        return DEED_CLOSED_CHANNEL;
+    return DEEDS;
+}
+
+static void input_follow(struct program_verdict *verdict, const struct history_event *event)
+{
+    struct follow *follow = verdict->follow;
+    const struct guest *guest = verdict->shape->scenario->guest;
+    struct guest_input *input = &follow->input;
+    CHECK(guest_input_read(guest->inputs + event->value, guest->input_bytes - event->value, input) > 0);
+    verdict->detailed |= input->kind == GUEST_SIGN;
+    follow->session = follow->by_wire[input->wire];
+    follow->channel = input->frame.channel;
+    follow->acknowledges |= input->kind == GUEST_ACK;
+    if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR && input->frame.count / 100 == 4) {
+        verdict->refusals++;
+        verdict->refusal = input->frame.count;
+    }
+    presence_input(verdict, event->time_ns);
+    work_input(verdict, event->time_ns);
+    letters_input(verdict, event->time_ns);
+    if (input->kind == GUEST_DECLARE)
+        workers_declared(follow->workers);
+    if (follow->session == NULL)
+        return;
+    habits_input(verdict, event->time_ns);
+    senders_input(verdict, event->time_ns);
+    workers_input(verdict, event->time_ns);
+    bool is_error = input->kind == GUEST_SIGN && input->value == SIGN_ERROR;
+    enum deed deed = is_error ? error_deed(input->frame.count, input->frame.tag) : DEEDS;
+    struct instance error = {.weight = OUTCOME_FAILED,
+                             .time_ns = event->time_ns,
+                             .message.route = UINT16_MAX,
+                             .process = follow->session->process};
+    if (deed != DEEDS)
+        deed_add(verdict, deed, error);
+}
+
+void verdict_recorded(struct program_verdict *verdict, const struct history_event *event)
+{
+    struct follow *follow = verdict->follow;
+    if (event->kind == HISTORY_GUEST_INPUT) {
+        input_follow(verdict, event);
+    } else if (event->kind == HISTORY_GUEST_HEARD) {
+        follow->session = follow->by_wire[event->value];
+        follow->channel = (uint16_t)event->actor;
+        if (event->fault != 0 && follow->session != NULL && follow->session->ended_ns == NS_NEVER)
+            follow->session->told_ns = event->time_ns;
+    } else if (event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS) {
+        presence_fault(verdict, event);
+        paces_fault(follow->paces, event->time_ns);
+    } else if (event->kind == HISTORY_OBSERVED) {
+        messages_observed(verdict, event);
+        presence_observed(verdict, event);
+        work_observed(verdict, event);
+        workers_observed(verdict, event);
+        paces_observed(verdict, event);
+        if (event->observation->actor == verdict->shape->guest && follow->session != NULL)
+            senders_observed(verdict, event);
+    }
+}
+
+/* A program may rightly wait for a message that the broker has lost. */
+void verdict_end_judge(struct program_verdict *verdict, bool overdue)
+{
+    const struct scenario *scenario = verdict->scenario;
+    const struct guest_end *end = verdict->end;
+    if (end->how == GUEST_EXITED && end->status == 0 &&
+        end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
+        deed_add(verdict, DEED_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = end->time_ns});
+    if (!scenario->program.must_end || end->how != GUEST_OUTLASTED)
+        return;
+    bool excused = verdict->deeds[DEED_BROKER].count > 0;
+    deed_add(verdict, DEED_UNFINISHED,
+             (struct instance){.weight = excused   ? OUTCOME_HELD
+                                         : overdue ? OUTCOME_FAILED
+                                                   : OUTCOME_UNTESTED,
+                               .time_ns = end->time_ns});
+}
+
+void verdict_end(struct program_verdict *verdict, bool complete)
+{
+    patience_settle(verdict);
+    presence_match(verdict);
+    processes_judge(verdict);
+    if (complete) {
+        work_judge(verdict);
+        messages_end(verdict);
+        letters_end(verdict);
+    }
+    bool progresses = complete && verdict->detailed && verdict->struck;
+    if (progresses) {
+        workers_end(verdict);
+        paces_end(verdict);
+        habits_end(verdict);
+        leaks_judge(verdict, presence_holdings(verdict));
+    }
+    presence_end(verdict, progresses && senders_end(verdict));
+    const struct follow *follow = verdict->follow;
+    verdict_end_judge(verdict, follow->due_ns <= follow->end->time_ns && !follow->program_down);
+    causes_find(verdict);
+    verdict->had_no_time = verdict->struck && program_content(follow) &&
+                           (follow->active > 0 || follow->end->time_ns - follow->disturbed_ns <= MOMENT_NS);
+    verdict->left_down = verdict->follow->program_down;
+    g_clear_pointer(&verdict->follow, follow_free);
+    verdict_judge(verdict);
+}

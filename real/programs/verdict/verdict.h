@@ -1,0 +1,150 @@
+/* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
+ *
+ * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
+ * finding fails the program, is untested because the run ended too soon, or has held and is only a note.
+ * docs/reference/verdict.md has the rules. */
+#ifndef CRASHQ_PROGRAMS_VERDICT_H
+#define CRASHQ_PROGRAMS_VERDICT_H
+
+#include "commands/study/experiment/experiment.h"
+#include "real/programs/verdict/causes.h"
+#include "real/programs/verdict/sighting.h"
+
+#define CODE_NOT_FOUND 404
+#define REMARK_OF_STATUS "command_failed"
+#define REMARK_OF_PATTERN "ledger_unusable" /* the lines of the output cannot serve as a ledger */
+
+enum deed {
+    /* lost messages, by their last publish */
+    DEED_NO_CONFIRM,
+    DEED_NACKED,
+    DEED_UNANSWERED,
+    DEED_TRANSIENT,
+    DEED_AUTO_ACK,
+    DEED_RETURNED,
+    DEED_LETTER_LOST,
+    DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
+    DEED_UNROUTABLE,
+    DEED_DISCARDED, /* rejected without requeue, and without a dead letter */
+    DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
+    DEED_CALL_LOST, /* a call or its reply, and the caller went on */
+    /* progress */
+    DEED_CONSUMER_AWAY,
+    DEED_CONNECTION_AWAY,
+    DEED_CONSUMER_STALLED,
+    DEED_PUBLISHER_STALLED,
+    DEED_POLLER_STALLED,
+    DEED_SLOWED,
+    DEED_NOT_ROUTED,
+    DEED_QUEUE_MISSING,
+    DEED_ARRIVED,  /* without a confirm, and was never sent again */
+    DEED_REPEATED, /* after its confirm */
+    /* protocol errors */
+    DEED_UNKNOWN_TAG,
+    DEED_FRAME_ORDER,
+    DEED_CLOSED_CHANNEL,
+    /* the ledger */
+    DEED_WANTED,
+    DEED_ACKNOWLEDGED,
+    DEED_DONE_TWICE,
+    /* others */
+    DEED_EXHAUSTED, /* the delivery limit has removed it during a fault */
+    DEED_DIED,
+    DEED_QUIT,
+    DEED_UNFINISHED,
+    DEED_TWICE,
+    DEED_UNNAMED, /* different messages with the same body and no message-id */
+    DEED_ENDLESS_WAIT,
+    DEED_LEAKS, /* connections or subscriptions */
+    DEED_SETTING_DROPPED,
+    DEED_UNTOUCHED,
+    DEEDS,
+};
+
+/* One case of a deed. */
+struct instance {
+    enum outcome_kind weight;
+    int64_t time_ns;
+    struct message message; /* `route` is its queue; sequence 0: none */
+    uint32_t work, process; /* 0: none */
+    uint32_t error;         /* the code of the last error that the process got since then; 0: none */
+    enum deed_cause cause;
+    const char *detail; /* from verdict_keep(), or NULL */
+};
+
+struct deed_count {
+    const char *mistake; /* after verdict_judge() */
+    uint64_t count;
+    uint64_t gravest;      /* the cases with the weight of `first` */
+    struct instance first; /* of the gravest ones */
+};
+
+struct absence {
+    uint64_t losses, returns;
+    int64_t longest_ns; /* from a loss to its return */
+};
+
+struct ledger_summary {
+    uint64_t lines, wanted, done;
+    uint64_t by_word[SIGN_ONCE + 1];
+    uint32_t buffered; /* a process whose output has brought its lines late; 0: none */
+    uint64_t bad_lines, first_bad_line;
+    uint64_t unjudged; /* acknowledged messages of queues whose ids the ledger does not use */
+    uint64_t unlisted; /* the same for queues of which it reports too little work to tell */
+    bool unmatched;    /* wanted work is not done, and no message has an id of the ledger */
+    bool overflows;
+};
+
+struct program_verdict {
+    const struct world_shape *shape; /* NULL: the broker is a real one, and the numbers of messages count transfers */
+    const struct scenario *scenario;
+    const struct guest_end *end;
+    const GPtrArray *work; /* the ids of the ledger */
+    const GArray *roster;  /* struct served_process */
+    GPtrArray *texts;      /* that the remarks and instances borrow */
+    uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
+    uint64_t refusals; /* commands that got an error from 400 to 499 */
+    uint32_t refusal;  /* the code of the last one */
+    struct deed_count deeds[DEEDS];
+    struct absence connection, consumer;
+    struct ledger_summary ledger;
+    bool struck;            /* a fault has begun */
+    bool left_down;         /* ... has ended the program, and it has not been started again */
+    bool had_no_time;       /* the command has succeeded during a fault, or a moment after the last one */
+    bool detailed;          /* the inputs have signs. Older ones keep the rules of their release */
+    GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a deed, or REMARK_OF_STATUS */
+    struct message example; /* of the first remark that has failed; sequence 0: none */
+    struct follow *follow;  /* until verdict_end() */
+};
+
+/* The recorder gets each event first. */
+struct program_verdict *verdict_new(const struct world_shape *shape, struct recorder *recorder);
+void verdict_recorded(struct program_verdict *verdict, const struct history_event *event);
+/* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. */
+void verdict_end(struct program_verdict *verdict, bool complete);
+/* The whole verdict beside a real broker. */
+struct program_verdict *verdict_of_sightings(const struct sighted_run *run);
+void verdict_free(struct program_verdict *verdict);
+
+/* ---- verdict_ranks.c ---- */
+
+struct mistake {
+    const char *name; /* the same in all runs that show this mistake */
+    uint32_t rank;    /* the gravest one has the lowest */
+    bool follows;     /* a graver failure of this run explains it */
+};
+
+/* The mistake behind the remark with this key. Any other key is a mistake of its own. */
+struct mistake verdict_mistake(const struct program_verdict *verdict, const char *key);
+
+/* ---- verdict_text.c ---- */
+
+void verdict_judge(struct program_verdict *verdict);
+/* Whether a longer run could end this finding, because the program may only be slow. */
+bool verdict_may_mend(const char *key);
+/* For measures.program. */
+GArray *verdict_measures(const struct program_verdict *verdict);
+/* Writes the member `program`. */
+void verdict_json(struct json *json, const struct program_verdict *verdict);
+
+#endif

@@ -1,0 +1,148 @@
+/* Finds the cause (causes.h) of the first case of each deed, from the connections that crashq's own broker has seen. */
+#include "real/programs/verdict/verdict_state.h"
+
+#define CODE_RESOURCE_LOCKED 405
+
+/* The connections of a process around a time at which one of its activities stopped. */
+struct course {
+    const struct session *lost; /* the last one that it lost; NULL: none since that time */
+    bool is_back;               /* it has logged in since then */
+    bool was_back;              /* it had done so after an earlier loss */
+};
+
+static struct course course_of(const struct follow *follow, uint32_t process, int64_t time_ns)
+{
+    struct course course = {0};
+    int64_t first_lost_ns = NS_NEVER;
+    for (guint i = 0; i < follow->sessions->len; i++) {
+        const struct session *session = follow->sessions->pdata[i];
+        if (session->process != process || session->lost_ns == NS_NEVER)
+            continue;
+        first_lost_ns = MIN(first_lost_ns, session->lost_ns);
+        if (session->ended_ns >= time_ns && (course.lost == NULL || session->lost_ns >= course.lost->lost_ns))
+            course.lost = session;
+    }
+    for (guint i = 0; i < follow->sessions->len && course.lost != NULL; i++) {
+        const struct session *session = follow->sessions->pdata[i];
+        course.is_back |=
+            session->opened_ns >= course.lost->lost_ns && session != course.lost &&
+            (session->process == process || process_of(follow, session)->first_ns >= course.lost->lost_ns);
+    }
+    course.was_back = course.lost != NULL && course.lost->opened_ns > first_lost_ns;
+    return course;
+}
+
+/* crashq does not see an attempt to connect to a node that is down, so only the length of the outage hints at them. */
+static enum deed_cause absence_cause(const struct follow *follow, const struct course *course)
+{
+    if (!course->lost->noticed && course->lost->heartbeat_s == 0)
+        return CAUSE_DEAF;
+    if (course->lost->killed)
+        return CAUSE_UNKNOWN;
+    if (follow->disturbed_ns - course->lost->lost_ns > MOMENT_NS / 2 && follow->disturbed_ns > follow->struck_ns)
+        return CAUSE_GIVES_UP;
+    return course->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
+}
+
+static enum deed_cause halt_cause(const struct program_verdict *verdict, const struct instance *halt, bool consumes)
+{
+    const struct follow *follow = verdict->follow;
+    struct course course = course_of(follow, halt->process, halt->time_ns);
+    if (halt->error == CODE_NOT_FOUND || halt->error == CODE_RESOURCE_LOCKED)
+        return halt->error == CODE_NOT_FOUND ? CAUSE_NOT_FOUND : CAUSE_LOCKED;
+    if (course.lost == NULL)
+        return halt->error != 0 ? CAUSE_CHANNEL_CLOSED : consumes ? CAUSE_CANCELLED : CAUSE_WAITS_FOR_ANSWER;
+    if (!course.is_back)
+        return absence_cause(follow, &course);
+    if (course.lost->killed)
+        return CAUSE_UNKNOWN;
+    bool has_resubscribed = course.was_back && verdict->consumer.returns > 0;
+    return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
+}
+
+/* A process that outlives the news of its loss for a while, and ends during the outage, has waited for the broker. */
+static void death_explain(struct program_verdict *verdict, struct instance *death)
+{
+    const struct follow *follow = verdict->follow;
+    struct course course = course_of(follow, death->process, 0);
+    if (course.lost == NULL || course.is_back || (follow->active == 0 && death->time_ns > follow->disturbed_ns))
+        return;
+    int64_t waited_ns = death->time_ns - MIN(course.lost->told_ns, course.lost->ended_ns);
+    if (waited_ns <= 2 * MOMENT_NS)
+        return;
+    death->cause = CAUSE_DIES_OF_OUTAGE;
+    death->detail =
+        verdict_keep(verdict, g_strdup_printf("%.1f s after it lost its connection", in_seconds(waited_ns)));
+}
+
+static void quit_explain(struct program_verdict *verdict, struct instance *quit)
+{
+    const GPtrArray *sessions = verdict->follow->sessions;
+    struct instance end = *quit;
+    end.process = sessions->len > 0 ? ((const struct session *)sessions->pdata[sessions->len - 1])->process : 0;
+    death_explain(verdict, &end);
+    quit->cause = end.cause;
+    quit->detail = end.detail;
+}
+
+/* On the first connection of a process, no bytes of an earlier one can be to blame. */
+static enum deed_cause disorder_cause(const struct follow *follow, const struct instance *disorder)
+{
+    for (guint i = 0; i < follow->sessions->len; i++) {
+        const struct session *session = follow->sessions->pdata[i];
+        if (session->process == disorder->process && session->lost_ns < disorder->time_ns &&
+            session->ended_ns < disorder->time_ns)
+            return CAUSE_UNKNOWN;
+    }
+    return CAUSE_SHARED_CHANNEL;
+}
+
+/* pika's BlockingConnection permits one thread, and the other adapters write from one. */
+static bool threads_collide(const struct program_verdict *verdict, enum deed deed)
+{
+    uint32_t process = verdict->deeds[deed].first.process;
+    const struct served_process *record = process_record(verdict, verdict->processes == 1 ? 1 : process);
+    bool can_follow = deed == DEED_UNANSWERED || deed == DEED_NACKED || deed == DEED_PUBLISHER_STALLED ||
+                      deed == DEED_CLOSED_CHANNEL || deed == DEED_FRAME_ORDER || deed == DEED_UNFINISHED ||
+                      deed == DEED_WANTED || deed == DEED_ARRIVED;
+    return can_follow && record->shares && record->client != NULL && g_str_has_prefix(record->client, "Pika ");
+}
+
+/* A loss for lack of a setting is the same mistake as dropping that setting. */
+static bool drop_explains(const struct program_verdict *verdict, const struct instance *loss)
+{
+    const struct instance *drop = &verdict->deeds[DEED_SETTING_DROPPED].first;
+    enum client_setting setting = cause_rows[drop->cause].setting;
+    return setting != SETTING_NONE && setting == cause_rows[loss->cause].setting &&
+           (loss->process == drop->process || loss->process == 0);
+}
+
+void causes_find(struct program_verdict *verdict)
+{
+    const struct follow *follow = verdict->follow;
+    for (enum deed deed = 0; deed < DEEDS && verdict->detailed; deed++) {
+        struct instance *first = &verdict->deeds[deed].first;
+        if (verdict->deeds[deed].count == 0)
+            continue;
+        if (deed == DEED_DIED)
+            death_explain(verdict, first);
+        else if (deed == DEED_QUIT)
+            quit_explain(verdict, first);
+        else if (threads_collide(verdict, deed))
+            first->cause = CAUSE_SHARED_CHANNEL;
+        else if (drop_explains(verdict, first))
+            first->cause = verdict->deeds[DEED_SETTING_DROPPED].first.cause;
+        else if (first->cause != CAUSE_UNKNOWN)
+            continue;
+        else if (deed == DEED_CONSUMER_AWAY || deed == DEED_CONNECTION_AWAY || deed == DEED_PUBLISHER_STALLED)
+            first->cause = halt_cause(verdict, first, deed == DEED_CONSUMER_AWAY);
+        else if (first->error == CODE_NOT_FOUND)
+            first->cause = CAUSE_NOT_FOUND;
+        else if (deed == DEED_FRAME_ORDER)
+            first->cause = disorder_cause(follow, first);
+        else if (deed == DEED_UNANSWERED && verdict->sent_again > 0)
+            first->cause = CAUSE_RESENDS_SOME;
+        else if (deed == DEED_ACKNOWLEDGED)
+            first->cause = follow->acknowledges ? CAUSE_EARLY_ACK : CAUSE_AUTO_ACK;
+    }
+}

@@ -1,0 +1,41 @@
+/* Judges the end of each process, with any broker. A process has died if it has ended with an error that no signal has
+ * asked for, and nothing has started it again. */
+#include "real/programs/verdict/verdict_state.h"
+
+const struct served_process *process_record(const struct program_verdict *verdict, uint32_t process)
+{
+    static const struct served_process unknown = {.ended_ns = NS_NEVER};
+    bool known = process > 0 && process <= verdict->roster->len;
+    return known ? &g_array_index(verdict->roster, struct served_process, process - 1) : &unknown;
+}
+
+/* A loop that has restarted such a process before may only be pausing. */
+static bool process_is_supervised(const struct program_verdict *verdict, const struct served_process *dead)
+{
+    for (uint32_t process = 1; process <= verdict->roster->len; process++) {
+        const struct served_process *other = process_record(verdict, process);
+        if (g_strcmp0(other->name, dead->name) == 0 && other->restarted && verdict->end->how != GUEST_EXITED &&
+            verdict->end->time_ns - dead->ended_ns < patience_ns(verdict))
+            return true;
+    }
+    return false;
+}
+
+void processes_judge(struct program_verdict *verdict)
+{
+    for (uint32_t process = 1; process <= verdict->roster->len; process++) {
+        const struct served_process *record = process_record(verdict, process);
+        verdict->ledger.buffered = record->buffers ? process : verdict->ledger.buffered;
+        if (record->ended_ns == NS_NEVER || record->status == 0 || record->dismissed || record->restarted ||
+            process_is_supervised(verdict, record))
+            continue;
+        bool is_final =
+            verdict->end->how == GUEST_EXITED || verdict->end->time_ns - record->ended_ns >= patience_ns(verdict);
+        deed_add(verdict, DEED_DIED,
+                 (struct instance){.weight = is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED,
+                                   .time_ns = record->ended_ns,
+                                   .message.route = UINT16_MAX,
+                                   .process = process,
+                                   .cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN});
+    }
+}

@@ -1,0 +1,575 @@
+/* Puts the deeds of a program into words and numbers.
+ *
+ * Apart from those of the ledger and of its end, a deed fails the program only if a fault has struck. An expectation
+ * about a deed replaces this judgement. */
+#include <math.h>
+#include <string.h>
+
+#include "analysis/result/json.h"
+#include "analysis/result/result.h"
+#include "analysis/story/story.h"
+#include "models/base/units.h"
+#include "real/programs/verdict/verdict_state.h"
+#include "sim/scenario/text_file.h"
+
+#define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
+#define LONGER_WORK "The command ended too soon after the fault. Let it work for a minute."
+#define BEHIND_NS (100 * NS_PER_MS) /* a shorter delay is the jitter of any machine */
+
+static const struct deed_row {
+    const char *key;
+    const char *one, *many, *remedy;
+} deed_rows[DEEDS] = {
+    [DEED_NO_CONFIRM] = {"lost_without_confirms", "message was published without confirms and was lost",
+                         "messages were published without confirms and were lost", NULL},
+    [DEED_NACKED] = {"nacked_not_sent_again", "message was nacked and never sent again",
+                     "messages were nacked and never sent again",
+                     "A nack means that the broker has not taken the message: send it again."},
+    [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
+                         "messages got no confirm, were never sent again and were lost",
+                         "Its confirm cannot come after its connection or channel has ended. Keep each message until "
+                         "its confirm, and send it again after each error, without a limit on the attempts."},
+    [DEED_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
+                        "confirmed messages were only in memory and were lost",
+                        "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
+    [DEED_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
+                       "messages were lost on their way to a consumer with auto-ack", NULL},
+    [DEED_RETURNED] = {"returned_not_sent_again", "message was returned and never sent again",
+                       "messages were returned and never sent again",
+                       "A returned message has reached no queue, although it gets a confirm. Handle basic.return, and "
+                       "send the message again. If you report it to your caller, write 'refused ID' to the ledger."},
+    [DEED_LETTER_LOST] = {"lost_dead_letters", "dead letter was lost", "dead letters were lost",
+                          "Its queue passes dead letters on without a confirm. Declare it with x-dead-letter-strategy "
+                          "at-least-once and x-overflow reject-publish."},
+    [DEED_CALL_LOST] = {"lost_calls", "call or reply was lost, and its caller went on",
+                        "calls or replies were lost, and their callers went on",
+                        "To test that the caller learns of it, write 'want ID' and 'refused ID' to the ledger."},
+    [DEED_SLOWED] = {"slower_after_fault", "consumer stays slower after the fault",
+                     "consumers stay slower after the fault",
+                     "After a reconnection, restore the prefetch count and all workers, and reset each back-off."},
+    [DEED_ENDLESS_WAIT] =
+        {"endless_waits", "publisher waited for a confirm for minutes, without heartbeats",
+         "publishers waited for a confirm for minutes, without heartbeats",
+         "TCP does not notice a frozen node. Turn heartbeats on, or limit each wait for a confirm and "
+         "then drop the connection."},
+    [DEED_BROKER] =
+        {"lost_after_confirm", "message was lost after its confirm", "messages were lost after their confirms",
+         "A publisher cannot prevent this. 'expect: {program.lost_after_confirm: 0}' makes it fail the run."},
+    [DEED_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
+                         "messages reached no queue, and the broker dropped them silently",
+                         "With the flag 'mandatory', the broker returns such messages."},
+    [DEED_DISCARDED] = {"discarded", "message was rejected without requeue, and is gone",
+                        "messages were rejected without requeue, and are gone",
+                        "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
+                        "the message is invalid, write 'refused ID' to the ledger."},
+    [DEED_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
+                            "consumers were cut off and never returned",
+                            "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
+    [DEED_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
+                              "connections were lost and never replaced",
+                              "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
+    [DEED_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
+                        "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
+    [DEED_CONSUMER_STALLED] =
+        {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
+         "Acknowledge each delivery on the channel that it came from. Do not swallow errors, or requeue for ever."},
+    [DEED_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
+                                "publishers stopped with a fault and did not go on",
+                                "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
+    [DEED_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
+                             "loops of basic.get stopped with a fault and did not go on",
+                             "Open a new connection and channel after an error, and poll again."},
+    [DEED_NOT_ROUTED] = {"no_longer_routed", "queue was removed by a fault, and its messages reach no new one",
+                         "queues were removed by a fault, and their messages reach no new ones",
+                         "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [DEED_QUEUE_MISSING] = {"queue_not_found", "queue was removed by a fault, and the program gets error 404",
+                            "queues were removed by a fault, and the program gets error 404",
+                            "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [DEED_ARRIVED] = {"unconfirmed_but_arrived", "message arrived without a confirm and was never sent again",
+                      "messages arrived without a confirm and were never sent again",
+                      "The confirms of a lost connection never come. Send its unconfirmed messages again."},
+    [DEED_REPEATED] =
+        {"repeated_after_confirm", "message was sent again and again after its confirm",
+         "messages were sent again and again after their confirms",
+         "The program misses the confirm or a reply. The tags of confirms start at 1 on each new channel."},
+    [DEED_UNKNOWN_TAG] = {"unknown_delivery_tags", "acknowledgement had an unknown delivery tag",
+                          "acknowledgements had unknown delivery tags",
+                          "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
+    [DEED_FRAME_ORDER] = {"frames_out_of_order", "frame was malformed or out of order",
+                          "frames were malformed or out of order",
+                          "Give each thread its own channel, and carry no buffered bytes over to a new connection."},
+    [DEED_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
+                             "commands went to channels in the wrong state",
+                             "A closed channel stays closed. Open a new one, and wait until it is open."},
+    [DEED_WANTED] = {"wanted_not_done", "piece of wanted work is neither done nor in a queue",
+                     "pieces of wanted work are neither done nor in a queue",
+                     "Accept work only after its confirm, or store it and send it until it is confirmed."},
+    [DEED_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
+                           "messages were acknowledged, but their work was never done",
+                           "Acknowledge a message after its work, and turn automatic acknowledgements off."},
+    [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
+                         "pieces of work were promised once and done twice",
+                         "Store the id of each message together with its effect, and skip known ids."},
+    [DEED_EXHAUSTED] = {"removed_by_delivery_limit",
+                        "message returned to its queue until the delivery limit removed it",
+                        "messages returned to their queue until the delivery limit removed them",
+                        "Each requeue during an outage uses up a delivery. Hold the message until the outage is over, "
+                        "or give the queue a dead-letter exchange."},
+    [DEED_DIED] = {"process_died", NULL, NULL, NULL},
+    [DEED_QUIT] = {"ended_early", "command gave up, and ended with status 0", NULL,
+                   "Go on after an error: connect again in a loop."},
+    [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
+                         "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
+    [DEED_LEAKS] =
+        {"leaking_processes", "process leaks connections or subscriptions with each fault",
+         "processes leak connections or subscriptions with each fault",
+         "This ends at a limit of the broker. Start only one recovery for each loss, even if both an error and a close "
+         "report it, or if the client library recovers too. Close or cancel the old one before you replace it."},
+    [DEED_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault",
+                              "settings were not restored after a fault", NULL},
+    [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
+                        "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
+                        "program, restart: 2s}."},
+    [DEED_TWICE] = {"delivered_twice", "message was delivered twice", "messages were delivered twice",
+                    "Faults cause this in any broker, so the work on a message must be safe to repeat."},
+    [DEED_UNNAMED] = {"without_identity", "message has the body of another one and no message-id",
+                      "messages have the body of another one and no message-id",
+                      "With a message-id, crashq can tell exactly which ones were sent again."},
+};
+
+/* Why a deed is undecided, if more time would not help. */
+static const char *const doubts[DEEDS] = {
+    [DEED_BROKER] = "crashq cannot tell whether the program or the broker is at fault",
+    [DEED_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
+    [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
+};
+
+const char *deed_key(enum deed deed)
+{
+    return deed_rows[deed].key;
+}
+
+/* ---- remarks ---- */
+
+static struct judgement *remark_add(struct program_verdict *verdict, enum outcome_kind weight, char *text)
+{
+    return judgement_add(verdict->remarks, weight, NULL, text);
+}
+
+/* NULL: there is none. */
+static const struct scenario_expectation *deed_expectation(const struct program_verdict *verdict, enum deed deed)
+{
+    const struct scenario *scenario = verdict->scenario;
+    g_autofree char *path = g_strconcat("program.", deed_rows[deed].key, NULL);
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (g_str_equal(scenario->expectations[i].path, path))
+            return &scenario->expectations[i];
+    return NULL;
+}
+
+static enum outcome_kind deed_weight(const struct program_verdict *verdict, enum deed deed)
+{
+    bool needs_fault = (deed < DEED_WANTED || deed > DEED_UNFINISHED) && deed != DEED_DISCARDED;
+    if ((!verdict->struck && needs_fault) || deed_expectation(verdict, deed) != NULL)
+        return OUTCOME_HELD;
+    return verdict->deeds[deed].first.weight;
+}
+
+static bool names_differ(const struct program_verdict *verdict)
+{
+    for (uint32_t process = 2; process <= verdict->roster->len; process++)
+        if (g_strcmp0(process_record(verdict, process)->name, process_record(verdict, 1)->name) != 0)
+            return true;
+    return false;
+}
+
+static void instance_describe(const struct program_verdict *verdict, const struct instance *instance, GString *text)
+{
+    const struct scenario *scenario = verdict->scenario;
+    const GPtrArray *work = verdict->work;
+    const struct message *message = &instance->message;
+    g_autofree char *name = message->sequence != 0 ? message_name(verdict->shape, message) : NULL;
+    if (instance->work > work->len)
+        g_string_append_printf(text, "id number %u of the ledger", instance->work);
+    else if (instance->work != 0)
+        g_string_append_printf(text, "id '%s'", (const char *)work->pdata[instance->work - 1]);
+    if (name != NULL)
+        g_string_append_printf(text, "%s%s", instance->work != 0 ? ", " : "", name);
+    else if (instance->work == 0)
+        g_string_append_printf(text, "at " MOMENT " of " MOMENT, in_seconds(instance->time_ns),
+                               in_seconds(verdict->end->time_ns));
+    if (message->route < scenario->queue_count)
+        g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
+    const char *process = process_record(verdict, instance->process)->name;
+    if (process != NULL && names_differ(verdict))
+        g_string_append_printf(text, ", in '%s'", process);
+    else if (process == NULL && instance->process != 0 && verdict->processes > 1)
+        g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, verdict->processes);
+    if (instance->error != 0)
+        g_string_append_printf(text, ", last error %u", instance->error);
+}
+
+static void death_describe(const struct program_verdict *verdict, const struct deed_count *count, GString *text)
+{
+    const struct served_process *record = process_record(verdict, count->first.process);
+    if (verdict->end->status != 0)
+        g_string_append_printf(text, "the command ended with status %u: ", verdict->end->status);
+    g_string_append_printf(text, "'%s' died at " MOMENT, record->name != NULL ? record->name : "a process",
+                           in_seconds(record->ended_ns));
+    if (record->status != verdict->end->status)
+        g_string_append_printf(text, " with status %u", record->status);
+    if (record->error != NULL)
+        g_string_append_printf(text, ", after the error '%s'", record->error);
+    if (count->gravest > 1)
+        g_string_append_printf(text, ", and so did %" G_GUINT64_FORMAT " more", count->gravest - 1);
+}
+
+static void deed_describe(const struct program_verdict *verdict, enum deed deed, GString *text)
+{
+    const struct deed_count *count = &verdict->deeds[deed];
+    const struct instance *first = &count->first;
+    const struct cause_row *cause = &cause_rows[first->cause];
+    const struct served_process *record = process_record(verdict, first->process);
+    const char *one = cause->one != NULL ? cause->one : deed_rows[deed].one;
+    const char *many = cause->many != NULL ? cause->many : deed_rows[deed].many;
+    if (deed == DEED_DIED) {
+        death_describe(verdict, count, text);
+    } else if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
+        g_string_printf(text, "the %s after " MOMENT, one, in_seconds(first->time_ns));
+    } else {
+        g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? one : many,
+                        count->gravest == 1 ? "" : "first: ");
+        instance_describe(verdict, first, text);
+        g_string_append_c(text, ')');
+    }
+    if (first->detail != NULL)
+        g_string_append_printf(text, "; %s", first->detail);
+    bool has_stopped = deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && first->weight != OUTCOME_HELD;
+    if (has_stopped && record->error != NULL && record->error_ns >= first->time_ns)
+        g_string_append_printf(text, "; its last error was '%s'", record->error);
+}
+
+/* A deed without a process can still have a library, if all processes use the same one. */
+static const char *client_of(const struct program_verdict *verdict, uint32_t process)
+{
+    const char *client = process_record(verdict, MAX(process, 1))->client;
+    for (uint32_t other = 2; process == 0 && other <= verdict->roster->len; other++)
+        if (g_strcmp0(process_record(verdict, other)->client, client) != 0)
+            return NULL;
+    return client;
+}
+
+static const char *remedy_find(const struct program_verdict *verdict, enum deed deed)
+{
+    const struct instance *first = &verdict->deeds[deed].first;
+    const struct cause_row *cause = &cause_rows[first->cause];
+    g_autofree char *advice = client_advice(client_of(verdict, first->process), cause->setting);
+    if (advice != NULL)
+        return verdict_keep(verdict, g_strjoin(" ", cause->remedy, advice, NULL));
+    return cause->remedy != NULL ? cause->remedy : deed_rows[deed].remedy;
+}
+
+static const char *mistake_name(const struct program_verdict *verdict, enum deed deed)
+{
+    const struct instance *first = &verdict->deeds[deed].first;
+    const char *mistake = cause_rows[first->cause].mistake;
+    if (deed == DEED_DIED)
+        return verdict_keep(verdict, g_strconcat("death of ", process_record(verdict, first->process)->name, NULL));
+    bool gives_up = deed == DEED_NACKED || deed == DEED_UNANSWERED || (deed == DEED_WANTED && verdict->shape != NULL);
+    return mistake != NULL ? mistake : gives_up ? "gives up a message" : deed_rows[deed].key;
+}
+
+/* The death that ends the command is the failure of that command. */
+static void deed_tell(struct program_verdict *verdict, enum deed deed)
+{
+    const struct deed_count *count = &verdict->deeds[deed];
+    const struct deed_row *row = &deed_rows[deed];
+    enum outcome_kind weight = deed_weight(verdict, deed);
+    if (deed == DEED_UNTOUCHED) {
+        judgement_add(verdict->remarks, weight, row->key, g_strdup("no fault touched the program"))->remedy =
+            row->remedy;
+        return;
+    }
+    bool open = (count->first.weight == OUTCOME_UNTESTED && verdict->struck) || weight == OUTCOME_UNTESTED;
+    const char *remedy = remedy_find(verdict, deed);
+    const char *key = deed == DEED_DIED && verdict->end->status != 0 ? REMARK_OF_STATUS : row->key;
+    GString *text = g_string_new(NULL);
+    deed_describe(verdict, deed, text);
+    verdict->deeds[deed].mistake = mistake_name(verdict, deed);
+    if (open && doubts[deed] != NULL) {
+        g_string_append_printf(text, ", and %s", doubts[deed]);
+    } else if (open) {
+        g_string_append(text, ", but the run cannot show that this is final");
+        remedy = verdict->end->how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
+    } else if (deed == DEED_WANTED && verdict->deeds[DEED_REPEATED].count > 0) {
+        g_string_append(text, ", while the program repeats a confirmed message");
+        remedy = deed_rows[DEED_REPEATED].remedy;
+    }
+    if (weight == OUTCOME_FAILED && verdict->example.sequence == 0)
+        verdict->example = count->first.message;
+    struct judgement *remark = judgement_add(verdict->remarks, weight, key, g_string_free(text, FALSE));
+    remark->too_soon = open && doubts[deed] == NULL;
+    remark->remedy = remedy;
+}
+
+static void ledger_tell(struct program_verdict *verdict)
+{
+    const struct ledger_summary *ledger = &verdict->ledger;
+    const char *name_id = "Use the message-id as the id, or name its header or JSON field with program.message-id.";
+    if (ledger->bad_lines > 0)
+        remark_add(verdict, OUTCOME_UNTESTED,
+                   g_strdup_printf("line %" G_GUINT64_FORMAT " of the ledger is invalid", ledger->first_bad_line))
+            ->remedy = "A line has want, refused, done or once, a space, and an id of at most 255 bytes.";
+    if (ledger->overflows)
+        remark_add(verdict, OUTCOME_UNTESTED, g_strdup("there was no room for all lines of the ledger and all ids"))
+            ->remedy = "Shorten the run, or lower the load.";
+    if (ledger->unmatched && verdict->shape == NULL)
+        judgement_add(verdict->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup("no id of the ledger has both a line 'want' and a line 'done'"))
+            ->remedy = "Let the sender and the consumer write the same id.";
+    else if (ledger->unmatched)
+        remark_add(verdict, deed_expectation(verdict, DEED_WANTED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
+                   g_strdup("no message has an id of the ledger, so crashq cannot tell which work the queues hold"))
+            ->remedy = name_id;
+    else if (ledger->unjudged > 0 && ledger->done > 0 && ledger->wanted == 0)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup_printf("the ledger has no ids of %" G_GUINT64_FORMAT
+                                   " acknowledged messages, so their work "
+                                   "was not checked",
+                                   ledger->unjudged))
+            ->remedy = name_id;
+    if (ledger->unlisted > 0)
+        remark_add(verdict, deed_expectation(verdict, DEED_ACKNOWLEDGED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
+                   g_strdup_printf("the ledger reports only a part of the work of a queue, and has no line about "
+                                   "%" G_GUINT64_FORMAT " acknowledged messages",
+                                   ledger->unlisted))
+            ->remedy = "Write done or refused for each message, or name the queue in program.may-lose.";
+    if (verdict->shape == NULL && (ledger->wanted == 0 || ledger->done == 0))
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup("losses were not tested, because the ledger lacks 'want' or 'done'"));
+    else if (verdict->detailed && verdict->struck && ledger->lines == 0 && verdict->messages + verdict->deliveries > 0)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
+                            "early, or done twice"))
+            ->remedy = "Append 'want ID' and 'done ID' to the file $CRASHQ_LEDGER.";
+}
+
+/* A failure can explain why a pattern has matched nothing. */
+static void patterns_tell(struct program_verdict *verdict)
+{
+    const struct ledger_summary *ledger = &verdict->ledger;
+    const char *flush = "Let it flush each line: start it with 'stdbuf -oL' for C, or set $stdout.sync in Ruby.";
+    if (ledger->buffered != 0) {
+        const char *name = process_record(verdict, ledger->buffered)->name;
+        judgement_add(verdict->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup_printf("'%s' buffers its output, so its lines come late, and a kill loses them",
+                                      name != NULL ? name : "a process"))
+            ->remedy = flush;
+        return;
+    }
+    for (enum guest_sign sign = SIGN_WANT; sign <= SIGN_ONCE; sign++) {
+        const char *pattern = served_ledger_pattern(verdict->scenario, sign);
+        if (pattern == NULL || sign == SIGN_REFUSED || ledger->by_word[sign] > 0 ||
+            (verdict->struck && judgements_first(verdict->remarks, OUTCOME_FAILED) != NULL))
+            continue;
+        g_autofree char *shown = text_escaped(pattern, "");
+        judgement_add(verdict->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
+                      g_strdup_printf("no line of the output matches '%s', the pattern of '%s'", shown,
+                                      served_ledger_words[sign]))
+            ->remedy = verdict_keep(
+            verdict,
+            g_strconcat("Compare it with the output. If such lines are missing there, the program may buffer them. ",
+                        flush, NULL));
+    }
+}
+
+static void absence_tell(struct program_verdict *verdict, const struct absence *absence, const char *verb)
+{
+    g_autofree char *longest = value_words(MEASURE_SECONDS, in_seconds(absence->longest_ns));
+    if (absence->returns == 1)
+        remark_add(verdict, OUTCOME_HELD, g_strdup_printf("the program %s after %s", verb, longest));
+    else if (absence->returns > 1)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup_printf("the program %s %" G_GUINT64_FORMAT " times, after at most %s", verb,
+                                   absence->returns, longest));
+}
+
+static void end_tell(struct program_verdict *verdict)
+{
+    const struct guest_end *end = verdict->end;
+    if (end->how == GUEST_OUTLASTED)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup_printf("the scenario ended the run at " MOMENT, in_seconds(end->time_ns)));
+    if (end->how == GUEST_TOO_LONG)
+        remark_add(
+            verdict, OUTCOME_UNTESTED,
+            g_strdup_printf("the run ended early, because its recording reached %u MiB", SERVED_INPUT_BYTES_MAX >> 20));
+    if (end->behind_ns >= BEHIND_NS)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup_printf("the simulation fell behind the clock by up to %.3f s", in_seconds(end->behind_ns)))
+            ->remedy = "The program saw longer delays than the measures show. Lower the load, or free a core.";
+}
+
+static void refusals_tell(struct program_verdict *verdict)
+{
+    bool idle = verdict->struck && verdict->messages + verdict->deliveries == 0;
+    if (verdict->refusals > 0)
+        remark_add(verdict, idle ? OUTCOME_UNTESTED : OUTCOME_HELD,
+                   g_strdup_printf("the broker refused %" G_GUINT64_FORMAT " command%s, the last with error %u%s",
+                                   verdict->refusals, verdict->refusals == 1 ? "" : "s", verdict->refusal,
+                                   idle ? ", and the program has neither published nor received a message" : ""))
+            ->remedy = idle ? "Check its permissions, and the names of its queues and exchanges." : NULL;
+}
+
+/* The things that this run has not shown. With simulated producers, it may be a test of the monitoring. */
+static void gaps_tell(struct program_verdict *verdict)
+{
+    const struct scenario *scenario = verdict->scenario;
+    if (verdict->struck && verdict->without_confirms > 0 && verdict->deeds[DEED_NO_CONFIRM].count == 0 &&
+        verdict->ledger.wanted == 0 && scenario->program.may_lose == NULL)
+        remark_add(verdict, OUTCOME_HELD,
+                   g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
+    if (verdict->struck && verdict->connections > 0 && verdict->connection.losses == 0 &&
+        verdict->deeds[DEED_UNTOUCHED].count == 0)
+        remark_add(verdict, OUTCOME_HELD, g_strdup("the program lost no connection, so reconnecting was not tested"));
+    if (verdict->left_down)
+        remark_add(verdict, OUTCOME_UNTESTED,
+                   g_strdup("a fault ended the program, and it was not started again, so its recovery was not tested"))
+            ->remedy = "Give the fault a 'restart' that comes before the end of the run.";
+    if (verdict->shape != NULL && verdict->connections == 0 &&
+        (scenario->producer_count == 1 || scenario->consumer_count == 0))
+        remark_add(verdict, scenario->guest->own_faults > 0 ? OUTCOME_UNTESTED : OUTCOME_HELD,
+                   g_strdup("no program logged in"));
+}
+
+void verdict_judge(struct program_verdict *verdict)
+{
+    verdict->remarks = judgements_new();
+    enum deed order[DEEDS];
+    deeds_order(order);
+    if (verdict->end->status != 0 &&
+        (verdict->deeds[DEED_DIED].count == 0 || deed_weight(verdict, DEED_DIED) != OUTCOME_FAILED))
+        judgement_add(verdict->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
+                      g_strdup_printf("the command ended with status %u", verdict->end->status))
+            ->remedy = verdict->struck ? "Catch the error, and connect again. If a supervisor restarts your program, "
+                                         "put that loop into the command."
+                                       : NULL;
+    for (const enum deed *deed = order; deed < order + DEEDS; deed++)
+        if (verdict->deeds[*deed].count > 0 && (*deed != DEED_UNNAMED || verdict->connection.losses > 0))
+            deed_tell(verdict, *deed);
+    absence_tell(verdict, &verdict->connection, "reconnected");
+    absence_tell(verdict, &verdict->consumer, "subscribed again");
+    patterns_tell(verdict);
+    ledger_tell(verdict);
+    refusals_tell(verdict);
+    gaps_tell(verdict);
+    end_tell(verdict);
+}
+
+bool verdict_may_mend(const char *key)
+{
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        if (g_str_equal(key, deed_rows[deed].key))
+            return (deed >= DEED_CONSUMER_AWAY && deed <= DEED_REPEATED) || deed == DEED_NACKED ||
+                   deed == DEED_UNANSWERED || deed == DEED_RETURNED || deed == DEED_WANTED ||
+                   deed == DEED_ACKNOWLEDGED || deed == DEED_UNFINISHED;
+    return false;
+}
+
+/* ---- measures ---- */
+
+static void measure_clear(gpointer measure)
+{
+    g_free(((struct measure *)measure)->path);
+}
+
+static void measure_add(GArray *measures, const char *name, enum measure_unit unit, double value)
+{
+    struct measure measure = {g_strconcat("program.", name, NULL), isnan(value) ? MEASURE_NULL : unit, unit,
+                              .value = value};
+    g_array_append_val(measures, measure);
+}
+
+static double absence_longest(const struct absence *absence)
+{
+    return absence->returns > 0 ? in_seconds(absence->longest_ns) : NAN;
+}
+
+/* An undecided deed has no value, unless its expectation accepts any. */
+GArray *verdict_measures(const struct program_verdict *verdict)
+{
+    GArray *measures = g_array_new(FALSE, FALSE, sizeof(struct measure));
+    g_array_set_clear_func(measures, measure_clear);
+    for (enum deed deed = 0; deed < DEEDS; deed++) {
+        const struct deed_count *count = &verdict->deeds[deed];
+        const struct scenario_expectation *expectation = deed_expectation(verdict, deed);
+        bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
+        bool is_certain = deed == DEED_UNTOUCHED || doubts[deed] != NULL;
+        bool open = (count->count > 0 && count->first.weight == OUTCOME_UNTESTED && !is_certain) ||
+                    (deed == DEED_WANTED && verdict->ledger.unmatched && count->count == 0) ||
+                    (deed == DEED_ACKNOWLEDGED && verdict->ledger.unlisted > 0 && count->count == 0) ||
+                    (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && verdict->ledger.lines == 0);
+        measure_add(measures, deed_rows[deed].key, MEASURE_COUNT, open && !waived ? NAN : (double)count->count);
+    }
+    measure_add(measures, "reconnect.max", MEASURE_SECONDS, absence_longest(&verdict->connection));
+    measure_add(measures, "resubscribe.max", MEASURE_SECONDS, absence_longest(&verdict->consumer));
+    return measures;
+}
+
+/* ---- JSON ---- */
+
+static void absence_json(struct json *json, const char *key, const struct absence *absence)
+{
+    json_open(json, key, '{');
+    json_unsigned(json, "lost", absence->losses);
+    json_unsigned(json, "returned", absence->returns);
+    json_number(json, "max", absence_longest(absence));
+    json_close(json, '}');
+}
+
+static void remarks_json(struct json *json, const char *key, const struct program_verdict *verdict,
+                         enum outcome_kind weight)
+{
+    json_open(json, key, '[');
+    for (guint i = 0; i < verdict->remarks->len; i++) {
+        const struct judgement *remark = &g_array_index(verdict->remarks, struct judgement, i);
+        g_autofree char *text = g_strjoin(". ", remark->text, remark->remedy, NULL);
+        if (remark->outcome == weight)
+            json_string(json, NULL, text);
+    }
+    json_close(json, ']');
+}
+
+void verdict_json(struct json *json, const struct program_verdict *verdict)
+{
+    const struct guest_end *end = verdict->end;
+    g_autofree char *example = verdict->example.sequence != 0 ? message_name(verdict->shape, &verdict->example) : NULL;
+    json_open(json, "program", '{');
+    remarks_json(json, "failures", verdict, OUTCOME_FAILED);
+    remarks_json(json, "undecided", verdict, OUTCOME_UNTESTED);
+    remarks_json(json, "notes", verdict, OUTCOME_HELD);
+    json_string(json, "first_lost", example);
+    json_string(json, "ended_by", served_endings[end->how]);
+    json_number(json, "ended_at", in_seconds(end->time_ns));
+    json_number(json, "status", end->how == GUEST_EXITED ? (double)end->status : NAN);
+    json_bool(json, "fell_behind", end->behind_ns >= BEHIND_NS);
+    json_number(json, "behind", in_seconds(end->behind_ns));
+    json_unsigned(json, "connections", verdict->connections);
+    json_unsigned(json, "messages", verdict->messages);
+    json_unsigned(json, "sent_again", verdict->sent_again);
+    json_unsigned(json, "nacks", verdict->nacks);
+    json_unsigned(json, "without_confirms", verdict->without_confirms);
+    json_unsigned(json, "deliveries", verdict->deliveries);
+    for (enum deed deed = 0; deed < DEEDS; deed++)
+        json_unsigned(json, deed_rows[deed].key, verdict->deeds[deed].count);
+    absence_json(json, "reconnect", &verdict->connection);
+    absence_json(json, "resubscribe", &verdict->consumer);
+    json_unsigned(json, "processes", verdict->processes);
+    json_open(json, "ledger", '{');
+    json_unsigned(json, "lines", verdict->ledger.lines);
+    json_unsigned(json, "wanted", verdict->ledger.wanted);
+    json_unsigned(json, "done", verdict->ledger.done);
+    json_close(json, '}');
+    served_virtual_time_json(json, verdict->scenario);
+    json_close(json, '}');
+}

@@ -1,0 +1,282 @@
+/* The verdict without the protocol, on made-up histories. A sender and a worker exchange five messages per second. A
+ * fault at 5.1 s breaks both connections, and the run ends after 120 s. */
+#include "tests/real/programs/serve/play.h"
+
+#define MS(count) ((int64_t)(count)*NS_PER_MS)
+
+enum { SENDER = 1, WORKER, GAP_MS = 200, FAULT_MS = 5100, BACK_MS = 6100, END_MS = 120000, LAST = 25 };
+enum { RESET = STRIKES_PROGRAM, KILL = STRIKES_PROGRAM | STRIKES_DEAD, CRASH = STRIKES_DEAD };
+enum worker { RESUMES, NEVER_DIALS, GIVES_UP, FORGETS, STAYS_DEAF };
+
+/* Message LAST is the last one before the fault. */
+struct tale {
+    uint32_t fault;
+    enum worker worker;
+    bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
+    bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose, polls;
+    uint32_t lost, twice; /* the number of a message */
+    uint32_t more_lost;   /* so many after it */
+    int64_t fault_ms;     /* its length, if it is not 500 ms. The connections then stay */
+    const char *broker;
+    /* From tale_judge() */
+    GArray *sightings, *processes;
+    GPtrArray *work;
+    struct scenario *scenario;
+    struct guest_end end;
+    struct program_verdict *verdict;
+};
+
+static void see(const struct tale *tale, int64_t ms, enum sighting_kind kind, uint32_t process, uint32_t connection)
+{
+    g_array_append_vals(tale->sightings, &(struct sighting){MS(ms), kind, process, connection, .value = 50}, 1);
+}
+
+static void note(const struct tale *tale, int64_t ms, uint32_t process, enum guest_sign sign, uint32_t work)
+{
+    if (!tale->has_no_ledger)
+        g_array_append_vals(tale->sightings,
+                            &(struct sighting){MS(ms), SEEN_LINE, process, .flags = sign, .value = work}, 1);
+}
+
+static void log_on(const struct tale *tale, int64_t ms, uint32_t process, uint32_t connection)
+{
+    static const enum sighting_kind steps[] = {SEEN_DIALLED, SEEN_OPENED, SEEN_SENT, SEEN_RECEIVED};
+    for (size_t i = 0; i < G_N_ELEMENTS(steps); i++)
+        see(tale, ms + (int64_t)i, steps[i], process, connection);
+}
+
+static void fault_tell(const struct tale *tale)
+{
+    struct sighting fault = {MS(FAULT_MS), SEEN_FAULT_BEGINS, .flags = tale->fault, .value = tale->fault == CRASH};
+    g_array_append_val(tale->sightings, fault);
+    fault.kind = SEEN_FAULT_ENDS;
+    fault.time_ns = MS(FAULT_MS + (tale->fault_ms != 0 ? tale->fault_ms : 500));
+    g_array_append_val(tale->sightings, fault);
+    if (tale->fault_ms != 0)
+        return;
+    int64_t broken_ms = tale->notices_late ? BACK_MS - 1 : FAULT_MS + 1;
+    see(tale, broken_ms, SEEN_BROKEN, SENDER, SENDER);
+    log_on(tale, BACK_MS, SENDER, 10 + SENDER);
+    if (tale->worker != STAYS_DEAF)
+        see(tale, broken_ms, SEEN_BROKEN, WORKER, WORKER);
+    if (tale->worker == RESUMES || tale->worker == FORGETS)
+        log_on(tale, BACK_MS, WORKER, 10 + WORKER);
+    for (uint32_t attempt = 1; attempt <= 3 && tale->worker == GIVES_UP; attempt++) {
+        see(tale, FAULT_MS + 1 + 100 * attempt, SEEN_DIALLED, WORKER, 20 + attempt);
+        see(tale, FAULT_MS + 2 + 100 * attempt, SEEN_REFUSED, WORKER, 20 + attempt);
+    }
+}
+
+static void message_tell(const struct tale *tale, uint32_t number)
+{
+    int64_t ms = (int64_t)number * GAP_MS;
+    uint32_t offset = ms > FAULT_MS && tale->fault_ms == 0 ? 10 : 0;
+    if (ms > FAULT_MS && ms <= MAX(BACK_MS, FAULT_MS + tale->fault_ms)) {
+        if (tale->sends_blindly)
+            note(tale, ms, SENDER, SIGN_WANT, number);
+        return;
+    }
+    if (number > LAST && (tale->sender_hangs || tale->sender_finishes))
+        return;
+    see(tale, ms, SEEN_SENT, SENDER, offset + SENDER);
+    if (number == LAST && tale->sender_hangs)
+        return;
+    if (!tale->awaits_no_answer)
+        see(tale, ms + 2, SEEN_RECEIVED, SENDER, offset + SENDER);
+    note(tale, ms + (tale->polls ? 40 : 2), SENDER, SIGN_WANT, number);
+    if (number == tale->lost && tale->gets_lost_one)
+        see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
+    if (number == tale->lost && tale->acknowledges_early)
+        see(tale, ms + 4, SEEN_SENT, WORKER, offset + WORKER);
+    if (number > LAST && tale->keeps_failing)
+        see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
+    if (number - tale->lost <= tale->more_lost || (number > LAST && tale->worker != RESUMES))
+        return;
+    see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
+    note(tale, ms + 4, WORKER, tale->twice != 0 ? SIGN_ONCE : SIGN_DONE, number);
+    if (number == tale->twice)
+        note(tale, BACK_MS + 10, WORKER, SIGN_ONCE, number);
+}
+
+static gint time_compare(gconstpointer one, gconstpointer other)
+{
+    const struct sighting *a = one, *b = other;
+    return (a->time_ns > b->time_ns) - (a->time_ns < b->time_ns);
+}
+
+static void tale_judge(struct tale *tale)
+{
+    tale->sightings = g_array_new(FALSE, FALSE, sizeof(struct sighting));
+    tale->processes = served_processes_new();
+    tale->work = g_ptr_array_new();
+    tale->scenario = scenario_served("{cluster: {nodes: 3}}");
+    tale->scenario->broker.name = g_strdup(tale->broker != NULL ? tale->broker : "nats");
+    if (tale->may_lose)
+        tale->scenario->program.may_lose = g_strsplit("*", ",", -1);
+    tale->end = (struct guest_end){.how = GUEST_OUTLASTED, .time_ns = MS(END_MS)};
+    for (uint32_t process = SENDER; process <= WORKER; process++) {
+        struct served_process record = {.name = g_strdup(process == SENDER ? "sender" : "worker"),
+                                        .ended_ns = NS_NEVER};
+        if (process == WORKER && tale->keeps_failing) {
+            record.error = g_strdup("ReadOnlyError");
+            record.error_ns = MS(END_MS - GAP_MS);
+        }
+        g_array_append_val(tale->processes, record);
+        log_on(tale, 10, process, process);
+    }
+    fault_tell(tale);
+    for (uint32_t number = 1; number < END_MS / GAP_MS; number++)
+        message_tell(tale, number);
+    g_array_sort(tale->sightings, time_compare);
+    tale->verdict = verdict_of_sightings(
+        &(struct sighted_run){tale->scenario, tale->sightings, tale->processes, tale->work, &tale->end});
+}
+
+/* The first remark with this outcome has these words in its text or remedy, and none is worse. */
+static void tale_ends(struct tale tale, enum outcome_kind outcome, const char *words)
+{
+    tale_judge(&tale);
+    g_autoptr(GString) all = g_string_new(NULL);
+    for (guint i = 0; i < tale.verdict->remarks->len; i++) {
+        const struct judgement *remark = &g_array_index(tale.verdict->remarks, struct judgement, i);
+        if (remark->outcome >= outcome && (outcome == OUTCOME_HELD || all->len == 0))
+            g_string_append_printf(all, "%s. %s\n", remark->text, remark->remedy != NULL ? remark->remedy : "");
+    }
+    if (judgements_rank(tale.verdict->remarks)->outcome != outcome || strstr(all->str, words) == NULL)
+        fail_msg("expected '%s', but: %s", words, all->str);
+    verdict_free(tale.verdict);
+    scenario_free(tale.scenario);
+    g_array_unref(tale.sightings);
+    g_array_unref(tale.processes);
+    g_ptr_array_unref(tale.work);
+}
+
+static void a_program_that_resumes_holds(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET}, OUTCOME_HELD, "reconnected 2 times");
+    tale_ends((struct tale){.fault = CRASH, .has_no_ledger = true}, OUTCOME_HELD, "losses were not tested");
+    tale_ends((struct tale){.fault = RESET, .sender_finishes = true}, OUTCOME_HELD, "reconnected");
+}
+
+static void the_connections_tell_why_a_worker_has_stopped(void **state)
+{
+    (void)state;
+    for (int bare = 0; bare <= 1; bare++) {
+        tale_ends((struct tale){.fault = CRASH, .worker = NEVER_DIALS, .has_no_ledger = bare}, OUTCOME_FAILED,
+                  "in 'worker'). It does not connect again");
+        tale_ends((struct tale){.fault = CRASH, .worker = GIVES_UP, .has_no_ledger = bare}, OUTCOME_FAILED,
+                  "3 attempts to connect in 0.3 s, only to n1");
+        tale_ends((struct tale){.fault = CRASH, .worker = FORGETS, .has_no_ledger = bare}, OUTCOME_FAILED,
+                  "does not subscribe again");
+        tale_ends((struct tale){.fault = CRASH, .worker = STAYS_DEAF, .has_no_ledger = bare}, OUTCOME_FAILED,
+                  "Turn on heartbeats");
+    }
+}
+
+static void a_silent_worker_is_no_finding_if_its_sender_has_finished(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET, .worker = FORGETS, .sender_finishes = true}, OUTCOME_HELD, "reconnected");
+}
+
+static void a_sender_that_never_gets_its_answer_has_stalled(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET, .sender_hangs = true}, OUTCOME_FAILED,
+              "in 'sender'). It connects again, but its pub");
+}
+
+static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = CRASH, .sends_blindly = true}, OUTCOME_FAILED,
+              "goes on after an error or a timeout");
+    tale_ends((struct tale){.fault = CRASH, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
+              "5 messages were reported as sent without an answer");
+    tale_ends((struct tale){.fault = RESET, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
+              "only filled a buffer");
+}
+
+static void the_fault_tells_who_has_lost_an_answered_message(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED, "before the work");
+    tale_ends((struct tale){.fault = RESET, .lost = LAST}, OUTCOME_FAILED, "on its way to the consumer");
+    tale_ends((struct tale){.fault = RESET, .lost = BACK_MS / GAP_MS + 1}, OUTCOME_FAILED,
+              "does not outlast its connection");
+    tale_ends((struct tale){.fault = CRASH, .lost = LAST}, OUTCOME_FAILED, "Ask the broker to keep them");
+    tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml"}, OUTCOME_UNTESTED,
+              "cannot tell whether the program or the broker");
+    tale_ends((struct tale){.fault = CRASH, .lost = BACK_MS / GAP_MS + 1, .broker = "/mosquitto.yaml"}, OUTCOME_FAILED,
+              "before its consumer was back at work");
+    tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml", .may_lose = true}, OUTCOME_HELD,
+              "lost in the failure of a node");
+    tale_ends((struct tale){.fault = RESET, .lost = 400}, OUTCOME_FAILED, "No fault was active");
+}
+
+static void a_loss_after_the_fault_was_not_on_its_way(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
+    tale_ends(tale, OUTCOME_FAILED,
+              "in 'sender'). The broker answered, and the worker was connected. Most likely the ids");
+    tale.fault = CRASH;
+    tale_ends(tale, OUTCOME_FAILED, "it subscribes again later");
+    tale = (struct tale){.fault = RESET, .lost = (BACK_MS + 7000) / GAP_MS};
+    tale_ends(tale, OUTCOME_FAILED, "a delivery limit forbids");
+    tale = (struct tale){.fault = RESET, .fault_ms = 20000, .lost = (FAULT_MS + 20000) / GAP_MS + 1};
+    tale_ends(tale, OUTCOME_FAILED, "does not expire during an absence");
+}
+
+static void the_bytes_before_a_kill_order_the_causes_of_a_loss(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .lost = LAST, .gets_lost_one = true};
+    tale_ends(tale, OUTCOME_FAILED, "waited 114 s for a redelivery. The worker sent nothing");
+    tale_ends(tale, OUTCOME_FAILED, "--set program.patience=");
+    tale.polls = true;
+    tale_ends(tale, OUTCOME_FAILED, "The worker sent nothing");
+    tale.acknowledges_early = true;
+    tale_ends(tale, OUTCOME_FAILED, "most likely it acknowledges");
+}
+
+static void a_worker_that_keeps_failing_is_not_told_to_subscribe_first(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .worker = FORGETS, .keeps_failing = true};
+    tale_ends(tale, OUTCOME_FAILED, "from n1, which had failed; its last error was 'ReadOnlyError'");
+    tale_ends(tale, OUTCOME_FAILED, "ask for the leader again");
+    tale.fault = RESET;
+    tale_ends(tale, OUTCOME_FAILED, "from n1; its last error");
+}
+
+static void an_absence_begins_with_the_fault_and_not_when_the_program_notices_it(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = CRASH, .notices_late = true}, OUTCOME_HELD, "after at most 1.003 s");
+}
+
+static void work_that_is_promised_once_must_not_be_done_twice(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = KILL, .twice = LAST}, OUTCOME_FAILED, "promised once and done twice");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_program_that_resumes_holds),
+        cmocka_unit_test(the_connections_tell_why_a_worker_has_stopped),
+        cmocka_unit_test(a_silent_worker_is_no_finding_if_its_sender_has_finished),
+        cmocka_unit_test(a_sender_that_never_gets_its_answer_has_stalled),
+        cmocka_unit_test(a_want_without_an_answer_is_the_loss_of_the_sender),
+        cmocka_unit_test(the_fault_tells_who_has_lost_an_answered_message),
+        cmocka_unit_test(a_loss_after_the_fault_was_not_on_its_way),
+        cmocka_unit_test(the_bytes_before_a_kill_order_the_causes_of_a_loss),
+        cmocka_unit_test(a_worker_that_keeps_failing_is_not_told_to_subscribe_first),
+        cmocka_unit_test(an_absence_begins_with_the_fault_and_not_when_the_program_notices_it),
+        cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
