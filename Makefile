@@ -29,7 +29,8 @@
 ##   MODE=release       or debug, or san (sanitizers; also SAN=1)
 ##   EXTRA=             more compiler flags, such as EXTRA=-march=native
 ##   LTO=1              0: `make install`, `make deb` and `make bench` use the plain program instead of the tuned one
-##   PCH=1              0: gcc does not precompile glib.h, which suits ccache
+##   PCH=1              0: gcc does not precompile glib.h
+##   CCACHE=ccache      caches objects if it is installed; CCACHE= turns that off
 ##   WERROR=0           1: warnings are errors, as in CI and in the other modes
 ##   JOBS=              cores for builds and tests (default: all)
 ##   V=0                1: print the commands
@@ -49,11 +50,17 @@ MODE := san
 endif
 BUILD ?= build/$(MODE)
 
-CFLAGS_release := -O2 -g1
-CFLAGS_debug   := -O0 -g3
-CFLAGS_san     := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+# Optimisation of the code that runs often, and of the rest, which takes longer to optimise than to run. The default is -O0.
+OPT_release_hot  := -O2
+OPT_release_cold := -Og
+OPT_san_hot      := -O1
+OPT_fuzz_hot     := -O1
+
+CFLAGS_release := -g1
+CFLAGS_debug   := -g3
+CFLAGS_san     := -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 LDFLAGS_san    := -fsanitize=address,undefined
-CFLAGS_fuzz    := -O1 -g -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined
+CFLAGS_fuzz    := -g -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined
 LDFLAGS_fuzz   := -fsanitize=fuzzer,address,undefined
 
 # A tuned program needs gcc, and a machine that can run it.
@@ -69,6 +76,16 @@ ALL_CFLAGS   := $(WARN) $(CFLAGS_$(MODE)) $(call exact,$(CFLAGS) $(EXTRA)) -std=
 ALL_CPPFLAGS := -I. -D_GNU_SOURCE $(CPPFLAGS)
 ALL_LDFLAGS  := $(LDFLAGS_$(MODE)) $(call exact,$(LDFLAGS))
 
+# All clones share one cache, in which the key of an object is the content of its sources and its flags.
+export CRASHQ_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/crashq
+ifeq ($(origin CCACHE),undefined)
+CCACHE := $(shell command -v ccache)
+endif
+export CCACHE_DIR ?= $(CRASHQ_CACHE)/objects
+export CCACHE_DEPEND := 1
+export CCACHE_NOHASHDIR := 1
+export CCACHE_SLOPPINESS := pch_defines,time_macros,include_file_mtime,include_file_ctime
+
 COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null))
 # Follows $(MAKE): all cores, unless the caller gave -j.
 PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
@@ -77,10 +94,11 @@ PARALLEL = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/run sim/run/faults sim/run/brokers sim/check
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c real/*/*.c real/*/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/study/experiment# tuned by a profile
+WARM  := real/supervisor# optimised, but not tuned
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats rdkafka
 LIBS_TESTS  := cmocka
 
-PKG_CFLAGS = $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
+PKG_CFLAGS := $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
 PKG_LIBS   = $(shell pkg-config --libs $(LIBS_HOSTED) 2>/dev/null)
 TEST_LIBS  = $(shell pkg-config --libs $(LIBS_TESTS) 2>/dev/null)
 
@@ -125,25 +143,28 @@ endef
 $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(eval $(call archive,$(room)))))
 
 HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
+TEST_OBJ   := $(TESTS:%.c=$(BUILD)/%.o)
+COLD_OBJ   := $(foreach room,$(filter-out $(HOT) $(WARM),$(HOSTED)),$(call OBJ,$(room)))
 $(HOSTED_OBJ): private ALL_CPPFLAGS += $(PKG_CFLAGS)
-$(BUILD)/tests/%.o: ALL_CPPFLAGS += $(PKG_CFLAGS)
-$(TESTS:%.c=$(BUILD)/%.o): ALL_CFLAGS += -O0# a test takes longer to optimise than to run
-ifneq ($(filter san fuzz,$(MODE)),)# and with sanitizers, so does all code that a run seldom executes
-$(foreach room,$(filter-out $(HOT) sim/scenario,$(HOSTED)),$(call OBJ,$(room))): ALL_CFLAGS += -O0
-endif
+$(BUILD)/tests/%.o: private ALL_CPPFLAGS += $(PKG_CFLAGS)
+LEVEL := hot
+$(COLD_OBJ): private LEVEL := cold
+$(TEST_OBJ): private LEVEL := test
+COMPILE = $(CCACHE) $(CC) $(ALL_CPPFLAGS) $(OPT_$(MODE)_$(LEVEL)) $(ALL_CFLAGS) -MD -MP
 
-# Reading glib.h is a third of the work for a file outside the pure zone.
+# Reading glib.h is a third of the work for a file outside the pure zone. gcc needs a precompiled header for each level.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
-$(HOSTED_OBJ): private ALL_CPPFLAGS += -I$(BUILD)/pch -include glib.h
-$(HOSTED_OBJ): | $(BUILD)/pch/glib.h.gch
-$(BUILD)/pch/glib.h.gch: ALL_CPPFLAGS += $(PKG_CFLAGS)
-$(BUILD)/pch/glib.h.gch:
-	@mkdir -p $(@D); echo '#include <glib.h>' >$(@D)/first.h; $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(@D)/first.h -o $@
+PRECOMPILED := $(foreach level,hot cold test,$(BUILD)/pch/$(level).h.gch)
+$(HOSTED_OBJ) $(TEST_OBJ): private USE_PCH = -include $(BUILD)/pch/$(LEVEL).h -Winvalid-pch
+$(HOSTED_OBJ) $(TEST_OBJ): | $(PRECOMPILED)
+$(PRECOMPILED): LEVEL = $*
+$(PRECOMPILED): $(BUILD)/pch/%.h.gch:
+	@mkdir -p $(@D); echo '#include <glib.h>' >$(@:.gch=); $(COMPILE) $(PKG_CFLAGS) -c $(@:.gch=) -o $@
 endif
 
 $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
-	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c $< -o $@
+	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(COMPILE) $(USE_PCH) -c $< -o $@
 
 # The functions of a plan's script are part of the program, each file as a string.
 $(call LIB,real/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard real/brokers/audit/steps/*.bash))
@@ -171,7 +192,7 @@ $(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # The tests of a folder are one program, which has the name of each test as a hard link (tests/support/suite.c).
-$(JOINT_TESTS:%.c=$(BUILD)/%.o): ALL_CPPFLAGS += -Dmain=main_$(basename $(@F))
+$(JOINT_TESTS:%.c=$(BUILD)/%.o): private ALL_CPPFLAGS += -Dmain=main_$(basename $(@F))
 define suite
 $(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)test_%.c,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) $(ARCHIVES)
 	$$(call LINK_PROGRAM,-rdynamic) $$(TEST_LIBS) -lm
