@@ -1,4 +1,4 @@
-/* The rule by which a prediction agrees with a measurement. docs/guides/live.md explains it. */
+/* The rule by which a prediction agrees with a measurement. docs/real/live.md explains it. */
 #ifndef CRASHQ_AGREEMENT_H
 #define CRASHQ_AGREEMENT_H
 

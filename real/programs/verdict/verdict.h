@@ -2,7 +2,7 @@
  *
  * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
  * finding fails the program, is untested because the run ended too soon, or has held and is only a note.
- * docs/reference/verdict.md has the rules. */
+ * docs/real/verdict.md has the rules. */
 #ifndef CRASHQ_PROGRAMS_VERDICT_H
 #define CRASHQ_PROGRAMS_VERDICT_H
 

@@ -17,7 +17,7 @@ import urllib.parse
 import pika
 import pytest
 
-MANUAL = pathlib.Path(__file__).resolve().parents[4] / "docs" / "guides" / "serve.md"
+MANUAL = pathlib.Path(__file__).resolve().parents[4] / "docs" / "real" / "serve.md"
 QUORUM = {"x-queue-type": "quorum"}
 SILENCE_S = 0.3
 
