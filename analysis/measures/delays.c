@@ -1,4 +1,5 @@
-/* Waits that go on after the service has returned. They are no outage, but a harm of their own.
+/* Measures delayed messages: waits that go on after the service has returned. They are no outage, but a harm of their
+ * own.
  *
  * The service has returned for a message when a later one of its producer is served. Its wait is an outage until then:
  *

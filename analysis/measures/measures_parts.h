@@ -1,4 +1,4 @@
-/* Functions of the table in measures.c that have files of their own. */
+/* Declares the functions that compute single measures for the table in measures.c. */
 #ifndef CRASHQ_MEASURES_PARTS_H
 #define CRASHQ_MEASURES_PARTS_H
 

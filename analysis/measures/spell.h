@@ -1,4 +1,4 @@
-/* The time in which something holds for at least one of several nodes or queues. */
+/* Adds up the time in which a condition holds for at least one of several nodes or queues. */
 #ifndef CRASHQ_SPELL_H
 #define CRASHQ_SPELL_H
 

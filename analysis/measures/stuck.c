@@ -1,5 +1,6 @@
-/* A message is stuck if it waits for longer than the deadline at a consumer that hangs. It counts as delivered, so no
- * outage shows it. The wait ends when the consumer resumes, or when the broker takes the message back. */
+/* Measures stuck messages. A message is stuck if it waits for longer than the deadline at a consumer that hangs. It
+ * counts as delivered, so no outage shows it. The wait ends when the consumer resumes, or when the broker takes the
+ * message back. */
 #include "analysis/measures/outages.h"
 
 /* A slow consumer still works, and the broker notices a dead process or a reset at once. */

@@ -1,4 +1,5 @@
-/* The member `cut` of a summary, a variant, a point or a winner in words. */
+/* Explains in a report why a value is only a bound: the run ended too early to measure it. result.json stores the
+ * reason in the member `cut`. */
 #ifndef CRASHQ_REPORT_CENSORED_NOTE_H
 #define CRASHQ_REPORT_CENSORED_NOTE_H
 

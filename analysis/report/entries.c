@@ -1,4 +1,5 @@
-/* An entry is a variant of a comparison, a point of a sweep or the winner of a tuning, in result.json. */
+/* Reads the name, the harms and the intervals of an entry for a report. An entry is a variant of a comparison, a point
+ * of a sweep or the winner of a tuning, in result.json. */
 #include "analysis/report/internal.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* The cluster over time, for the player in plots/report/report.js. Its size does not depend on the number of messages.
+/* Collects the data of the film: the animation of a run in an HTML report, which plots/report/report.js plays. Its size
+ * does not depend on the number of messages.
  *
  * The JSON has the `nodes`, `clients`, `queues` and `faults` (one for each target), the `outages` of result.json, the
  * `events` in words, and the `changes` in the order of time. A change is [seconds, kind, subject, detail, value]:

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of the reports, which turn a result into sentences and tables. */
 #ifndef CRASHQ_REPORT_INTERNAL_H
 #define CRASHQ_REPORT_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* What variants and points are compared by: the rows of the table of harms, and the stored measures. */
+/* The criteria (traits) by which a report compares variants or the points of a sweep: the kinds of harm, and the stored
+ * measures. */
 #include <math.h>
 
 #include "analysis/report/internal.h"

@@ -1,4 +1,4 @@
-/* One measure over the runs of a result. */
+/* Summarises one measure over the runs of a result, in words and as JSON. */
 #include "analysis/result/result.h"
 
 #include <math.h>

@@ -1,4 +1,4 @@
-/* The text is split in place, because runs.csv can have millions of rows.
+/* Reads the CSV files of a stored result. The text is split in place, because runs.csv can have millions of rows.
  *
  * Formats 1 and 2 wrote the names of faults and queues as they were, with commas, quotes and line breaks. Only one
  * column of each file has such names, so it gets all that the other columns leave of a row. */

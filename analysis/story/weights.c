@@ -1,4 +1,4 @@
-/* How much each event matters for the story of a breach.
+/* Weighs the events of a run, so that the explanation of a broken property shows the important ones.
  *
  * Some causes concern no message: a coordinator that changes, a reconnection, or a compaction before a crash. So the
  * story also has the last such events of the actors that matter. */

@@ -1,4 +1,4 @@
-/* The build ID is an ELF note, see elf(5). */
+/* Reads the build ID of the running program. The build ID is an ELF note, see elf(5). */
 #include "commands/cli/cli.h"
 
 #include <link.h>

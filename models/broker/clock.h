@@ -1,4 +1,4 @@
-/* The time of the rules, in milliseconds, and their timers. Private to this folder. */
+/* The clocks and timers for the rules of queues, such as TTLs, in milliseconds. Private to this folder. */
 #ifndef CRASHQ_BROKER_CLOCK_H
 #define CRASHQ_BROKER_CLOCK_H
 

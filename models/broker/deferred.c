@@ -1,5 +1,5 @@
-/* Observations and dead letters can arise in any number, deep inside other work. They wait in one list, so that a
- * step keeps to its outputs and a chain of dead letters needs no recursion. */
+/* The work that a step of the broker puts off. Observations and dead letters can arise in any number, deep inside other
+ * work. They wait in one list, so that a step keeps to its outputs and a chain of dead letters needs no recursion. */
 #include "models/broker/rulebook.h"
 
 #define DEFERRED_OUTPUTS 3

@@ -1,4 +1,4 @@
-/* Terms, votes, views and elections, in passive queues and in Raft groups.
+/* Checks the invariants of terms, votes, views and elections, in passive queues and in Raft groups.
  *
  * A second leader in one term needs a forgotten vote, a crash at that moment, and two candidates. So the invariant
  * checker compares each vote with the disk, and each election with the votes that have arrived. */

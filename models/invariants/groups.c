@@ -1,4 +1,5 @@
-/* The coordinator of a group. Its answers must agree with the notes in its log, and with the frames of its members.
+/* Checks the invariants of the coordinator of a consumer group. Its answers must agree with the notes in its log, and
+ * with the frames of its members.
  *
  * The invariant checker cannot see whether the coordinator has taken a frame while it was behind with its work. It then
  * makes the assumptions that raise no alarm: a removed member is still a member, and a late frame has renewed no

@@ -1,12 +1,12 @@
 /* The memory of the invariant checker, and the functions of its files. Private to this folder.
  *
  *   invariants.c  the step, and the boot of a node
- *   ballots.c    terms, votes, views and elections
- *   records.c    acknowledgements, copies, trims and orderly stops
- *   leaders.c    confirms, commit indexes, in-sync sets, hand-overs and dead letters
- *   offsets.c    the leader of a partition: records, seeks and retention
- *   groups.c     the coordinator of a group
- *   readings.c   the members of a group
+ *   ballots.c     terms, votes, views and elections
+ *   records.c     acknowledgements, copies, trims and orderly stops
+ *   leaders.c     confirms, commit indexes, in-sync sets, hand-overs and dead letters
+ *   offsets.c     the leader of a partition: records, seeks and retention
+ *   groups.c      the coordinator of a group
+ *   readings.c    the members of a group
  *
  * The invariant checker forgets its knowledge of a node at a crash. At the boot, it reads the log of that node.
  *

@@ -1,4 +1,4 @@
-/* A leader relies only on the acknowledgements that have arrived, and on its own disk.
+/* Checks that a leader relies only on the acknowledgements that have arrived, and on its own disk.
  *
  * The invariant checker follows a publish from its frame to its confirm, if the node keeps its roles meanwhile. A
  * message can enter more than once, and its first copy is the first to be safe. So a confirm is compared with that

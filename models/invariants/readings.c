@@ -1,5 +1,5 @@
-/* A member of a group commits only processed records. It commits all of them before it gives a partition up in a
- * rebalance or an orderly stop. Otherwise the next owner skips records, or processes them again. */
+/* Checks that a member of a consumer group commits only processed records. It commits all of them before it gives a
+ * partition up in a rebalance or an orderly stop. Otherwise the next owner skips records, or processes them again. */
 #include "models/invariants/internal.h"
 
 /* The offsets of a partition that a member has. */

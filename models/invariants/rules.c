@@ -1,5 +1,5 @@
-/* The facts that must be true when a node or a member emits something. docs/reference/properties.md names a mutant for
- * each rule. */
+/* The table of invariants: the facts that must be true when a node or a member of a consumer group emits something.
+ * docs/reference/properties.md names a mutant for each rule. */
 #include "models/invariants/internal.h"
 
 #define ROW(rule, property, ...) [RULE_##rule] = {PROPERTY_##property, __VA_ARGS__}

@@ -1,5 +1,5 @@
-/* alarm: a node has an alarm exactly while its messages exceed a limit or a fault forces one, and the nodes that reach
- * it know. Such a node accepts no publish until the alarm is over.
+/* Checks the property `alarm`: a node has an alarm exactly while its messages exceed a limit or a fault forces one, and
+ * the nodes that reach it know. Such a node accepts no publish until the alarm is over.
  *
  * While a node knows of an alarm, producers may wait. */
 #include "models/oracle/rules.h"

@@ -1,6 +1,6 @@
-/* replicas-agree in the middle of a run: two replicas with the same last operation hold the same messages at the same
- * places. A faulty copy, undo or recovery would otherwise stay unnoticed if consumers empty the queue before the run
- * ends.
+/* Checks the property `replicas-agree` in the middle of a run: two replicas with the same last operation hold the same
+ * messages at the same places. A faulty copy, undo or recovery would otherwise stay unnoticed if consumers empty the
+ * queue before the run ends.
  *
  * The audit adds up the digests of the messages of each replica, so a comparison costs the same for any length. It
  * keeps the sums after the newest operations of the queue, and after the last one of each replica. */

@@ -1,5 +1,6 @@
-/* A guest is a producer of each queue that it publishes to, and a consumer without a connection. A real program may
- * stop reading or answering at any time, so its world has no liveness. */
+/* Judges the observations of a guest: the real program that `crashq serve` connects to the simulated cluster. A guest
+ * is a producer of each queue that it publishes to, and a consumer without a connection. A real program may stop
+ * reading or answering at any time, so its world has no liveness. */
 #include "models/oracle/rules.h"
 
 static void guest_attempted(struct judgement *judgement)

@@ -1,5 +1,6 @@
-/* enqueued-once: a message that its producer has sent once enters its queue at most once, and not behind a later
- * message of the same connection. So a node that forwards publishes must find out which ones the next leader has.
+/* Checks the property `enqueued-once`: a message that its producer has sent once enters its queue at most once, and not
+ * behind a later message of the same connection. So a node that forwards publishes must find out which ones the next
+ * leader has.
  *
  * A message may enter at a second leader if the first one took it along. Then the second one has no copy of it, and
  * no consumer has received it.

@@ -1,4 +1,4 @@
-/* redelivery-cause: a node sends a message to a consumer again only if, since its last delivery,
+/* Checks the property `redelivery-cause`: a node sends a message to a consumer again only if, since its last delivery,
  *
  *   - the consumer has requeued it
  *   - the consumer's connection has ended before its answer reached the node

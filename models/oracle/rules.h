@@ -6,7 +6,7 @@
  *   dead_letters.c  dead-letter
  *   alarms.c        alarm
  *   timeouts.c      consumer-timeout
- *   shadow_queue.h        ttl, max-length, priority, single-active-consumer
+ *   shadow_queue.h  ttl, max-length, priority, single-active-consumer
  *
  * The dead letters of a producer in one queue have a view of their own. There, the upper half of a sequence number
  * counts the deaths, so all other properties take each round of a retry cycle for a new message. */

@@ -2,11 +2,11 @@
  * and its consumers. Each decision of a leader is compared with the rules before the shadow queue follows it. Only runs
  * have shadow queues. Private to this folder.
  *
- *   shadow_queue.c       the messages, and that each death has its dead letter
- *   expiry.c       ttl
- *   lengths.c      max-length
- *   ranks.c        priority, of messages
- *   subscribers.c  single-active-consumer; priority, of consumers */
+ *   shadow_queue.c  the messages, and that each death has its dead letter
+ *   expiry.c        ttl
+ *   lengths.c       max-length
+ *   ranks.c         priority, of messages
+ *   subscribers.c   single-active-consumer; priority, of consumers */
 #ifndef CRASHQ_ORACLE_SHADOW_QUEUE_H
 #define CRASHQ_ORACLE_SHADOW_QUEUE_H
 

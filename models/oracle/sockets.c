@@ -1,5 +1,5 @@
-/* socket-timeout, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a request time-out after
- * its last publish. */
+/* Checks the property `socket-timeout`, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a
+ * request time-out after its last publish. */
 #include "models/oracle/timing.h"
 
 void sockets_observed(struct judgement *judgement)

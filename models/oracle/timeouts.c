@@ -1,4 +1,5 @@
-/* consumer-timeout: a node takes a delivery back when it has had no answer for the time of its queue, and not before.
+/* Checks the property `consumer-timeout`: a node takes a delivery back when it has had no answer for the time of its
+ * queue, and not before.
  *
  * rules.deliveries has the unanswered deliveries by node, slot and tag. The time counts from the frame. If the send
  * window was ever full, the node may have begun to count earlier. */

@@ -1,4 +1,4 @@
-/* The parts of a queue. Private to this folder. */
+/* The private structs and functions of the state machine of a queue (queue.h). Private to this folder. */
 #ifndef CRASHQ_QUEUE_INTERNAL_H
 #define CRASHQ_QUEUE_INTERNAL_H
 

@@ -1,4 +1,4 @@
-/* The canonical form of a queue. */
+/* Copies a queue into its canonical form, in which the model checker recognises equal states. */
 #include <stddef.h>
 
 #include "models/queue/internal.h"

@@ -1,4 +1,4 @@
-/* A node that lost its disk, in a group whose members never change.
+/* Lets a node that lost its disk rejoin a Raft group whose members never change.
  *
  * The node has forgotten its votes and the entries that it reported. So it asks every other node for its term and its
  * last entry, and neither votes nor reports entries until all have answered. Then

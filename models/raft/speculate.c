@@ -1,5 +1,6 @@
-/* Speculative hosts perform an entry when it is recorded, and only show its effects when it is committed. So they must
- * undo the entries that a new leader replaces, and they receive a copy into the state that they have.
+/* Raft for state machines (hosts) that apply entries before their commit. Speculative hosts perform an entry when it is
+ * recorded, and only show its effects when it is committed. So they must undo the entries that a new leader replaces,
+ * and they receive a copy into the state that they have.
  *
  * While such a copy arrives, the state matches no entry, and the log is void: the node cannot stand for election, and
  * votes as if its log were empty. This is safe because the node lacks the entry at which the leader's log starts. That

@@ -1,4 +1,4 @@
-/* The ground floor of a broker node, which replication and the broker build on: its memory, queues and log, the other
+/* The lowest layer of a broker node, which replication and the broker build on: its memory, queues and log, the other
  * nodes, the sets of queues with work, and the running step.
  *
  * A lower layer never calls a higher one. It adds the queue to a set of work, and the step passes each set to its

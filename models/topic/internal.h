@@ -1,4 +1,4 @@
-/* The parts of a topic. Private to this folder. */
+/* The functions that the state machines of partitions and consumer groups share (topic.h). Private to this folder. */
 #ifndef CRASHQ_TOPIC_INTERNAL_H
 #define CRASHQ_TOPIC_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* Notes as messages, the leader's index of them, and the life of a leader. */
+/* Encodes and indexes notes: the metadata that a partition or a consumer group replicates as entries of its queue
+ * (topic.h). Also begins and ends the state of a leader. */
 #include <string.h>
 
 #include "models/topic/internal.h"

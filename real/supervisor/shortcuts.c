@@ -1,5 +1,5 @@
-/* Calls that need no stop in a tree that is alone. Half of the calls of a server cannot wait, and the tracer only has
- * to know about them before the next turn:
+/* Lets frequent system calls skip their ptrace stop, in a process tree that runs `alone` (supervisor.h). Half of the
+ * calls of a server cannot wait, and the tracer only has to know about them before the next turn:
  *
  *   a transfer    reads or writes a socket of the links, a pipe or an event counter, with O_NONBLOCK
  *   a wake-up     of a private futex. The thread leaves a note, and gets 0, as if the waiters had woken by themselves

@@ -1,4 +1,4 @@
-/* Calls that read or write one descriptor. */
+/* Handles the traced system calls that read or write one descriptor. */
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/socket.h>

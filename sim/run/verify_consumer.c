@@ -1,4 +1,4 @@
-/* The tasks and acks of a consumer's shadow (verify_client.h). */
+/* Checks the tasks and acks of a simulated consumer against an independent model (verify_client.h). */
 #include "models/base/digest.h"
 #include "sim/run/verify_client.h"
 

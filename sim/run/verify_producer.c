@@ -1,4 +1,4 @@
-/* The messages of a producer's shadow (verify_client.h). */
+/* Checks the messages of a simulated producer against an independent model (verify_client.h). */
 #include "models/base/units.h"
 #include "sim/run/verify_client.h"
 

@@ -1,4 +1,4 @@
-/* Wires: the connections of a guest (sim/world/guest.h), as the rest of the simulator sees them. */
+/* Wires: the simulated connections of a real program (sim/world/guest.h), as the rest of the simulator sees them. */
 #ifndef CRASHQ_RUN_WIRES_H
 #define CRASHQ_RUN_WIRES_H
 

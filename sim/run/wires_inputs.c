@@ -1,5 +1,5 @@
-/* Performs the inputs of a guest. Another release may simulate them differently, so each one is harmless in any state
- * of its wire. */
+/* Performs the inputs of the real program of `crashq serve` on its simulated connections (wires). Another release may
+ * simulate them differently, so each one is harmless in any state of its wire. */
 #include <string.h>
 
 #include "models/contract/declaration.h"

@@ -1,4 +1,4 @@
-/* The state of the wires. Private to wires*.c. */
+/* The state of the wires: the simulated connections of the real program of `crashq serve`. Private to wires*.c. */
 #ifndef CRASHQ_RUN_WIRES_STATE_H
 #define CRASHQ_RUN_WIRES_STATE_H
 

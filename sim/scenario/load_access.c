@@ -1,4 +1,4 @@
-/* `connect` and `heartbeat-timeout` of a group of clients. */
+/* Loads the keys `connect` and `heartbeat-timeout` of a group of clients. */
 #include <string.h>
 
 #include "sim/scenario/loading.h"

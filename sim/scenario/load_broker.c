@@ -1,4 +1,5 @@
-/* broker: the real broker that runs the scenario. The loader starts no program, so it does not look into the folder. */
+/* Loads the section `broker`: the real broker that runs the scenario. The loader starts no program, so it does not look
+ * into the folder. */
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"

@@ -1,5 +1,5 @@
-/* figures: a run does not use these texts. They are only checked here, and a figure reads them from the scenario that
- * its result has stored (analysis/figure/texts.c). */
+/* Validates the section `figures`, whose texts a run does not use. They are only checked here, and a figure reads them
+ * from the scenario that its result has stored (analysis/figure/texts.c). */
 #include "sim/scenario/loading.h"
 
 void load_figures(struct loading *loading, const struct tree_node *root)

@@ -1,4 +1,5 @@
-/* Each part of a new world costs page faults, which are a large share of a short run. */
+/* Reuses the memory of a finished world for the next run. Each part of a new world costs page faults, which are a large
+ * share of a short run. */
 #ifndef CRASHQ_WORLD_RECYCLE_H
 #define CRASHQ_WORLD_RECYCLE_H
 

@@ -1,3 +1,4 @@
+/* Tests whether a world has done all its work without a violation. */
 #ifndef CRASHQ_WORLD_SETTLED_H
 #define CRASHQ_WORLD_SETTLED_H
 

@@ -1,4 +1,5 @@
-/* The parts of a shape that concern logs (sim/scenario/logs.h). */
+/* Derives the configuration and the promises of partitions and consumer groups from a scenario
+ * (sim/scenario/logs.h). */
 #ifndef CRASHQ_SHAPE_TOPICS_H
 #define CRASHQ_SHAPE_TOPICS_H
 

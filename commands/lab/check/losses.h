@@ -1,4 +1,4 @@
-/* See check_losses.c. */
+/* Decides whether `crashq check` has tested an expectation about lost messages (check_losses.c). */
 #ifndef CRASHQ_CHECK_LOSSES_H
 #define CRASHQ_CHECK_LOSSES_H
 

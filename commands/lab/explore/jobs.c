@@ -1,5 +1,6 @@
-/* The server's side of a worker. The server has one thread, so it can fork. A worker leads a process group, which the
- * server ends as a whole. The job is over when the last process of the group has closed the pipe of the answer. */
+/* Starts and ends the worker processes that answer the requests of the page of `crashq explore`. The server has one
+ * thread, so it can fork. A worker leads a process group, which the server ends as a whole. The job is over when the
+ * last process of the group has closed the pipe of the answer. */
 #include "commands/lab/explore/internal.h"
 
 #include <event2/buffer.h>

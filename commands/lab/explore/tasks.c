@@ -1,5 +1,6 @@
-/* The tasks that simulate. Each performs an ordinary command on the text of the page, and reads its result folder as
- * `crashq report` does. So the page shows the result of that command, and has no path of its own to a verdict. */
+/* The requests of the page of `crashq explore` that need a simulation. Each performs an ordinary command on the text of
+ * the page, and reads its result folder as `crashq report` does. So the page shows the result of that command, and has
+ * no path of its own to a verdict. */
 #include "commands/lab/explore/internal.h"
 
 #include <fcntl.h>

@@ -1,4 +1,5 @@
-/* A worker: it applies the edits of its order, loads the scenario, and performs its task. */
+/* A worker process of `crashq explore`: it applies the edits of one request (an order), loads the scenario, and
+ * performs the requested task. */
 #include "commands/lab/explore/internal.h"
 
 #include <errno.h>

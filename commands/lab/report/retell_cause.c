@@ -1,4 +1,5 @@
-/* A comparison makes no repetitions, so its report proves the cause of a loss whose story it tells. */
+/* Proves which faults caused a loss in a stored comparison. `crashq compare` repeats no runs, so `crashq report` does
+ * so for the loss that it explains. */
 #include "analysis/result/result.h"
 #include "commands/lab/report/report.h"
 #include "commands/study/experiment/experiment.h"

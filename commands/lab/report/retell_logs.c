@@ -1,4 +1,5 @@
-/* Tells a run again for the logs of its film: from a tape, or by a second repetition. */
+/* Supplies the events for the replicas' logs in the animation of an HTML report. They come from a recording (the tape),
+ * or from a second repetition of the run. */
 #include "analysis/measures/measures.h"
 #include "analysis/report/report.h"
 #include "analysis/result/result.h"

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq run` and `crashq compare`, including their sweeps. */
 #ifndef CRASHQ_RUN_INTERNAL_H
 #define CRASHQ_RUN_INTERNAL_H
 

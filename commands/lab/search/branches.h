@@ -1,5 +1,5 @@
-/* Tries short futures from the rare states of a drawn run, the trunk. Many bugs do harm only if further faults follow
- * within milliseconds, which faults at random times seldom do.
+/* Lets `crashq hunt --swarm` branch a run (the trunk) at its rare states into short continuations (futures). Many bugs
+ * do harm only if further faults follow within milliseconds, which faults at random times seldom do.
  *
  * A future has a few faults just after its moment, and then the load phase ends, so that all messages are read back.
  * The stem is the trunk with the faults of all futures. It runs to each moment, is saved there, and is restored for

@@ -1,4 +1,5 @@
-/* Draws faults as an ordinary list. A scenario has a few patterns, which overlap freely:
+/* Draws the faults of a random scenario of `crashq hunt --swarm`, as an ordinary list. A scenario has a few patterns,
+ * which overlap freely:
  *
  *     storm     one fault, again and again
  *     pile-up   several faults within a moment, such as a slow disk, a cut link and the death of the leader

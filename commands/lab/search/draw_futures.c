@@ -1,4 +1,5 @@
-/* Chooses the moments of a trunk, and draws the faults of their futures. */
+/* Chooses the moments at which `crashq hunt --swarm` branches a run, and draws the faults of each continuation
+ * (branches.h). */
 #include <string.h>
 
 #include "commands/lab/search/branches.h"

@@ -1,4 +1,5 @@
-/* The ranges of the themes for logs and for the rules of Kafka. draw_themes.c has their weights and storms. */
+/* The ranges from which `crashq hunt --swarm` draws scenarios with logs and with the rules of Kafka. draw_themes.c has
+ * their weights and storms. */
 #include "commands/lab/search/drawing.h"
 
 /* Kafka's rules together: in-sync sets fall below their minimum, crashed replicas return, and producers repeat. */

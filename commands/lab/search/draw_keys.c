@@ -1,5 +1,6 @@
-/* Walks through the table of keys, and draws each key that the scenario does not have yet. The order of the table
- * matters: clients can name only the nodes and queues before them. */
+/* Draws the settings of a random scenario of `crashq hunt --swarm`. Walks through the table of keys, and draws each key
+ * that the scenario does not have yet. The order of the table matters: clients can name only the nodes and queues
+ * before them. */
 #include <string.h>
 
 #include "commands/lab/search/drawing.h"

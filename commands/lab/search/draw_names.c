@@ -1,5 +1,6 @@
-/* The values of <node>, <queue>, <rate> and the other names in ranges. They follow from the scenario so far. Its fixed
- * keys are not checked yet, so a value of the wrong type counts as missing. */
+/* The values of <node>, <queue>, <rate> and the other placeholders in the ranges from which `crashq hunt --swarm` draws
+ * settings (range.h). They follow from the scenario so far. Its fixed keys are not checked yet, so a value of the wrong
+ * type counts as missing. */
 #include <string.h>
 
 #include "commands/lab/search/drawing.h"

@@ -1,5 +1,6 @@
-/* Ranges that depend on other settings. A rule is needed only where the loader's refusals are not enough: it keeps a
- * run short, makes a useful combination common, or saves the time of frequent refusals. */
+/* Adapts the range from which `crashq hunt --swarm` draws a setting to the other settings. A rule is needed only where
+ * the loader's refusals are not enough: it keeps a run short, makes a useful combination common, or saves the time of
+ * frequent refusals. */
 #include <string.h>
 
 #include "commands/lab/search/drawing.h"

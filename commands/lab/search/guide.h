@@ -1,5 +1,6 @@
-/* Steers a swarm towards rare marks. Half of the seeds draw a new scenario. The others choose a mark, a rare one more
- * often, and draw a relative of the last scenario that hit it.
+/* Steers `crashq hunt --swarm` towards marks (coverage points, models/base/marks.h) that it has rarely reached. Half of
+ * the seeds draw a new scenario. The others choose a mark, a rare one more often, and draw a relative of the last
+ * scenario that hit it.
  *
  * A seed knows only the results of earlier rounds, so the seeds of one round can run in any order and on any number of
  * cores. A guide is plain data, and starts as zeros. */

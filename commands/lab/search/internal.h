@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq hunt`, which searches for failing runs, and `crashq shrink`, which reduces them. */
 #ifndef CRASHQ_SEARCH_INTERNAL_H
 #define CRASHQ_SEARCH_INTERNAL_H
 

@@ -1,5 +1,6 @@
-/* Each change also changes the random values, so a candidate is tried with several seeds. Candidates run in parallel;
- * the first in their order that fails is taken, whichever run ends first. */
+/* Tests whether a smaller scenario, a candidate of `crashq shrink`, still fails. Each change also changes the random
+ * values, so a candidate is tried with several seeds. Candidates run in parallel; the first in their order that fails
+ * is taken, whichever run ends first. */
 #include "commands/lab/search/internal.h"
 
 #include <string.h>

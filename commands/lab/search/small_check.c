@@ -1,4 +1,4 @@
-/* See small_check.c. */
+/* Runs the model checker on a small random scenario of `crashq hunt --swarm`, up to a number of states. */
 #include "commands/lab/search/internal.h"
 
 #include "analysis/result/result.h"

@@ -1,4 +1,4 @@
-/* The figures of an experiment that may be wrong for the real broker of its profile. */
+/* Writes into result.json which simulated values may be wrong for the real broker that the profile names. */
 #include "commands/study/experiment/experiment.h"
 
 #include "analysis/result/json.h"

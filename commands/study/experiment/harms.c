@@ -1,4 +1,5 @@
-/* The faults and the harms of a run, and the same harm in a repetition. */
+/* Lists the faults, losses and outages of a run for the proof of their causes (proof.h), and measures how much of each
+ * harm a repetition has. */
 #include <math.h>
 
 #include "analysis/measures/timeline.h"

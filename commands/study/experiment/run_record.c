@@ -1,5 +1,6 @@
-/* A record is a list of hexadecimal 64-bit words, each followed by a space. Structs without pointers are stored as they
- * lie in memory, so a new counter needs no change here. Texts and arrays begin with their length.
+/* Serialises the result of one run as a record, for --resume and for shards. A record is a list of hexadecimal 64-bit
+ * words, each followed by a space. Structs without pointers are stored as they lie in memory, so a new counter needs no
+ * change here. Texts and arrays begin with their length.
  *
  * The head of a record has places for 32 properties. Each later one that the run has touched follows at the end. */
 #include "commands/study/experiment/experiment.h"

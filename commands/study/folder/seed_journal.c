@@ -1,4 +1,5 @@
-/* See seed_journal.c. Only the positions of the records stay in memory. */
+/* The journal of finished seeds, from which --resume continues an interrupted command. Only the positions of the
+ * records stay in memory. */
 #include "commands/study/folder/folder.h"
 
 #include <errno.h>

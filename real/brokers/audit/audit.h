@@ -1,4 +1,4 @@
-/* An audit.
+/* `crashq audit` simulates standard failures against the configuration of a broker, and proposes remedies.
  *
  * It begins with the mistakes in the files of the broker (mistakes.c). Equal queues then form kinds (kinds.h). A setup
  * is the scenario with one queue of each kind and a light, steady load (load.c). A trial runs one failure (failures.c)

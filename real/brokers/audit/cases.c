@@ -1,4 +1,5 @@
-/* The cases of a trial, and their scenarios. */
+/* Builds the scenarios (cases) with which `crashq audit` tests one failure: for each node that it can hit, with and
+ * without a backlog. */
 #include <math.h>
 #include <string.h>
 

@@ -1,5 +1,6 @@
-/* A dead machine stays away for longer than three heartbeats of RabbitMQ, and a partition lasts longer than its
- * net_ticktime. Otherwise the end of the fault would hide those timeouts. */
+/* The standard failures of `crashq audit`, and the faults that each adds to a scenario. A dead machine stays away for
+ * longer than three heartbeats of RabbitMQ, and a partition lasts longer than its net_ticktime. Otherwise the end of
+ * the fault would hide those timeouts. */
 #include "real/brokers/audit/audit.h"
 
 #include "models/base/units.h"

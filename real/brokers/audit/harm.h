@@ -1,4 +1,4 @@
-/* The columns of an audit. */
+/* The kinds of harm that `crashq audit` measures for each queue and failure. They are the columns of its table. */
 #ifndef CRASHQ_AUDIT_HARM_H
 #define CRASHQ_AUDIT_HARM_H
 

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq audit`, which simulates standard failures against the configuration of a broker. */
 #ifndef CRASHQ_AUDIT_INTERNAL_H
 #define CRASHQ_AUDIT_INTERNAL_H
 

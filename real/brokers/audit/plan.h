@@ -1,4 +1,4 @@
-/* Remedies, applied together to the user's own input.
+/* The plan of `crashq audit`: its proposed changes (remedies), applied together to the user's own input.
  *
  * If the input describes RabbitMQ or LavinMQ, the plan changes its definitions and imports them again. So its table
  * shows the effect of the changed file, and not that of the intended settings. */

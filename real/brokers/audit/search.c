@@ -1,6 +1,7 @@
-/* A goal is a harmful figure of a kind in a failure. Some goals need several changes, such as a durable queue and
- * persistent messages. So a round first adds all remedies that could help. It then leaves out one after the other, the
- * largest change first, and keeps a remedy for each kind that has a goal which gets worse without it.
+/* Searches for the changes of the configuration (remedies) that `crashq audit` proposes. A goal is a harmful figure of
+ * a kind in a failure. Some goals need several changes, such as a durable queue and persistent messages. So a round
+ * first adds all remedies that could help. It then leaves out one after the other, the largest change first, and keeps
+ * a remedy for each kind that has a goal which gets worse without it.
  *
  * These comparisons are probes: each repeats only the case that gave the figure of its goal. A probe can miss a case
  * that has become the worst one, and a remedy can bring a new risk. So a round ends with the whole table of its plan,

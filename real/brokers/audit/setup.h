@@ -1,4 +1,4 @@
-/* A loaded scenario, and the remedies that have changed it. */
+/* A setup of `crashq audit`: a loaded scenario, and the proposed changes (remedies) that were applied to it. */
 #ifndef CRASHQ_AUDIT_SETUP_H
 #define CRASHQ_AUDIT_SETUP_H
 

@@ -1,4 +1,5 @@
-/* One failure against one setup. */
+/* A trial of `crashq audit` runs one standard failure against one configuration (setup.h), and keeps the worst values
+ * of each queue. */
 #ifndef CRASHQ_AUDIT_TRIAL_H
 #define CRASHQ_AUDIT_TRIAL_H
 

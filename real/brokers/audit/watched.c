@@ -1,4 +1,4 @@
-/* A case of an audit, as a Prometheus would have scraped it. */
+/* Runs one scenario of `crashq audit`, and collects the metrics that Prometheus would have scraped. */
 #include "real/brokers/audit/internal.h"
 
 #include "models/base/check.h"

@@ -1,4 +1,5 @@
-/* The functions that the parts of an import offer each other. Each file begins with the description of its part. */
+/* Private functions of `crashq import`, which turns the configuration files of a broker into a scenario. Each file
+ * begins with the description of its part. */
 #ifndef CRASHQ_IMPORT_INTERNAL_H
 #define CRASHQ_IMPORT_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* The first row that matches names the file, so the narrow signs come first. No message quotes the file. */
+/* Recognises the file formats that `crashq import` knows by name, but does not read. The first row that matches names
+ * the file, so the narrow signs come first. No message quotes the file. */
 #include "real/brokers/import/internal.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* An import that has only its policies, and whose notes are never read. */
+/* Offers RabbitMQ's rules for policies and arguments to code that judges or changes definitions. A rulebook is an
+ * import that has only its policies, and whose notes are never read. */
 #include "real/brokers/import/import.h"
 
 #include "real/brokers/import/internal.h"

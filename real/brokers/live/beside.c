@@ -1,6 +1,7 @@
-/* The driver's part of a run with a real program. The program is the last actor, and a host like any client. The driver
- * starts and ends its processes, turns its traffic into the events for which faults wait, and tells the caller the
- * things that only the driver knows (struct live_note). */
+/* Runs the program of `crashq test --broker` from the driver: the process that starts the nodes and applies the faults.
+ * The program is the last actor, and a host like any client. The driver starts and ends its processes, turns its
+ * traffic into the events for which faults wait, and tells the caller the things that only the driver knows (struct
+ * live_note). */
 #include "real/brokers/live/internal.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq live` and of the other runs of a scenario on a real broker. */
 #ifndef CRASHQ_LIVE_INTERNAL_H
 #define CRASHQ_LIVE_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* Measures the machine. Only in a sandbox, unless a function reads a log. */
+/* Measures the processor time, the network latency and the fsync time of the machine of a real run. Only in a sandbox,
+ * unless a function reads a log. */
 #include "real/brokers/live/internal.h"
 
 #include <fcntl.h>

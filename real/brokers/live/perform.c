@@ -1,4 +1,4 @@
-/* One run from outside: its sandbox with either clock, and the texts that it leaves. */
+/* Starts one run on a real broker in its sandbox, in real or virtual time, and collects its log and its errors. */
 #include <errno.h>
 #include <unistd.h>
 

@@ -1,4 +1,5 @@
-/* See removals.c. */
+/* Infers when a real broker removed expired and dropped messages. A queue keeps the order of each producer, so a
+ * delivery shows that the skipped messages are gone. */
 #include "real/brokers/live/internal.h"
 
 #include <glib.h>

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq export`, `alerts` and `probe`, and of the metrics of simulated nodes. */
 #ifndef CRASHQ_MONITOR_INTERNAL_H
 #define CRASHQ_MONITOR_INTERNAL_H
 

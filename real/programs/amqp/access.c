@@ -1,4 +1,4 @@
-/* The permissions of a link's user, for each command. A change of them takes effect at once. */
+/* Checks the permissions of the user of an AMQP connection, for each command. A change of them takes effect at once. */
 #include "real/programs/amqp/internal.h"
 
 static bool access_check(struct channel *channel, enum right right, const char *kind, const char *name)

@@ -1,4 +1,4 @@
-/* The public headers of this folder. */
+/* The public interface of the AMQP 0-9-1 server (the gateway), through which real clients use the simulated cluster. */
 #ifndef CRASHQ_PROGRAMS_AMQP_H
 #define CRASHQ_PROGRAMS_AMQP_H
 

@@ -1,4 +1,4 @@
-/* The class `exchange`, and the bindings of queues. */
+/* The methods of the AMQP class `exchange`, and the bindings of queues. */
 #include "real/programs/amqp/internal.h"
 
 #define ALTERNATE "alternate-exchange"

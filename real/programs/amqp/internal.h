@@ -1,4 +1,5 @@
-/* The functions that the parts of the gateway offer each other. Each file begins with the description of its part. */
+/* Private functions of the AMQP 0-9-1 server of `crashq serve` (gateway.h). Each file begins with the description of
+ * its part. */
 #ifndef CRASHQ_AMQP_INTERNAL_H
 #define CRASHQ_AMQP_INTERNAL_H
 

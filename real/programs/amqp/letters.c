@@ -1,4 +1,5 @@
-/* Messages between their two forms: an identity and an address for the nodes, and a payload for clients. */
+/* Converts messages between their two forms: an identity and an address for the simulated nodes, and a payload for AMQP
+ * clients. */
 #include <inttypes.h>
 #include <string.h>
 

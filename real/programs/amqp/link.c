@@ -1,4 +1,5 @@
-/* The work of a link: its packets, the frames of its node, its timers and its end. */
+/* A link is the AMQP connection of one real client. This file handles its packets, the frames of its node, its timers
+ * and its end. */
 
 #include "real/programs/amqp/internal.h"
 

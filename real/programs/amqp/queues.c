@@ -1,4 +1,4 @@
-/* The class `queue` without bindings, and queues that delete themselves. */
+/* The methods of the AMQP class `queue` without bindings, and queues that delete themselves. */
 #include "real/programs/amqp/internal.h"
 
 const char *queues_name(struct channel *channel, amqp_bytes_t name)

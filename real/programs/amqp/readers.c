@@ -1,5 +1,5 @@
-/* The consumers of a link. One that was cancelled stays until its last delivery is answered, because the order of a
- * multiple answer depends on its tag, and a new consumer with this tag continues it. */
+/* The consumers of an AMQP connection. One that was cancelled stays until its last delivery is answered, because the
+ * order of a multiple answer depends on its tag, and a new consumer with this tag continues it. */
 #include "real/programs/amqp/internal.h"
 
 struct reader *reader_numbered(const struct channel *channel, int number)

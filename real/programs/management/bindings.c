@@ -1,4 +1,5 @@
-/* Bindings. Their `properties_key` is the escaped routing key, with a digest of the arguments behind a tilde. */
+/* The bindings in the management API. Their `properties_key` is the escaped routing key, with a digest of the arguments
+ * behind a tilde. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

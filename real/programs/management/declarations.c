@@ -1,4 +1,4 @@
-/* Queues and exchanges. The counts of a queue are those of its leader at this moment. */
+/* Queues and exchanges in the management API. The counts of a queue are those of its leader at this moment. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

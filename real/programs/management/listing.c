@@ -1,3 +1,4 @@
+/* Sorts the lists of the management API, and applies the query parameters for pages, names and columns. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

@@ -1,4 +1,4 @@
-/* Users, permissions and virtual hosts. No reply has the hash of a password. */
+/* Users, permissions and virtual hosts in the management API. No reply has the hash of a password. */
 #include "real/programs/management/call.h"
 
 /* ---- users ---- */

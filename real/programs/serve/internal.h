@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq serve`, which opens the simulated cluster to real clients, and of `crashq fault`. */
 #ifndef CRASHQ_SERVE_INTERNAL_H
 #define CRASHQ_SERVE_INTERNAL_H
 

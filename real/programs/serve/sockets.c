@@ -1,4 +1,5 @@
-/* One epoll descriptor stands for all sockets, and only those with news are visited, so idle ones cost nothing.
+/* Moves bytes between the sockets of real clients and the AMQP server of `crashq serve` (the gateway). One epoll
+ * descriptor stands for all sockets, and only those with news are visited, so idle ones cost nothing.
  *
  * While a node is silent, the gateway still reads from its clients, so that the verdict knows their publishes. Their
  * frames wait in the wires, and the gateway's own output, such as heartbeats, waits here. */

@@ -1,5 +1,5 @@
-/* The stage: a running simulator, and the conversion of the guest's deeds into its inputs (sim/world/guest_input.h).
- * An input gets the time of the last stage_advance(), and takes effect in the next one.
+/* The stage holds the running simulator of `crashq serve`, and converts the commands of real clients into its inputs
+ * (sim/world/guest_input.h). An input gets the time of the last stage_advance(), and takes effect in the next one.
  *
  * The cluster has one table of exchanges and bindings. A message is routed when its client publishes it, so that the
  * measures know its queues even if it never reaches a node. The stage has no oracle; the repetition of the run has. */

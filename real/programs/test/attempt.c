@@ -1,4 +1,5 @@
-/* From a plan to its record, which is all that a result, --resume and a shard know of it.
+/* Runs one plan (a set of faults) of `crashq test`, and reduces it if it fails. The resulting record is all that a
+ * result, --resume and a shard know of the plan.
  *
  * A record is the answer of a run (real/programs/test_run/test_run.h) without story and files, and with these members:
  *

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of `crashq test`, which runs a real program under the failures of its broker. */
 #ifndef CRASHQ_TEST_INTERNAL_H
 #define CRASHQ_TEST_INTERNAL_H
 

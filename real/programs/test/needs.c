@@ -1,4 +1,4 @@
-/* Adds the things that a program lacks to its scenario. */
+/* Adds the queues, exchanges, bindings and messages that the program of `crashq test` needs to its scenario. */
 #include "real/programs/test/internal.h"
 
 #include "real/brokers/audit/audit.h"

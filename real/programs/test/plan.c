@@ -1,4 +1,5 @@
-/* The simplifications of a plan, and its scenario. */
+/* A plan describes the faults of one run of `crashq test`. This file simplifies a plan, and turns it into a
+ * scenario. */
 #include "real/programs/test/internal.h"
 
 #include "models/base/units.h"

@@ -1,4 +1,4 @@
-/* The rig of a test beside a real broker. */
+/* Checks the options of `crashq test --broker`, and prepares the setup that its runs share (rig.c). */
 #include "real/programs/test/internal.h"
 
 #include "real/brokers/audit/audit.h"

@@ -1,4 +1,5 @@
-/* Standard failures that share the boot of a real broker, and the life of the program.
+/* Lets several standard failures of `crashq test --broker` share one run, and so one boot of the broker and the
+ * program.
  *
  * Such a run strikes them one after the other, and ends at the first one that does not hold. Only an answer `held`
  * counts. Each other failure runs alone, so no finding depends on an earlier fault. The groups follow from the list of

@@ -1,4 +1,4 @@
-/* The traits of a program, from runs without faults.
+/* Learns the behaviour (traits) of the program of `crashq test`, from runs without faults.
  *
  * Each such run shows things that the program lacks: queues, exchanges, bindings for its messages, and messages for its
  * consumers. They are added to the scenario of the rig, until a run needs nothing more. That run gives the moments at

@@ -1,4 +1,4 @@
-/* The functions that the files of this folder share. Other folders do not include this header. */
+/* Private functions of the process that performs one run of `crashq test` (test_run.h). */
 #ifndef CRASHQ_TEST_RUN_INTERNAL_H
 #define CRASHQ_TEST_RUN_INTERNAL_H
 

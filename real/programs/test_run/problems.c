@@ -1,4 +1,4 @@
-/* The problems of a run, with any broker: its remarks that have not held, the gravest first. */
+/* Lists the problems of one run of `crashq test`, with any broker: the checks that have not held, the gravest first. */
 #include <math.h>
 
 #include "real/programs/test_run/internal.h"

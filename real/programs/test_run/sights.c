@@ -1,4 +1,5 @@
-/* Reads the news of one scenario of a run beside a real broker. It makes the sightings for the verdict, and the story.
+/* Reads the supervisor's events (news) for one scenario of `crashq test --broker`. It makes the sightings for the
+ * verdict, and the story.
  *
  * Earlier scenarios of the same run leave only their processes and open connections, which then count from the time
  * 0. */

@@ -1,5 +1,5 @@
-/* Causes. A deed says which harm occurred, and its cause says which mistake the history shows behind it. The remedy
- * follows from the cause, so it advises nothing that the program does already. */
+/* The causes in the verdict on a real program. A deed says which harm occurred, and its cause says which mistake the
+ * history shows behind it. The remedy follows from the cause, so it advises nothing that the program does already. */
 #ifndef CRASHQ_VERDICT_CAUSES_H
 #define CRASHQ_VERDICT_CAUSES_H
 

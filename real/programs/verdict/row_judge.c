@@ -1,4 +1,5 @@
-/* The verdict on a real program, as the lab calls it. */
+/* Defines `guest_judge`, the table of functions through which the commands of the simulator get the verdict on a real
+ * program. */
 #include "real/programs/verdict/verdict.h"
 
 static struct guest_verdict verdict_reach(struct program_verdict *verdict, bool complete)

@@ -1,4 +1,5 @@
-/* Finds the cause (causes.h) of the first case of each deed, from the connections that crashq's own broker has seen. */
+/* Finds the cause (causes.h) of the first case of each finding about a real program, from the connections that crashq's
+ * own broker has seen. */
 #include "real/programs/verdict/verdict_state.h"
 
 #define CODE_RESOURCE_LOCKED 405

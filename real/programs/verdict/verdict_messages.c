@@ -1,4 +1,5 @@
-/* Follows the observations of a guest (sim/run/wires_client.c). The recorder knows which publishes are gone.
+/* Follows the publishes and deliveries of a real program (sim/run/wires_client.c), to tell which messages it has lost,
+ * and why. The recorder knows which publishes are gone.
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its

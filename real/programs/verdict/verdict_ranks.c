@@ -1,4 +1,4 @@
-/* The order of the deeds, and which of them only follow from another one.
+/* Ranks the findings about a real program (deeds), and decides which of them only follow from another one.
  *
  * One mistake has several effects: a process that dies also stops consuming, and leaves a message unconfirmed. A
  * failure follows from a graver one of the same process and the same side. A setting that loses messages is a mistake

@@ -1,4 +1,4 @@
-/* Puts the deeds of a program into words and numbers.
+/* Puts the findings about a real program (deeds) into words and numbers.
  *
  * Apart from those of the ledger and of its end, a deed fails the program only if a fault has struck. An expectation
  * about a deed replaces this judgement. */
