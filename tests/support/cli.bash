@@ -21,12 +21,16 @@ leave() { # [process to kill]
 }
 trap leave EXIT
 
-# status STATUS ARGUMENTS...: runs crashq and checks its exit status; the output is in ./stdout and ./stderr
+# status STATUS ARGUMENTS...: runs crashq and checks its exit status; the output is in ./stdout and ./stderr.
+# A command that gives a verdict must also print it, because a program that does nothing has the status 0, too.
 status() {
   local wanted=$1 got; shift
   said="crashq $*"
   "$crashq" "$@" >stdout 2>stderr; got=$?
   [ "$got" = "$wanted" ] || { fail "exit status $got, not $wanted"; head -n 5 stdout stderr; }
+  case $got:${1:-} in
+  0:run | 0:compare | 0:hunt | 0:check | 0:tune | 0:audit | 0:merge | 0:live | 0:test) [ -s stdout ] || fail 'it printed no result' ;;
+  esac
 }
 # prints FILE TEXT: the file contains the text; lacks FILE TEXT: it does not; silent FILE: the file is empty
 prints() {
