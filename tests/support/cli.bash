@@ -21,6 +21,15 @@ leave() { # [process to kill]
 }
 trap leave EXIT
 
+# requires WHAT COMMAND...: if the command fails, the test cannot run here, and ends as failed
+requires() { "${@:2}" >/dev/null || { said=${*:2}; fail "this test needs $1"; exit 1; }; }
+# requires_virtual_time CLIENT: the machine can trace and isolate programs. CLIENT is built from virtual_client.c.
+requires_virtual_time() {
+  requires x86-64 test "$(uname -m)" = x86_64
+  requires ptrace "$1" may-trace
+  requires namespaces unshare --map-current-user --net --pid --ipc --fork --mount-proc true
+}
+
 # status STATUS ARGUMENTS...: runs crashq and checks its exit status; the output is in ./stdout and ./stderr.
 # A command that gives a verdict must also print it, because a program that does nothing has the status 0, too.
 status() {
