@@ -308,7 +308,7 @@ static void subject_passes(void **state)
     const struct subject *subject = *state;
     g_autofree char *obstacle = supervisor_obstacle(), *self = g_file_read_link("/proc/self/exe", NULL);
     if (obstacle != NULL)
-        skip();
+        fail_msg("this test needs virtual time: %s", obstacle);
     g_autofree char *made = g_dir_make_tmp(NULL, NULL), *folder = realpath(made, NULL);
     g_autoptr(GString) limits = g_string_new("");
     struct supervisor *supervisor = supervisor_new(

@@ -89,8 +89,8 @@ static void trial_passes(struct trial trial)
             _exit(trial_run(&trial));
         int status = status_of(id);
         if (status == NO_OVERLAYS)
-            print_message("this machine gives the user %d no overlays\n", drops ? NOBODY : (int)geteuid());
-        assert_true(status == 0 || status == NO_OVERLAYS);
+            fail_msg("this machine gives the user %d no overlays", drops ? NOBODY : (int)geteuid());
+        assert_int_equal(status, 0);
     }
 }
 

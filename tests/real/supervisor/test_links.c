@@ -552,8 +552,10 @@ static void driver_passes_twice_alike(void **state)
         g_autofree char *obstacle = supervisor_obstacle();
         isolation_end(&isolation);
         assert_true(isolation_enter(&isolation, false));
-        if (obstacle != NULL || !isolation.own_network)
-            skip();
+        if (obstacle != NULL)
+            fail_msg("this test needs virtual time: %s", obstacle);
+        if (!isolation.own_network)
+            fail_msg("this test needs a network namespace");
         ended_ns[i] = driver_run(driver, i > 0 && g_str_has_prefix(driver->name, "real_time"));
     }
     assert_int_equal(ended_ns[0], ended_ns[1]);

@@ -512,18 +512,19 @@ static void a_server_outside_gives_the_real_pace(void **state)
     real_pace_follows(host, "uses a server outside the command, at port ", 250000);
 }
 
-static void the_obstacle_has_a_reason(void **state)
+static void an_obstacle_fails_with_its_reason(void **state)
 {
     (void)state;
     g_autofree char *obstacle = supervisor_obstacle();
     assert_true(g_str_has_prefix(obstacle, "this machine refuses ") || strstr(obstacle, "x86-64") != NULL);
+    fail_msg("this test needs virtual time: %s", obstacle);
 }
 
 #define HOSTED(test) cmocka_unit_test_setup_teardown(test, host_new, host_free)
 
 int main(int count, char **arguments)
 {
-    const struct CMUnitTest refused[] = {cmocka_unit_test(the_obstacle_has_a_reason)};
+    const struct CMUnitTest refused[] = {cmocka_unit_test(an_obstacle_fails_with_its_reason)};
     const struct CMUnitTest tests[] = {
         HOSTED(each_wait_ends_at_its_virtual_deadline),
         HOSTED(timers_fire_in_virtual_time),
