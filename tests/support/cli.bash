@@ -58,8 +58,8 @@ same() {
 }
 exists() { [ -e "$1" ] || fail "there is no $1"; }
 gone() { [ ! -e "$1" ] || fail "there is still $1"; }
-# value FILE KEY: prints the first value of the key in a JSON text
-value() { sed -n "s/^ *\"$2\": \(.*[^,]\),*\$/\1/p" "$1" | head -n 1; }
+# value FILE KEY: prints the first value of the key in a JSON text, which must have it
+value() { sed -n "s/^ *\"$2\": \(.*[^,]\),*\$/\1/p" "$1" | grep -m 1 . || fail "$1 has no key $2" >&2; }
 
 # holds [FILE] FILTER: jq gives at least one answer for the JSON file, and all are true. A script can set the default file, and
 # definitions for its filters. For jq, a missing field is less than any number, so <, <=, > and >= are made to refuse it.
