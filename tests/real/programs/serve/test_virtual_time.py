@@ -68,8 +68,7 @@ def test_a_failover_repeats_in_parallel_runs(start):
     program, record = first["program"], first["program"]["virtual_time"]
     assert 60 < program["reconnect"]["max"] < 140
     assert program["deliveries"] >= 190
-    if record["limits"] or record["network"] == "shared":
-        assert all("this machine refuses" in limit or "x86-64" in limit for limit in record["limits"])
-        return
+    assert not record["limits"], "this test needs virtual time"
+    assert record["network"] != "shared", "this test needs a network namespace"
     again, other = start(), start("--seed=2")
     assert outcome(again)["fingerprint"] == first["fingerprint"] != outcome(other)["fingerprint"]
