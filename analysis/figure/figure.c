@@ -34,12 +34,13 @@ const struct figure_kind *figure_kind_find(const char *name)
 
 const struct figure_kind *figure_kind_fitting(const struct results *results)
 {
-    if (field(results->trees->pdata[0], "tune.measure") != NULL)
+    if (result_kind(results->trees->pdata[0]) == RESULT_TUNING)
         return figure_kind_find("tune");
     if (results->varied != NULL)
         return figure_kind_find("sweep");
     if (results->trees->len == 1 && results->variants->len > 0 &&
-        field(((const struct result_variant *)results->variants->pdata[0])->result, "live.broker") != NULL)
+        (result_kind(variant_at(results, 0)->result) == RESULT_LIVE ||
+         result_kind(variant_at(results, 0)->result) == RESULT_PREDICTION))
         return figure_kind_find("live");
     if (tradeoff_has_harm(results))
         return figure_kind_find("tradeoff");

@@ -60,7 +60,8 @@ static GString *run_command(const struct subject *subject, struct json_object *l
 
 void report_of_run(struct subject *subject)
 {
-    struct json_object *result = subject->result, *live = field(result, "live");
+    struct json_object *result = subject->result,
+                       *live = result_kind(result) == RESULT_LIVE ? field(result, "live") : NULL;
     struct result_variant *runs = subject->results != NULL ? subject->results->variants->pdata[0] : NULL;
     const struct reteller *retell = subject->wishes.retell;
     if (runs != NULL) {

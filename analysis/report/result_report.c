@@ -12,25 +12,24 @@
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
-static const struct result_kind {
-    const char *sign; /* a field that earlier rows do not have */
+static const struct report_kind {
     const char *name;
     void (*write)(struct subject *subject);
     bool seeds; /* results_read() understands it */
     const char *each;
     const char *real_name; /* if a real broker made the runs; NULL: the same */
-} result_kinds[] = {
-    {"test.failures", "Test of a program", report_of_test, false, "", NULL},
-    {"tune.measure", "Tuning", report_of_tuning, true, " of each finalist", NULL},
-    {"reproducer", "Replay", report_of_replay, false, "", NULL},
-    {"cells", "Audit", report_of_audit, false, " of each case", NULL},
-    {"live_variants", "Variants on a real broker", report_of_live_variants, true, "", NULL},
-    {"variants", "Simulated comparison", report_of_comparison, true, " of each variant", "Comparison"},
-    {"points", "Simulated sweep", report_of_sweep, true, " of each combination", "Sweep"},
-    {"causes", "Hunt", report_of_hunt, false, "", NULL},
-    {"transitions", "Model check", report_of_check, false, "", NULL},
-    {"live.broker", "Measurement of a real broker", report_of_run, true, "", NULL},
-    {"messages.attempted", "Simulation", report_of_run, true, "", "Real broker in virtual time"},
+} report_kinds[RESULT_KINDS] = {
+    [RESULT_TEST] = {"Test of a program", report_of_test, false, "", NULL},
+    [RESULT_TUNING] = {"Tuning", report_of_tuning, true, " of each finalist", NULL},
+    [RESULT_REPLAY] = {"Replay", report_of_replay, false, "", NULL},
+    [RESULT_AUDIT] = {"Audit", report_of_audit, false, " of each case", NULL},
+    [RESULT_LIVE_VARIANTS] = {"Variants on a real broker", report_of_live_variants, true, "", NULL},
+    [RESULT_COMPARISON] = {"Simulated comparison", report_of_comparison, true, " of each variant", "Comparison"},
+    [RESULT_SWEEP] = {"Simulated sweep", report_of_sweep, true, " of each combination", "Sweep"},
+    [RESULT_HUNT] = {"Hunt", report_of_hunt, false, "", NULL},
+    [RESULT_CHECK] = {"Model check", report_of_check, false, "", NULL},
+    [RESULT_LIVE] = {"Measurement of a real broker", report_of_run, true, "", NULL},
+    [RESULT_RUN] = {"Simulation", report_of_run, true, "", "Real broker in virtual time"},
 };
 
 void subject_fail(const struct subject *subject, int status)
@@ -68,7 +67,7 @@ struct subject subject_inside(const struct subject *subject, const char *name)
     if (strchr(name, '/') != NULL || g_str_equal(name, ".."))
         subject_fail(subject, stored_refuse(subject->directory, "result.json names '%s', which lies outside", name));
     subject_open(&inner);
-    if (field(inner.result, "messages") != NULL)
+    if (result_kind(inner.result) == RESULT_RUN || result_kind(inner.result) == RESULT_LIVE)
         summary_migrate(inner.result, NULL);
     return inner;
 }
@@ -188,7 +187,7 @@ void seeds_origin_add(const struct subject *subject, const char *path)
         origin_add(subject, "seed %" G_GUINT64_FORMAT, first);
 }
 
-static void head_write(const struct subject *subject, const struct result_kind *kind)
+static void head_write(const struct subject *subject, const struct report_kind *kind)
 {
     struct report *report = subject->report;
     struct json_object *result = subject->result;
@@ -211,7 +210,7 @@ static void head_write(const struct subject *subject, const struct result_kind *
         report_add(report, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         report_add(report, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
-    if (field(result, "evidence") != NULL && field(result, "live") == NULL)
+    if (field(result, "evidence") != NULL && result_kind(result) != RESULT_LIVE)
         report_labelled(report, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
     answers_copy(subject, "doubts", "");
     struct json_object *note;
@@ -261,7 +260,7 @@ static void revision_note_add(const struct subject *subject)
 static void ask_add(const struct subject *subject)
 {
     struct json_object *first = field(subject->result, "ask") != NULL ? subject->result : NULL, *entry;
-    const char *list = field(subject->result, "points") != NULL ? "points" : "variants";
+    const char *list = result_entries_key(subject->result);
     g_autoptr(GString) names = g_string_new(NULL);
     for (guint i = 0; (entry = field_item(subject->result, list, i)) != NULL; i++) {
         first = first == NULL && field(entry, "ask") != NULL ? entry : first;
@@ -319,12 +318,10 @@ static void tail_write(const struct subject *subject)
 
 static void subject_write(struct subject *subject)
 {
-    const struct result_kind *kind = result_kinds, *end = result_kinds + G_N_ELEMENTS(result_kinds);
+    const struct report_kind *kind = &report_kinds[result_kind(subject->result)];
     g_autoptr(GPtrArray) directories = g_ptr_array_new();
-    while (kind < end && field(subject->result, kind->sign) == NULL)
-        kind++;
-    bool lacks_real = prediction_add == NULL && field(subject->result, "live") != NULL;
-    if (kind == end || kind->write == NULL || lacks_real || field(subject->result, "verdict") == NULL) {
+    bool lacks_real = prediction_add == NULL && result_kind(subject->result) == RESULT_LIVE;
+    if (kind->write == NULL || lacks_real || field(subject->result, "verdict") == NULL) {
         subject_fail(subject, stored_refuse(subject->directory, "result.json is not the result of a known command"));
         return;
     }

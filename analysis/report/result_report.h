@@ -1,4 +1,4 @@
-/* From a result to its report. A kind of result is a row of `result_kinds` in result_report.c, and a function.
+/* From a result to its report. A kind of result is a row of `report_kinds` in result_report.c, and a function.
  *
  * The command that makes a result passes the text of its result.json, and `crashq report` passes its directory. So
  * each fact that the terminal shows must be in result.json. Only figures and details may need the other files.

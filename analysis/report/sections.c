@@ -179,7 +179,7 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
                     (last == NULL || field_is(last, "queue", field_text(idle, "queue")));
         last = idle;
     }
-    g_autofree char *which = field(subject->result, "points") != NULL
+    g_autofree char *which = result_kind(subject->result) == RESULT_SWEEP
                                  ? g_strdup_printf("%u of %u combinations", names->len, count)
                                  : list_words(names);
     if (names->len > 0)
@@ -233,7 +233,7 @@ static bool had_later_loss(struct json_object *entry)
 void later_losses_answer_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *entry;
-    const char *list = field(result, "points") != NULL ? "points" : "variants";
+    const char *list = result_entries_key(result);
     g_autoptr(GPtrArray) entries = entries_of(field(result, list));
     g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GString) text = g_string_new(NULL);
@@ -258,7 +258,7 @@ void idle_answer_add(const struct subject *subject)
     struct json_object *result = subject->result, *idle = field(result, "idle");
     double others = field_number(idle, "queue_count") - 1;
     if (idle == NULL)
-        idle_entries_add(subject, field(result, field(result, "points") != NULL ? "points" : "variants"));
+        idle_entries_add(subject, field(result, result_entries_key(result)));
     if (!(others >= 0))
         return;
     g_autoptr(GString) text = g_string_new(NULL);

@@ -159,7 +159,7 @@ void json_texts(struct json *json, const char *key, const GPtrArray *texts)
     json_close(json, ']');
 }
 
-struct json json_result(const char *scenario)
+struct json json_stored(const char *scenario)
 {
     struct json json = {.text = g_string_new(NULL)};
     json_open(&json, NULL, '{');
@@ -167,6 +167,13 @@ struct json json_result(const char *scenario)
     json_string(&json, "crashq", CRASHQ_VERSION);
     if (scenario != NULL)
         json_string(&json, "scenario", scenario);
+    return json;
+}
+
+struct json json_result(enum result_kind kind, const char *scenario)
+{
+    struct json json = json_stored(scenario);
+    json_string(&json, "kind", result_kind_name(kind));
     return json;
 }
 

@@ -5,6 +5,7 @@
 #include <glib.h>
 
 #include "analysis/measures/measures.h"
+#include "analysis/result/kind.h"
 
 struct json {
     GString *text;
@@ -13,7 +14,9 @@ struct json {
     gboolean one_line;
 };
 /* Begins a stored file: opens its object, and writes `schema`, `crashq` and, unless it is NULL, `scenario`. */
-struct json json_result(const char *scenario);
+struct json json_stored(const char *scenario);
+/* The same for a result, which also has its `kind`. */
+struct json json_result(enum result_kind kind, const char *scenario);
 /* Closes that object, and returns the text. Free it with g_free(). */
 char *json_finish(struct json *json);
 void json_open(struct json *json, const char *key, char bracket); /* key NULL inside an array; bracket '{' or '[' */

@@ -35,7 +35,7 @@ const char *live_entry_name(struct json_object *result)
 
 bool result_is_real(struct json_object *result)
 {
-    const char *list = field(result, "variants") != NULL ? "variants" : "points";
+    const char *list = result_entries_key(result);
     for (guint i = 0; i < field_count(result, list); i++)
         if (field(field_item(result, list, i), "real.version") != NULL)
             return true;

@@ -247,28 +247,29 @@ static gboolean directory_repeats(const char *directory)
     if (result == NULL)
         return FALSE;
     g_autofree char *variant = variant_with_repro(directory);
-    if (field(result, "messages.attempted") != NULL || field_count(result, "traces") > 0)
+    enum result_kind kind = result_kind(result);
+    if (kind == RESULT_RUN || kind == RESULT_LIVE || field_count(result, "traces") > 0)
         cli_say(stderr, "crashq: %s/repro.yaml is missing. Restore the file, or repeat the command that wrote it\n",
                 directory);
-    else if (field(result, "test") != NULL)
+    else if (kind == RESULT_TEST)
         test_refuse(directory, result);
     else if (variant != NULL)
         cli_say(stderr, "crashq: %s holds several results. Choose one of them, such as %s\n", directory, variant);
     else if (field_is(result, "verdict", LIVE_NOT_JUDGED))
         cli_say(stderr, "crashq: %s is a result of 'crashq live --against', which has no runs\n", directory);
-    else if (field(result, "live_variants") != NULL)
+    else if (kind == RESULT_LIVE_VARIANTS)
         cli_say(stderr, "crashq: %s holds several real measurements. 'crashq trace' shows one, such as %s/%s\n",
                 directory, directory, live_entry_name(field_item(result, "live_variants", 0)));
-    else if (directory_has(directory, "power-loss.yaml"))
+    else if (kind == RESULT_AUDIT)
         cli_say(stderr, "crashq: %s holds an audit. Run one of its cases first: crashq run %s/power-loss.yaml\n",
                 directory, directory);
-    else if (field(result, "variants") != NULL)
+    else if (kind == RESULT_COMPARISON)
         cli_say(stderr, "crashq: %s/%s/repro.yaml is missing. Restore the file, or repeat the comparison\n", directory,
                 field_text(field_item(result, "variants", 0), "name"));
-    else if (field(result, "causes") != NULL)
+    else if (kind == RESULT_HUNT)
         cli_say(stderr, "crashq: %s holds a hunt without a reduced run. Run a seed first: crashq run FILE --seed N\n",
                 directory);
-    else if (directory_has(directory, "runs.csv") || field(result, "points") != NULL || field(result, "tune") != NULL)
+    else if (kind == RESULT_SWEEP || kind == RESULT_TUNING)
         cli_say(stderr,
                 "crashq: %s holds a sweep. Choose a value of each path, and replay the result of this run: crashq run "
                 "%s/scenario.yaml --set PATH=VALUE\n",

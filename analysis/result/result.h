@@ -5,6 +5,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
+#include "analysis/result/kind.h"
 #include "analysis/result/served.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/csv.h"
@@ -91,6 +92,11 @@ bool real_finding_is(const char *directory);
 /* Loads the scenario of a live result, and sets the directory of the run, which the caller frees. NULL: an error was
  * printed. */
 struct scenario *live_result_open(const char *directory, char **ret_run, int *ret_status);
+
+/* ---- migration.c ---- */
+
+/* Gives a result of an earlier release its `kind`, and fields for the facts that it has only in words. */
+void result_migrate(struct json_object *result);
 
 /* ---- over_runs.c ---- */
 

@@ -92,7 +92,7 @@ static int runs_read(struct results *results, guint first, const char *directory
     double runs = field_number(tree, "runs");
     for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
         const struct result_variant *variant = results->variants->pdata[i];
-        bool real = field(tree, "live.broker") != NULL || result_is_real(tree);
+        bool real = result_kind(tree) == RESULT_LIVE || result_is_real(tree);
         const char *last = real ? "system.length_mean" : "cost.frames";
         const GArray *list = g_hash_table_lookup(variant->measures, last); /* each run has it, near its end */
         g_hash_table_foreach(variant->measures, bounds_sort, NULL);
@@ -218,7 +218,7 @@ static int live_variants_read(struct results *results, const char *directory, st
         if (!variant_wanted(results, name))
             continue;
         directory_add(results, own, tree);
-        if (field(entry, "messages.attempted") != NULL)
+        if (result_kind(entry) == RESULT_LIVE)
             status = run_read(results, own, entry);
         else
             variant_new(results, name, own, entry);
@@ -340,18 +340,19 @@ static int result_read(struct results *results, const char *directory)
     struct json_object *tree = tree_read(results, directory, &status);
     if (tree == NULL)
         return status;
-    if (field_count(tree, "live_variants") > 0)
+    enum result_kind kind = result_kind(tree);
+    if (kind == RESULT_LIVE_VARIANTS && field_count(tree, "live_variants") > 0)
         return live_variants_read(results, directory, tree);
     directory_add(results, directory, tree);
-    if (variant_name(tree, 0) != NULL)
+    if (kind == RESULT_COMPARISON && variant_name(tree, 0) != NULL)
         return comparison_read(results, directory, tree);
-    if (field(tree, "messages.attempted") != NULL)
+    if ((kind == RESULT_RUN || kind == RESULT_LIVE) && field(tree, "messages.attempted") != NULL)
         return run_read(results, directory, tree);
-    if (field(tree, "tune.measure") != NULL) /* its candidates have no runs, so they are no variants */
+    if (kind == RESULT_TUNING) /* its candidates have no runs, so they are no variants */
         return EXIT_HELD;
-    if (field_count(tree, "cells") > 0)
+    if (kind == RESULT_AUDIT)
         cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);
-    if (field(field_item(tree, "points", 0), "variant") != NULL)
+    if (kind == RESULT_SWEEP && field(field_item(tree, "points", 0), "variant") != NULL)
         return sweep_read(results, directory, tree);
     cli_say(stderr,
             "crashq: %s has no measures to draw. Give the results directory of 'crashq run' or 'crashq compare'\n",

@@ -6,6 +6,7 @@
 #include <json-c/json.h>
 
 #include "analysis/text/say.h"
+#include "sim/scenario/text_file.h"
 
 void stored_json_free(struct json_object *tree)
 {
@@ -56,6 +57,12 @@ static int head_check(const char *path, struct json_object *tree)
         return stored_refuse(path, "'schema' is not the number of a format");
     if (field_text_or_null(tree, "scenario") == NULL)
         return stored_refuse(path, "there is no field 'scenario'");
+    if (field(tree, "kind") != NULL && result_kind(tree) == RESULT_UNKNOWN) {
+        g_autofree char *kind = text_escaped(field_text(tree, "kind"), "");
+        cli_say(stderr, "crashq: %s: unknown kind of result '%s'. Install a newer crashq, or restore the file\n", path,
+                kind);
+        return EXIT_USAGE;
+    }
     return EXIT_HELD;
 }
 
@@ -67,27 +74,6 @@ enum outcome_kind result_outcome(struct json_object *result)
 const struct test_run_row *test_run_row_of(struct json_object *run)
 {
     return test_run_row_named(field_text(run, "outcome"));
-}
-
-/* Earlier releases stored no verdict of a hunt, and stored as held the expectation that made a run vacuous. */
-static void verdict_migrate(struct json_object *result)
-{
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(result, "expectations", i)) != NULL; i++) {
-        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(item, "text"));
-        if (field_is(item, "held", "true") && g_str_has_suffix(field_text(result, "vacuous"), reason)) {
-            json_object_object_add(item, "held", json_object_new_boolean(false));
-            json_object_object_add(item, "tested", json_object_new_boolean(false));
-        }
-    }
-    if (field(result, "causes") == NULL || field(result, "verdict") != NULL)
-        return;
-    bool ran = field_number(result, "runs") > 0 && field(result, "vacuous") == NULL;
-    g_autoptr(GArray) judged = judgements_new();
-    judgement_add(judged, ran ? OUTCOME_HELD : OUTCOME_UNTESTED, NULL, NULL);
-    for (guint i = 0; (item = field_item(result, "causes", i)) != NULL; i++)
-        judgement_add(judged, hunt_cause_outcome(field_text(item, "cause")), NULL, NULL);
-    json_object_object_add(result, "verdict", json_object_new_string(judgements_rank(judged)->verdict));
 }
 
 struct json_object *stored_json_tree(const char *directory, int *ret_status)
@@ -106,6 +92,6 @@ struct json_object *stored_json_tree(const char *directory, int *ret_status)
     *ret_status = tree != NULL ? head_check(path, tree) : stored_refuse(path, "%s", problem);
     if (*ret_status != EXIT_HELD)
         return NULL;
-    verdict_migrate(tree);
+    result_migrate(tree);
     return g_steal_pointer(&tree);
 }

@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void output_tell(const uint8_t *data, size_t size)
 {
     struct run_story *story = run_story_new(-1);
-    struct json json = json_result(NULL);
+    struct json json = json_stored(NULL);
     struct news first = {.time_ns = 1, .kind = NEWS_OUTPUT, .bytes = (uint32_t)(size / 2)};
     struct news second = {.time_ns = 2, .kind = NEWS_OUTPUT, .thread = *data % 2, .bytes = (uint32_t)(size - size / 2)};
     run_story_hear(story, &first, (const char *)data);

@@ -173,7 +173,7 @@ char *checked_json(const struct checked *checked, gboolean wall)
 {
     const struct check_result *result = &checked->result;
     g_autoptr(GArray) judged = checked_judgements(checked);
-    struct json json = json_result(checked->scenario->name);
+    struct json json = json_result(RESULT_CHECK, checked->scenario->name);
     json_string(&json, "verdict", judgements_rank(judged)->verdict);
     json_bool(&json, "complete", result->verdict == CHECK_COMPLETE);
     json_string(&json, "vacuous", judgements_untested(judged));

@@ -178,7 +178,7 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
     if (!sweep_options_apply(results, kind, options))
         return EXIT_USAGE;
     for (guint i = 0; kind->draw != figure_tune && i < results->trees->len; i++)
-        if (field(results->trees->pdata[i], "tune.measure") != NULL) {
+        if (result_kind(results->trees->pdata[i]) == RESULT_TUNING) {
             cli_say(stderr, "crashq: a result of 'crashq tune' keeps no runs. Try --kind tune\n");
             return EXIT_USAGE;
         }

@@ -125,7 +125,7 @@ char *replay_json(const struct replay *replay)
     g_autoptr(GArray) judged = replay_judgements(replay);
     bool untested = replay_rank(replay)->outcome == OUTCOME_UNTESTED;
     bool inherits = replay_rank(replay) != judgements_rank(judged);
-    struct json json = json_result(replay->scenario->name);
+    struct json json = json_result(RESULT_REPLAY, replay->scenario->name);
     json_string(&json, "verdict", replay_rank(replay)->verdict);
     json_string(&json, "vacuous", untested ? judgements_untested(judged) : NULL);
     json_string(&json, "original_verdict", inherits ? replay_rank(replay)->verdict : NULL);

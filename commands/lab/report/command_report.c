@@ -156,7 +156,7 @@ static void tables_label(struct report *report, const char *directory)
     g_autoptr(GRegex) names = names_regex(drawing.texts);
     g_autoptr(json_object) result =
         directory_has(directory, "result.json") ? stored_json_tree(directory, &status) : NULL;
-    bool sweep = field(result, "points") != NULL;
+    bool sweep = result_kind(result) == RESULT_SWEEP;
     struct json_object *entry;
     g_autoptr(GPtrArray) entries = g_ptr_array_new(), variants = g_ptr_array_new();
     while ((entry = field_item(result, sweep ? "points" : "variants", entries->len)) != NULL) {

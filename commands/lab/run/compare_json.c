@@ -113,7 +113,7 @@ static void json_differences(struct json *json, const struct comparing *comparin
 
 char *compare_json(const struct comparing *comparing, const struct request *request, int status)
 {
-    struct json json = json_result(comparing->base->name);
+    struct json json = json_result(RESULT_COMPARISON, comparing->base->name);
     json_unsigned(&json, "seed", comparing->seed);
     json_unsigned(&json, "runs", comparing->seeds);
     json_unsigned(&json, "asked", comparing->asked); /* larger than the number of runs if interrupted */

@@ -59,7 +59,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
 char *sweep_json(const struct sweep *sweep, int status)
 {
     const struct experiment *first = sweep->experiments->pdata[0];
-    struct json json = json_result(sweep->base->name);
+    struct json json = json_result(RESULT_SWEEP, sweep->base->name);
     json_unsigned(&json, "seed", sweep->seed);
     json_unsigned(&json, "runs", first->results->len); /* of each combination */
     json_unsigned(&json, "asked", first->asked);

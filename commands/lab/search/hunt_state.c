@@ -245,7 +245,7 @@ static void group_repeat(const struct hunt *hunt, struct group *group)
 
 char *hunt_json(const struct hunt *hunt)
 {
-    struct json json = json_result(hunt->name);
+    struct json json = json_result(RESULT_HUNT, hunt->name);
     g_autoptr(GArray) judged = hunt_judgements(hunt);
     const struct outcome_row *rank = judgements_rank(judged);
     json_string(&json, "verdict", rank->verdict);

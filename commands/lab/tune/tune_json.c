@@ -172,7 +172,7 @@ static void json_search(struct json *json, const struct tune *tune, char **concl
 static char *tune_json_with(const struct tune *tune, char **conclusion)
 {
     g_autofree char *evidence = evidence_text(tune->winner != NULL ? tune->confirmed->scenario : tune->scenario);
-    struct json json = json_result(tune->scenario->name);
+    struct json json = json_result(RESULT_TUNING, tune->scenario->name);
     json_string(&json, "variant", scenario_variant(tune->scenario));
     json_unsigned(&json, "seed", tune->seed);
     json_unsigned(&json, "runs", tune->seeds);

@@ -195,7 +195,7 @@ static void rows_json(struct json *json, const struct measures *measures)
 
 char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall)
 {
-    struct json json = json_result(experiment->scenario->name);
+    struct json json = json_result(RESULT_RUN, experiment->scenario->name);
     char fingerprint[33];
     g_autoptr(GArray) judged = experiment_judgements(experiment);
     const struct outcome_row *rank = judgements_rank(judged);

@@ -460,7 +460,7 @@ static void json_ask(struct json *json, const struct audit *audit)
 char *audit_json(const struct audit *audit, bool twins)
 {
     const struct scenario *scenario = audit->input.scenario;
-    struct json json = json_result(scenario->name);
+    struct json json = json_result(RESULT_AUDIT, scenario->name);
     json_string(&json, "command", "audit");
     json_string(&json, "profile", scenario->profile != NULL ? scenario->profile->name : NULL);
     json_string(&json, "broker", scenario->profile != NULL ? scenario->profile->title : NULL);

@@ -103,7 +103,8 @@ static GHashTable *baseline_read(const char *baseline, int *ret_status)
     g_autoptr(json_object) result = stored_json_parse(text, &problem);
     if (result != NULL)
         problem = stored_json_too_new(result);
-    if (problem == NULL && field_type(field(result, "cells")) == FIELD_LIST &&
+    result_migrate(result);
+    if (problem == NULL && result_kind(result) == RESULT_AUDIT && field_type(field(result, "cells")) == FIELD_LIST &&
         field_type(field(result, "risks")) == FIELD_LIST)
         return known_read(result);
     cli_say(stderr, "crashq: --baseline %s: %s. Give the results of an earlier 'crashq audit'\n", path,

@@ -1,6 +1,7 @@
 /* The result.json of real runs: that of a simulation, with the promises of the real broker and the member `live`. */
 #include <json.h>
 
+#include "analysis/result/result.h"
 #include "real/brokers/live/live.h"
 
 static json_object *live_object(const struct live_runs *runs, const struct prediction *prediction)
@@ -21,6 +22,7 @@ char *live_json(const struct live_runs *runs, const struct prediction *predictio
         json_object_object_add(entry, "promised", json_object_new_boolean(properties_has(runs->promised, property)));
         json_object_object_add(entry, "tested", json_object_new_boolean(run->totals.exercised[property] > 0));
     }
+    json_object_object_add(result, "kind", json_object_new_string(result_kind_name(RESULT_LIVE)));
     json_object_object_add(result, "fingerprint", NULL);
     g_autofree char *evidence =
         g_strdup_printf("measured on %s %s in this run", runs->plan.broker->title, runs->plan.installation.version);

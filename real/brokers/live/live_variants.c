@@ -97,6 +97,7 @@ static char *variants_json(const struct live_variants *variants, const char *ver
     json_object_object_add(result, "schema", json_object_new_int(CRASHQ_FORMAT));
     json_object_object_add(result, "crashq", json_object_new_string(CRASHQ_VERSION));
     json_object_object_add(result, "scenario", json_object_new_string(base->name));
+    json_object_object_add(result, "kind", json_object_new_string(result_kind_name(RESULT_LIVE_VARIANTS)));
     json_object_object_add(result, "verdict", json_object_new_string(verdict != NULL ? verdict : LIVE_NOT_JUDGED));
     json_object_object_add(result, "variants_asked", json_object_new_int64(variants->chosen->len));
     json_object_object_add(result, "live_variants", json_object_get(variants->results));

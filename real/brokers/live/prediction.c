@@ -70,7 +70,7 @@ static bool is_compared(const struct scenario *scenario, uint32_t queue, size_t 
 
 char *measurement_text(const struct live_plan *plan, const struct experiment *experiment, const GArray *machines)
 {
-    struct json json = json_result(experiment->scenario->name);
+    struct json json = json_stored(experiment->scenario->name);
     json_string(&json, "broker", plan->broker->title);
     json_string(&json, "version", plan->installation.version);
     json_unsigned(&json, "runs", experiment->results->len);
@@ -311,7 +311,7 @@ static void comparison_json(const struct prediction *prediction, struct json *js
 
 char *prediction_json(const struct prediction *prediction, const GPtrArray *notes)
 {
-    struct json json = json_result(prediction->scenario->name);
+    struct json json = json_result(RESULT_PREDICTION, prediction->scenario->name);
     json_open(&json, "live", '{');
     json_string(&json, "variant", prediction->scenario->variant);
     comparison_json(prediction, &json);

@@ -95,7 +95,7 @@ void prediction_add(const struct subject *subject)
     basis_add(subject, live);
     warnings_add(subject, live);
     answers_copy(subject, "live.notes", "Note: ");
-    if (field(subject->result, "messages") != NULL)
+    if (result_kind(subject->result) == RESULT_LIVE)
         report_add(subject->report, BLOCK_TEXT, "All that follows is measured. A real run cannot be replayed exactly.");
 }
 

@@ -359,7 +359,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     for (guint i = 0; i < summary->findings->len; i++)
         judgement_add(judged, g_array_index(summary->findings, struct finding, i).outcome, NULL, NULL);
     *ret_status = judgements_rank(judged)->status;
-    struct json json = json_result(field_text(summary->program, "name"));
+    struct json json = json_result(RESULT_TEST, field_text(summary->program, "name"));
     json_string(&json, "verdict", judgements_rank(judged)->verdict);
     members_copy(&json, summary->program, "seed");
     json_unsigned(&json, "runs", summary->runs);

@@ -134,7 +134,7 @@ static void hear(struct run_story *story, int64_t time_s, const char *text)
 /* Frees the story. The lines are separated by '|'. */
 static char *told(struct run_story *story)
 {
-    struct json json = json_result(NULL);
+    struct json json = json_stored(NULL);
     run_story_json(&json, story, &(struct guest_end){.how = GUEST_OUTLASTED, .time_ns = 9999 * NS_PER_S});
     g_autofree char *text = json_finish(&json), *problem = NULL;
     g_autoptr(json_object) tree = stored_json_parse(text, &problem);

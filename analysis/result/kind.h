@@ -1,0 +1,30 @@
+/* The field `kind` of a result, which tells its readers which other fields it has. */
+#ifndef CRASHQ_RESULT_KIND_H
+#define CRASHQ_RESULT_KIND_H
+
+struct json_object;
+
+enum result_kind {
+    RESULT_UNKNOWN,
+    RESULT_RUN,
+    RESULT_COMPARISON,
+    RESULT_SWEEP,
+    RESULT_TUNING,
+    RESULT_HUNT,
+    RESULT_CHECK,
+    RESULT_REPLAY,
+    RESULT_AUDIT,
+    RESULT_TEST,
+    RESULT_LIVE,
+    RESULT_LIVE_VARIANTS,
+    RESULT_PREDICTION,
+    RESULT_KINDS
+};
+
+const char *result_kind_name(enum result_kind kind);
+/* `result` can be NULL. One that was read from a file needs result_migrate() first. */
+enum result_kind result_kind(struct json_object *result);
+/* The name of the list with the entries: "points" for a sweep, otherwise "variants". */
+const char *result_entries_key(struct json_object *result);
+
+#endif

@@ -1,0 +1,72 @@
+/* Results of 0.5.0 and earlier have no `kind`, and state some facts only in a sentence. This file adds the missing
+ * fields in memory. The phrases here are those of the old releases, so they do not follow changes of wording. */
+#include "analysis/result/result.h"
+
+#include <string.h>
+
+#include <json-c/json.h>
+
+static enum result_kind kind_infer(struct json_object *result)
+{
+    static const struct {
+        const char *path; /* a field that the kinds of the later rows do not have */
+        enum result_kind kind;
+    } signs[] = {
+        {"test.failures", RESULT_TEST},
+        {"tune.measure", RESULT_TUNING},
+        {"reproducer", RESULT_REPLAY},
+        {"cells", RESULT_AUDIT},
+        {"live_variants", RESULT_LIVE_VARIANTS},
+        {"variants", RESULT_COMPARISON},
+        {"points", RESULT_SWEEP},
+        {"causes", RESULT_HUNT},
+        {"transitions", RESULT_CHECK},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++)
+        if (field(result, signs[i].path) != NULL)
+            return signs[i].kind;
+    bool measured = field(result, "messages.attempted") != NULL;
+    if (field(result, "live.broker") != NULL)
+        return measured ? RESULT_LIVE : RESULT_PREDICTION;
+    return measured ? RESULT_RUN : RESULT_UNKNOWN;
+}
+
+/* Earlier releases stored no verdict of a hunt, and stored as held the expectation that made a run vacuous. */
+static void verdict_migrate(struct json_object *result)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(result, "expectations", i)) != NULL; i++) {
+        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(item, "text"));
+        if (field_is(item, "held", "true") && g_str_has_suffix(field_text(result, "vacuous"), reason)) {
+            json_object_object_add(item, "held", json_object_new_boolean(false));
+            json_object_object_add(item, "tested", json_object_new_boolean(false));
+        }
+    }
+    if (result_kind(result) != RESULT_HUNT || field(result, "verdict") != NULL)
+        return;
+    bool ran = field_number(result, "runs") > 0 && field(result, "vacuous") == NULL;
+    g_autoptr(GArray) judged = judgements_new();
+    judgement_add(judged, ran ? OUTCOME_HELD : OUTCOME_UNTESTED, NULL, NULL);
+    for (guint i = 0; (item = field_item(result, "causes", i)) != NULL; i++)
+        judgement_add(judged, hunt_cause_outcome(field_text(item, "cause")), NULL, NULL);
+    json_object_object_add(result, "verdict", json_object_new_string(judgements_rank(judged)->verdict));
+}
+
+/* False: the result has its kind already, or has the fields of none. */
+static bool kind_migrate(struct json_object *result)
+{
+    enum result_kind kind = field(result, "kind") == NULL ? kind_infer(result) : RESULT_UNKNOWN;
+    if (kind != RESULT_UNKNOWN)
+        json_object_object_add(result, "kind", json_object_new_string(result_kind_name(kind)));
+    return kind != RESULT_UNKNOWN;
+}
+
+void result_migrate(struct json_object *result)
+{
+    struct json_object *entry;
+    if (!kind_migrate(result))
+        return;
+    verdict_migrate(result);
+    for (guint i = 0; (entry = field_item(result, "live_variants", i)) != NULL; i++)
+        kind_migrate(entry);
+}
