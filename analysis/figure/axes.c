@@ -66,6 +66,11 @@ const char *axis_unit(const struct axis *axis)
     return count ? "per run, symmetric log" : "symmetric log scale";
 }
 
+const char *axis_scale_words(const struct axis *axis)
+{
+    return !axis_is_logarithmic(axis) ? "" : axis->least > 0 ? "log scale" : "symmetric log scale";
+}
+
 /* The ends of an axis, and the mapping of values to positions. */
 struct extent {
     enum { LINEAR, LOGARITHMIC, LINEAR_AROUND_ZERO } scale;

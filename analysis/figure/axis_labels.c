@@ -150,9 +150,7 @@ char *axis_title(const struct drawing *drawing, char letter, const char *words, 
 {
     words = axis_words(drawing, letter, words);
     struct written_unit written = unit_find(words);
-    const char *unit = axis_unit(axis), *scale = strstr(unit, "symmetric") != NULL ? "symmetric log scale"
-                                                 : strstr(unit, "log") != NULL     ? "log scale"
-                                                                                   : "";
+    const char *unit = axis_unit(axis), *scale = axis_scale_words(axis);
     bool converts =
         (written.kind == WRITTEN_TIME && axis->unit == MEASURE_SECONDS) || (written.kind == WRITTEN_RATE && axis->rate);
     axis->factor = converts ? written.factor : 0;

@@ -133,6 +133,7 @@ void script_axis(GString *script, char letter, const struct axis *axis);
 double axis_place(const struct axis *axis, double value);
 /* For its label: such as "ms", "per run", "log scale" if each tick has a unit, or "". */
 const char *axis_unit(const struct axis *axis);
+const char *axis_scale_words(const struct axis *axis); /* "": it is linear */
 
 /* ---- texts.c. The caller frees each char*. ---- */
 

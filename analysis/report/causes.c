@@ -1,6 +1,7 @@
 /* The causes of losses and outages in words. Only `summary.proof` names a fault as a cause. Without it, the words say
  * which fault was active, and that the cause was not proved. */
 #include "analysis/report/report.h"
+#include "sim/scenario/setting_names.h"
 
 #include <math.h>
 
@@ -238,7 +239,8 @@ char *timeout_words(struct json_object *timeout)
         g_string_append_printf(text, "the outage of %s goes away.", side);
     if (field(timeout, "refusal") != NULL)
         g_string_append(text, " That value is only an experiment, because the real setting cannot have it.");
-    else if (strstr(field_text(timeout, "setting"), "brokers accept") != NULL)
+    else if (field(timeout, "setting") != NULL &&
+             setting_has_flag(field_text(timeout, "key"), SETTING_LIMITED_BY_BROKER))
         g_string_append(text, " That value is only an experiment, and a real broker may refuse it.");
     if (field(timeout, "adds") != NULL)
         g_string_append_printf(text, " But that change adds harm: %s.", field_text(timeout, "adds"));

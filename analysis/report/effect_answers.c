@@ -10,6 +10,7 @@ struct effect {
     const char *time, *lead;   /* a measure in seconds and the words before it, or NULL */
     const char *of_logs;       /* follows the words if the scenario has a log */
     enum severity severity;    /* unless the count is a harm itself */
+    bool is_maximum;           /* `time` is the longest of several, even in one run */
 };
 
 #define WAS(noun, rest) .one = noun " was " rest, .several = noun "s were " rest
@@ -25,7 +26,7 @@ static const struct effect effects[] = {
      .several = "connections of producers were lost"},
     {"availability.delivery.connections_lost", .one = "connection of a consumer was lost",
      .several = "connections of consumers were lost"},
-    {"messages.stuck", WAS("message", "stuck at a consumer"), "system.stuck_max", ", for up to"},
+    {"messages.stuck", WAS("message", "stuck at a consumer"), "system.stuck_max", ", for", .is_maximum = true},
     {"looping", .one = "partition was read again and again to the end, because its group could not commit",
      .several = "partitions were read again and again to the end, because their groups could not commit",
      .severity = SEVERITY_STUCK},
@@ -57,7 +58,7 @@ static const struct effect effects[] = {
     {"disks.damaged", WAS("damaged log", "found and discarded")},
     {"disks.unread", .one = "node never read the damage of its log, so its reaction was not tested",
      .several = "nodes never read the damage of their logs, so their reaction was not tested"},
-    {"disks.repairs", WAS("replica", "repaired"), "disks.repair_time", ", in up to"},
+    {"disks.repairs", WAS("replica", "repaired"), "disks.repair_time", ", in", .is_maximum = true},
     {"disks.reported_losses", .one = "queue reported that it may have lost confirmed messages",
      .several = "queues reported that they may have lost confirmed messages"},
     {"availability.fall_back.count", WAS("fall-back", "made to asynchronous confirms"),
@@ -103,10 +104,8 @@ static void effect_add(const struct subject *subject, const GPtrArray *queues, c
     if (effect->time != NULL) {
         struct over_runs length = summary_over(result, effect->time);
         g_autofree char *time = range_words(MEASURE_SECONDS, length.most, length.range);
-        bool up_to = g_str_has_suffix(effect->lead, " up to");
-        g_string_append_len(text, effect->lead, (gssize)(strlen(effect->lead) - (up_to ? strlen(" up to") : 0)));
-        g_string_append_printf(text, "%s %s", (up_to || over.runs > 1) && length.range.censored == 0 ? " up to" : "",
-                               time);
+        bool up_to = (effect->is_maximum || over.runs > 1) && length.range.censored == 0;
+        g_string_append_printf(text, "%s%s %s", effect->lead, up_to ? " up to" : "", time);
     }
     /* A publish, or a connection of its producer, counts for each queue that it feeds. */
     bool of_producers = g_str_equal(effect->count, "messages.rejected") || strstr(effect->count, ".publish.") != NULL;

@@ -86,6 +86,7 @@ static void explorer_conclude(struct explorer *explorer, bool complete, struct c
 {
     const struct check_trace *last = result->trace_count > 0 ? &result->traces[result->trace_count - 1] : NULL;
     result->truncated_by = explorer->stopped_by;
+    result->world_full = explorer->world_full;
     result->verdict = last != NULL && last->stops ? CHECK_VIOLATION : complete ? CHECK_COMPLETE : CHECK_TRUNCATED;
     for (uint32_t i = 0; i < explorer->worker_count; i++) {
         result->steps_executed += explorer->workers[i].stepper.executed;

@@ -84,7 +84,7 @@ static void client_gaps_find(struct evidence *evidence, const struct scenario *s
 /* A gap of idempotent producers does not matter if no producer is one. */
 static bool lacks_subject(const struct scenario *scenario, const struct profile_gap *gap)
 {
-    bool lacks = g_str_has_prefix(gap->rule, "idempotent producers");
+    bool lacks = gap->of_idempotence;
     for (uint32_t i = 0; lacks && i < scenario->producer_count; i++)
         lacks = !scenario_is_idempotent(scenario, &scenario->producers[i]);
     return lacks;

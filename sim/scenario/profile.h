@@ -91,7 +91,8 @@ struct profile_gap {
     unsigned scope, when;
     const char *rule;
     unsigned only;
-    const char *figure; /* that it makes doubtful, such as "lost messages"; NULL: all */
+    const char *figure;  /* that it makes doubtful, such as "lost messages"; NULL: all */
+    bool of_idempotence; /* it matters only with an idempotent producer */
 };
 
 struct profile {

@@ -57,9 +57,9 @@ static const struct profile_row rows[] = {
 
 static const struct profile_gap gaps[] = {
     {FOR_SINGLE, WHEN_NODE_FAILS | WHEN_PRODUCER_FAILS, .rule = "idempotent producers without replication",
-     .figure = "duplicates"},
+     .figure = "duplicates", .of_idempotence = true},
     {FOR_PASSIVE, WHEN_UNCLEAN, "the KRaft controller of 3.8.0, which ignores unclean.leader.election.enable", KAFKA_3,
-     "lost messages and the outages"},
+     .figure = "lost messages and the outages"},
     {FOR_QUEUES,
      WHEN_NODE_FAILS | WHEN_CONSUMER_FAILS | WHEN_CONSUMER_HOLDS | WHEN_CONSUMER_REJECTS | WHEN_CONSUMERS_SHARE |
          UNLESS_ONLY_LOGS,

@@ -95,7 +95,7 @@ static const struct profile_row rows[] = {
 static const struct profile_gap gaps[] = {
     {FOR_SINGLE, WHEN_DISK_WIPED,
      "a bug: in 1 of 7 runs of 4.2.5, a classic queue on a healthy node lost confirmed messages after a wipe", V4,
-     "lost messages"},
+     .figure = "lost messages"},
     {FOR_QUORUM, WHEN_CONSUMER_HOLDS, "a consumer timeout that keeps the channel open", .only = V4_3,
      .figure = "lost connections and duplicates"},
     {FOR_SINGLE, WHEN_SHARED_LOG_FAILS, .rule = "the loss of unsynced classic queues beside synced queues",

@@ -41,9 +41,10 @@ static char *expectations_untested(const struct checked *checked)
 
 #define OR_SMALLER ", or lower check.messages or check.restarts"
 
-static const char *limit_remedy(const char *limit)
+static const char *limit_remedy(const struct check_result *result)
 {
-    if (strstr(limit, "no room") != NULL || g_str_has_prefix(limit, "too many"))
+    const char *limit = result->truncated_by;
+    if (result->world_full)
         return ". A producer may resend without end: limit its retry.attempts" OR_SMALLER;
     return g_str_equal(limit, "states")   ? ". Raise --states" OR_SMALLER
            : g_str_equal(limit, "memory") ? ". Raise --memory" OR_SMALLER
@@ -59,8 +60,7 @@ static char *checked_untested(const struct checked *checked)
         return g_strdup_printf("the run breaks '%s' before the check starts. See 'crashq run', or lower 'check.from'",
                                property_name(properties_first(broken)));
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
-        return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by,
-                               limit_remedy(result->truncated_by));
+        return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by, limit_remedy(result));
     char *reason = property_untested(checked);
     if (reason == NULL)
         reason = losses_undecided(checked);

@@ -110,7 +110,7 @@ static bool kafka_setting_write(struct sheets *sheets, const struct real_setting
                                  real->value));
         return true;
     }
-    if (!g_str_equal(real->place, "the topic"))
+    if ((real->flags & SETTING_OF_TOPIC) == 0)
         return false;
     g_autofree char *setting = g_strconcat(real->name, " ", real->value, NULL);
     if (comes_from(origin, "strimzi"))
@@ -139,7 +139,7 @@ static bool nats_setting_write(struct sheets *sheets, const struct real_setting 
     } else if (g_str_equal(real->name, "num_replicas")) {
         queue_step_add(sheets, STAGE_REPLICAS, "replicas", queue, real->value);
         queue_step_add(sheets, STAGE_REPLICAS, "consumers", queue, real->value);
-    } else if (g_str_equal(real->place, "the stream")) {
+    } else if ((real->flags & SETTING_OF_STREAM) != 0) {
         queue_step_add(sheets, STAGE_LIMITS, "stream", queue, setting);
     } else {
         return false;
@@ -154,13 +154,13 @@ static bool setting_write(struct sheets *sheets, const struct real_setting *real
         return kafka_setting_write(sheets, real, queue);
     if (is_of(sheets->audit, "NATS"))
         return nats_setting_write(sheets, real, queue);
-    if (g_str_has_prefix(real->place, "rabbitmq.conf")) {
+    if ((real->flags & SETTING_IN_RABBITMQ_CONF) != 0) {
         sheets->configuration = is_operated(sheets->audit) ? &operator_file : &rabbitmq_file;
         line_add(sheets, sheets->lines, g_strdup_printf("%s = %s", real->name, real->value));
         if (!is_operated(sheets->audit))
             script_add(sheets->script, STAGE_RESTARTS, "step setting %s %s", real->name, real->value);
-    } else if (g_str_has_prefix(real->place, "lavinmq.ini")) {
-        const char *section = strstr(real->place, "clustering") != NULL ? "clustering" : "amqp";
+    } else if ((real->flags & (SETTING_IN_LAVINMQ_AMQP | SETTING_IN_LAVINMQ_CLUSTERING)) != 0) {
+        const char *section = (real->flags & SETTING_IN_LAVINMQ_CLUSTERING) != 0 ? "clustering" : "amqp";
         sheets->configuration = &lavinmq_file;
         line_add(sheets, sheets->lines, g_strdup_printf("[%s]\n%s = %s", section, real->name, real->value));
     } else {
@@ -172,11 +172,11 @@ static bool setting_write(struct sheets *sheets, const struct real_setting *real
 /* Whom a change concerns: "producers", "consumers", "clients", or NULL for the broker alone. */
 static const char *clients_of(const char *set, const struct real_setting *real)
 {
-    if (g_str_has_prefix(set, "producers.") || (real != NULL && g_str_has_prefix(real->place, "the producer")))
+    if (g_str_has_prefix(set, "producers.") || (real != NULL && (real->flags & SETTING_OF_PRODUCER) != 0))
         return "producers";
-    if (g_str_has_prefix(set, "consumers.") || (real != NULL && g_str_has_prefix(real->place, "the consumer")))
+    if (g_str_has_prefix(set, "consumers.") || (real != NULL && (real->flags & SETTING_OF_CONSUMER) != 0))
         return "consumers";
-    return real != NULL && strstr(real->place, "the client") != NULL ? "clients" : NULL;
+    return real != NULL && (real->flags & SETTING_OF_CLIENT) != 0 ? "clients" : NULL;
 }
 
 static void change_write(struct sheets *sheets, const struct plan *plan, const struct setup_change *change,
@@ -189,7 +189,7 @@ static void change_write(struct sheets *sheets, const struct plan *plan, const s
     g_free(real.value);
     g_autofree char *setting = imported_setting_text(sheets->audit->input.imported, change->set,
                                                      remedy_setting_text(plan->intended->scenario, change->set));
-    if (found && g_regex_match_simple("^(argument|declaration) of ", real.place, 0, 0))
+    if (found && (real.flags & SETTING_NEEDS_NEW_QUEUE) != 0)
         line_add(sheets, sheets->queues, g_strdup(RENEWAL_ADVICE));
     if (clients == NULL && !written && setting != NULL)
         line_add(sheets, sheets->queues, g_strdup_printf("%s: %s", audit_queue_name(sheets->audit, queue), setting));

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "real/brokers/import/internal.h"
+#include "sim/scenario/setting_names.h"
 
 static char *rabbit_text(const char *listener, const char *set)
 {
@@ -34,7 +35,9 @@ static char *kafka_text(const struct tree_node *names, const char *text)
 char *imported_setting_text(const struct imported *imported, const char *set, char *text)
 {
     const struct tree_node *names = imported != NULL ? imported->spring_names : NULL;
-    bool produces = g_str_has_prefix(set, "producers.") || (text != NULL && strstr(text, "(the producer") != NULL);
+    g_autofree char *path = g_strndup(set, strcspn(set, "="));
+    bool produces =
+        g_str_has_prefix(set, "producers.") || (text != NULL && setting_has_flag(path, SETTING_OF_PRODUCER));
     if (names == NULL || (!produces && !g_str_has_prefix(set, "consumers.")))
         return text;
     char *own = has_any(names, "listener") ? rabbit_text(text_of(names, "listener", ""), set)
