@@ -89,15 +89,27 @@ static void resources_append(GString *text, struct json_object *harm)
         g_string_append_printf(text, " (busy %s of the time)", busy);
 }
 
-/* `active` is the `cause` of an entry of `summary.outages`, which may add a hint such as a full queue; or "". */
-static void proved_append(GString *text, struct json_object *harm, const char *active)
+static bool is_faultless(struct json_object *outage)
+{
+    return field_is(outage, "faultless", "true");
+}
+
+/* Such as ", but the queue got full", or "". */
+static const char *faultless_hint(struct json_object *outage)
+{
+    const char *cause = is_faultless(outage) ? field_text(outage, "cause") : "";
+    return cause + strcspn(cause, ",");
+}
+
+/* `outage` is an entry of `summary.outages`, or NULL. */
+static void proved_append(GString *text, struct json_object *harm, struct json_object *outage)
 {
     if (!field_is(harm, "finding", "no-fault")) {
         faults_append(text, harm);
         return;
     }
     g_autofree char *remaining = amount_words(harm, "remaining");
-    g_string_append(text, g_str_has_prefix(active, NO_FAULT) ? active : NO_FAULT);
+    g_string_append_printf(text, NO_FAULT "%s", faultless_hint(outage));
     if (!remains_whole(harm))
         g_string_append_printf(text, " for %s of it", remaining);
     if (field_count(harm, "too_slow") > 0)
@@ -105,11 +117,12 @@ static void proved_append(GString *text, struct json_object *harm, const char *a
 }
 
 /* `which` follows the word "Cause", as in " in seed 3". */
-static void proved_sentences_append(GString *text, struct json_object *harm, const char *active, const char *which)
+static void proved_sentences_append(GString *text, struct json_object *harm, struct json_object *outage,
+                                    const char *which)
 {
     if (!field_is(harm, "finding", "no-fault") || !(field_number(harm, "suspects") > 0)) {
         g_string_append_printf(text, " Cause%s: ", which);
-        proved_append(text, harm, active);
+        proved_append(text, harm, outage);
         g_string_append_c(text, '.');
         return;
     }
@@ -143,8 +156,7 @@ static struct json_object *harm_of_outage(struct json_object *result, struct jso
 /* Whether the stored text is true without a repetition, because the run had no fault. */
 static bool needs_no_proof(struct json_object *result, struct json_object *outage)
 {
-    return field_number(result, "summary.first_run.fault_count") == 0 &&
-           g_str_has_prefix(field_text(outage, "cause"), NO_FAULT) &&
+    return field_number(result, "summary.first_run.fault_count") == 0 && is_faultless(outage) &&
            field_is(result, "summary.first_seed", field_text(outage, "seed"));
 }
 
@@ -154,11 +166,11 @@ char *outage_cause_words(struct json_object *result, struct json_object *outage)
     const char *active = field_text(outage, "cause");
     GString *text = g_string_new(NULL);
     if (is_proved(harm))
-        proved_append(text, harm, active);
+        proved_append(text, harm, outage);
     else if (needs_no_proof(result, outage))
         g_string_append(text, active);
-    else if (g_str_has_prefix(active, NO_FAULT))
-        g_string_printf(text, "not proved; no fault was active%s", active + strlen(NO_FAULT));
+    else if (is_faultless(outage))
+        g_string_printf(text, "not proved; no fault was active%s", faultless_hint(outage));
     else
         g_string_printf(text, "not proved; during %s", active);
     return g_string_free(text, FALSE);
@@ -181,12 +193,12 @@ void outage_cause_append(GString *text, struct json_object *result, struct json_
     struct json_object *harm = harm_of_outage(result, outage);
     const char *active = field_text(outage, "cause");
     if (is_proved(harm))
-        proved_sentences_append(text, harm, active, "");
+        proved_sentences_append(text, harm, outage, "");
     else if (needs_no_proof(result, outage))
         g_string_append_printf(text, " Cause: %s.", active);
-    else if (g_str_has_prefix(active, NO_FAULT))
+    else if (is_faultless(outage))
         g_string_append_printf(text, " It began while no fault was active%s; the cause was not proved.",
-                               active + strlen(NO_FAULT));
+                               faultless_hint(outage));
     else
         g_string_append_printf(text, " It overlaps %s; the cause was not proved.", active);
     early_start_append(text, harm);
@@ -219,7 +231,7 @@ void largest_cause_append(GString *text, struct json_object *result, const char 
     if (summary_runs(result) > 1)
         g_string_append_printf(which, " in seed %s", field_text(result, "summary.proof.seed"));
     if (is_proved(harm))
-        proved_sentences_append(text, harm, "", which->str);
+        proved_sentences_append(text, harm, NULL, which->str);
     else
         g_string_append_printf(text, " The cause%s was not proved.", which->str);
 }
@@ -275,7 +287,7 @@ static void losses_add(const struct subject *subject)
             continue;
         GString *cause = g_string_new(is_proved(harm) ? "" : "not proved");
         if (is_proved(harm))
-            proved_append(cause, harm, "");
+            proved_append(cause, harm, NULL);
         cell_add(table, field_text(harm, "queue"));
         cell_take(table, g_strdup_printf(MOMENT, field_number(harm, "start")));
         cell_take(table, value_words(MEASURE_COUNT, field_number(harm, "amount")));

@@ -359,7 +359,8 @@ static void doubts_add(struct report *report, const GPtrArray *entries, const ch
         if (label != NULL)
             report_labelled(report, BLOCK_ANSWER, label, all ? "%s" : "%s (%s)", (char *)texts->pdata[i], names);
         else
-            report_add(report, BLOCK_ANSWER, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i], names);
+            report_statement(report, STATEMENT_DOUBT, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i],
+                             names);
     }
 }
 
@@ -387,6 +388,8 @@ void evidence_answers_add(const struct subject *subject, const char *list)
 {
     g_autoptr(GPtrArray) entries = entries_of(field(subject->result, list));
     doubts_add(subject->report, entries, "doubts", NULL);
+    for (guint i = 0; i < entries->len; i++)
+        subject->report->unmodelled |= field_is(entries->pdata[i], "unmodelled", "true");
     doubts_add(subject->report, entries, "real.notes", "note");
     evidence_add(subject->report, entries, "", subject->wishes.verbose ? G_MAXUINT : LISTED_MAX);
 }

@@ -46,7 +46,7 @@ static void longest_append(GString *text, struct json_object *result, const char
         g_string_append_c(text, '.');
         return;
     }
-    if (has_several_queues(result) || field_is(longest, "queue", "no queue"))
+    if (has_several_queues(result) || field_is(longest, "queue", OUTAGE_NO_QUEUE))
         g_string_append_printf(text, " (%s)", field_text(longest, "queue"));
     g_string_append_printf(text, " from %.6g s on.", field_number(longest, "start"));
     outage_cause_append(text, result, longest);
@@ -242,13 +242,13 @@ static void repair_note_add(const struct subject *subject)
     else if (censored != NULL && strstr(vacuous, told) == NULL)
         report_add(subject->report, BLOCK_ANSWER, "%s", censored);
     else if (censored == NULL && early != NULL)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration'.",
-                   field_text(early, "fault"), length);
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: %s lasted only %s, because the drain ends all faults. Raise 'duration'.",
+                         field_text(early, "fault"), length);
     else if (censored == NULL && endless != NULL)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",
-                   field_text(endless, "fault"), length);
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: the drain ended %s after %s. To keep it, set 'drain.heal: none'.",
+                         field_text(endless, "fault"), length);
 }
 
 void outage_answers_add(const struct subject *subject)
@@ -277,8 +277,8 @@ void outage_answers_add(const struct subject *subject)
     repair_note_add(subject);
     g_autofree char *warm_up = value_words(MEASURE_SECONDS, field_number(result, "summary.settings.warm_up"));
     if (early != NULL)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
-                   field_text(early, "fault"), field_number(early, "start"), field_text(result, "summary.first_seed"),
-                   warm_up);
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: %s struck at " MOMENT " of seed %s. Outages in the warm-up of %s are not measured.",
+                         field_text(early, "fault"), field_number(early, "start"),
+                         field_text(result, "summary.first_seed"), warm_up);
 }

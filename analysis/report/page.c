@@ -45,9 +45,10 @@ void report_free(void *report)
 
 static void statement_demote(struct page_block *block)
 {
-    bool doubt = g_str_has_prefix(block->text, "Doubtful: ");
-    const char *rest = doubt || g_str_has_prefix(block->text, "Note: ") ? strchr(block->text, ' ') + 1 : block->text;
-    memmove(block->text, rest, strlen(rest) + 1);
+    bool doubt = block->role == STATEMENT_DOUBT;
+    const char *space = strchr(block->text, ' ');
+    if (space != NULL && (doubt || block->role == STATEMENT_NOTE))
+        memmove(block->text, space + 1, strlen(space));
     block->label = doubt ? "doubtful" : "note";
 }
 
@@ -57,7 +58,7 @@ void report_conclude(struct report *report)
     for (guint i = 0, kept = 0; i < report->blocks->len; i++) {
         struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER && block->label == NULL &&
-            (g_str_has_prefix(block->text, "Doubtful: ") || ++kept > STATEMENTS_MAX))
+            (block->role == STATEMENT_DOUBT || ++kept > STATEMENTS_MAX))
             statement_demote(block);
     }
     report->concluded = true;
@@ -87,6 +88,18 @@ struct page_block *report_labelled(struct report *report, enum block_kind kind, 
     struct page_block *block = report_add(report, kind, "%s", text);
     block->label = label;
     return block;
+}
+
+void report_statement(struct report *report, enum statement_role role, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    struct page_block *block = report_add(report, BLOCK_ANSWER, "%s", text);
+    block->role = role;
+    if (report->concluded)
+        statement_demote(block);
 }
 
 void report_harm(struct report *report, enum severity severity, const char *format, ...)
@@ -128,12 +141,7 @@ bool report_permits_harm(const struct report *report)
 
 bool report_holds_in_doubt(const struct report *report)
 {
-    for (guint i = 0; i < report->blocks->len && verdict_outcome(report->verdict) == OUTCOME_HELD; i++) {
-        g_autofree char *text = block_sentence(report->blocks->pdata[i]);
-        if (text != NULL && g_str_has_prefix(text, "Doubtful: ") && strstr(text, ". Not modelled for ") != NULL)
-            return true;
-    }
-    return false;
+    return report->unmodelled && verdict_outcome(report->verdict) == OUTCOME_HELD;
 }
 
 char *report_badge(const struct report *report)
@@ -197,7 +205,7 @@ const char *report_headline(const struct report *report)
 {
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER && block->label == NULL && !g_str_has_prefix(block->text, "Doubtful: "))
+        if (block->kind == BLOCK_ANSWER && block->label == NULL && block->role != STATEMENT_DOUBT)
             return block->text;
     }
     return report->verdict;

@@ -46,13 +46,22 @@ struct page_table {
     GString *diagram, *narrow_diagram;
 };
 
+enum statement_role {
+    STATEMENT_PLAIN,
+    STATEMENT_CAVEAT, /* it limits the verdict */
+    /* The first word of these names their role. It gives way to a label in report_conclude(). */
+    STATEMENT_NOTE,
+    STATEMENT_DOUBT,
+};
+
 struct page_block {
     enum block_kind kind;
     char *text; /* of a table or figure: the caption */
     /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
     const char *label;
     enum severity severity; /* of the harm that a statement tells */
-    bool leads;             /* a statement that comes even before the worst harm */
+    enum statement_role role;
+    bool leads; /* a statement that comes even before the worst harm */
     /* The flags of a heading apply to its section, except for the blocks with a label. */
     bool detail;    /* the terminal shows it only with --verbose */
     bool page_only; /* the terminal never shows it */
@@ -73,6 +82,7 @@ struct report {
     bool continues;       /* the terminal has already shown title and origin */
     bool verbose;         /* the terminal shows the details */
     bool concluded;       /* see report_conclude() */
+    bool unmodelled;      /* a run met a rule of the real broker that crashq lacks */
     unsigned severities;  /* a bit for each enum severity that occurred, if the statements do not have all */
 };
 
@@ -81,6 +91,7 @@ void report_free(void *report);
 struct page_block *report_add(struct report *report, enum block_kind kind, const char *format, ...) G_GNUC_PRINTF(3, 4);
 struct page_block *report_labelled(struct report *report, enum block_kind kind, const char *label, const char *format,
                                    ...) G_GNUC_PRINTF(4, 5);
+void report_statement(struct report *report, enum statement_role role, const char *format, ...) G_GNUC_PRINTF(3, 4);
 /* Adds a statement of the conclusion that tells harm. With SEVERITY_NONE, it is like any other statement. */
 void report_harm(struct report *report, enum severity severity, const char *format, ...) G_GNUC_PRINTF(3, 4);
 /* Ends a conclusion that must fit a screen. Its doubts, its statements after the fifth, and all that follow become

@@ -28,7 +28,7 @@ static void answers_add(const struct subject *subject)
     timeout_answer_add(subject);
     effect_answers_add(subject);
     if (field(result, "untested") != NULL && field(result, "stopped") == NULL)
-        report_add(subject->report, BLOCK_ANSWER, "Note: %s.", field_text(result, "untested"));
+        report_statement(subject->report, STATEMENT_NOTE, "Note: %s.", field_text(result, "untested"));
     later_losses_answer_add(subject);
     if (summary_over(result, "messages.dead_letters_lost").hits == 0)
         idle_answer_add(subject);

@@ -147,7 +147,9 @@ static void delivery_say(const struct subject *subject, struct json_object *winn
     const struct harm_kind *delivery = harm_kind_named("delivery_outage");
     if (harm_kind_at(path) == publishing &&
         is_clearly_above(entry_harm(winner, delivery), field_interval(winner, "confirmed")))
-        SAY(subject, "Note: this measure covers only publishing. Delivery stood still for longer: try --minimize %s",
+        report_statement(
+            subject->report, STATEMENT_NOTE,
+            "Note: this measure covers only publishing. Delivery stood still for longer: try --minimize %s",
             delivery->path);
 }
 
@@ -275,7 +277,7 @@ void report_of_tuning(struct subject *subject)
     origin_add(subject, "%u candidate%s", count, plural_ending(count));
     origin_add(subject, "%s %s", maximize ? "maximize" : "minimize", path);
     if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
-        answers_copy(subject, "tune.conclusion", "");
+        answers_copy(subject, "tune.conclusion", STATEMENT_PLAIN, "");
     else
         answers_add(subject, winner, path);
     later_losses_answer_add(subject);

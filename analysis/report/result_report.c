@@ -159,12 +159,12 @@ void next_command_add(const struct subject *subject, const char *command, const 
     report_labelled(subject->report, BLOCK_CODE, "next", "%s", line->str);
 }
 
-void answers_copy(const struct subject *subject, const char *path, const char *before)
+void answers_copy(const struct subject *subject, const char *path, enum statement_role role, const char *before)
 {
     struct json_object *item;
     for (guint i = 0; (item = field_item(subject->result, path, i)) != NULL; i++) {
         const char *text = field_text(item, "");
-        report_add(subject->report, BLOCK_ANSWER, "%s%s%s", before, text, g_str_has_suffix(text, ".") ? "" : ".");
+        report_statement(subject->report, role, "%s%s%s", before, text, g_str_has_suffix(text, ".") ? "" : ".");
     }
 }
 
@@ -207,12 +207,13 @@ static void head_write(const struct subject *subject, const struct report_kind *
     }
     const char *undecided = field_text(field_item(field(result, "program"), "undecided", 0), "");
     if (field(result, "vacuous") != NULL && !g_str_has_prefix(undecided, field_text(result, "vacuous")))
-        report_add(report, BLOCK_ANSWER, "Not fully tested: %s.", field_text(result, "vacuous"));
+        report_statement(report, STATEMENT_CAVEAT, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
-        report_add(report, BLOCK_ANSWER, "The run stopped early: %s.", field_text(result, "stopped"));
+        report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && result_kind(result) != RESULT_LIVE)
         report_labelled(report, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
-    answers_copy(subject, "doubts", "");
+    answers_copy(subject, "doubts", STATEMENT_DOUBT, "");
+    report->unmodelled = field_is(result, "unmodelled", "true");
     struct json_object *note;
     for (guint i = 0; (note = field_item(result, "real.notes", i)) != NULL; i++)
         report_labelled(report, BLOCK_ANSWER, "note", "%s", field_text(note, ""));

@@ -97,6 +97,6 @@ void repeat_add(const struct subject *subject, GString *line);
  * NULL. `inside` and `argument` can be "". Without this line, a report ends with the command for its report. */
 void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument);
 /* Adds each text of a list in result.json as a statement of the conclusion. */
-void answers_copy(const struct subject *subject, const char *path, const char *before);
+void answers_copy(const struct subject *subject, const char *path, enum statement_role role, const char *before);
 
 #endif

@@ -183,11 +183,11 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
                                  ? g_strdup_printf("%u of %u combinations", names->len, count)
                                  : list_words(names);
     if (names->len > 0)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: no confirmed message was waiting in %s when a fault struck%s%s. That says little about "
-                   "losses.",
-                   one_queue ? field_text(last, "queue") : "some queue", entries != NULL ? ", in most runs of " : "",
-                   which);
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: no confirmed message was waiting in %s when a fault struck%s%s. That says little about "
+                         "losses.",
+                         one_queue ? field_text(last, "queue") : "some queue",
+                         entries != NULL ? ", in most runs of " : "", which);
     if (last != NULL)
         idle_remedy_add(subject, last);
 }
@@ -266,8 +266,9 @@ void idle_answer_add(const struct subject *subject)
         g_string_printf(text, ", in %s of %s runs", field_text(idle, "in_runs"), field_text(idle, "of_runs"));
     if (others > 0)
         g_string_append_printf(text, " (likewise in %.0f more queue%s)", others, plural_ending(others));
-    report_add(subject->report, BLOCK_ANSWER,
-               "Note: no confirmed message was waiting in %s when a fault struck%s. That says little about losses.",
-               field_text(idle, "queue"), text->str);
+    report_statement(
+        subject->report, STATEMENT_NOTE,
+        "Note: no confirmed message was waiting in %s when a fault struck%s. That says little about losses.",
+        field_text(idle, "queue"), text->str);
     idle_remedy_add(subject, idle);
 }

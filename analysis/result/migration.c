@@ -52,6 +52,40 @@ static void verdict_migrate(struct json_object *result)
     json_object_object_add(result, "verdict", json_object_new_string(judgements_rank(judged)->verdict));
 }
 
+static void flag_add(struct json_object *object, const char *key)
+{
+    json_object_object_add(object, key, json_object_new_boolean(true));
+}
+
+/* Of a result, a variant or a point. */
+static void entry_migrate(struct json_object *entry)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "doubts", i)) != NULL; i++)
+        if (strstr(field_text(item, ""), ". Not modelled for ") != NULL)
+            flag_add(entry, "unmodelled");
+    for (guint i = 0; (item = field_item(entry, "summary.outages", i)) != NULL; i++)
+        if (g_str_has_prefix(field_text(item, "cause"), "no fault"))
+            flag_add(item, "faultless");
+}
+
+static void audit_migrate(struct json_object *audit)
+{
+    struct json_object *failure;
+    if (g_str_has_prefix(field_text(field_item(audit, "notes", 0), ""), "INTERRUPTED"))
+        flag_add(audit, "plan_interrupted");
+    for (guint i = 0; (failure = field_item(audit, "failures", i)) != NULL; i++) {
+        g_auto(GStrv) clauses = g_strsplit(field_text(failure, "evidence"), "; ", -1);
+        g_autoptr(GString) kept = g_string_new(NULL);
+        for (char **clause = clauses; *clause != NULL; clause++)
+            if (!g_str_has_prefix(*clause, "outside the recordings") &&
+                !g_str_has_prefix(*clause, "the scenario changes") && !g_str_has_prefix(*clause, "modelled on"))
+                g_string_append_printf(kept, "%s%s", kept->len > 0 ? "; " : "", *clause);
+        if (kept->len > 0)
+            json_object_object_add(failure, "short_evidence", json_object_new_string(kept->str));
+    }
+}
+
 /* False: the result has its kind already, or has the fields of none. */
 static bool kind_migrate(struct json_object *result)
 {
@@ -67,6 +101,12 @@ void result_migrate(struct json_object *result)
     if (!kind_migrate(result))
         return;
     verdict_migrate(result);
+    entry_migrate(result);
     for (guint i = 0; (entry = field_item(result, "live_variants", i)) != NULL; i++)
-        kind_migrate(entry);
+        if (kind_migrate(entry))
+            entry_migrate(entry);
+    for (guint i = 0; (entry = field_item(result, result_entries_key(result), i)) != NULL; i++)
+        entry_migrate(entry);
+    if (result_kind(result) == RESULT_AUDIT)
+        audit_migrate(result);
 }

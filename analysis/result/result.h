@@ -302,6 +302,8 @@ const struct test_run_row *test_run_row_of(struct json_object *run);
 
 /* ---- summary.c ---- */
 
+#define OUTAGE_NO_QUEUE "no queue" /* the stored `queue` of an outage that belongs to none */
+
 struct json_object;
 
 /* Gives a result of release 5a858b3 or earlier the `summary` and the list `broken`, as far as its files tell them. With

@@ -125,6 +125,7 @@ static void queue_outages_migrate(struct json_object *list, struct json_object *
         put_copy(outage, "seed", result, "seed");
         put_copy(outage, "start", old, "start");
         put_copy(outage, "end", old, "end");
+        put(outage, "faultless", json_object_new_boolean(field_is(old, "cause", "none")));
         put(outage, "cause",
             json_object_new_string(field_is(old, "cause", "none") ? "no fault" : field_text(old, "cause")));
     }

@@ -17,6 +17,7 @@ struct evidence {
     unsigned queues;        /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
     GArray *doubts;         /* struct recorded_doubt, or NULL */
     GPtrArray *client_gaps; /* struct profile_gap of the libraries of consumers, if their queue is in its scope */
+    char *short_line;       /* NULL: the same as `line` */
 };
 
 static void word_add(GPtrArray *words, const char *word)
@@ -263,7 +264,7 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         g_ptr_array_set_size(coverage.outside, 0);
         g_ptr_array_add(coverage.outside, g_strdup("a real program"));
     }
-    g_autoptr(GString) line = g_string_new(NULL);
+    g_autoptr(GString) line = g_string_new(NULL), lists = g_string_new(NULL);
     evidence->queues = queues;
     client_gaps_find(evidence, scenario, root);
     if (recorded && coverage.outside->len == 0) {
@@ -272,15 +273,17 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
     } else {
         g_string_printf(line, "read in the source of %s %s (settings only), not measured", profile->title,
                         profile->version);
-        rules_append(line, "; modelled on RabbitMQ 4.2: ", rules);
-        words_append(line, "; the scenario changes ", changes);
-        words_append(line, "; outside the recordings: ", coverage.outside);
+        rules_append(lists, "; modelled on RabbitMQ 4.2: ", rules);
+        words_append(lists, "; the scenario changes ", changes);
+        words_append(lists, "; outside the recordings: ", coverage.outside);
     }
+    gssize lists_at = (gssize)line->len;
     differences_append(line, coverage.doubts);
     gaps_append(line, scenario, evidence);
     evidence->doubts = g_array_ref(coverage.doubts);
     coverage_clear(&coverage);
-    return text_escaped(line->str, "");
+    evidence->short_line = text_escaped(line->str, "");
+    return text_escaped(g_string_insert(line, lists_at, lists->str)->str, "");
 }
 
 struct evidence *evidence_find(const struct scenario *scenario, const struct tree_node *root,
@@ -299,6 +302,7 @@ void evidence_free(struct evidence *evidence)
     g_clear_pointer(&evidence->doubts, g_array_unref);
     g_ptr_array_unref(evidence->client_gaps);
     g_free(evidence->line);
+    g_free(evidence->short_line);
     g_free(evidence->lack);
     g_free(evidence);
 }
@@ -308,6 +312,12 @@ char *evidence_text(const struct scenario *scenario)
     if (scenario->model != MODEL_BROKER)
         return g_strdup("describes only this model");
     return g_strdup(scenario->evidence ? scenario->evidence->line : OWN_BROKER "; 'profile:' chooses a real one");
+}
+
+char *evidence_short_text(const struct scenario *scenario)
+{
+    const struct evidence *evidence = scenario->model == MODEL_BROKER ? scenario->evidence : NULL;
+    return evidence && evidence->short_line ? g_strdup(evidence->short_line) : evidence_text(scenario);
 }
 
 const char *evidence_lack(const struct scenario *scenario)
@@ -356,6 +366,14 @@ static void sentence_add(GPtrArray *sentences, char *sentence)
         g_ptr_array_add(sentences, sentence);
     else
         g_free(sentence);
+}
+
+bool evidence_has_gap(const struct scenario *scenario, const bool *struck, unsigned unmet)
+{
+    if (!scenario->evidence || scenario->evidence->queues == 0)
+        return false;
+    g_autoptr(GArray) gaps = gaps_met(scenario, scenario->evidence, struck, unmet);
+    return gaps->len > 0;
 }
 
 GPtrArray *evidence_doubts(const struct scenario *scenario, const bool *struck, unsigned unmet)

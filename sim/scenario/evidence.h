@@ -10,6 +10,8 @@
 /* One line without a label or a full stop. It begins with "measured", "recorded", "read" or "describes". The caller
  * frees it. */
 char *evidence_text(const struct scenario *scenario);
+/* The same without the lists of changed keys, borrowed rules and values outside the recordings. */
+char *evidence_short_text(const struct scenario *scenario);
 /* Names a setting that the profile's broker lacks: "RabbitMQ 4.2.5 has no 'replication: passive'". NULL: the
  * broker has everything, or there is no profile. */
 const char *evidence_lack(const struct scenario *scenario);
@@ -18,6 +20,8 @@ const char *evidence_lack(const struct scenario *scenario);
  * recording that differs from its prediction. `struck` is by fault. `unmet`: bits of enum profile_situation that the
  * runs rule out. The caller frees the array. */
 GPtrArray *evidence_doubts(const struct scenario *scenario, const bool *struck, unsigned unmet);
+/* Whether one of these doubts is about a rule that crashq lacks. */
+bool evidence_has_gap(const struct scenario *scenario, const bool *struck, unsigned unmet);
 
 /* For the loader, of a valid scenario with a profile. `root` is its tree with the values of the profile, and `tree` has
  * every default. `served`: its clients include a real program. */

@@ -169,14 +169,18 @@ static bool denies_profile(const char *statement)
 }
 
 /* A caveat limits the verdict, so the page never folds it away. */
-static void statements_write(struct json *json, char **statements, bool caveats)
+static void statements_write(struct json *json, const struct report *report, bool caveats)
 {
     json_open(json, caveats ? "caveats" : "statements", '[');
-    for (char **text = statements; *text != NULL; text++)
-        if (caveats ==
-            (denies_profile(*text) ||
-             g_regex_match_simple("^(Note: )?(Not fully tested|The run stopped early|Doubtful): ", *text, 0, 0)))
-            json_string(json, NULL, *text);
+    for (int labelled = 0; labelled <= 1; labelled++)
+        for (guint i = 0; i < report->blocks->len; i++) {
+            const struct page_block *block = report->blocks->pdata[i];
+            if (block->kind != BLOCK_ANSWER || (block->label != NULL) != labelled)
+                continue;
+            g_autofree char *text = block_sentence(block);
+            if (caveats == (block->role == STATEMENT_CAVEAT || block->role == STATEMENT_DOUBT || denies_profile(text)))
+                json_string(json, NULL, text);
+        }
     json_close(json, ']');
 }
 
@@ -196,8 +200,8 @@ static void conclusion_write(struct json *json, const struct report *report)
                 : outcome == OUTCOME_HELD && !denied ? "good"
                 : outcome == OUTCOME_FAILED          ? "bad"
                                                      : "open");
-    statements_write(json, statements, true);
-    statements_write(json, statements, false);
+    statements_write(json, report, true);
+    statements_write(json, report, false);
 }
 
 /* ---- one run ---- */

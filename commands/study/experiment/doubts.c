@@ -74,19 +74,23 @@ void doubts_json(struct json *json, const struct experiment *experiment)
             json_unsigned(json, NULL, (guint)__builtin_ctz(left));
         json_close(json, ']');
     }
-    bool doubtful = false;
+    bool doubtful = false, unmodelled = false;
     json_open(json, "doubts", '[');
     if (scenario->profile != NULL && !scenario_is_real(scenario)) {
         g_autofree bool *struck = g_new0(bool, scenario->fault_count + 1);
         for (guint run = 0; run < experiment->results->len; run++)
             for (uint32_t i = 0; i < scenario->fault_count; i++)
                 struck[i] |= ((const struct run_result *)experiment->results->pdata[run])->faults[i].struck != 0;
-        g_autoptr(GPtrArray) sentences = evidence_doubts(scenario, struck, situations_unmet(experiment));
+        unsigned unmet = situations_unmet(experiment);
+        g_autoptr(GPtrArray) sentences = evidence_doubts(scenario, struck, unmet);
         for (guint i = 0; i < sentences->len; i++)
             json_string(json, NULL, sentences->pdata[i]);
         doubtful = sentences->len > 0;
+        unmodelled = doubtful && evidence_has_gap(scenario, struck, unmet);
     }
     json_close(json, ']');
+    if (unmodelled)
+        json_bool(json, "unmodelled", true);
     if (doubtful)
         ask_json(json, experiment->shape, "scenario.yaml", experiment_telling_run(experiment)->seed);
 }

@@ -109,6 +109,7 @@ static char *overlaps_text(const struct experiment *experiment, const struct fou
     return g_strconcat(list, earlier != NULL ? ", right after " : NULL, earlier, NULL);
 }
 
+/* NULL: no fault was active. */
 static char *cause_text(const struct experiment *experiment, const struct found_outage *found)
 {
     const GArray *spans = found->run->measures->fault_spans;
@@ -121,7 +122,7 @@ static char *cause_text(const struct experiment *experiment, const struct found_
            strcmp(experiment->scenario->faults[fault].name, found->outage.cause) != 0)
         fault++;
     if (fault == experiment->scenario->fault_count)
-        return g_strdup(faultless_text(experiment, found));
+        return NULL;
     for (guint i = 0; i < spans->len; i++) {
         const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
         if (span->fault == fault && span->begin_ns <= since_ns && since_ns <= span->end_ns)
@@ -132,7 +133,7 @@ static char *cause_text(const struct experiment *experiment, const struct found_
 
 static const char *queue_label(const struct experiment *experiment, uint32_t queue)
 {
-    return queue < experiment->scenario->queue_count ? experiment->scenario->queues[queue].name : "no queue";
+    return queue < experiment->scenario->queue_count ? experiment->scenario->queues[queue].name : OUTAGE_NO_QUEUE;
 }
 
 /* Keeps the first `each` outages of each side of each queue. */
@@ -216,7 +217,9 @@ void outages_json(struct json *json, const struct experiment *experiment)
         json_number(json, "end", in_seconds(one->outage.end_ns));
         json_range(json, "bounds",
                    (struct value_range){one->outage.censored != 0, in_seconds(found_length(one)), INFINITY});
-        json_string(json, "cause", cause);
+        if (cause == NULL)
+            json_bool(json, "faultless", true);
+        json_string(json, "cause", cause != NULL ? cause : faultless_text(experiment, one));
         json_close(json, '}');
     }
     json_close(json, ']');

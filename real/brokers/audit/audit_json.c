@@ -68,6 +68,7 @@ static void json_failures(struct json *json, const struct audit *audit)
         json_string(json, "name", failure->name);
         json_string(json, "description", failure->description);
         json_bool(json, "simulated", trial != NULL);
+        json_string(json, "short_evidence", trial != NULL ? trial->cases[0].short_evidence : NULL);
         json_string(json, "evidence", trial != NULL ? trial->cases[0].evidence : NULL);
         json_close(json, '}');
     }
@@ -284,6 +285,8 @@ static void json_plan(struct json *json, const struct audit *audit)
 {
     const struct plan *plan = audit->plan;
     json_bool(json, "planned", !audit->input.no_plan);
+    if (!audit->input.no_plan && !audit->searched)
+        json_bool(json, "plan_interrupted", true);
     if (plan == NULL) {
         json_string(json, "plan", NULL);
         return;

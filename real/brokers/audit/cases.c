@@ -80,6 +80,7 @@ void trial_free(struct trial *trial)
     for (guint i = 0; i < trial->case_count; i++) {
         g_free(trial->cases[i].file);
         g_free(trial->cases[i].evidence);
+        g_free(trial->cases[i].short_evidence);
         g_free(trial->cases[i].problem.text);
     }
     g_free(trial->cases);

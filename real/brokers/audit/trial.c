@@ -138,22 +138,22 @@ static struct tree_node *case_tree(void *cases, guint index)
 }
 
 /* The scenario of a run is loaded without its evidence. */
-static char *case_evidence(const struct audit_case *one)
+static void case_evidence_find(struct audit_case *one)
 {
     g_autoptr(GPtrArray) problems = NULL;
     struct tree_node *tree = audit_case_tree(one);
     struct scenario *scenario = scenario_load_tree(one->trial->setup->scenario->file, tree, NULL, &problems);
-    char *text = scenario != NULL ? evidence_text(scenario) : NULL;
+    one->evidence = scenario != NULL ? evidence_text(scenario) : NULL;
+    one->short_evidence = scenario != NULL ? evidence_short_text(scenario) : NULL;
     scenario_free(scenario);
     tree_free(tree);
-    return text;
 }
 
 static void case_read(void *cases, guint index, const struct experiment *experiment, const struct run_result *run)
 {
     struct audit_case *one = ((GPtrArray *)cases)->pdata[index];
     if (one->evidence == NULL && one == one->trial->cases && *one->trial->setup->label == '\0') /* no other is told */
-        one->evidence = case_evidence(one);
+        case_evidence_find(one);
     run_read(one, experiment, run);
 }
 

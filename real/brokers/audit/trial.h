@@ -15,7 +15,7 @@ struct audit_case {
     uint32_t node;
     bool backlog;
     bool unsynced; /* no queue has an fsync; only the losses of those without one of their own count */
-    char *evidence;
+    char *evidence, *short_evidence;
     struct judgement problem; /* of its worst run; its text is NULL if no run had a problem */
     guint64 problem_seed;
 };

@@ -226,11 +226,9 @@ static void evidence_add(const struct subject *subject, const struct sheet *shee
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GString) line = g_string_new(NULL);
     for (guint i = 0; (item = field_item(failures, "", i)) != NULL; i++) {
-        g_auto(GStrv) clauses = g_strsplit(field_text(item, "evidence"), "; ", -1);
+        g_auto(GStrv) clauses = g_strsplit(field_text(item, "short_evidence"), "; ", -1);
         for (char **clause = clauses; *clause != NULL && !field_is(item, "name", "none"); clause++) {
-            if (g_str_has_prefix(*clause, "outside the recordings") ||
-                g_str_has_prefix(*clause, "the scenario changes") || g_str_has_prefix(*clause, "modelled on") ||
-                !g_hash_table_add(told, g_strdup(*clause)))
+            if (!g_hash_table_add(told, g_strdup(*clause)))
                 continue;
             g_autoptr(GPtrArray) owners = clause_owners(failures, *clause);
             g_autofree char *names = list_words(owners);
@@ -297,7 +295,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     uncounted_answer_add(subject, sheet);
     audit_alerts_answer_add(subject);
     audit_plan_answer_add(subject, sheet);
-    if (g_str_has_prefix(note, "INTERRUPTED"))
+    if (field_is(result, "plan_interrupted", "true"))
         report_add(subject->report, BLOCK_ANSWER, "%s.", note);
     if (field_count(result, "risks") > 0 && result_outcome(result) == OUTCOME_HELD && field(result, "gate") == NULL)
         report_add(subject->report, BLOCK_ANSWER, "Risks change the verdict only with --fail-on or --baseline.");

@@ -94,7 +94,7 @@ void prediction_add(const struct subject *subject)
     comparison_add(subject, live);
     basis_add(subject, live);
     warnings_add(subject, live);
-    answers_copy(subject, "live.notes", "Note: ");
+    answers_copy(subject, "live.notes", STATEMENT_NOTE, "Note: ");
     if (result_kind(subject->result) == RESULT_LIVE)
         report_add(subject->report, BLOCK_TEXT, "All that follows is measured. A real run cannot be replayed exactly.");
 }
@@ -191,7 +191,7 @@ static void variant_answers_add(const struct subject *subject, struct json_objec
     if (*failures != '\0')
         report_add(own.report, BLOCK_ANSWER, "%s", failures);
     if (field(entry, "vacuous") != NULL)
-        report_add(own.report, BLOCK_ANSWER, "Not fully tested: %s.", field_text(entry, "vacuous"));
+        report_statement(own.report, STATEMENT_CAVEAT, "Not fully tested: %s.", field_text(entry, "vacuous"));
     if (verdict != NULL) {
         loss_answer_add(&own);
         outage_answers_add(&own);
@@ -201,7 +201,7 @@ static void variant_answers_add(const struct subject *subject, struct json_objec
     guint harmless = own.report->blocks->len;
     comparison_add(&own, field(entry, "live"));
     warnings_add(&own, field(entry, "live"));
-    answers_copy(&own, "live.notes", "Note: ");
+    answers_copy(&own, "live.notes", STATEMENT_NOTE, "Note: ");
     for (guint i = 0; i < own.report->blocks->len; i++) {
         const struct page_block *block = own.report->blocks->pdata[i];
         bool fails = i == 0 && (*failures != '\0' || field(entry, "vacuous") != NULL);
@@ -217,8 +217,8 @@ void report_of_live_variants(struct subject *subject)
     guint count = field_count(entries, "");
     origin_add(subject, "%s %s", field_text(first, "live.broker"), field_text(first, "live.version"));
     if (count < field_number(subject->result, "variants_asked"))
-        report_add(subject->report, BLOCK_ANSWER, "Not fully tested: only %u of %s variants were measured.", count,
-                   field_text(subject->result, "variants_asked"));
+        report_statement(subject->report, STATEMENT_CAVEAT, "Not fully tested: only %u of %s variants were measured.",
+                         count, field_text(subject->result, "variants_asked"));
     for (guint i = 0; i < count; i++)
         variant_answers_add(subject, field_item(entries, "", i));
     report_add(subject->report, BLOCK_SECTION, "Predicted beside measured");

@@ -8,10 +8,10 @@ void program_failures_add(const struct subject *subject)
     if (program == NULL)
         return;
     guint first = subject->report->blocks->len;
-    answers_copy(subject, "program.failures", "The program FAILED: ");
+    answers_copy(subject, "program.failures", STATEMENT_PLAIN, "The program FAILED: ");
     if (failure != NULL && field(program, "first_lost") != NULL)
         ((struct page_block *)subject->report->blocks->pdata[first])->severity = SEVERITY_LOST;
-    answers_copy(subject, "program.undecided", "Undecided: ");
+    answers_copy(subject, "program.undecided", STATEMENT_PLAIN, "Undecided: ");
     enum outcome_kind outcome = failure != NULL ? OUTCOME_FAILED : undecided != NULL ? OUTCOME_UNTESTED : OUTCOME_HELD;
     if (outcome != OUTCOME_HELD || field_number(program, "connections") > 0)
         report_case(subject->report, outcome, field_text(failure != NULL ? failure : undecided, ""),
@@ -22,15 +22,16 @@ static void virtual_time_add(const struct subject *subject, struct json_object *
 {
     struct json_object *limit = NULL;
     for (guint i = 0; (limit = field_item(record, "limits", i)) != NULL; i++)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: the clock fell back to the real pace, because %s. Another run can differ.",
-                   field_text(limit, ""));
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: the clock fell back to the real pace, because %s. Another run can differ.",
+                         field_text(limit, ""));
     if (field_is(record, "second_run", "same"))
         report_add(subject->report, BLOCK_ANSWER, "The failure is repeatable: a second run had the same fingerprint.");
     if (field_is(record, "second_run", "different"))
-        report_add(subject->report, BLOCK_ANSWER,
-                   "Note: a second run had another fingerprint, so the failure may not repeat. Files of an earlier "
-                   "run are the usual cause: keep them in $TMPDIR.");
+        report_statement(
+            subject->report, STATEMENT_NOTE,
+            "Note: a second run had another fingerprint, so the failure may not repeat. Files of an earlier "
+            "run are the usual cause: keep them in $TMPDIR.");
 }
 
 void program_notes_add(const struct subject *subject)
@@ -43,6 +44,6 @@ void program_notes_add(const struct subject *subject)
                    "The program opened %.0f connection%s, published %.0f message%s, sent %s again, and got %.0f %s.",
                    connections, plural_ending(connections), messages, plural_ending(messages),
                    field_text(program, "sent_again"), deliveries, deliveries == 1 ? "delivery" : "deliveries");
-    answers_copy(subject, "program.notes", "Note: ");
+    answers_copy(subject, "program.notes", STATEMENT_NOTE, "Note: ");
     virtual_time_add(subject, field(program, "virtual_time"));
 }

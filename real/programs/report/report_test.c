@@ -143,11 +143,11 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     if (deeds->len > 0)
         report_add(report, BLOCK_ANSWER, "crashq %s.", list);
     if (field_is(test, "older_profile", "true"))
-        report_add(report, BLOCK_ANSWER,
-                   "Note: RabbitMQ 4.2 refuses the frame_max of this client, so crashq simulated %s.",
-                   field_text(test, "profile"));
+        report_statement(report, STATEMENT_NOTE,
+                         "Note: RabbitMQ 4.2 refuses the frame_max of this client, so crashq simulated %s.",
+                         field_text(test, "profile"));
     if (field_is(test, "bodies_unused", "true"))
-        report_add(report, BLOCK_ANSWER, "Note: --bodies had no effect, because no consumer lacked messages.");
+        report_statement(report, STATEMENT_NOTE, "Note: --bodies had no effect, because no consumer lacked messages.");
     if (test_halted(test))
         report_add(report, BLOCK_ANSWER, "No failure was tried, because the run without faults must hold first.");
     else if (*unfed != '\0')
@@ -176,14 +176,15 @@ static void setting_answer(const struct subject *subject, struct json_object *te
                    "Not tested: work that is never published, acknowledged too early or done twice. For that, append "
                    "'want ID' and 'done ID' to the file $CRASHQ_LEDGER, or match lines of the output with --ledger.");
     if (field_is(test, "kept_writes", "true"))
-        report_add(report, BLOCK_ANSWER,
-                   "Note: the machine permitted no overlay, so each run saw the files of the earlier ones, except in "
-                   "$TMPDIR.");
+        report_statement(
+            report, STATEMENT_NOTE,
+            "Note: the machine permitted no overlay, so each run saw the files of the earlier ones, except in "
+            "$TMPDIR.");
     struct json_object *limit;
     for (guint i = 0; (limit = field_item(test, "limits", i)) != NULL; i++)
-        report_add(report, BLOCK_ANSWER,
-                   "Note: the clock fell back to the real pace, because %s. Another test can differ.",
-                   field_text(limit, ""));
+        report_statement(report, STATEMENT_NOTE,
+                         "Note: the clock fell back to the real pace, because %s. Another test can differ.",
+                         field_text(limit, ""));
 }
 
 /* ---- the table ---- */
