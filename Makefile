@@ -4,6 +4,7 @@
 ##   make install       install the tuned program below PREFIX (and DESTDIR); `make uninstall` removes it
 ##   make deb           build a Debian package in build/
 ##   make test          install the tools of the tests, and run the tests
+##   make test-engine   build and test the engine alone, with only glib, gsl, libyaml and cmocka
 ##   make transcripts   rewrite the transcripts of the protocol tests in tests/transcripts
 ##   make test-long     the tests of tests/long.txt, such as the outputs of all scenarios, the recordings and the theory
 ##   make test-san      build with clang's sanitizers; run the unit tests, the scenarios and the corpus of each fuzz target
@@ -95,12 +96,13 @@ PURE  := $(patsubst %/,%,$(sort $(dir $(wildcard models/*/*.c)))) sim/world sim/
 HOSTED := $(filter-out $(PURE),$(patsubst %/,%,$(sort $(dir $(wildcard sim/*/*.c analysis/*/*.c commands/*/*.c commands/*/*/*.c real/*/*.c real/*/*/*.c)))))
 HOT   := $(PURE) analysis/statistics analysis/text analysis/measures commands/study/experiment# tuned by a profile
 WARM  := real/supervisor# optimised, but not tuned
+ENGINE := $(PURE) sim/scenario analysis/statistics analysis/text analysis/measures analysis/engine
+LIBS_ENGINE := glib-2.0 gsl yaml-0.1
 LIBS_HOSTED := glib-2.0 gsl yaml-0.1 json-c libevent_core libevent_extra libevent_openssl openssl librabbitmq libnats rdkafka
-LIBS_TESTS  := cmocka
 
-PKG_CFLAGS := $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null)
-PKG_LIBS   = $(shell pkg-config --libs $(LIBS_HOSTED) 2>/dev/null)
-TEST_LIBS  = $(shell pkg-config --libs $(LIBS_TESTS) 2>/dev/null)
+PKG_CFLAGS    := $(shell pkg-config --cflags $(LIBS_HOSTED) 2>/dev/null || pkg-config --cflags $(LIBS_ENGINE) 2>/dev/null)
+PKG_LIBS       = $(shell pkg-config --libs $(LIBS_HOSTED) 2>/dev/null)
+TEST_LIBS      = $(shell pkg-config --libs cmocka 2>/dev/null)
 
 # ---- nothing below here needs an edit to add a file ----
 
@@ -112,7 +114,8 @@ SRC  = $(filter-out $(HOST),$(wildcard $(1)/*.c))
 OBJ  = $(patsubst %.c,$(BUILD)/%.o,$(call SRC,$(1)))
 LIB  = $(BUILD)/lib$(subst /,_,$(1)).a
 ROOMS := $(HOSTED) $(PURE)
-ARCHIVES := $(foreach room,$(ROOMS),$(if $(call SRC,$(room)),$(call LIB,$(room))))
+ARCHIVES_OF = $(foreach room,$(1),$(if $(call SRC,$(room)),$(call LIB,$(room))))
+ARCHIVES   := $(call ARCHIVES_OF,$(ROOMS))
 
 TESTS   := $(wildcard tests/*/test_*.c tests/*/*/test_*.c tests/*/*/*/test_*.c)
 TEST_BINS := $(patsubst tests/%.c,$(BUILD)/tests/%,$(TESTS))
@@ -121,17 +124,21 @@ LONE_TESTS := tests/sim/scenario/test_alone.c tests/sim/check/test_by_hand.c tes
 JOINT_TESTS := $(filter-out $(LONE_TESTS),$(TESTS))
 BENCHES := $(patsubst tests/bench/%.c,$(BUILD)/tests/bench/%,$(wildcard tests/bench/bench_*.c))
 FUZZERS := $(patsubst tests/fuzz/%.c,$(BUILD)/tests/fuzz/%,$(wildcard tests/fuzz/fuzz_*.c))
-SUPPORT_OBJ := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)) $(REAL_ROWS)) $(HOST:%.c=$(BUILD)/%.o)
+ENGINE_TESTS := $(filter $(ENGINE:%=tests/%/test_%) tests/transcripts/%,$(TESTS))
+# The tests of the engine are always linked without the other folders and their libraries.
+ENGINE_LINKED := $(HOST:%.c=$(BUILD)/%.o) $(call ARCHIVES_OF,$(ENGINE))
+SUPPORT_OBJ   := $(patsubst %.c,$(BUILD)/%.o,$(filter-out %/suite.c,$(wildcard tests/support/*.c)))
+ALL_LINKED    := $(patsubst %.c,$(BUILD)/%.o,$(REAL_ROWS) $(HOST)) $(ARCHIVES)
 
 .DEFAULT_GOAL := all
-.PHONY: all crashq tests fuzzers benches help setup test transcripts test-long test-san test-mutants test-release test-real test-plans test-browser record bench-live test-install lint demo answers studies fidelity referee bench mutants fuzz clean always
+.PHONY: all crashq tests fuzzers benches help setup test test-engine transcripts test-long test-san test-mutants test-release test-real test-plans test-browser record bench-live test-install lint demo answers studies fidelity referee bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
 
 all: crashq
 crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
 	@cmp -s $< $@ || cp -f $< $@
-tests: $(TEST_BINS)
+tests: $(TEST_BINS) $(BUILD)/example
 fuzzers: $(FUZZERS)
 benches: $(BENCHES) $(BUILD)/tests/real/brokers/live/bench $(BUILD)/tests/real/programs/amqp/load
 
@@ -146,7 +153,7 @@ HOSTED_OBJ := $(foreach room,$(HOSTED),$(call OBJ,$(room)))
 TEST_OBJ   := $(TESTS:%.c=$(BUILD)/%.o)
 COLD_OBJ   := $(foreach room,$(filter-out $(HOT) $(WARM),$(HOSTED)),$(call OBJ,$(room)))
 $(HOSTED_OBJ): private ALL_CPPFLAGS += $(PKG_CFLAGS)
-$(BUILD)/tests/%.o: private ALL_CPPFLAGS += $(PKG_CFLAGS)
+$(BUILD)/tests/%.o $(BUILD)/docs/%.o: private ALL_CPPFLAGS += $(PKG_CFLAGS)
 LEVEL := hot
 $(COLD_OBJ): private LEVEL := cold
 $(TEST_OBJ): private LEVEL := test
@@ -155,7 +162,7 @@ COMPILE = $(CCACHE) $(CC) $(ALL_CPPFLAGS) $(OPT_$(MODE)_$(LEVEL)) $(ALL_CFLAGS) 
 # Reading glib.h is a third of the work for a file outside the pure zone. gcc needs a precompiled header for each level.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
 PRECOMPILED := $(foreach level,hot cold test,$(BUILD)/pch/$(level).h.gch)
-$(HOSTED_OBJ) $(TEST_OBJ): private USE_PCH = -include $(BUILD)/pch/$(LEVEL).h -Winvalid-pch
+$(HOSTED_OBJ) $(TEST_OBJ): private FIRST_HEADERS = -include $(BUILD)/pch/$(LEVEL).h -Winvalid-pch
 $(HOSTED_OBJ) $(TEST_OBJ): | $(PRECOMPILED)
 $(PRECOMPILED): LEVEL = $*
 $(PRECOMPILED): $(BUILD)/pch/%.h.gch:
@@ -164,7 +171,7 @@ endif
 
 $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
-	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(COMPILE) $(USE_PCH) -c $< -o $@
+	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(COMPILE) $(FIRST_HEADERS) -c $< -o $@
 
 # The functions of a plan's script are part of the program, each file as a string.
 $(call LIB,real/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard real/brokers/audit/steps/*.bash))
@@ -180,6 +187,10 @@ MAIN_OBJ := $(patsubst %.c,$(BUILD)/%.o,commands/cli/main.c $(HOST) $(REAL_ROWS)
 $(BUILD)/crashq: $(MAIN_OBJ) $(ARCHIVES)
 	$(call LINK_PROGRAM)
 
+$(BUILD)/example: $(BUILD)/docs/development/example.o $(ENGINE_LINKED)
+	$(call LINK_PROGRAM)
+$(BUILD)/example $(ENGINE_TESTS:%.c=$(BUILD)/%) $(patsubst %,$(BUILD)/%suite,$(sort $(dir $(ENGINE_TESTS)))): LIBS_HOSTED := $(LIBS_ENGINE)
+
 # The four main uses alone, for tests/house/check_wall.
 $(BUILD)-lab/crashq: $(filter-out $(BUILD)/real/% $(BUILD)/libreal_%,$(MAIN_OBJ) $(ARCHIVES))
 	@mkdir -p $(@D)
@@ -188,13 +199,14 @@ $(BUILD)-lab/crashq: $(filter-out $(BUILD)/real/% $(BUILD)/libreal_%,$(MAIN_OBJ)
 # The program that is installed and measured.
 FASTEST := $(BUILD)$(if $(TUNED),-tuned)/crashq
 
-$(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ARCHIVES)
+$(BUILD)/tests/%: $(BUILD)/tests/%.o $(SUPPORT_OBJ) $(ALL_LINKED)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # The tests of a folder are one program, which has the name of each test as a hard link (tests/support/suite.c).
-$(JOINT_TESTS:%.c=$(BUILD)/%.o): private ALL_CPPFLAGS += -Dmain=main_$(basename $(@F))
+$(JOINT_TESTS:%.c=$(BUILD)/%.o): private FIRST_HEADERS += -include tests/support/suite.h -DTEST_MAIN=main_$(basename $(@F))
 define suite
-$(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)test_%.c,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) $(ARCHIVES)
+$(BUILD)/$(1)suite: $(patsubst %.c,$(BUILD)/%.o,$(filter $(1)test_%.c,$(JOINT_TESTS)) tests/support/suite.c) $(SUPPORT_OBJ) \
+		$(if $(filter $(1)test_%,$(ENGINE_TESTS)),$(ENGINE_LINKED),$(ALL_LINKED))
 	$$(call LINK_PROGRAM,-rdynamic) $$(TEST_LIBS) -lm
 $(patsubst %.c,$(BUILD)/%,$(filter $(1)test_%.c,$(JOINT_TESTS))): $(BUILD)/$(1)suite
 	@ln -f $$< $$@
@@ -207,11 +219,11 @@ $(BUILD)/tests/sim/scenario/test_alone: $(BUILD)/tests/sim/scenario/test_alone.o
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its toy replaces sim/world, which the tables of the program would bring back
-$(BUILD)/tests/sim/check/test_by_hand: $(BUILD)/tests/sim/check/test_by_hand.o $(filter-out %/tables.o $(BUILD)/real/%,$(SUPPORT_OBJ)) $(ARCHIVES)
+$(BUILD)/tests/sim/check/test_by_hand: $(BUILD)/tests/sim/check/test_by_hand.o $(filter-out %/tables.o,$(SUPPORT_OBJ)) $(ENGINE_LINKED)
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 # its mock replaces the real brokers
-$(BUILD)/tests/commands/lab/search/test_real_engine: $(BUILD)/tests/commands/lab/search/test_real_engine.o $(filter-out %/row_engine.o,$(SUPPORT_OBJ)) $(ARCHIVES)
+$(BUILD)/tests/commands/lab/search/test_real_engine: $(BUILD)/tests/commands/lab/search/test_real_engine.o $(SUPPORT_OBJ) $(filter-out %/row_engine.o,$(ALL_LINKED))
 	$(call LINK_PROGRAM) $(TEST_LIBS) -lm
 
 $(FUZZERS): private ALL_LDFLAGS += -fsanitize=fuzzer
@@ -234,6 +246,12 @@ setup:
 test: setup
 	@$(MAKE) $(PARALLEL) crashq tests
 	@JOBS=$(JOBS) tests/run $(BUILD)
+
+test-engine:
+	@tests/setup engine
+	@$(MAKE) $(PARALLEL) $(BUILD)/example $(ENGINE_TESTS:%.c=$(BUILD)/%)
+	@$(BUILD)/example scenarios/one-node.yaml
+	@JOBS=$(JOBS) tests/run $(BUILD) $(ENGINE_TESTS:.c=)
 
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
 	@$< --update

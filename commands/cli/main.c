@@ -2,10 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <gsl/gsl_errno.h>
-
+#include "analysis/engine/engine.h"
 #include "commands/cli/cli.h"
-#include "commands/cli/tables.h"
 
 #ifndef CRASHQ_COMMIT
 #define CRASHQ_COMMIT ""
@@ -47,7 +45,6 @@ int main(int argc, char **argv)
 {
     const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
     process_prepare(command != NULL && command->only_prints);
-    gsl_set_error_handler_off();
-    tables_install();
+    engine_init();
     return cli_finish(command_named(argc, argv));
 }

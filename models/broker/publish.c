@@ -217,7 +217,7 @@ static enum way way_to(const struct node *node, uint16_t queue)
 
 /* `pending` 0: nothing waits for the answer. */
 static void routed_copy_post(struct step *step, uint16_t queue, struct content_ref content, uint32_t pending,
-                        const struct frame *publish)
+                             const struct frame *publish)
 {
     struct node *node = step->node;
     struct session *session = session_at(node, queue);

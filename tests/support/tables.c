@@ -1,7 +1,7 @@
 /* Tests, benchmarks and fuzz targets load scenarios with the tables of the program. */
-#include "commands/cli/tables.h"
+#include "analysis/engine/engine.h"
 
 __attribute__((constructor)) static void before_main(void)
 {
-    tables_install();
+    engine_init();
 }

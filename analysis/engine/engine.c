@@ -1,12 +1,15 @@
-#include "commands/cli/tables.h"
+#include "analysis/engine/engine.h"
+
+#include <gsl/gsl_errno.h>
 
 #include "analysis/text/severity.h"
 #include "sim/scenario/tables.h"
 #include "sim/world/event.h"
 #include "sim/world/models.h"
 
-void tables_install(void)
+void engine_init(void)
 {
+    gsl_set_error_handler_off();
     scenario_tables = (struct scenario_tables){
         .faults = fault_kinds,
         .measures = measure_rows,
