@@ -162,7 +162,7 @@ COMPILE = $(CCACHE) $(CC) $(ALL_CPPFLAGS) $(OPT_$(MODE)_$(LEVEL)) $(ALL_CFLAGS) 
 # Reading glib.h is a third of the work for a file outside the pure zone. gcc needs a precompiled header for each level.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
 PRECOMPILED := $(foreach level,hot cold test,$(BUILD)/pch/$(level).h.gch)
-$(HOSTED_OBJ) $(TEST_OBJ): private FIRST_HEADERS = -include $(BUILD)/pch/$(LEVEL).h -Winvalid-pch
+$(HOSTED_OBJ) $(filter-out $(PURE:%=$(BUILD)/tests/%/%),$(TEST_OBJ)): private FIRST_HEADERS = -include $(BUILD)/pch/$(LEVEL).h -Winvalid-pch
 $(HOSTED_OBJ) $(TEST_OBJ): | $(PRECOMPILED)
 $(PRECOMPILED): LEVEL = $*
 $(PRECOMPILED): $(BUILD)/pch/%.h.gch:

@@ -276,7 +276,8 @@ static void json_cuts(struct json *json, const struct measures *measures)
 {
     json_open(json, "bounded", '{');
     for (guint i = 0; measures->censoring != NULL && i < measures->censoring->len; i++) {
-        struct measure measure = measures_at(measures, g_array_index(measures->censoring, struct censored_measure, i).index);
+        struct measure measure =
+            measures_at(measures, g_array_index(measures->censoring, struct censored_measure, i).index);
         json_range(json, measure.path, measure.range);
     }
     json_close(json, '}');
