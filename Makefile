@@ -6,14 +6,15 @@
 ##   make test          install the tools of the tests, and run the tests
 ##   make test-engine   build and test the engine alone, with only glib, gsl, libyaml and cmocka
 ##   make transcripts   rewrite the transcripts of the protocol tests in tests/transcripts
-##   make test-long     the tests of tests/long.txt, such as the outputs of all scenarios, the recordings and the theory
+##   make test-long     the tests of tests/long.txt, and the outputs of all scenarios
 ##   make test-san      build with clang's sanitizers; run the unit tests, the scenarios and the corpus of each fuzz target
 ##   make test-mutants  plant a few known bugs, which the commit chooses, and catch them
 ##   make test-real     install RabbitMQ, NATS and Kafka into a cache, and test the commands for real brokers and programs
 ##   make test-plans    install the same brokers, and follow the plans of audits on them
 ##   make test-browser  install Chromium, and test the pages of `crashq report` and `crashq explore` in it
 ##   make test-install  install the last commit from a clone and from a package, and use it
-##   make test-release  the tests before a release: aarch64, Slurm, Zabbix, long draws, fuzzing and the full static analyser
+##   make test-release  the tests before a release: the tuned build, aarch64, Slurm, Zabbix, long draws, fuzzing and the static analyser
+##   make stage-NAME    one stage of tests/stages.ini. It remembers its success for its inputs; ALL=1 runs it anyway
 ##   make lint          clang-format, clang-tidy, shellcheck, gofmt, tsc and eslint
 ##   make fuzz          fuzz each parser for SECONDS_EACH (60) seconds
 ##   make mutants       test the tests: known bugs. SAMPLE=80 SEED=1: drawn changes instead; LIMIT=60: seconds for each hunt
@@ -256,54 +257,12 @@ test-engine:
 transcripts: $(BUILD)/tests/transcripts/test_transcripts
 	@$< --update
 
-test-long: setup
-	@$(MAKE) $(PARALLEL) crashq $(BUILD)-lab/crashq tests benches
-	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/long.txt)
-
-# Half of the scenarios are drawn recordings. Each commit takes another tenth of them through the sanitizers.
-OTHER_DRAWN = /drawn-.*[^$(shell git rev-list --count HEAD | tail -c 2)][.]yaml
-test-san: setup
-	@$(MAKE) $(PARALLEL) MODE=san CC=clang BUILD=build/clang-san build/clang-san/crashq tests fuzzers
-	@JOBS=$(JOBS) OMIT='^(theory|studies)/|$(OTHER_DRAWN)' tests/run build/clang-san releases/check_outputs $(filter-out $(shell sed '/ /d' tests/long.txt tests/release.txt),$(TESTS:tests/%.c=%))
-	@SECONDS_EACH=0 tests/fuzz/run build/clang-san
-
-test-mutants: setup
-	@tests/mutants/run --no-hunt $$(tests/mutants/of_commit)
-
-test-release:
-	@tests/setup test arm live kafka
-	@$(MAKE) $(PARALLEL) crashq tests
-	@JOBS=$(JOBS) tests/run $(BUILD) $$(grep -v '^#' tests/release.txt)
-	@tests/answers
-	@tests/real/brokers/live/run $(BUILD) virtual_clusters beside_kafka beside_rabbitmq artemis
-	@tests/commands/study/shards/slurm/run $(BUILD)
-	@tests/real/brokers/monitor/run $(BUILD) real_zabbix
-	@$(MAKE) --no-print-directory fuzz SECONDS_EACH=10
-	@$(MAKE) --no-print-directory lint
-
-test-real:
-	@tests/setup live
-	@$(MAKE) $(PARALLEL) crashq
-	@tests/setup serve
-	@tests/real/programs/serve/run $(BUILD)
-	@tests/setup amqp
-	@tests/real/programs/amqp/run $(BUILD)
-	@tests/real/programs/clients/run $(BUILD)
-	@tests/real/programs/clients/findings $(BUILD)
-	@tests/real/brokers/monitor/run $(BUILD)
-	@tests/setup kafka
-	@tests/real/brokers/live/run $(BUILD)
-	@tests/real/brokers/audit/real_gain $(BUILD) && echo "  ok    real/brokers/audit/real_gain"
-
-test-plans:
-	@tests/setup test serve kafka clients
-	@$(MAKE) $(PARALLEL) crashq
-	@tests/real/brokers/audit/real_plan $(BUILD)
-
-test-browser:
-	@tests/setup browser
-	@$(MAKE) $(PARALLEL) crashq
-	@tests/browser/run $(BUILD)
+# tests/stages.ini has these stages, and their groups.
+STAGES = @tests/setup test && BUILD=$(BUILD) JOBS=$(JOBS) tests/stages
+test-long test-san test-mutants test-real test-plans test-browser test-install test-release: test-%:
+	$(STAGES) $*
+stage-%: always
+	$(STAGES) $*
 
 record:
 	@tests/setup live kafka
@@ -327,17 +286,12 @@ bench-live:
 	@$(MAKE) $(PARALLEL) $(BUILD)/tests/real/brokers/live/bench
 	@for b in nats rabbitmq-4.2; do $(BUILD)/tests/real/brokers/live/bench $${b%-*} "$$(tests/brokers $$b)" || exit 1; done
 
-test-install:
-	@tests/setup test deb
-	@$(MAKE) $(PARALLEL) crashq
-	@tests/commands/package/run $(BUILD)
-
 lint:
 	@tests/setup lint
 	@tests/house/lint_bites
 	@tests/lint
 	@tests/browser/lint
-	@pyflakes3 $$(git ls-files "*.py")
+	@pyflakes3 $$(git ls-files "*.py") $$(git grep -l '^#!/usr/bin/env python3' tests)
 
 bench:
 	@tests/setup test bench

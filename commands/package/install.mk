@@ -1,5 +1,6 @@
 # Installation. The program finds its data in ../share/crashq, so an installed tree can be moved as a whole.
 PREFIX ?= /usr/local
+DEB_BUILD := build/deb
 ROOT    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 DATA_FILES = $(sort $(shell find plots scenarios -type f))
@@ -41,7 +42,7 @@ uninstall:
 
 deb:
 	@tests/setup deb
-	@rm -rf build/deb/debian
+	@rm -rf $(DEB_BUILD)/debian
 	@eval "$$(dpkg-buildflags --export=sh)"; \
-	$(MAKE) --no-print-directory install BUILD=build/deb PREFIX=/usr DESTDIR=build/deb/debian/crashq
-	@commands/package/deb build/deb build
+	$(MAKE) --no-print-directory install BUILD=$(DEB_BUILD) PREFIX=/usr DESTDIR=$(DEB_BUILD)/debian/crashq
+	@commands/package/deb $(DEB_BUILD) build

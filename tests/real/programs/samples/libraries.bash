@@ -15,6 +15,10 @@ for_jars() {
 
 # prepare NAME FILE...: fills the folder NAME of the cache with the function for_NAME, unless these files are unchanged
 prepare() {
+  mkdir -p "$cache"
+  { flock 9; prepare_locked "$@"; } 9>"$cache/$1.lock"
+}
+prepare_locked() {
   local folder=$cache/$1 sum
   sum=$(cat "${@:2}" | sha256sum)
   [ "$(cat "$folder/installed" 2>/dev/null)" != "$sum" ] || return 0
