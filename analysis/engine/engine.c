@@ -1,3 +1,5 @@
+/* Initialises the simulation library (engine.h). It gives the scenario loader the tables of all faults, measures,
+ * events and broker models. */
 #include "analysis/engine/engine.h"
 
 #include <gsl/gsl_errno.h>

@@ -15,7 +15,7 @@ static const struct {
 /* An outage begins with the first request that waits, which can be on its way this long before the fault. */
 #define OUTAGE_LEAD_S 0.1
 
-/* Strikes whose outages overlap, so that no outage belongs to only one of them. */
+/* Injected faults (strikes) whose outages overlap, so that no outage belongs to only one of them. */
 struct episode {
     double at, next; /* its first strike; that of the next episode */
     double origin;   /* the time 0 of its row. NAN: it lacks the chosen fault */

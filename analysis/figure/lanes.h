@@ -1,4 +1,5 @@
-/* The faults and outages of a run, as bars. figure_events.c reads them. */
+/* The faults and outages of a run as bars on a time axis, for figures. A lane is a row of bars: faults, publish outages
+ * or delivery outages. figure_events.c reads the bars from a stored result. */
 #ifndef CRASHQ_LANES_H
 #define CRASHQ_LANES_H
 

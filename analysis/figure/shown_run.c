@@ -1,4 +1,5 @@
-/* Which run of each variant a figure of events shows. */
+/* Chooses the run that a figure of events, such as a timeline, shows. A result has one run for each random seed and
+ * each variant (a named configuration), but such a figure shows only one run of each variant. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

@@ -1,3 +1,5 @@
+/* Lays out the figure of a parameter sweep, which runs a scenario with each combination of some settings. It assigns
+ * each varied setting to the x axis, to the lines, or to the facets (subplots). */
 #include "analysis/figure/swept.h"
 
 #include <math.h>

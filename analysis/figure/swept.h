@@ -1,5 +1,6 @@
-/* Arranges a sweep for a figure. One parameter goes along the x axis, others choose the line, and the rest the facet.
- * A facet has one panel for each measure. */
+/* Lays out the figure of a parameter sweep, which runs a scenario with each combination of some settings. One setting
+ * goes along the x axis, others choose the line, and the rest choose the facet: a subplot with one panel for each
+ * measure. */
 #ifndef CRASHQ_SWEPT_H
 #define CRASHQ_SWEPT_H
 

@@ -1,3 +1,4 @@
+/* Starts child processes such as gnuplot, waits for them, and captures their output (launch.h). */
 #include "analysis/launch/launch.h"
 
 #include <errno.h>

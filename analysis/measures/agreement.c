@@ -1,3 +1,5 @@
+/* Decides whether a prediction of the simulator agrees with a measurement on a real broker. They agree if the measured
+ * median is in the predicted range, or if the medians differ by at most 20 % or 0.2 s. */
 #include "analysis/measures/agreement.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* The ranges of failovers and detections that the drain or the end of the run has cut short.
+/* Computes bounds for failover and failure detection times that a run could not measure to their end (censored values).
+ * Either the run ended first, or its last phase, the drain, repaired the fault.
  *
  * A repair changes the course of a failover, so a later step is known only to take until the repair. A failover without
  * an election, and a silence that a node has not detected, are unfinished. A longer run may count them, or the fault

@@ -1,5 +1,6 @@
-/* The range of each measure that a run can cut short. The other measures count what happened until the run ended:
- * tests/theory/test_bounds.c lists them. */
+/* Computes the lower and upper bound (the range) of each censored measure. A measure is censored if the run ends too
+ * early: an outage that is 5 s old at the end has the range from 5 s to infinity. The other measures only count events
+ * until the end; tests/theory/test_bounds.c lists them. */
 #include <string.h>
 
 #include "analysis/measures/censoring.h"

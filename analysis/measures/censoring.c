@@ -1,4 +1,5 @@
-/* A run can stop a measure before its subject is over. Its value is then only one end of a range.
+/* Records which outages and waits a run has cut short. Their measured lengths are only bounds (censored values). A run
+ * has a load phase, in which producers publish, and then a drain, in which faults are repaired and queues empty.
  *
  *     load                  | drain                  |
  *              fault--------|                              the drain repairs the fault

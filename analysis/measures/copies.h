@@ -1,5 +1,6 @@
-/* Copies a recorder in the middle of a run, so that several continuations of a saved run can be measured. Each function
- * is in the file of its type, and its result is freed like the original. */
+/* Deep copies of the recorder, which collects the measures of a run from its events. With a copy, each continuation of
+ * a saved run has its own measures. Each function is in the file of its type, and its result is freed like the
+ * original. */
 #ifndef CRASHQ_MEASURES_COPIES_H
 #define CRASHQ_MEASURES_COPIES_H
 

@@ -1,5 +1,6 @@
-/* Each kind of harm is under one limit: its own, else that of its severity, else 0. The limit of a severity applies to
- * the sum of its kinds, or to the longest one. */
+/* Checks the scenario's `expect.harm`, which limits all kinds of harm at once, such as losses, duplicates and outages.
+ * Each kind has one limit: its own, else that of its severity class, else 0. The limit of a class applies to the sum of
+ * its kinds, or to the longest one. */
 #include "analysis/measures/expect_harm.h"
 
 #include <math.h>
@@ -31,7 +32,7 @@ double measures_harm(const struct scenario *scenario, const struct measures *run
 
 /* ---- expect.harm ---- */
 
-/* Who permits an outage of some length also permits that single messages wait for as long. */
+/* The limit for outages also applies to delays of single messages that have no limit of their own. */
 static size_t limit_of(const struct scenario_expectation *expectation, const struct harm_kind *kind)
 {
     const size_t own = harm_name_of_kind(kind);

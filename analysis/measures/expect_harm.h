@@ -1,4 +1,5 @@
-/* The expectation `harm`, which covers each row of harm_kinds, and the harm that narrower expectations leave out. */
+/* Checks the scenario's `expect.harm`, which limits all kinds of harm at once, such as losses, duplicates and outages.
+ * It also names the harm that a narrower expectation, such as `lost: 0`, does not count. */
 #ifndef CRASHQ_EXPECT_HARM_H
 #define CRASHQ_EXPECT_HARM_H
 

@@ -1,5 +1,6 @@
-/* Reduces a list to the value and the range on which `all`, `any` or `count` is judged. An entry that only a longer run
- * may have can leave an expectation untested, but never decides it. */
+/* Checks an expectation (an assertion in the scenario) about a list, such as the outages of a run. It reduces the list
+ * to one value with bounds, for `all`, `any` or `count`. An entry that only a longer run may have can leave the
+ * expectation untested, but never decides it. */
 #include <math.h>
 
 #include "analysis/measures/expect.h"

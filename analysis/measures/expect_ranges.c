@@ -1,9 +1,8 @@
-/* The range on which an expectation is judged. It is that of its measure, with two changes.
+/* Keeps an expectation of a scenario, such as `lost: 0`, from passing only because its measure missed the harm. The
+ * expectation is compared with a range: the lowest and highest value that the run leaves possible.
  *
- * A measure can be blind to a harm that its name suggests: only a confirmed message counts as lost, and only a waiting
- * message makes an outage. The range then reaches up to the value that the measure would have if it saw that harm.
- *
- * A scenario can have another expectation for what a measure leaves out. Then the measure is about the rest. */
+ * A blind spot widens the range. For example, `lost` counts only confirmed messages, so it is 0 if the producer uses no
+ * confirms. Harm that another expectation of the scenario covers is left to that expectation. */
 #include <math.h>
 #include <string.h>
 
@@ -13,6 +12,7 @@
 #include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
 
+/* One expectation, and the run against which it is checked. */
 struct question {
     const struct scenario *scenario;
     const struct scenario_expectation *expectation;

@@ -1,3 +1,5 @@
+/* Builds histograms.csv: the histograms of the confirm, delivery and completion latencies of all queues together. Each
+ * bin also counts the waits that the run cut short (censored), whose true latency can be longer. */
 #include "analysis/measures/latency_bins.h"
 
 #include "analysis/measures/censoring.h"

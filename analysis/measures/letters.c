@@ -1,3 +1,6 @@
+/* Tracks dead letters, so that a run can count the lost and the waiting ones. A message dies when its queue removes it,
+ * for example after a TTL, and can then move to another queue. A journey is the history of one such message, with a
+ * stay for each queue that it enters. */
 #include "analysis/measures/letters.h"
 
 struct stay {

@@ -5,7 +5,7 @@
 
 #include "analysis/measures/recorder.h"
 
-/* The last news of a message. */
+/* The last known state of a message. A death is its removal from a queue, for example after a TTL. */
 enum letter_fate {
     LETTER_UNDER_WAY, /* it has left a queue, and not entered the next one */
     LETTER_ENTERED,

@@ -1,4 +1,5 @@
-/* Finds measures, lists, outages and witnesses in the measures of one run. */
+/* Looks up the results of one run by a path such as "queues.orders.messages.lost". It finds values, lists, outages and
+ * witnesses. A witness is an example for a count, such as a lost message and its time. */
 #include <string.h>
 
 #include "analysis/measures/measures.h"

@@ -1,4 +1,6 @@
-/* The rows of the findings about a real program. Its verdict supplies their values (measures.program). */
+/* The rows `program.*` of the table of measures. They count the mistakes of a user's real client program under
+ * `crashq serve`, such as a missing reconnect. real/programs/verdict supplies the values. In a name, "a|b" defines two
+ * measures. */
 #ifndef CRASHQ_MEASURES_PROGRAM_H
 #define CRASHQ_MEASURES_PROGRAM_H
 

@@ -1,4 +1,5 @@
-/* The measures of the rules of queues, of alarms, and of confirms that fall back. */
+/* Computes the measures of queue rules (TTL, length limit, dead-lettering), of memory and disk alarms, and of confirms
+ * that stop waiting for replicas. The table in measures.c calls these functions, and rules.c collects the counts. */
 #include "analysis/measures/measures_parts.h"
 
 double measured_expired(const struct measured_run *run)

@@ -1,4 +1,5 @@
-/* Counts the messages that are still open at the end of the run. */
+/* Classifies the messages that are unfinished (open) at the end of a run, for example as lost or as still queued. It
+ * reads the ledger, which has the state of each message of a producer. */
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/letters.h"
 #include "analysis/measures/outages.h"

@@ -1,3 +1,5 @@
+/* Measures outages: the periods in which a queue kept its clients waiting for confirms or deliveries. Only waits of a
+ * minimum length count, so normal latency is no outage. outages.h has a diagram. */
 #include "analysis/measures/outages.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* Makes a recorder for the clients and queues of a scenario, copies it, and frees it. */
+/* Creates, copies and frees the recorder. The recorder receives the events of a run, and keeps the counters for each
+ * client and queue from which the measures are computed. */
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/copies.h"
 #include "analysis/measures/outages.h"

@@ -1,3 +1,5 @@
+/* Counts, during a run, the messages that queue rules remove, such as a TTL or a length limit. It also records memory
+ * and disk alarms, and confirms that stop waiting for replicas. measures_rules.c reads the counts. */
 #include "analysis/measures/rules.h"
 
 #include "analysis/measures/letters.h"

@@ -1,4 +1,5 @@
-/* Counts the effects of the rules of queues, of alarms, and of confirms that fall back. */
+/* Counts, during a run, the effects of queue rules (TTL, length limit, dead-lettering), of memory and disk alarms, and
+ * of confirms that stop waiting for replicas. */
 #ifndef CRASHQ_ANALYSIS_RULES_H
 #define CRASHQ_ANALYSIS_RULES_H
 

@@ -1,3 +1,5 @@
+/* Measures Kafka-style topics, which scenarios call logs. It follows the offsets of each partition and consumer group
+ * to find lag and lost or duplicated records. A record counts as consumed when all groups have processed it. */
 #include "analysis/measures/topics.h"
 
 #include "analysis/measures/erasures.h"

@@ -1,8 +1,8 @@
-/* Chooses a variant or a point of a sweep, and words the gain and the price of this choice.
+/* Writes the recommendation in the report of a comparison or a parameter sweep: the best configuration (entry), its
+ * advantage and its drawbacks (the price). Only entries that passed and met the same faults compete.
  *
- * The choice is among the entries that held and met the same faults. The aims rule entries out, the worst harm first,
- * in rounds that accept ever smaller differences. So a trifle in a worse harm does not buy a long outage.
- * The price is each trait in which a chosen entry is behind one that was not chosen. */
+ * An aim is a criterion, such as few losses or short outages. The aims eliminate entries, the worst harm first, in
+ * rounds that accept ever smaller differences. So a tiny gain in a worse harm does not outweigh a long outage. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

@@ -1,5 +1,6 @@
-/* Words the member `struck` of a result, a variant or a point: in how many runs the faults struck, and the bound that
- * these runs give. The caller frees each text. */
+/* Writes the confidence bounds of a report, such as "the chance of a loss in a run with a fault is below 6.89 %". Only
+ * runs in which the faults took effect count; the member `struck` of result.json has their number. The caller frees
+ * each text. */
 #include "analysis/report/report.h"
 
 #include <math.h>

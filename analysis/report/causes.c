@@ -1,5 +1,6 @@
-/* The causes of losses and outages in words. Only `summary.proof` names a fault as a cause. Without it, the words say
- * which fault was active, and that the cause was not proved. */
+/* Writes the sentences of a report that name the fault behind a loss or an outage. A fault is a cause only if repeating
+ * the run without it has proved that (`summary.proof` in result.json). Otherwise the text names the active fault, and
+ * says that the cause was not proved. */
 #include "analysis/report/report.h"
 #include "sim/scenario/setting_names.h"
 

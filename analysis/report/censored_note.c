@@ -1,3 +1,5 @@
+/* Writes the note of a report that some values are only bounds (censored), because the run ended too early. An entry is
+ * one configuration in result.json, and its member `cut` has the reason. */
 #include "analysis/report/censored_note.h"
 
 bool entry_harm_is_censored(struct json_object *entry)

@@ -1,5 +1,6 @@
-/* The answer of a comparison or a sweep, from its result.json alone: the worst harm, the other harm, the point where a
- * sweep changes, the choice and its price. Each statement is one sentence, and all come from the table of harms. */
+/* Writes the opening sentences in the report of a comparison or a parameter sweep, from result.json alone. They name
+ * the harms, such as losses and outages, the value at which a sweep changes, and the best configuration with its
+ * drawbacks. An entry is one of the compared configurations. */
 #include "analysis/report/report.h"
 
 #include <math.h>
@@ -21,7 +22,7 @@ static GPtrArray *entries_harmed(const GPtrArray *entries, const struct harm_kin
     return harmed;
 }
 
-/* Then the highest value may not be the worst. */
+/* Whether some value is only a lower bound. Then the highest value may not be the worst. */
 static bool some_is_open(const GPtrArray *entries, const struct harm_kind *kind)
 {
     for (guint i = 0; i < entries->len; i++)

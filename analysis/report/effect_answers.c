@@ -1,4 +1,5 @@
-/* Statements about the effects of a run that are neither losses nor outages. */
+/* Writes the summary sentences (answers) of a report about effects other than losses and outages, such as "3 publishes
+ * were rejected". A table gives the words for each measure. */
 #include <math.h>
 
 #include "analysis/report/internal.h"

@@ -1,5 +1,6 @@
-/* Reads the name, the harms and the intervals of an entry for a report. An entry is a variant of a comparison, a point
- * of a sweep or the winner of a tuning, in result.json. */
+/* Reads the name, the harms (such as losses) and the confidence intervals of an entry for a report. An entry is one
+ * configuration in result.json: a variant of a comparison, a point of a parameter sweep, or the winner of
+ * `crashq tune`. */
 #include "analysis/report/internal.h"
 
 #include <math.h>

@@ -1,5 +1,6 @@
-/* Names a set of variants or points in few words. The points of a sweep form a grid: its first axis is the variant, and
- * each varied parameter is another one. The last axis changes fastest. */
+/* Names a set of compared configurations (entries) in few words, such as "sync at cluster.nodes = 3 or 5". The entries
+ * of a parameter sweep form a grid: the first axis is the variant, and each varied parameter is another one. The last
+ * axis changes fastest. */
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
 

@@ -1,4 +1,5 @@
-/* The logs of the replicas of one queue, or of all partitions of a log, and the frames on their way, for film.c.
+/* Collects data for the animation (film) in an HTML report: the messages in each replica of one queue or topic over
+ * time, and the network frames in flight.
  *
  * Only the end of a run shows which messages are lost. So this part of a film hears the events after that end. It keeps
  * a bounded number of messages around the first loss, or around a given time. Its members in the JSON of the film:

@@ -1,4 +1,5 @@
-/* Private functions of the reports, which turn a result into sentences and tables. */
+/* Private functions of the reports, which turn result.json into sentences and tables. An entry is one of the compared
+ * configurations in that file. A harm is a bad effect on clients, such as lost messages or an outage. */
 #ifndef CRASHQ_REPORT_INTERNAL_H
 #define CRASHQ_REPORT_INTERNAL_H
 
@@ -6,7 +7,7 @@
 #include "analysis/result/result.h"
 #include "analysis/text/severity.h"
 
-/* ---- entries.c ---- */
+/* ---- entries.c: reads the values of one entry ---- */
 
 bool entry_is_decided(struct json_object *entry);
 /* Of a measure, or of a harm that has this path. The centre is NAN if the result does not record it. */
@@ -23,7 +24,7 @@ char *entry_slow_service(struct json_object *entry, const struct harm_kind *kind
 /* The intervals are apart, and the values differ by over 2 %. */
 bool is_clearly_above(struct interval upper, struct interval lower);
 
-/* ---- report_check.c ---- */
+/* ---- report_check.c: reports on the model checker ---- */
 
 /* A text with actions, in which words replace the notation for a crash within an action. The caller frees it. */
 char *actions_words(const char *text);
@@ -75,14 +76,14 @@ struct json_object *aim_worst(const struct aim *aim, const GPtrArray *entries); 
 /* The trait in which `worse` exceeds `better` most. `better` can be NULL. */
 const struct harm_kind *aim_gap(const struct aim *aim, struct json_object *worse, struct json_object *better);
 
-/* ---- advice.c ---- */
+/* ---- advice.c: recommends a configuration ---- */
 
 /* Two statements: which entries to choose and why, and the price. */
 void advice_add(struct report *report, const GPtrArray *entries);
 /* Each trait in which a chosen entry is behind a rival; "": none. `all` NULL: the rival is the unchanged scenario. */
 char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray *rivals);
 
-/* ---- run_answers.c ---- */
+/* ---- run_answers.c: writes the summary sentences of a run ---- */
 
 #define TOGETHER "In all runs together, "
 

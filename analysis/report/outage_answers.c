@@ -1,5 +1,5 @@
-/* The statements about outages. Results without the measures `outage` have only series of failed windows, which miss
- * each outage below the deadline. */
+/* Writes the summary sentences (answers) of a report about outages: their number, length and cause. Older results lack
+ * the measures `outage`. They have only failed time windows, which miss each outage below the deadline. */
 #include <math.h>
 
 #include "analysis/report/censored_note.h"

@@ -1,4 +1,5 @@
-/* The outcomes of expectations and properties, as statements, tables and test cases. */
+/* Reports whether each expectation and property passed (held), as sentences, tables and test cases for CI. An
+ * expectation is the user's assertion, such as `lost: 0`. A property is a built-in guarantee, such as durability. */
 #include "analysis/report/report.h"
 
 #include <math.h>

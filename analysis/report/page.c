@@ -1,3 +1,5 @@
+/* Builds and frees a report in memory: a list of blocks such as headings, sentences, tables and figures. The files
+ * write_*.c render it as text, HTML and other formats. */
 #include "analysis/report/page.h"
 
 #include "sim/scenario/text_file.h"

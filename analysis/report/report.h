@@ -1,4 +1,5 @@
-/* Words each result once, for the terminal, HTML, Markdown, LaTeX and JUnit XML. */
+/* Turns a result into the sentences and tables that all formats share: terminal, HTML, Markdown, LaTeX and JUnit XML. A
+ * `struct subject` holds the result and its growing report. An answer is a sentence of the opening summary. */
 #ifndef CRASHQ_ANALYSIS_REPORT_H
 #define CRASHQ_ANALYSIS_REPORT_H
 

@@ -1,4 +1,5 @@
-/* The report of `crashq check`.
+/* Builds the report of `crashq check`, the model checker. A trace is a counterexample: a list of actions that breaks a
+ * property. A round is one stage of the search.
  *
  * A running check prints the line of each round and of each trace at once, from the report of its result so far. So
  * these lines must not depend on how the search ends. */

@@ -1,4 +1,5 @@
-/* The report of `crashq compare`. */
+/* Builds the report of `crashq compare`, which runs several configurations (variants) of a scenario. Its tables have a
+ * column for each variant and a row for each criterion (trait). `subject` holds the result and the report. */
 #include "analysis/figure/figure.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"

@@ -1,4 +1,5 @@
-/* The report of `crashq hunt`. */
+/* Builds the report of `crashq hunt`, which searches many random seeds for failing runs. It lists the causes of the
+ * failures with their reduced scenarios. `subject` holds the result and the report. */
 #include <math.h>
 
 #include "analysis/report/report.h"

@@ -1,4 +1,5 @@
-/* The report of `crashq replay`, from the text of its --json. */
+/* Builds the report of `crashq replay`, which repeats a stored run. It reads the command's JSON output, and says
+ * whether the outcome equals the stored one. */
 #include "analysis/report/internal.h"
 #include "analysis/report/sections.h"
 

@@ -1,4 +1,5 @@
-/* The report of `crashq run`, `shrink`, `live` and `serve`. */
+/* Builds the report of `crashq run`, `shrink`, `live` and `serve`. It begins with summary sentences (answers) about
+ * failures, losses and outages. `subject` holds the parsed result.json and the report. */
 
 #include "analysis/report/internal.h"
 #include "analysis/report/sections.h"

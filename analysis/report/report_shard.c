@@ -1,4 +1,5 @@
-/* The report of a command with --shard. A shard has no verdict, so it is no kind of result. */
+/* Builds the short report of a command with --shard, which performs only a part of the runs. The verdict comes later,
+ * when `crashq merge` joins all parts. */
 #include "analysis/report/result_report.h"
 
 struct report *report_of_shard(const char *scenario, guint number, guint shards, guint64 runs, guint64 whole)

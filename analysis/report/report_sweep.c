@@ -1,5 +1,5 @@
-/* The report of a sweep: an overview that fits a screen, and a section for each of the main measures that the
- * parameters change. */
+/* Builds the report of a parameter sweep, which runs a scenario with each combination (point) of some settings. It has
+ * an overview that fits a screen, and a section for each main measure that the settings change. */
 #include <math.h>
 
 #include "analysis/report/internal.h"

@@ -1,4 +1,5 @@
-/* The report of `crashq tune`. */
+/* Builds the report of `crashq tune`, which searches for the settings with the best value of a measure. It compares the
+ * winner with the unchanged scenario (`before`), and lists the other candidates. */
 #include <math.h>
 
 #include "analysis/report/censored_note.h"

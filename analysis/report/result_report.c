@@ -1,3 +1,5 @@
+/* Opens a result, and calls the report builder for its kind, such as a run or a comparison. The builder gets a
+ * `struct subject`: the parsed result.json, the output options and the report to fill. */
 #include "analysis/report/result_report.h"
 
 #include <math.h>

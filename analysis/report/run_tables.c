@@ -1,3 +1,5 @@
+/* Builds the tables of outages, faults and measures in the report of a run. With several seeds, a value is the mean
+ * over them. `subject` holds the parsed result.json and the report. */
 #include "analysis/report/run_tables.h"
 
 #include <math.h>

@@ -1,3 +1,5 @@
+/* Adds the figures, tables and sentences that several kinds of reports share. `subject` holds the result and its
+ * report, and a `figure_wish` specifies a figure, which gnuplot draws as SVG. */
 #include "analysis/report/sections.h"
 
 #include <math.h>

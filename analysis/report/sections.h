@@ -1,4 +1,5 @@
-/* Figures, tables and statements that several kinds of reports have. */
+/* Adds the figures, tables and sentences that several kinds of reports share. A `struct subject` holds the result of a
+ * command and the report to fill. An answer is a sentence in the summary at the top of that report. */
 #ifndef CRASHQ_REPORT_SECTIONS_H
 #define CRASHQ_REPORT_SECTIONS_H
 
@@ -6,6 +7,7 @@
 #include "analysis/report/result_report.h"
 #include "analysis/report/run_tables.h"
 
+/* Specifies a figure for figure_add(). */
 struct figure_wish {
     const char *kind;
     const char *lead;    /* the beginning of the caption */
@@ -27,12 +29,12 @@ void intervals_note_add(const struct subject *subject);
 
 /* States whether --precision was reached, if it was given. */
 void precision_answer_add(const struct subject *subject);
-/* Continues the verdict if `lost` or the limit of an outage held beside a larger harm of its kind. */
+/* Warns if an expectation passed but misses related harm: `lost: 0` ignores messages lost after their delivery. */
 void later_losses_answer_add(const struct subject *subject);
 /* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
  * of its variants or points. */
 void idle_answer_add(const struct subject *subject);
-/* conclusion.c: one line for each different `evidence` and doubt in a list of variants or points. */
+/* conclusion.c: says how far the simulated values of the configurations in `list` apply to the real broker. */
 void evidence_answers_add(const struct subject *subject, const char *list);
 
 /* The statements about a run: its losses, its outages, and the other effects of its faults. */

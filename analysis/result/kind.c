@@ -1,3 +1,5 @@
+/* Converts between enum result_kind and the field `kind` of result.json, such as "run" or "sweep". The kind tells a
+ * reader which other fields the file has. */
 #include "analysis/result/kind.h"
 
 #include "analysis/result/result.h"

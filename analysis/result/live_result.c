@@ -1,4 +1,5 @@
-/* The files and the measures in a result of real runs. */
+/* Helps to read the result of `crashq live`, which runs a scenario on a real broker. The table lists the measures for
+ * which that command compares the broker with the simulator's prediction. */
 #include "analysis/result/result.h"
 
 #include "analysis/text/say.h"

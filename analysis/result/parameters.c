@@ -1,4 +1,5 @@
-/* The parameters of a stored sweep. A parameter is an index of results->varied, and 0 is the variant. */
+/* Looks up the varied settings (parameters) of a stored parameter sweep by name. A unique ending is enough, such as
+ * "nodes" for "cluster.nodes". A parameter is an index of results->varied, and 0 is the variant. */
 #include "analysis/result/result.h"
 
 #include "analysis/text/words.h"

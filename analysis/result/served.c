@@ -1,3 +1,5 @@
+/* Extends a scenario for `crashq serve`, in which a real client program uses the simulated broker. It adds the program
+ * as one more client (the guest), and the queues that the program declares. */
 #include "analysis/result/served.h"
 
 #include "models/base/units.h"

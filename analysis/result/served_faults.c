@@ -1,4 +1,5 @@
-/* Reads an injected fault: it loads the scenario again with this fault alone, and takes it from there. */
+/* Parses and checks a fault that the user injects into a running `crashq serve`. It loads the scenario again with this
+ * fault alone, so the ordinary loader does the parsing. */
 #include <string.h>
 
 #include "analysis/result/served.h"

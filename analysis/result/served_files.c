@@ -1,5 +1,6 @@
-/* Writes and reads program.json: the end of a guest, its queues, faults, work and processes, and a checksum of
- * inputs.bin. Numbers that are 0 are left out. */
+/* Writes and reads program.json, which describes the real client program (the guest) in a result of `crashq serve`. The
+ * file has the program's end, queues, faults, work and processes, and a checksum of inputs.bin. Numbers that are 0 are
+ * left out. */
 #include <string.h>
 
 #include <glib/gstdio.h>

@@ -1,4 +1,5 @@
-/* The queues of simulated producers, which follow the bindings of the program (models/contract/reroute.h). */
+/* Records which queues the messages of simulated producers reach in `crashq serve`. These routes change when the real
+ * client program changes bindings (models/contract/reroute.h). */
 #include <string.h>
 
 #include "analysis/result/served.h"

@@ -1,4 +1,6 @@
-/* result.json has the number of rows of both files. Earlier releases lack it. There, the timeline must reach the end of
+/* Detects a truncated timeline.csv or faults.csv in a stored result, so that no figure shows only a part of a run.
+ *
+ * result.json has the number of rows of both files. Earlier releases lack it. There, the timeline must reach the end of
  * the run, and faults.csv must reach the last window in which the timeline names a fault. */
 #include "analysis/result/stored_rows.h"
 

@@ -1,4 +1,5 @@
-/* Words the expected and the observed values of a broken property. */
+/* Writes the "expected" and "seen" sentences for a broken guarantee (property) of the broker, such as durability. A
+ * mismatch holds the facts of the failure, and each kind of mismatch has two text templates here. */
 #include "analysis/story/story.h"
 
 #include "analysis/result/json.h"

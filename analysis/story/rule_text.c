@@ -1,3 +1,5 @@
+/* Expands placeholders in the text templates of trace events, as words or JSON. For example, %x becomes the reason for
+ * the removal of a message: ", because its TTL is over". rule_text.h describes the placeholders (items). */
 #include "analysis/story/rule_text.h"
 
 struct reason {

@@ -1,5 +1,6 @@
-/* The items in the texts of events that concern rules and alarms: %j the priority and the deaths of a message, %x the
- * reason of a removal, %y that of a dead end, %z the kind of an alarm. */
+/* Expands placeholders (items) in the text templates of trace events: %h why a consumer group lost a member, %j the
+ * priority and dead-letter count of a message, %x why it was removed, %y why a dead letter reached no queue, %z the
+ * kind of an alarm. */
 #ifndef CRASHQ_STORY_RULE_TEXT_H
 #define CRASHQ_STORY_RULE_TEXT_H
 

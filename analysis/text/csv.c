@@ -1,3 +1,5 @@
+/* Quotes the fields of CSV files. A field that a spreadsheet would evaluate as a formula gets a leading apostrophe (the
+ * guard). */
 #include "analysis/text/csv.h"
 
 #include <stdbool.h>

@@ -1,4 +1,6 @@
-/* A product with an exact power of ten has a relative error of at most 2^-53. So it rounds to the right nine digits
+/* Formats a double exactly as "%.9g" does, but faster, for CSV files with millions of numbers.
+ *
+ * A product with an exact power of ten has a relative error of at most 2^-53. So it rounds to the right nine digits
  * unless it is very near a tie. Such values, and those that need an exponent, are left to the C library. */
 #include "analysis/text/digits.h"
 

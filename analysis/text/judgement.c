@@ -1,3 +1,5 @@
+/* Combines the outcomes of single checks (judgements) into the verdict and exit status of a command. The worst outcome
+ * decides. "Held" means passed, and "vacuous" means that the runs did not test the claim. */
 #include "analysis/text/judgement.h"
 
 #include "models/base/check.h"

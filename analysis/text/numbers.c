@@ -1,3 +1,5 @@
+/* Formats measured values, bounds and confidence intervals for people, with a suitable unit: 0.0025 seconds become "2.5
+ * ms". */
 #include "analysis/text/numbers.h"
 
 #include <math.h>

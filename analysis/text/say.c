@@ -1,3 +1,4 @@
+/* Prints error messages with control characters escaped, and chooses the more serious of two exit statuses. */
 #include "analysis/text/say.h"
 
 #include <string.h>

@@ -1,3 +1,4 @@
+/* Finds the data files that ship with crashq, such as example scenarios, relative to the running executable. */
 #include "analysis/text/shipped.h"
 
 #include <stdio.h>

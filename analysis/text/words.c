@@ -1,3 +1,5 @@
+/* Gives measures such as "messages.lost" their readable names and definitions for reports and figures. It also joins
+ * names into lists such as "a, b and c". */
 #include "analysis/text/words.h"
 
 static const struct {

@@ -1,3 +1,5 @@
+/* Handles the command-line options that several commands share, such as --set and --runs (together a request). It
+ * parses them, loads the scenario, and builds the command line that repeats a run. */
 #include "commands/cli/request.h"
 
 #include <string.h>

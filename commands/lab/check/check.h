@@ -1,4 +1,5 @@
-/* `crashq check`: explores schedules with faults at every moment. */
+/* `crashq check`, the model checker: it explores the possible orders of events (schedules) of a small scenario, with
+ * faults at every moment. sim/check does the search. This folder judges and stores its result. */
 #ifndef CRASHQ_LAB_CHECK_H
 #define CRASHQ_LAB_CHECK_H
 

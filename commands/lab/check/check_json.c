@@ -1,4 +1,5 @@
-/* The result.json of a check. */
+/* Writes the result.json of `crashq check`, the model checker: the limits (bounds) of the search, its counts and its
+ * counterexamples. */
 #include "analysis/result/json.h"
 #include "analysis/text/judgement.h"
 #include "commands/lab/check/check.h"

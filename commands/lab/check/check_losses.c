@@ -1,5 +1,6 @@
-/* Whether a search that lost no message has tested `lost: 0`. A run can count a loss that the search does not count, or
- * that lies beyond its bounds. */
+/* Decides whether `crashq check`, the model checker, may pass the expectation `lost: 0` after it found no loss. The
+ * expectation stays untested if a simulation could have a loss that the search does not count, or that lies beyond the
+ * limits of the search. */
 #include "analysis/measures/measures.h"
 #include "commands/lab/check/losses.h"
 #include "commands/lab/replay/replay.h"

@@ -1,5 +1,6 @@
-/* Compares a search that lost no message with runs, which have a clock and the whole load. The runs are short and
- * ignore Ctrl-C, because a result without them could be stored as held. */
+/* Cross-checks `crashq check` with a few simulations when the model checker has found no lost message. Unlike the
+ * checker, they have a clock and the whole load. They are short and ignore Ctrl-C, because a result without them could
+ * be stored as passed. */
 #include "analysis/measures/expect.h"
 #include "commands/lab/check/losses.h"
 #include "commands/study/experiment/experiment.h"

@@ -1,5 +1,5 @@
-/* The verdict of a check. It holds only if the search has tested each expectation. A search has no clock and counts
- * nothing, so the only expectation that it can test is that no message is lost. */
+/* Decides the verdict of `crashq check`, the model checker. It passes only if the search has tested each expectation of
+ * the scenario. A search has no clock and no counters, so it can test only the expectation that no message is lost. */
 #include "analysis/text/judgement.h"
 #include "analysis/text/words.h"
 #include "commands/lab/check/losses.h"

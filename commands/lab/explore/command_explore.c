@@ -1,4 +1,5 @@
-/* crashq explore: serves the page of internal.h until it is interrupted. */
+/* crashq explore: serves a local web page on which the user edits a scenario by clicks and sees the simulated result.
+ * It runs until it is interrupted. internal.h describes the design. */
 #include "commands/lab/explore/internal.h"
 
 #include <fcntl.h>

@@ -22,7 +22,7 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tree.h"
 
-/* ---- order.c ---- */
+/* ---- order.c: parses a request of the page ---- */
 
 enum { ORDER_BYTES_MAX = 1 << 20, SIDES_MAX = 2, EDITS_MAX = 8 };
 
@@ -51,7 +51,7 @@ struct order {
 const char *order_parse(const char *json, struct order *ret_order);
 void order_clear(struct order *order);
 
-/* ---- rewrite.c ---- */
+/* ---- rewrite.c: updates the YAML text and keeps its layout ---- */
 
 /* NULL: the text is no mapping, and the caller frees the problem. `ret_problem` can be NULL. */
 struct tree_node *yaml_map_read(const char *text, char **ret_problem);
@@ -59,7 +59,7 @@ struct tree_node *yaml_map_read(const char *text, char **ret_problem);
  * cannot be kept, as after a change to the value of an anchor, the whole is written anew. The caller frees it. */
 char *yaml_rewritten(const char *text, const struct tree_node *old, const struct tree_node *wanted);
 
-/* ---- edit.c ---- */
+/* ---- edit.c: applies a click to the scenario ---- */
 
 /* Returns the edited text, or NULL and the problem. The caller frees both. Only the loader checks the new values. */
 char *edit_apply(const char *text, const struct edit *edit, char **ret_problem);
@@ -70,7 +70,7 @@ void strikes_write(struct json *json);
 /* Such as queues."orders.eu".fsync. The caller frees it. */
 char *setting_path(const char *section, const char *entry, const char *key);
 
-/* ---- lessons.c ---- */
+/* ---- lessons.c: loads the tutorial scenarios ---- */
 
 bool lesson_exists(const char *name);
 /* The shipped scenario, or NULL if there is no such lesson. The caller frees it. */
@@ -79,14 +79,14 @@ struct tree_node *lesson_tree(const char *name);
 char *lesson_start(const char *name);
 void lessons_write(struct json *json);
 
-/* ---- outline.c ---- */
+/* ---- outline.c: describes a scenario for the page ---- */
 
 /* The members `controls` and `faults`. */
 void outline_write(struct json *json, const struct scenario *scenario);
 /* NULL, or why the scenario is not run for a page. The caller frees it. */
 char *scenario_excess(const struct scenario *scenario);
 
-/* ---- work.c ---- */
+/* ---- work.c: answers one request in a worker process ---- */
 
 /* The facts that all workers share. They do not change after the start. */
 struct desk {
@@ -134,7 +134,7 @@ const char *side_name(const struct scenario *side);
 /* False: the page was told that a side is too large. `only` is a side, or NULL for all. */
 bool sides_fit(const struct page_work *work, const struct scenario *only);
 
-/* ---- tasks.c ---- */
+/* ---- tasks.c: runs the simulations ---- */
 
 void task_run(struct page_work *work);
 void task_story(struct page_work *work);
@@ -144,7 +144,7 @@ void task_figure(struct page_work *work);
 void task_report(struct page_work *work);
 void figures_write(struct json *json); /* the kinds that task_figure() draws */
 
-/* ---- jobs.c ---- */
+/* ---- jobs.c: starts and ends the workers ---- */
 
 struct evhttp_request;
 /* Starts a worker for the body of the request, and answers with its lines. The job is in `jobs` until it has ended. It
@@ -152,7 +152,7 @@ struct evhttp_request;
 bool job_start(GPtrArray *jobs, struct desk *desk, const struct page_task *task, struct evhttp_request *request);
 void jobs_end(GPtrArray *jobs);
 
-/* ---- site.c ---- */
+/* ---- site.c: routes URLs and checks access ---- */
 
 /* The path after the token, or NULL if the request is not one of our own page. Each header can be NULL. */
 const char *gate_pass(const char *token, const char *host, const char *origin, const char *path);

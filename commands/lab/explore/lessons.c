@@ -1,5 +1,6 @@
-/* The lessons are the files of scenarios/lessons. The name of each is its question, its faults are the reader's click,
- * its description is the answer, and its expectations keep that answer true. */
+/* Loads the tutorial lessons of the web page of `crashq explore`. Each is a scenario in scenarios/lessons: its name
+ * asks a question, the user injects its faults with a click, and its description gives the answer. Its expectations
+ * test that answer. */
 #include "commands/lab/explore/internal.h"
 
 #include "analysis/text/shipped.h"

@@ -1,4 +1,5 @@
-/* Parses the JSON that the page sends. It has only the types; edit.c and the loader judge the values. */
+/* Parses an order: a JSON request from the web page of `crashq explore`, with a scenario and its edits. This file
+ * checks only the types. edit.c and the scenario loader check the values. */
 #include "commands/lab/explore/internal.h"
 
 #include "analysis/result/result.h"

@@ -1,4 +1,5 @@
-/* The facts about a loaded scenario that the page needs for its controls and its timeline. */
+/* Describes a loaded scenario as JSON for the web page of `crashq explore`: the settings that the user can change
+ * (controls), and the faults for the timeline. */
 #include "commands/lab/explore/internal.h"
 
 #include <math.h>

@@ -1,4 +1,6 @@
-/* libevent speaks HTTP. It has no descriptor that another loop could wait for, so a timer gives it its turns. */
+/* A small HTTP server on libevent, for `crashq explore` and for simulated broker nodes. It refuses connections or stays
+ * silent while its node is down. libevent has no descriptor that another event loop could wait for, so a timer polls
+ * it. */
 #include "commands/lab/http/http.h"
 
 #include <errno.h>

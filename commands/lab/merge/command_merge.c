@@ -1,4 +1,5 @@
-/* crashq merge: gives the runs of all shards to the command that they are a part of (commands/study/shards/shard.c). */
+/* crashq merge: joins shards into one result. A shard is a directory with a part of a command's runs, made with
+ * --shard. The merge calls the original command with these finished runs (commands/study/shards/shard.c). */
 #include "commands/cli/cli.h"
 #include "commands/study/shards/shards.h"
 

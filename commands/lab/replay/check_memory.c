@@ -1,4 +1,4 @@
-/* The memory that a check may use. */
+/* Computes the default memory limit of the model checker from the free memory of the machine or the container. */
 #include <string.h>
 
 #include "commands/lab/replay/replay.h"

@@ -1,4 +1,5 @@
-/* The properties and traces of a check, as its result, its reproducer and its repetition name them. */
+/* Helpers that the model checker (`crashq check`) shares with `crashq replay`. They derive the guarantees (properties)
+ * that a scenario demands, such as durability for `lost: 0`, and name counterexamples (traces) and their actions. */
 #include "commands/lab/replay/replay.h"
 
 #include "analysis/measures/expect.h"

@@ -1,4 +1,5 @@
-/* Repeats a reproducer, and compares the outcome with the stored one.
+/* The core of `crashq replay`: repeats a reproducer, and compares the outcome with the stored one. A reproducer
+ * (repro.yaml) has a scenario, and either a seed or the model checker's list of actions.
  *
  * The release that wrote a reproducer repeats it event by event. Another release may simulate differently, so there
  * only the failure counts, and a list of actions that no longer leads to it is replaced by a new search. */

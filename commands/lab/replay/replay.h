@@ -1,4 +1,5 @@
-/* Repeats the run or the counterexample of a reproducer. */
+/* Repeats a stored result for `crashq replay`. Its reproducer (repro.yaml) has a scenario, and either the seed of a
+ * simulation or the actions of a counterexample. A check is a search of the model checker. */
 #ifndef CRASHQ_LAB_REPLAY_H
 #define CRASHQ_LAB_REPLAY_H
 

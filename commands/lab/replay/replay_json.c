@@ -1,4 +1,5 @@
-/* The result of a replay. */
+/* Decides the verdict of `crashq replay`, which repeats a stored run, and writes the stored and the new outcome as
+ * JSON. A fingerprint is a hash that shows whether both runs were identical. */
 #include "analysis/report/report.h"
 #include "analysis/result/json.h"
 #include "analysis/story/story.h"

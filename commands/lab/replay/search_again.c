@@ -1,4 +1,5 @@
-/* Finds a new counterexample for a reproducer whose actions belong to another release. */
+/* Runs the model checker again when `crashq replay` cannot repeat a counterexample that another release stored. It
+ * looks for a new list of actions that breaks the same property. */
 #include "commands/lab/replay/replay.h"
 
 #include "commands/cli/cli.h"

@@ -1,4 +1,5 @@
-/* Repeats stored runs for their reports. */
+/* Helpers of `crashq report`. A result stores no events, so the report simulates a stored run again (retells it) for
+ * its event tables, its diagrams and its animation (the film). */
 #ifndef CRASHQ_LAB_REPORT_H
 #define CRASHQ_LAB_REPORT_H
 

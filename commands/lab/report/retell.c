@@ -1,5 +1,6 @@
-/* The parts of a report that need the events of a run, which a result does not store. They repeat its reproducer, and
- * use the repetition only if its fingerprint is the stored one. A real run has its events in history.csv. */
+/* Adds the animation (film) and the event tables to a report. A result stores no events, so this file simulates the
+ * stored run again, and uses it only if its hash (fingerprint) equals the stored one. A run on a real broker has its
+ * events in history.csv. */
 #include "commands/lab/report/report.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Repeats a counterexample: for its diagram, and for its story if its release did not store one. */
+/* Replays a stored counterexample of the model checker for `crashq report`. This gives its sequence diagram, and its
+ * list of events (the story) if the result lacks one. */
 #include "analysis/result/json.h"
 #include "commands/lab/check/check.h"
 #include "commands/lab/replay/replay.h"

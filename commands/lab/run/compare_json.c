@@ -1,4 +1,5 @@
-/* The result.json of a comparison. */
+/* Writes the result.json of `crashq compare`: the measures of each configuration (variant), and their differences. An
+ * experiment holds all runs of one variant. */
 #include <math.h>
 
 #include "analysis/result/json.h"

@@ -30,7 +30,7 @@ char *compare_json(const struct comparing *comparing, const struct request *requ
 int determinism_verify(const struct scenario *scenario, const char *file, const struct input_options *input,
                        guint64 seed);
 
-/* ---- sweep.c ---- */
+/* ---- sweep.c: runs each combination of the varied settings ---- */
 
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
@@ -50,7 +50,7 @@ struct sweep {
 int sweep_run(struct sweep *sweep, const char *directory);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */
 
-/* ---- tell.c ---- */
+/* ---- tell.c: prints and stores the result ---- */
 
 /* Each function prints result.json itself if the request has --json. */
 void run_tell(const struct experiment *experiment, const struct request *request, const char *file,

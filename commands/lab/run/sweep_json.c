@@ -1,4 +1,5 @@
-/* The result.json of a sweep. */
+/* Writes the result.json of a parameter sweep (--vary). Each combination of values is a point, with its own verdict and
+ * measures. An experiment holds all runs of one point. */
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
 

@@ -11,7 +11,7 @@
 enum { MOMENTS = 8, FUTURES_EACH = 3, FAULTS_MOST = 3 };
 #define START_NS (50 * NS_PER_MS) /* each step of the start is rare in its run, but all runs have it */
 
-/* Each risk takes some promises from the stem, so a seed uses only some of them. */
+/* Classes of faults. Each voids some guarantees that the run could check, so a seed uses only some classes. */
 enum risk_kind { RISK_POWER, RISK_CRASH, RISK_LATENESS, RISK_MEMBER, RISK_KINDS };
 
 /* HERE is the node that has stepped at the moment, and MEMBER the consumer. */

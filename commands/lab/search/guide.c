@@ -1,3 +1,5 @@
+/* Coverage guidance for `crashq hunt --swarm`, as in a fuzzer: half of the seeds mutate an earlier scenario, preferably
+ * one that reached rare code. A mark is a coverage point. A recipe is the list of seeds that generates a scenario. */
 #include "commands/lab/search/guide.h"
 
 #include <string.h>

@@ -1,4 +1,6 @@
-/* Runs the seeds of a hunt, one round of its guide at a time. */
+/* The main loop of `crashq hunt`: runs many random seeds in parallel, and records the cause of each failure. With
+ * --swarm, each seed generates (draws) its own scenario. Seeds run in rounds, and the coverage points (marks) of
+ * earlier rounds steer the next one (guide.h). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* The files of a hunt. result.json is its result and its whole state. */
+/* Writes and reads the files of `crashq hunt`, which searches random seeds for failures. result.json has the whole
+ * state, so a hunt can continue from it. A group counts the seeds that failed for the same cause. */
 #include <stdio.h>
 #include <string.h>
 

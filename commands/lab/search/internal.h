@@ -9,7 +9,7 @@
 #include "commands/lab/search/search.h"
 #include "commands/study/runner/runner.h"
 
-/* ---- failure.c ---- */
+/* ---- failure.c: finds why a run failed ---- */
 
 /* Whether a limit of the simulator has ended the run, so that its open messages mean nothing. */
 bool run_was_cut(const struct world_shape *shape, const struct run_result *result);
@@ -51,12 +51,12 @@ gboolean candidate_try(struct shrinking *shrinking, struct tree_node *candidate)
 /* Takes a candidate without a run. */
 void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const struct scenario *scenario, guint64 seed);
 
-/* ---- shrink.c ---- */
+/* ---- shrink.c: reduces a failing scenario ---- */
 
 /* Orders struct tree_node of faults by their fixed times. */
 gint faults_compare(gconstpointer a, gconstpointer b);
 
-/* ---- simpler.c ---- */
+/* ---- simpler.c: proposes simpler values ---- */
 
 /* Simpler values (char *) for a key with this value, the simplest first: smaller counts and rates, shorter times, fewer
  * digits. */

@@ -1,3 +1,5 @@
+/* Picks a random value for a setting in `crashq hunt --swarm`, from a pattern (range) such as "never|3*<1..50>ms".
+ * range.h has the syntax. `dice` is a stream of random numbers. */
 #include "commands/lab/search/range.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
-/* The seeds from which a scenario is drawn. The first seed makes all decisions. Each further seed makes about an eighth
- * of them anew, so a longer recipe gives a relative of the shorter one. The last seed is also that of the run. */
+/* A recipe is the list of seeds from which `crashq hunt --swarm` generates a scenario. The first seed makes all random
+ * decisions. Each later one remakes about an eighth of them, and so mutates the scenario. The last seed is also that of
+ * the run. */
 #ifndef CRASHQ_SEARCH_RECIPE_H
 #define CRASHQ_SEARCH_RECIPE_H
 

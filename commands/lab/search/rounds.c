@@ -1,5 +1,5 @@
 /* Draws the faults of `crashq hunt` on a real broker. The boot of a real cluster costs as much as minutes of its life.
- * So a hunt strikes many faults in one life.
+ * So a hunt injects many faults after one boot.
  *
  * Each seed draws rounds of up to three overlapping faults. In most rounds, the consumers are away until the faults are
  * over, so the broker must keep each message through them. In the rest after a round, the consumers take all messages,

@@ -1,4 +1,5 @@
-/* Hunts for failures in given and in drawn scenarios, and shrinks them. */
+/* The interface of `crashq hunt`, which searches random seeds and scenarios for failing runs, and of `crashq shrink`,
+ * which reduces a failing scenario to a small one. */
 #ifndef CRASHQ_LAB_SEARCH_H
 #define CRASHQ_LAB_SEARCH_H
 

@@ -1,5 +1,6 @@
-/* Draws a tree and loads it. If the loader refuses drawn values, only those are drawn again. If it refuses a fixed one,
- * such as `kill: n5` with three nodes, a new attempt draws everything again. */
+/* Generates (draws) a random scenario for `crashq hunt --swarm` as a YAML tree, and loads it. If the loader refuses
+ * random values, only those are drawn again. If it refuses a value that the user has fixed, such as `kill: n5` with
+ * three nodes, everything is drawn again. */
 #include "commands/lab/search/swarm.h"
 
 #include <string.h>

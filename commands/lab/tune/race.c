@@ -1,3 +1,5 @@
+/* Decides which candidate settings (entrants) of `crashq tune` get more runs. It uses successive halving: all start
+ * with a few seeds, and the best ones get more. race.h has the rules. */
 #include "commands/lab/tune/race.h"
 
 #include <math.h>

@@ -1,4 +1,6 @@
-/* A race decides which candidates get more seeds. It sees only numbers, of which the lower one is better. All entrants
+/* A race decides which candidate settings (entrants) of `crashq tune` get more runs, each with its own seed.
+ *
+ * It sees only numbers, of which the lower one is better. All entrants
  * take the same seeds in the same order, so two of them are compared on the seeds that both have.
  *
  * First comes successive halving: all entrants get a twelfth of the seeds, the best third of them twice as many, and so

@@ -1,3 +1,6 @@
+/* The search of `crashq tune`: finds the combination of settings with the best value of a measure, among those that
+ * meet the scenario's expectations. It runs the candidates that race.c chooses, and confirms the winner on fresh
+ * seeds. */
 #include "commands/lab/tune/tune.h"
 
 #include <math.h>

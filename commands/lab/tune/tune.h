@@ -1,4 +1,5 @@
-/* Finds the combination of `vary` with the best measure, among those for which `crashq run` would say "held".
+/* `crashq tune` finds the combination of settings with the best value of a measure. The scenario lists the candidates
+ * under `vary`, and only those that would pass `crashq run` can win.
  *
  * A race (race.h) chooses the runs. Its leader had luck with these seeds, so it must hold on fresh ones too, and only
  * these give its figure. If it fails there, the race goes on without it. */

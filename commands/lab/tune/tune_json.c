@@ -1,4 +1,5 @@
-/* The result.json of a finished tune_search(). */
+/* Writes the result.json of `crashq tune`: the winning settings, and the ranking of all tried combinations
+ * (contenders). */
 #include <math.h>
 
 #include "analysis/measures/comparison.h"

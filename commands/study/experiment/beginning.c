@@ -1,3 +1,5 @@
+/* Saves a snapshot of a simulation (its beginning) shortly before the first fault. proof.c repeats the run without some
+ * faults to find the cause of a loss or an outage, and starts from this snapshot to save time. */
 #include "commands/study/experiment/beginning.h"
 
 #include "analysis/measures/copies.h"

@@ -1,5 +1,5 @@
-/* The first breach of each property in a run. A study keeps a hundred thousand runs, and most break nothing, so only
- * breached properties have an entry. */
+/* Stores the first failure (breach) of each checked property, such as durability, in the result of a run. A command can
+ * keep a hundred thousand runs, and most break nothing, so only breached properties have an entry. */
 #include <string.h>
 
 #include "commands/study/experiment/runs.h"

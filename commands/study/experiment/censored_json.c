@@ -1,4 +1,5 @@
-/* The member `cut` of a summary, a variant, a point or a winner: why some of its values are only bounds. */
+/* Writes the member `cut` of result.json. It says why some values are only bounds (censored), for example because a run
+ * ended during an outage, and how to measure them fully. */
 #include <string.h>
 
 #include "analysis/measures/censored_words.h"

@@ -1,4 +1,5 @@
-/* Writes into result.json which simulated values may be wrong for the real broker that the profile names. */
+/* Writes warnings (doubts) into result.json where simulated values may be wrong for a real broker. The scenario's
+ * profile names the broker that the simulator imitates. An experiment holds all runs of the scenario. */
 #include "commands/study/experiment/experiment.h"
 
 #include "analysis/result/json.h"

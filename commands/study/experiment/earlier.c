@@ -1,3 +1,5 @@
+/* Recognises a result directory that an earlier release of crashq wrote for the same `run` or `compare`. Hashes of
+ * scenarios differ between releases, so it loads the stored scenarios and compares their settings. */
 #include "commands/study/experiment/earlier.h"
 
 #include "commands/study/experiment/experiment.h"

@@ -1,4 +1,5 @@
-/* An experiment as result.json, and as the other files of its folder. */
+/* Writes an experiment as result.json, and as the other files of its folder. An experiment is all runs of one scenario,
+ * one for each seed, with the outcomes of the scenario's expectations. */
 #include "analysis/story/story.h"
 #include "commands/study/experiment/experiment.h"
 

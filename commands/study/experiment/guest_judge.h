@@ -1,5 +1,6 @@
-/* The judge of a real program that took part in a run (sim/world/guest.h). real/programs provides this row. A
- * build without that folder cannot judge such a run. */
+/* The callbacks that decide whether a user's real client program (the guest) coped with the faults of a run, as in
+ * `crashq serve`. real/programs implements them. The symbol is weak, and a build without that folder cannot judge such
+ * a run. */
 #ifndef CRASHQ_EXPERIMENT_GUEST_JUDGE_H
 #define CRASHQ_EXPERIMENT_GUEST_JUDGE_H
 

@@ -1,4 +1,5 @@
-/* The members `harm` and `not_covered` of a summary, a variant, a point, a winner or a replay. */
+/* Writes two members of result.json. `harm` has the amount of each bad effect in the runs, such as losses, duplicates
+ * and outages. `not_covered` names harm that a passed expectation, such as `lost: 0`, does not count. */
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"

@@ -1,4 +1,5 @@
-/* The search for the cause of each harm. Its suspects are the occurrences of faults that began before it was over.
+/* Finds the faults that caused each loss or outage (harm) of a run, by repeating the run without some of them. The
+ * suspects are the occurrences of faults that began before the harm was over.
  *
  *   1. Omit all suspects. If most of the harm remains, no fault is its cause, and a slow resource is sought instead.
  *      Otherwise, the part that went away is to be explained.

@@ -1,4 +1,5 @@
-/* The member `summary.proof` of result.json. */
+/* Writes `summary.proof` of result.json: the faults that caused each loss or outage, as proof.c found them. An
+ * occurrence is one injection of a fault, and a span is a period in which it was active. */
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"

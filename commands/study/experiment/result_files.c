@@ -1,4 +1,5 @@
-/* The texts of the files in the result of a run. */
+/* Produces the contents of the files in a result directory, such as runs.csv (the measures of each seed) and repro.yaml
+ * (the input of `crashq replay`). */
 #include <math.h>
 
 #include "analysis/measures/latency_bins.h"

@@ -1,5 +1,6 @@
-/* A scenario without `profile-revision` uses today's profiles, so a correction of one can break its expectations. This
- * finds the revisions with which the failing runs pass. */
+/* Finds out whether failing runs would pass with an earlier revision of their profile. A profile is a set of defaults
+ * that imitates a real broker. A scenario without `profile-revision` uses the newest one, so an update of crashq can
+ * break its expectations. */
 #include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"

@@ -1,6 +1,8 @@
-/* Counts the runs with harm, and those in which a fault found no confirmed message to lose. Each run is encoded as one
- * word. A word has one letter for the run, one for each queue, a colon, and the bits of its harm_kinds in hexadecimal.
- * The next bit says that an expectation held beside a larger harm of its kind. */
+/* Counts the runs with harm, such as a loss, and the runs that prove little because a fault found no confirmed message
+ * to lose.
+ *
+ * Each run is encoded as a string (word): one letter for the run, one for each queue, a colon, and the bits of its
+ * harm_kinds in hexadecimal. The next bit says that an expectation passed although related harm exceeded its limit. */
 #include "commands/study/experiment/experiment.h"
 
 #include <math.h>

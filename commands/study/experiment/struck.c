@@ -1,5 +1,6 @@
-/* Counts the runs in which the faults of a scenario struck. A run counts for a bound only if each listed fault struck
- * in it, and if it did not stop early. The parts of a random fault are one fault. */
+/* Counts the runs in which the faults of a scenario took effect (struck). Reports compute confidence bounds from this
+ * number, such as for the chance of a loss. A run counts only if each listed fault struck and the run did not stop
+ * early. The parts of a random fault are one fault. */
 #include "commands/study/experiment/experiment.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* The message, client or queue that a broken property or a failed expectation is about. */
+/* Finds the message, client or queue that a report names when a guarantee (property) or an expectation fails. A witness
+ * is an example that the run has recorded, such as a lost message. */
 #include "commands/study/experiment/experiment.h"
 
 #include "analysis/measures/expect_harm.h"

@@ -1,5 +1,5 @@
-/* See directory_lock.h. A process takes its own lock before it looks at those of the parent and the children, so at
- * least one of two rivals sees the other. */
+/* Locks a result directory, so that only one process writes into it. A process takes its own lock before it tests those
+ * of the parent and the subdirectories, so at least one of two competing processes sees the other. */
 #include "commands/study/folder/directory_lock.h"
 
 #include <errno.h>

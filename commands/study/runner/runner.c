@@ -1,4 +1,7 @@
-/* Threads take the tasks in their order. A record waits until those before it are accepted, and the thread that
+/* The thread pool that performs the tasks of a command, usually one simulation each. A record is the result of a task.
+ * A journal on disk keeps the records for --resume.
+ *
+ * Threads take the tasks in their order. A record waits until those before it are accepted, and the thread that
  * finishes the oldest task hands over all that have waited for it. The calling thread only shows the progress. */
 #include "commands/study/runner/runner.h"
 

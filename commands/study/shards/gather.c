@@ -1,4 +1,5 @@
-/* Brings the shards of a study together. */
+/* Reads the shards for a merge, and checks that none is missing, repeated or foreign. A study is all runs of one
+ * command, and a shard is a directory with the part that one `--shard I/N` has performed. */
 #include "commands/study/shards/shards.h"
 
 #include "commands/study/folder/folder.h"

@@ -1,4 +1,5 @@
-/* A study on many machines. Other folders include only this header. */
+/* Splits the runs of one command (a study) into parts (shards) for several machines, with `--shard I/N` or as Slurm
+ * jobs. `crashq merge` joins the parts. Other folders include only this header. */
 #ifndef CRASHQ_STUDY_SHARDS_H
 #define CRASHQ_STUDY_SHARDS_H
 

@@ -1,3 +1,4 @@
+/* Calls sbatch, squeue and scancel of the Slurm batch system and parses their output, for the option `--on slurm`. */
 #include "commands/study/shards/slurm_tools.h"
 
 #include <unistd.h>

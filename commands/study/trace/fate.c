@@ -1,3 +1,5 @@
+/* Follows one record of a Kafka-style log through a traced run, to detect its loss after delivery. Either a consumer
+ * group passed it without processing it, or the log erased it after it was processed. */
 #include "commands/study/trace/fate.h"
 
 #include "analysis/measures/erasures.h"

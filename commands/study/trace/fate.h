@@ -1,4 +1,5 @@
-/* Follows one record of a log, for the two losses after its delivery. No property reports them. */
+/* Follows one record of a Kafka-style log through a traced run, to detect its loss after delivery. Either a consumer
+ * group passed it without processing it, or the log erased it later. No property check reports these two losses. */
 #ifndef CRASHQ_TRACE_FATE_H
 #define CRASHQ_TRACE_FATE_H
 

@@ -1,4 +1,5 @@
-/* Applies the listed actions of a counterexample, in the same way for `check` and `trace`. */
+/* Executes the steps (actions) of a counterexample of the model checker on the simulated cluster (the world). It
+ * reports an impossible step or a failed assertion, in the same way for `crashq check` and `crashq trace`. */
 #include "commands/study/trace/trace.h"
 
 #include <glib.h>

@@ -1,4 +1,5 @@
-/* A result stores no events, only a reproducer. So traces, stories, films and metrics repeat the run, and listen. */
+/* Loads a stored run and simulates it again, to pass its events to traces, reports and metrics. A result stores no
+ * events, only a reproducer: the file repro.yaml with the scenario and the seed. */
 #include "commands/study/trace/trace.h"
 
 #include "commands/study/experiment/experiment.h"
