@@ -164,7 +164,7 @@ char *cut_reason(const struct scenario *scenario, const struct measures *run, co
 
 char *reason_of_run(const char *reason, uint64_t seed, size_t runs)
 {
-    return runs > 1 ? g_strdup_printf("%s in seed %" G_GUINT64_FORMAT, reason, seed) : g_strdup(reason);
+    return runs > 1 ? g_strdup_printf("%s" CENSORED_IN_SEED "%" G_GUINT64_FORMAT, reason, seed) : g_strdup(reason);
 }
 
 /* ---- remedies ---- */

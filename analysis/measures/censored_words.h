@@ -4,6 +4,8 @@
 
 #include "analysis/measures/measures.h"
 
+#define CENSORED_IN_SEED " in seed " /* between a stored reason and its seed */
+
 /* The faults that struck once, and were still active when the load ended. */
 struct faults_left {
     const struct scenario_fault *ending, *endless; /* the last to end, and the last to begin; NULL: none */

@@ -84,8 +84,8 @@ static void resources_append(GString *text, struct json_object *harm)
         g_ptr_array_add(names, g_strconcat("the ", g_str_equal(name, "cpu") ? "CPU" : name, NULL));
     }
     g_autofree char *list = list_words(names), *busy = value_words(MEASURE_SHARE, field_number(harm, "busy"));
-    g_string_append_printf(text, "%s %s too slow%s", list, names->len > 1 || g_str_has_suffix(list, "s") ? "are" : "is",
-                           names->len > 1 ? " together" : "");
+    bool plural = names->len > 1 || field_is(field_item(harm, "too_slow", 0), "", "consumers");
+    g_string_append_printf(text, "%s %s too slow%s", list, plural ? "are" : "is", names->len > 1 ? " together" : "");
     if (field(harm, "busy") != NULL)
         g_string_append_printf(text, " (busy %s of the time)", busy);
 }

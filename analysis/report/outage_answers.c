@@ -236,7 +236,7 @@ static void repair_note_add(const struct subject *subject)
     const char *told = field_text(summary, field(summary, "cut.remedy") != NULL ? "cut.remedy" : "cut.why");
     const char *vacuous = field_text(subject->result, "vacuous");
     if (censored != NULL && strstr(vacuous, told) == NULL &&
-        strstr(vacuous, "add --set") != NULL) /* one remedy suffices */
+        strstr(vacuous, " --set ") != NULL) /* one remedy suffices */
         report_add(subject->report, BLOCK_ANSWER, "Some values are only bounds, because %s.",
                    field_text(summary, "cut.why"));
     else if (censored != NULL && strstr(vacuous, told) == NULL)

@@ -39,6 +39,7 @@ void report_free(void *report)
     struct report *own = report;
     g_free(own->title);
     g_free(own->origin);
+    g_free(own->runs);
     g_free(own->verdict);
     g_ptr_array_unref(own->blocks);
     g_array_unref(own->cases);

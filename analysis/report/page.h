@@ -61,7 +61,9 @@ struct page_block {
     const char *label;
     enum severity severity; /* of the harm that a statement tells */
     enum statement_role role;
-    bool leads; /* a statement that comes even before the worst harm */
+    bool leads;           /* a statement that comes even before the worst harm */
+    bool explains_bounds; /* a note that says how its table marks them */
+    bool counts_runs;     /* a caption that gives the number of runs */
     /* The flags of a heading apply to its section, except for the blocks with a label. */
     bool detail;    /* the terminal shows it only with --verbose */
     bool page_only; /* the terminal never shows it */
@@ -76,6 +78,7 @@ struct page_block {
 
 struct report {
     char *title, *origin; /* the scenario; the kind of result and its writer */
+    char *runs;           /* "8 runs of each variant", as in the origin; NULL: the result counts none */
     char *verdict;        /* "held", "violated", "vacuous" ... */
     GPtrArray *blocks;    /* struct page_block */
     GArray *cases;        /* struct judgement: the name of each case is its key */

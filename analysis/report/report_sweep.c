@@ -5,6 +5,7 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
+#include "analysis/text/range_notation.h"
 
 enum { MAIN_MAX = 4, COLUMNS_MAX = 5, LINES_MAX = 16, VERDICTS_MAX = 3 };
 
@@ -126,7 +127,7 @@ static char *range_cell(const struct swept_report *sweep, guint variant, const s
     g_autofree char *low = value_words(unit, least), *high = value_words(unit, most);
     if (g_str_equal(low, high))
         return range_words(unit, least, (struct value_range){endless, least, INFINITY});
-    return g_strdup_printf("%s to %s%s", low, endless ? "at least " : "", high);
+    return g_strdup_printf("%s to %s%s", low, endless ? RANGE_AT_LEAST " " : "", high);
 }
 
 static void ranges_add(const struct swept_report *sweep, const GPtrArray *traits, const char *caption, bool detail)

@@ -196,8 +196,10 @@ static void head_write(const struct subject *subject, const struct report_kind *
     double runs = field_number(result, "runs"), asked = field_number(result, "asked");
     report->origin = g_strdup(kind->real_name != NULL && result_is_real(result) ? kind->real_name : kind->name);
     report->verbose = subject->wishes.verbose;
-    if (!isnan(runs))
-        origin_add(subject, "%.0f run%s%s", runs, plural_ending(runs), kind->each);
+    if (!isnan(runs)) {
+        report->runs = g_strdup_printf("%.0f run%s%s", runs, plural_ending(runs), kind->each);
+        origin_add(subject, "%s", report->runs);
+    }
     report->title = g_strdup(field_text(result, "scenario"));
     report->verdict = g_strdup(field_text(result, "verdict"));
     if (runs < asked || field_is(result, "unfinished", "true")) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/report/page.h"
+#include "analysis/text/range_notation.h"
 #include "sim/scenario/text_file.h"
 
 /* In characters: a column of a paper, its page, and the gap between two cells. */
@@ -100,6 +101,15 @@ static void text_write(GString *out, const char *before, const char *text, const
     g_string_append(out, after);
 }
 
+/* Lets these words stand above their number in a line that has only non-breaking spaces. */
+static void break_allow_after(GString *line, const char *words)
+{
+    g_autoptr(GString) tied = g_string_new(words);
+    g_string_replace(tied, " ", "\u00a0", 0);
+    g_autofree char *breakable = g_strconcat(tied->str, " ", NULL);
+    g_string_replace(line, g_string_append(tied, "\u00a0")->str, breakable, 0);
+}
+
 /* The lines of a cell. A value or an interval has spaces at which no line breaks. The caller frees them. */
 static GStrv cell_lines(const struct page_table *table, guint index)
 {
@@ -111,7 +121,8 @@ static GStrv cell_lines(const struct page_table *table, guint index)
             g_string_replace(line, " to ", "–", 1); /* it is narrower, but would be confused with a sign */
         if (line->len <= NUMBERS_WIDTH)
             g_string_replace(line, " ", "\u00a0", 0);
-        g_string_replace(line, "st\u00a0", "st ", 0); /* "at least" and "at most" can stand above their number */
+        break_allow_after(line, RANGE_AT_LEAST);
+        break_allow_after(line, RANGE_AT_MOST);
         g_free(lines[i]);
         lines[i] = g_string_free(line, FALSE);
     }
@@ -208,12 +219,10 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
 }
 
 /* "Study: NAME; 8 runs of each variant." A table is printed without its report. The caller frees the text. */
-static char *study_words(const struct report *report, const char *caption)
+static char *study_words(const struct report *report, const struct page_block *table)
 {
-    g_auto(GStrv) parts = g_strsplit(report->origin, " · ", 3);
-    bool runs = g_strv_length(parts) > 1 && g_ascii_isdigit(*parts[1]) && strstr(parts[1], " run") != NULL &&
-                !g_regex_match_simple("of [0-9,]+ runs", caption, G_REGEX_RAW, 0);
-    return g_strdup_printf("Study: %s%s%s.", report->title, runs ? "; " : "", runs ? parts[1] : "");
+    bool runs = report->runs != NULL && !table->counts_runs;
+    return g_strdup_printf("Study: %s%s%s.", report->title, runs ? "; " : "", runs ? report->runs : "");
 }
 
 /* The \label "tab:STUDY:FIRST-WORDS-OF-CAPTION:HASH". It stays if other tables come or go. The hash of the heads tells
@@ -280,7 +289,7 @@ static void report_write(GString *out, const struct report *report)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
-        g_autofree char *study = study_words(report, block->text);
+        g_autofree char *study = study_words(report, block);
         g_autofree char *caption =
             g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;

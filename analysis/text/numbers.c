@@ -4,6 +4,8 @@
 
 #include <math.h>
 
+#include "analysis/text/range_notation.h"
+
 struct notation {
     struct unit_scale scale;
     int digits;
@@ -80,9 +82,9 @@ static char *range_write(enum measure_unit unit, struct value_range range, bool 
     if (isinf(range.at_most) && (isinf(range.at_least) || (range.at_least == 0 && !difference)))
         return g_strdup("unknown");
     if (isinf(range.at_least))
-        return g_strconcat("at most ", high_sign, high, NULL);
+        return g_strconcat(RANGE_AT_MOST " ", high_sign, high, NULL);
     if (isinf(range.at_most) || g_str_equal(low, high))
-        return g_strconcat(isinf(range.at_most) ? "at least " : "", low_sign, low, NULL);
+        return g_strconcat(isinf(range.at_most) ? RANGE_AT_LEAST " " : "", low_sign, low, NULL);
     return g_strconcat(low_sign, low, " to ", high_sign, high, NULL);
 }
 

@@ -10,17 +10,23 @@
 #include "analysis/text/numbers.h"
 #include "models/base/check.h"
 
+static const struct {
+    const char *name; /* as a user writes it */
+    const char *words;
+} severities[] = {
+    [SEVERITY_NONE] = {"none", "none"},
+    [SEVERITY_UNAVAILABLE] = {"outage", "an outage"},
+    [SEVERITY_DELAYED] = {"delayed-messages", "delayed messages"},
+    [SEVERITY_DUPLICATED] = {"duplicates", "duplicates"},
+    [SEVERITY_REJECTED] = {"failed-publishes", "failed publishes"},
+    [SEVERITY_STUCK] = {"stuck-messages", "stuck messages"},
+    [SEVERITY_UNFINISHED] = {"unfinished-messages", "unfinished messages"},
+    [SEVERITY_LOST] = {"lost-messages", "lost messages"},
+};
+
 const char *severity_words(enum severity severity)
 {
-    static const char *const words[] = {[SEVERITY_NONE] = "none",
-                                        [SEVERITY_UNAVAILABLE] = "an outage",
-                                        [SEVERITY_DELAYED] = "delayed messages",
-                                        [SEVERITY_DUPLICATED] = "duplicates",
-                                        [SEVERITY_REJECTED] = "failed publishes",
-                                        [SEVERITY_STUCK] = "stuck messages",
-                                        [SEVERITY_UNFINISHED] = "unfinished messages",
-                                        [SEVERITY_LOST] = "lost messages"};
-    return words[severity];
+    return severities[severity].words;
 }
 
 const struct harm_kind harm_kinds[HARM_KINDS] = {
@@ -117,7 +123,7 @@ double harm_amount(const struct harm_kind *kind, measure_reader *value, const vo
     return amount < 0 ? 0 : amount;
 }
 
-/* A severity has the words of the verdict as its name, and a kind has its key. */
+/* The name of a kind is its key. */
 const struct harm_name *harm_names(void)
 {
     static struct harm_name names[HARM_NAMES + 1];
@@ -126,12 +132,10 @@ const struct harm_name *harm_names(void)
         return names;
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
         struct harm_name *own = &names[harm_name_of_kind(kind)], *all = &names[harm_name_of_severity(kind->severity)];
-        const char *words = severity_words(kind->severity);
         own->unit = all->unit = harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT;
         g_strlcpy(own->name, kind->key, sizeof own->name);
-        g_strlcpy(all->name, g_str_has_prefix(words, "an ") ? words + strlen("an ") : words, sizeof all->name);
+        g_strlcpy(all->name, severities[kind->severity].name, sizeof all->name);
         g_strdelimit(own->name, "_", '-');
-        g_strdelimit(all->name, " ", '-');
         own->line = kind->sentence;
     }
     g_once_init_leave(&filled, 1);

@@ -7,7 +7,6 @@
 #include "sim/scenario/situations.h"
 #include "sim/scenario/text_file.h"
 
-#define OWN_BROKER "describes only crashq's own broker"
 #define ALL_FIGURES "outages and counts of messages"
 #define QUEUES_COMPARED_MAX 64 /* far more than a recording has, so further queues cannot change the first word */
 #define NAMED_MAX 8
@@ -252,7 +251,7 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         changes_add(changes, queue, IN_QUEUE);
     }
     if (!imitated)
-        return g_strconcat(OWN_BROKER ", because ", evidence->lack, NULL);
+        return g_strconcat(EVIDENCE_PROFILE_DENIED, evidence->lack, NULL);
     if (!g_str_equal(tree_get(root, "profile-revision")->text, G_STRINGIFY(PROFILE_REVISION)))
         word_add(changes, "profile-revision");
     struct coverage coverage;
@@ -311,7 +310,8 @@ char *evidence_text(const struct scenario *scenario)
 {
     if (scenario->model != MODEL_BROKER)
         return g_strdup("describes only this model");
-    return g_strdup(scenario->evidence ? scenario->evidence->line : OWN_BROKER "; 'profile:' chooses a real one");
+    return g_strdup(scenario->evidence ? scenario->evidence->line
+                                       : EVIDENCE_OWN_BROKER "; 'profile:' chooses a real one");
 }
 
 char *evidence_short_text(const struct scenario *scenario)

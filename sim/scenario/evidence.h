@@ -7,6 +7,10 @@
 
 #include "sim/scenario/scenario.h"
 
+#define EVIDENCE_OWN_BROKER "describes only crashq's own broker"
+/* Begins the stored line if the profile's broker lacks a setting. evidence_lack() follows. */
+#define EVIDENCE_PROFILE_DENIED EVIDENCE_OWN_BROKER ", because "
+
 /* One line without a label or a full stop. It begins with "measured", "recorded", "read" or "describes". The caller
  * frees it. */
 char *evidence_text(const struct scenario *scenario);

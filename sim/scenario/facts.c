@@ -158,10 +158,10 @@ static void targets_add(const struct gathering *gathering, const struct scenario
     if (selector->kind == SELECT_PRODUCER)
         targets->client = scenario_producer_enters(&scenario->producers[selector->client], gathering->queue)
                               ? "a producer"
-                              : "another client";
+                              : FACTS_OTHER_CLIENT;
     else if (selector->kind == SELECT_CONSUMER)
         targets->client =
-            scenario->consumers[selector->client].queue == gathering->queue ? "a consumer" : "another client";
+            scenario->consumers[selector->client].queue == gathering->queue ? "a consumer" : FACTS_OTHER_CLIENT;
     else if (selector->kind == SELECT_NODES)
         targets->nodes |= (uint32_t)selector->nodes;
     else if (selector->kind == SELECT_PRIMARY)
@@ -221,7 +221,7 @@ static char *fault_words(struct gathering *gathering, const struct scenario_faul
         targets_add(gathering, &fault->other, &targets);
     gathering->hit |= targets.nodes;
     GString *words = g_string_new(action);
-    g_string_append(words, " of ");
+    g_string_append(words, FACTS_TARGET);
     if (targets.nodes != 0 || targets.client == NULL)
         nodes_append(gathering, words, targets.nodes);
     if (targets.client != NULL)
@@ -290,7 +290,7 @@ static void faults_gather(struct gathering *gathering, const struct tree_node *l
         ends_ns = MAX(ends_ns, fault->kind->ends_with != NULL && !fault->ends ? INT64_MAX : at_ns + length_ns);
     }
     if (faults->len > FAULTS_NAMED_MAX)
-        g_string_append_printf(words, ", then %u more", faults->len - FAULTS_NAMED_MAX);
+        g_string_append_printf(words, ", then %u" FACTS_MORE, faults->len - FAULTS_NAMED_MAX);
     gathering->facts->faults = g_string_free(words, FALSE);
 }
 
@@ -310,9 +310,9 @@ static void group_gather(struct gathering *gathering, const struct tree_node *ma
     else if (access->address_count > 0 && access->address_count < gathering->scenario->node_count)
         fact_add(gathering, (struct fact){connect, "only some nodes", .written = true});
     if (!access->balanced && (first & gathering->hit) != 0)
-        fact_add(gathering, (struct fact){connect, "a node with a fault", .written = written});
+        fact_add(gathering, (struct fact){connect, FACTS_NODE " with a fault", .written = written});
     if (!access->balanced && (first & ~gathering->hit) != 0)
-        fact_add(gathering, (struct fact){connect, "a node without a fault", .written = written});
+        fact_add(gathering, (struct fact){connect, FACTS_NODE " without a fault", .written = written});
     map_gather(gathering, map, place, prefix, false);
 }
 

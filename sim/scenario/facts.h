@@ -18,6 +18,11 @@
 #define FACT_CONSUMER_COUNT "consumers per queue"
 #define FACT_BACKLOG "backlog" /* that slow consumers leave without any fault */
 #define FACTS_NO_FAULT "no fault"
+/* Parts of the identifiers that recorded_cases.inc stores. */
+#define FACTS_OTHER_CLIENT "another client" /* as a target: one of another queue */
+#define FACTS_TARGET " of "                 /* between an action and its targets */
+#define FACTS_MORE " more"                  /* follows the number of faults that are only counted */
+#define FACTS_NODE "a node"                 /* begins the value of `connect` if a client chooses a node */
 
 enum fact_match {
     FACT_BETWEEN, /* a quantity is covered by a lower and a higher one; a word only by itself */

@@ -228,7 +228,7 @@ static bool faults_are_shared(const struct recorded_case *recorded, const struct
 {
     g_auto(GStrv) faults = g_strsplit(recorded->faults, ", ", -1);
     for (char **words = faults; *words != NULL; words++) {
-        bool shared = strstr(*words, " of another client") != NULL || g_str_has_suffix(*words, " more");
+        bool shared = strstr(*words, FACTS_TARGET FACTS_OTHER_CLIENT) != NULL || g_str_has_suffix(*words, FACTS_MORE);
         for (guint i = 0; i < facts->each_fault->len; i++)
             shared = shared || fault_is(&g_array_index(facts->each_fault, struct fact_fault, i), *words);
         if (!shared)

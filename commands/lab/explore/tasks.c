@@ -18,6 +18,7 @@
 #include "commands/cli/cli.h"
 #include "commands/lab/report/report.h"
 #include "commands/study/folder/folder.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/world/shape.h"
 
@@ -165,7 +166,7 @@ static void tables_write(struct json *json, const struct report *report)
 /* The chosen broker lacks a setting of the scenario, so the result says nothing about this broker. */
 static bool denies_profile(const char *statement)
 {
-    return strstr(statement, "crashq's own broker, because ") != NULL;
+    return strstr(statement, EVIDENCE_PROFILE_DENIED) != NULL;
 }
 
 /* A caveat limits the verdict, so the page never folds it away. */

@@ -59,6 +59,7 @@ static void table_add(struct report *report, const char *directory, const struct
             g_ptr_array_remove_index(report->blocks, i);
     means_caption(&drawing, results);
     table_fill(report_table(report, caption->str, ""), &drawing, results);
+    report_last(report)->counts_runs = results_seeds(results) > 1;
     if (results_seeds(results) > 1)
         report_add(report, BLOCK_NOTE,
                    "Counts are per run. An interval is left out if its ends are equal, and for a median of fewer "

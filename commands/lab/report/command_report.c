@@ -1,7 +1,9 @@
 /* crashq report: turns results into a page, a comment for a pull request, tables for a paper, or tests for CI. */
 
 #include "analysis/figure/figure.h"
+#include "analysis/measures/censored_words.h"
 #include "analysis/report/report.h"
+#include "analysis/text/range_notation.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/report/report.h"
 
@@ -115,7 +117,8 @@ static bool table_has_bound(const struct page_table *table)
 {
     for (gsize i = table->aligns->len; i < table->cells->len; i++)
         if (table->aligns->str[i % table->aligns->len] == 'n' &&
-            g_regex_match_simple("at (least|most) ", table->cells->pdata[i], G_REGEX_RAW, 0))
+            (strstr(table->cells->pdata[i], RANGE_AT_LEAST " ") != NULL ||
+             strstr(table->cells->pdata[i], RANGE_AT_MOST " ") != NULL))
             return true;
     return false;
 }
@@ -128,7 +131,8 @@ static char *bounds_words(const struct drawing *drawing, const GPtrArray *entrie
         if (field(entries->pdata[i], "cut.why") != NULL && field(entries->pdata[i], "variant") == NULL)
             g_string_append_printf(text, " With %s, %s.", figure_label(drawing, variants->pdata[i]),
                                    field_text(entries->pdata[i], "cut.why"));
-    g_string_replace(text, " in seed ", ", for example in seed ", 0); /* the stored seed is one of perhaps many */
+    g_string_replace(text, CENSORED_IN_SEED, ", for example" CENSORED_IN_SEED,
+                     0); /* the stored seed is one of perhaps many */
     return g_string_free(text, FALSE);
 }
 
@@ -140,7 +144,7 @@ static void bounds_note_add(struct report *report, guint table, const char *text
         report_add(report, BLOCK_NOTE, "%s", text);
         g_ptr_array_insert(report->blocks, (gint)table + 1,
                            g_ptr_array_steal_index(report->blocks, report->blocks->len - 1));
-    } else if (strstr(next->text, "bound") == NULL) {
+    } else if (!next->explains_bounds) {
         g_autofree char *own = next->text;
         next->text = g_strconcat(own, " ", text, NULL);
     }

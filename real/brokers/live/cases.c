@@ -39,7 +39,7 @@ static bool librdkafka_has(const struct fact *fact, const struct facts *facts)
     }
     if (!named || !(g_str_has_prefix(fact->name, FACT_OF_PRODUCERS) || g_str_has_prefix(fact->name, FACT_OF_CONSUMERS)))
         return false;
-    return g_str_has_suffix(fact->name, ".*.connect") ? g_str_has_prefix(fact->value, "a node") : !fact->written;
+    return g_str_has_suffix(fact->name, ".*.connect") ? g_str_has_prefix(fact->value, FACTS_NODE) : !fact->written;
 }
 
 /* The value that the real run had; NULL: the usual one. */

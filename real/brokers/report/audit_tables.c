@@ -279,6 +279,7 @@ void audit_tables_add(const struct subject *subject, const struct sheet *sheet)
     summary_add(subject, sheet);
     report_add(report, BLOCK_NOTE,
                "The figures are numbers of messages and lengths of outages. ≥ marks a lower bound.");
+    report_last(report)->explains_bounds = true;
     report_add(report, subject->wishes.all ? BLOCK_SECTION : BLOCK_FOLDED, "Each queue in each failure");
     failures_add(subject, sheet, SIDE_NOW);
     if (sheet->has[SIDE_PLAN])
