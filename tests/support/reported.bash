@@ -28,7 +28,8 @@ live_make() {
   cp -r run live
   rm live/repro.yaml
   mkdir live/seed-1
-  jq '.fingerprint = null | .live = {broker: "NATS", version: "2", runs: 1, notes: ["a note"], comparison: [{queue: "q", verdict: "differs",
+  jq '.kind = "live" | .fingerprint = null |
+    .live = {broker: "NATS", version: "2", runs: 1, notes: ["a note"], comparison: [{queue: "q", verdict: "differs",
     measure: "messages.lost", predicted: {median: 7, low: 6, high: 8}, measured: {median: 1, low: 1, high: 1}}]}' run/result.json >live/result.json
   printf '%s\n' time,event,actor,peer,message,queue,fault,value 1.234567,published,p.1,n1,p.1/9,q,,0 1.5,killed,n1,,,,death,0 \
     2.5,restarted,n1,,,,,0 4,lost,,,p.1/9,q,,0 >live/seed-1/history.csv
