@@ -1,4 +1,5 @@
-/* The work of a consumer after it has lost its connection or subscription. */
+/* Settings of a simulated consumer: the work that it still finishes after it has lost its connection, and its reaction
+ * when the broker cancels its subscription. */
 #ifndef CRASHQ_AFTER_DISCONNECT_H
 #define CRASHQ_AFTER_DISCONNECT_H
 

@@ -1,5 +1,7 @@
-/* See host_guard.h. The handlers leave through check_failed(). That is safe because the code inside of host_try() holds
- * no lock, and its world is discarded afterwards. */
+/* Signal handlers that turn a segmentation fault or an endless loop in a simulation into a failed assertion (CHECK).
+ * host_try() runs the simulation and catches such failures, like a try block. The handlers leave through
+ * check_failed(). That is safe because the code inside of host_try() holds no lock, and its world is discarded
+ * afterwards. */
 #include "models/base/host_guard.h"
 
 #include <signal.h>

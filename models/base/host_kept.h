@@ -1,4 +1,5 @@
-/* Memory that serves again and again, and so saves the page faults (host.c). */
+/* Allocation functions that reuse memory from one simulation to the next, which saves page faults. host.c implements
+ * them. */
 #ifndef CRASHQ_BASE_HOST_KEPT_H
 #define CRASHQ_BASE_HOST_KEPT_H
 

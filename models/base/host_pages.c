@@ -1,4 +1,5 @@
-/* Ranges that are mapped on demand.
+/* Reserves large ranges of virtual memory with mmap(). They hold the state of a simulation (the world), in one block
+ * for each node, client, disk and connection.
  *
  * A world has room for millions of messages in each block, uses a few pages of it, and never moves. Usually the kernel
  * provides that for free. But `ulimit -v` and strict overcommit count every mapped address, even with PROT_NONE. Then

@@ -1,4 +1,4 @@
-/* Ranges of whole pages, for host.c. */
+/* Reserves and releases large ranges of virtual memory for the allocator in host.c. */
 #ifndef CRASHQ_BASE_HOST_PAGES_H
 #define CRASHQ_BASE_HOST_PAGES_H
 

@@ -1,4 +1,5 @@
-/* The table of marks. Results contain these names. */
+/* The name and description of each mark. A mark is a coverage point: a rare situation in the simulated broker, which a
+ * search for bugs should reach. Results contain these names. */
 #include "models/base/marks.h"
 
 const struct mark_row mark_rows[MARK_COUNT] = {

@@ -1,4 +1,5 @@
-/* Marks: names for rare situations of a model, so that a hunt can say which ones it never reached.
+/* Marks are coverage points: names for rare situations in a simulated broker, such as the recovery of a half-written
+ * record. The random search for bugs, `crashq hunt`, reports the marks that it never reached.
  *
  * A step collects its marks in a set, and adds them to the tape of its input before it returns (choice.h). Marks are
  * neither outputs nor state, so they change no fingerprint and no state of a check. No decision of a model may depend

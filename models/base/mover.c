@@ -1,3 +1,5 @@
+/* Copies the objects of an arena into a new arena in a fixed order, like a copying garbage collector. Equal states then
+ * have equal bytes, so the model checker can compare them (mover.h). */
 #include "models/base/mover.h"
 
 #include <string.h>

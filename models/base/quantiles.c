@@ -1,6 +1,8 @@
-/* See quantiles.h. A row covers the same probabilities as a row of the normal table (intmath_table.h), so the exact
- * function is smooth within it. The polynomial meets it at five evenly spaced points. Its error is largest between the
- * outer pairs of points, where it is measured. Values have 16 bits below the nanosecond. */
+/* Speeds up random draws from a distribution of durations (a variate). A table approximates the inverse distribution
+ * function, with one polynomial in each row. A row covers the same probabilities as a row of the normal table
+ * (intmath_table.h), so the exact function is smooth within it. The polynomial meets it at five evenly spaced points.
+ * Its error is largest between the outer pairs of points, where it is measured. Values have 16 bits below the
+ * nanosecond. */
 #include "models/base/quantiles.h"
 
 #include <assert.h>

@@ -1,4 +1,5 @@
-/* A table that returns the values of variate_at() sooner.
+/* A lookup table that speeds up random draws from a distribution of durations (a variate), such as a latency. It
+ * returns exactly the values of variate_at(), the inverse distribution function.
  *
  * Each row approximates a narrow range of quantiles by a polynomial, to a small fraction of a nanosecond. If its error
  * could change the rounded value, variate_at() decides. Rows are computed when they have been needed a few times, so a

@@ -1,6 +1,7 @@
-/* The channels that may publish to a full quorum queue. All are refused while it is beyond a limit. From then until it
- * has room again, RabbitMQ admits the channels that publish to it for the first time (register_enqueuer in
- * rabbit_fifo.erl). Only nodes for real clients, with `channel_errors`, tell channels apart like this.
+/* Decides which AMQP channels may still publish to a quorum queue that has reached its length limit. All are refused
+ * while it is beyond a limit. From then until it has room again, RabbitMQ admits the channels that publish to it for
+ * the first time (register_enqueuer in rabbit_fifo.erl). Only nodes for real clients, with `channel_errors`, tell
+ * channels apart like this.
  *
  * rule_state.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond
  * them. rulebook.admitted maps a channel and a queue to this number at their first publish.

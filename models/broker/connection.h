@@ -1,5 +1,6 @@
-/* Connections to clients and other nodes (connection.c), and the channels of clients (channel.c). Private to this
- * folder. */
+/* The state that a simulated broker node keeps for each connection to a client or another node (connection.c), and for
+ * each AMQP channel of a client (channel.c). Most fields serve flow control. A parked publish has arrived, but waits
+ * unprocessed, for example during a memory alarm. Private to this folder. */
 #ifndef CRASHQ_BROKER_CONNECTION_H
 #define CRASHQ_BROKER_CONNECTION_H
 
@@ -15,20 +16,20 @@ enum connection_state {
 enum first_publish { FIRST_NONE, FIRST_WAITS, FIRST_ANSWERED };
 
 struct connection {
-    struct list unsent; /* struct buffered: frames */
+    struct list unsent; /* frames that wait to be sent (struct buffered) */
     uint32_t unsent_count;
-    uint32_t channels;    /* the first one */
+    uint32_t channels;    /* head of the list of its channels */
     uint32_t unconfirmed; /* publishes that no frame answers yet */
-    uint32_t forwarded;   /* ... with or without a tag, for a ring, or queues that this node did not serve */
+    uint32_t forwarded;   /* open publishes to queues that another node serves, or that are mirrored (`ring: true`) */
     uint8_t state;        /* enum connection_state */
     uint8_t blocked;      /* its send window is full */
-    uint8_t paused;       /* ... or was, and frames still wait: its consumers take no messages */
+    uint8_t paused;       /* frames still wait for the send window: its consumers take no messages */
     uint8_t first : 2;    /* enum first_publish */
     uint8_t reading : 1;  /* with broker.serial_requests: its parked publishes enter as one request */
-    uint8_t erred : 1;    /* ... its last answer was a retriable error */
+    uint8_t erred : 1;    /* with broker.serial_requests: its last answer was a retriable error */
     uint8_t reserved : 3;
     uint8_t stopped : 1; /* its client must wait with further publishes, because of `forwarded` */
-    uint16_t alarms;     /* ... because of these */
+    uint16_t alarms;     /* the memory and disk alarms that block its publishes (enum alarm) */
     uint16_t parked;     /* its publishes in broker.parked */
 };
 static_assert(sizeof(struct connection) == 32, "no padding in stored structs");

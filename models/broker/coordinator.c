@@ -1,4 +1,6 @@
-/* The leader of a group answers its members. A commit and a generation wait in the outbox until their notes are safe.
+/* Simulates Kafka's group coordinator: it answers the joins, heartbeats and offset commits of the consumers (members)
+ * of a group. It stores each commit and each result of a rebalance (generation) as a replicated entry, a note, and
+ * answers only when that note is safe.
  *
  * In a run, a member learns of a rebalance from the answer to its next heartbeat. A check has no heartbeats, so there
  * the coordinator tells it at once.

@@ -1,5 +1,6 @@
-/* Dead letters: the leader of a queue publishes them like a client of its own node, with a pending confirm and routed
- * copies, but without a channel. Alarms do not stop them.
+/* Publishes dead letters: messages that a queue passes on to other queues, for example because they expired or were
+ * rejected. The leader of the queue publishes them like a client of its own node, but without a channel. Alarms do not
+ * stop them.
  *
  * At most once, nothing waits for the pending confirm, so a crash or a rejection loses the message. At least once, the
  * pending confirm names the place of the dead message, and its answer becomes a request to the same leader. After a
@@ -20,7 +21,7 @@ struct reply dead_letter_of(const struct node *node, uint16_t queue, struct mess
                           .dead = {.message = message, .generation = generation, .reason = reason}};
 }
 
-/* ---- its way ---- */
+/* ---- routing ---- */
 
 static uint64_t turn_key(const struct dead_turn *turn)
 {

@@ -1,3 +1,5 @@
+/* Creates and deletes queues, exchanges and bindings while a simulated node runs, as AMQP's queue.declare and
+ * queue.bind do. The topology is the node's table of exchanges and bindings, by which it routes publishes. */
 #include "models/broker/declare.h"
 
 #include <string.h>

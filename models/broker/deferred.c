@@ -1,5 +1,6 @@
-/* The work that a step of the broker puts off. Observations and dead letters can arise in any number, deep inside other
- * work. They wait in one list, so that a step keeps to its outputs and a chain of dead letters needs no recursion. */
+/* Postpones work that does not fit into the current step of a node. A step handles one input, and has room for a fixed
+ * number of outputs. Reports of events (observations) and dead letters can arise in any number. They wait in one list,
+ * so that a step keeps to its outputs and a chain of dead letters needs no recursion. */
 #include "models/broker/rulebook.h"
 
 #define DEFERRED_OUTPUTS 3

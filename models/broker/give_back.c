@@ -1,6 +1,7 @@
-/* The order in which a quorum queue takes back the messages of a consumer that is gone. In RabbitMQ 4.2, it is the
- * order of their deliveries (return_all/6 in rabbit_fifo.erl). Each basic.get is a consumer there, whose name is its
- * delivery tag as text, so tag 10 precedes tag 9.
+/* Requeues the unacknowledged messages of a lost consumer in a quorum queue, in the right order. A place is the
+ * sequence number of a message in its queue. RabbitMQ 4.2 requeues in the order of their deliveries (return_all/6 in
+ * rabbit_fifo.erl). Each basic.get is a consumer there, whose name is its delivery tag as text, so tag 10 precedes tag
+ * 9.
  *
  * The leader knows only the places. If these have another order, the node of the client names the messages. */
 #include "models/broker/session.h"

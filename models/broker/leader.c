@@ -1,5 +1,7 @@
-/* A leader performs the requests of its sessions in the order of their arrival. A request that must wait, for example
- * for room in the log, stays in the inbox, and so do all later ones.
+/* Performs publishes, subscriptions and acknowledgements on the node that leads a queue. Each node passes on the
+ * requests of its clients in an ordered stream, a session (session.h), and the leader performs them in the order of
+ * their arrival. A request that must wait, for example for room in the log, stays in the inbox, and so do all later
+ * ones.
  *
  * A reply to this node can cause the next request at once, so each function replies last. */
 #include "models/broker/leader.h"

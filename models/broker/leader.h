@@ -1,5 +1,6 @@
-/* The leader's end of the sessions of a queue (session.h). It turns requests into commands of the queue, passes the
- * effects to replication, and replies when they are safe. Private to this folder. */
+/* The state and functions of the node that leads a queue. Each node sends it the requests of its clients in an ordered
+ * stream, a session (session.h). The leader applies them to the queue, and replies when the changes are stored and
+ * replicated as the queue demands. Private to this folder. */
 #ifndef CRASHQ_BROKER_LEADER_H
 #define CRASHQ_BROKER_LEADER_H
 

@@ -1,4 +1,6 @@
-/* The replies of a leader, which wait in its outbox until they are safe.
+/* Holds back the replies of a queue's leader, such as publisher confirms, until they are safe: the change is stored and
+ * replicated as the queue demands. A queue "lends" if it also replicates which node holds each delivered message, as a
+ * quorum queue does.
  *
  * A confirm waits until its message is safe. A delivery waits only in a queue that lends, until the replicas know its
  * holder. So a leader of such a queue that is cut off from the others neither confirms nor delivers.

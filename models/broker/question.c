@@ -1,4 +1,5 @@
-/* The requests of clients that get an answer (models/contract/requests.h).
+/* Handles the synchronous AMQP requests of clients, such as basic.get, basic.cancel and queue.purge
+ * (models/contract/requests.h). A question is such a request that the leader of the queue must answer.
  *
  * A question to a queue belongs to a subscription that takes no messages by itself: a consumer that its client has
  * cancelled, or an asker, which stands for the channel. So the messages of basic.get are held, reported and returned

@@ -1,4 +1,5 @@
-/* The leader of a partition sends its records to the members that fetch them.
+/* Serves Kafka's fetch requests: the leader of a partition sends its records to the consumers (members) of a group. A
+ * reader is the position of one consumer in the partition.
  *
  * Kafka holds a fetch until it has data, and the member asks again at once. Here a member grants credit, and the leader
  * sends each record as soon as all replicas in sync have it. FRAME_MORE joins the frames of one response.

@@ -1,4 +1,5 @@
-/* The tasks of a leader: the commands that the rules of its queue demand, without a request.
+/* Enforces the rules of a queue, such as its TTL and its length limit. A task is a change that the leader makes without
+ * a client's request, for example the removal of an expired message.
  *
  * A task follows from the state of the queue and the time alone, so a new leader or a restarted node continues where
  * the last one stopped. Tasks come before each request and each delivery, which therefore never meet an expired

@@ -1,5 +1,5 @@
-/* The rules of queues in a node: the tasks of a leader (rule_tasks.c), dead letters (dead_letter.c) and alarms
- * (alarm.c). Private to this folder. */
+/* The timers and state with which a node enforces the rules of its queues: TTLs and length limits (rule_tasks.c), dead
+ * letters (dead_letter.c), and memory and disk alarms (alarm.c). Private to this folder. */
 #ifndef CRASHQ_BROKER_RULEBOOK_H
 #define CRASHQ_BROKER_RULEBOOK_H
 

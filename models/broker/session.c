@@ -1,4 +1,5 @@
-/* Sessions begin and end with the leaders of their queues.
+/* Opens and closes sessions, and passes on their requests and replies. A session is the ordered stream in which a node
+ * forwards the requests of its clients to the leader of a queue (session.h). It ends when the leader changes.
  *
  * A node that stops serving a queue disconnects the clients of that queue, so that they look for the next leader. With
  * `keeps_clients`, they stay and wait like the clients of any other node. */

@@ -1,5 +1,6 @@
-/* The only file that knows where the fields of requests and replies lie in a frame. The fingerprint of a run contains
- * all bytes of its frames, so a change of this mapping changes the fingerprints of stored results.
+/* Serialises the requests and replies between a client's node and the leader of a queue (session_messages.h) into
+ * network frames, and back. The hash of a run (its fingerprint) covers all bytes of its frames, so a change of this
+ * mapping changes the fingerprints of stored results.
  *
  * In all kinds, `queue` and `term` keep their names, and `consumer` travels in frame.hint. */
 #include <stddef.h>

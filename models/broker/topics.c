@@ -1,4 +1,5 @@
-/* The life of the leader of a partition or a group, its chores, and the timer that all of them share. */
+/* Starts and stops the leader of a Kafka partition or consumer group, and runs its chores. A chore is background work,
+ * such as the removal of records after their retention time. All leaders on a node share one timer. */
 #include "models/broker/topics.h"
 
 #define USE_SHIFT 16

@@ -1,5 +1,6 @@
-/* The leaders of partitions and of groups (models/contract/topics.h). They perform the chores of their state machines,
- * and serve members over their own connections. Private to this folder.
+/* The Kafka side of a simulated node: the leaders of partitions, and the coordinators of consumer groups
+ * (models/contract/topics.h). They serve the consumers (members), and do background work (chores) such as retention.
+ * Private to this folder.
  *
  *   topics.c       the life of a leader, its chores and its timer
  *   readers.c      the leader of a partition sends records

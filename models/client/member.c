@@ -1,5 +1,6 @@
-/* The step of a member, and its application: it polls, processes and commits (ClassicKafkaConsumer.java: poll;
- * ConsumerCoordinator.java: poll, onJoinPrepare, onJoinComplete). The names in brackets are those of Kafka 4.1.0.
+/* The main loop of a simulated Kafka consumer, a member of a consumer group: it polls, processes records and commits
+ * offsets (ClassicKafkaConsumer.java: poll; ConsumerCoordinator.java: poll, onJoinPrepare, onJoinComplete). The names
+ * in brackets are those of Kafka 4.1.0.
  *
  * An automatic commit happens at a poll, or with `commits_by_timer` at any time, as in librdkafka. It covers only
  * processed records. With `auto_ack`, a record counts as processed when it is polled, as with enable.auto.offset.store

@@ -1,4 +1,6 @@
-/* The connections of librdkafka, and its choice of a broker for a question (rdkafka_broker.c, in 2.0.2). */
+/* Simulates how a Kafka consumer with librdkafka reconnects to brokers, and which broker it asks for metadata
+ * (rdkafka_broker.c, in 2.0.2). A handle is its connection to one broker. The survey is the state of its search for
+ * leaders (member_survey.h). */
 #include "models/base/bits.h"
 #include "models/base/digest.h"
 #include "models/base/units.h"

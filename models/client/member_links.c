@@ -1,4 +1,5 @@
-/* The connections of a member, its search for the leaders of its partitions and of its group, and its fetches.
+/* Connects a simulated Kafka consumer (a member of a group) to the leaders of its partitions and to its coordinator,
+ * and fetches records. A share is the consumer's state for one partition.
  *
  * Kafka's clients learn the leaders from any broker that they reach. Here a member asks the node that led at first, and
  * follows its hint. Otherwise it asks the next node after a back-off. It skips a node whose connection has failed, and

@@ -1,5 +1,6 @@
-/* How a member with `recovery: librdkafka` finds its leaders and its coordinator, and keeps its session. Private to
- * this folder. The names in brackets are those of librdkafka 2.0.2.
+/* Simulates how a Kafka consumer (member) with `recovery: librdkafka` finds the leaders of its partitions and its group
+ * coordinator, and stays in its group. The state of this search is called the survey. Private to this folder. The names
+ * in brackets are those of librdkafka 2.0.2.
  *
  * The library follows no hints. It believes the last metadata that any broker has sent, and asks for new metadata only
  * when a connection has failed or a partition has no leader. It asks the broker that it has used last, which is often

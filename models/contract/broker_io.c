@@ -1,3 +1,5 @@
+/* Two helpers for messages and network frames. A simulated message has no payload, so message_body() computes a
+ * checksum that stands for it. join_primary() reads the leader that a replica names in its JOIN frame. */
 #include "models/contract/broker_io.h"
 
 #include "models/base/digest.h"

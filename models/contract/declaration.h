@@ -1,4 +1,5 @@
-/* Queues, exchanges and bindings that come and go while a node runs. Only the broker accepts them.
+/* The input that creates or deletes a queue, an exchange or a binding while a simulated node runs. The host is the code
+ * that runs the node, such as the simulator. Only models/broker accepts this input.
  *
  * The host keeps the definitions and their names; a node knows only numbers, and does not log them. So the host
  *

@@ -1,4 +1,6 @@
-/* The row of functions and facts by which a host knows a model. models/README.md explains how to write a model. */
+/* The plug-in interface of a model: an implementation of a broker node that crashq can simulate. A model provides a
+ * table of functions and capability flags (facts) to its host, the simulator or the model checker. models/README.md
+ * explains how to write a model. */
 #ifndef CRASHQ_CONTRACT_MODEL_H
 #define CRASHQ_CONTRACT_MODEL_H
 

@@ -1,5 +1,6 @@
-/* The command of a Raft entry of a quorum queue. It has the size of a message, whose place it takes in frames and
- * records. */
+/* The payload of an entry in the Raft log of a quorum queue: one change, such as "this message enters". The field
+ * `place` is the sequence number of a message in its queue. The payload has the size of a message, which it replaces in
+ * frames and records. */
 #ifndef CRASHQ_QUORUM_ENTRY_H
 #define CRASHQ_QUORUM_ENTRY_H
 

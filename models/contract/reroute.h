@@ -1,4 +1,5 @@
-/* The queues of simulated producers whose bindings change during a run, because a real program declares them.
+/* A table that tells which queues each message of a simulated producer goes to. These queues change during a run if a
+ * real program under test adds or removes bindings.
  *
  * A message keeps the queues that it has when its producer makes it. So a table of the changes tells them to everybody:
  * to the node that takes the publish, to the oracle, and to the measures. */

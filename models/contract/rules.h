@@ -1,4 +1,5 @@
-/* The rules of a queue, the ways of dead letters, and the limits that raise alarms. All zero: there are none.
+/* The configuration of optional queue features (rules), such as TTLs, length limits and dead-letter routes, and the
+ * limits for memory and disk alarms. All zero: there are none.
  *
  * Rules count whole milliseconds, and round so that nothing happens early. TTLs use the wall clock, and the others the
  * monotonic one. In a check, where no time passes, a timer that fires makes due what it was armed for. */

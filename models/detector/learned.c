@@ -1,5 +1,5 @@
-/* A detector that aims at a given rate of mistakes. It suspects the peer when a heartbeat is late by more than a
- * margin, which is the product of two things that it learns:
+/* An adaptive failure detector, which tunes its heartbeat timeout to a given rate of false alarms (mistakes). It
+ * suspects the peer when a heartbeat is late by more than a margin, which is the product of two things that it learns:
  *
  * - The spread of the gaps between heartbeats: by how much the longest 5 % in the window exceed the interval. It
  *   follows a change of the network within one window.

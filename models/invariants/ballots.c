@@ -1,4 +1,5 @@
-/* Checks the invariants of terms, votes, views and elections, in passive queues and in Raft groups.
+/* Checks that nodes follow the rules of leader election, in primary-backup (passive) queues and in Raft groups. A
+ * ballot is a node's term and vote. A view names a leader and its in-sync replicas.
  *
  * A second leader in one term needs a forgotten vote, a crash at that moment, and two candidates. So the invariant
  * checker compares each vote with the disk, and each election with the votes that have arrived. */

@@ -1,5 +1,5 @@
-/* Checks the invariants of the coordinator of a consumer group. Its answers must agree with the notes in its log, and
- * with the frames of its members.
+/* Checks the coordinator of a Kafka consumer group. Its answers must agree with the requests of the consumers
+ * (members), and with the notes in its log: the stored offset commits, members and generations.
  *
  * The invariant checker cannot see whether the coordinator has taken a frame while it was behind with its work. It then
  * makes the assumptions that raise no alarm: a removed member is still a member, and a late frame has renewed no

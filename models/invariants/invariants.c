@@ -1,4 +1,5 @@
-/* Passes the input and the outputs of a step to the rules, in their order. */
+/* The entry point of the invariant checker, which tests protocol rules such as "a node stores its vote before it sends
+ * it". It passes each input of a simulated node, and the resulting outputs, to the rules in this folder. */
 #include <string.h>
 
 #include "models/invariants/internal.h"

@@ -1,5 +1,6 @@
-/* Checks the invariants of the leader of a partition. It derives offsets, ages and sizes from notes, which a failover,
- * a copy or a restart must keep right. The invariant checker keeps them for each record instead.
+/* Checks the offsets and the retention of a Kafka partition. Its leader derives offsets, ages and sizes from a few
+ * metadata entries (notes), which must stay right after a failover, a catch-up or a restart. The invariant checker
+ * keeps them for each record instead.
  *
  *   term 1   a  b  c        A record is named by its term and offset. A term begins at an offset, behind a record of
  *   term 2         x  y     an earlier term. So the leader of term 3 has a, b, x and z.

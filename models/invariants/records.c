@@ -1,4 +1,5 @@
-/* A node and its log: a crash or a power loss at any moment must leave a log that keeps the node's promises.
+/* Checks that a node's write-ahead log keeps all data that the node has promised, if it crashes or loses power at any
+ * moment. A spot is a position in the log, a ballot is a term and a vote, and a trim deletes the oldest records.
  *
  * Each record that holds a message or a ballot is needed until a later record replaces it: a moved copy, the next
  * ballot, or in a replicated queue the removal. A trim may take the record only when that later one is safe. */

@@ -1,4 +1,6 @@
-/* The audit follows the connections, terms and votes of the nodes, and passes observations on to its judgements. */
+/* The entry point of the audit: the correctness checks that need the history of a run, such as "each redelivery has a
+ * cause". It tracks the connections, terms and votes of the nodes, and passes each reported event (observation) to the
+ * checks that audit.h lists. */
 #include "models/oracle/audit.h"
 
 uint64_t audit_bytes(const struct oracle_config *config)

@@ -1,5 +1,5 @@
-/* The audit: judgements that only runs make. They need the history of each connection, delivery and replica, which
- * would multiply the states of a check. Private to this folder.
+/* The audit is the group of correctness checks that need the history of each connection, delivery and replica. Only
+ * simulated runs have it, because this history would multiply the states of the model checker. Private to this folder.
  *
  *   audit.c         what the host reports about the connections of nodes (enum wire_event), terms and votes
  *   redeliveries.c  each further delivery of a message has a permitted cause

@@ -1,4 +1,5 @@
-/* The confirm rules of an active queue. Its producer sends each message to all replicas, and takes it for confirmed
+/* Checks that a producer counts its confirms correctly with `replication: active`, where the clients replicate a queue.
+ * The producer sends each message to all replicas, and takes it for confirmed
  *
  *   one, majority   when so many replicas have confirmed it
  *   all             when one replica has, and each other one to which the producer is connected

@@ -1,4 +1,5 @@
-/* Disks that fail (models/contract/disk_faults.h). The breaches here belong to `recovery`.
+/* Checks that nodes recover correctly from corrupted logs and disk errors (models/contract/disk_faults.h). A failure
+ * violates the property `recovery`.
  *
  * A node is unsound in a queue from the moment at which its damaged log is its only memory, until it reports the repair
  * of that queue. A queue keeps all its promises while its confirms guarantee a sound copy:

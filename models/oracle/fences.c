@@ -1,5 +1,5 @@
-/* Checks the property `fencing`, for the sessions of brokers. The judge takes their times from the faults, and not from
- * heartbeats.
+/* Checks the property `fencing`: Kafka's controller must exclude (fence) a silent broker after its session timeout, and
+ * not before. The oracle takes the times from the faults, and not from heartbeats.
  *
  * Not early: a silent fault needs a session to take effect. Until then no election begins, and a follower leaves the
  * in-sync set only if it lags or has restarted. Without a lag time-out, a leader also removes a follower that only it

@@ -1,4 +1,5 @@
-/* Checks the property `fetching`, for the fetches by which a leader knows its followers.
+/* Checks the property `fetching`: as in Kafka, a follower gets data from its leader only in answer to its own fetch
+ * requests.
  *
  * A follower has one fetch open. The answer has at most the operations that the leader had when it began, and the next
  * one waits for their acknowledgement. Otherwise a paused follower would have more messages than in Kafka.

@@ -1,4 +1,6 @@
-/* The properties of consumer groups:
+/* Checks the behaviour of Kafka's consumer groups. A member is one consumer of a group.
+ *
+ * The properties of consumer groups:
  *
  *   single-active-consumer  a partition has one reader in each group. A member that was removed may not know it yet
  *   redelivery-cause        a member reads on from its position, and a new one from the commit of its group

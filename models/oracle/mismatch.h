@@ -1,5 +1,6 @@
-/* The values with which a property broke. A verdict carries them, and the oracle's block does not, so they change
- * neither a fingerprint nor the states of a check.
+/* A mismatch holds the details of a failed correctness check for its error message, for example the prefetch limit and
+ * the number of messages that a consumer held. It is no part of the simulated state, so it changes neither the hash of
+ * a run nor the states of the model checker.
  *
  * analysis/story/mismatch_text.c has the words of each kind. The comments here list its values in order. A position is
  * a term (upper half) and an index (lower half), a set has a bit for each node, and `other` is a message_key(). */

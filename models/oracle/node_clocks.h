@@ -1,4 +1,6 @@
-/* A node can follow only its own clocks, so each rule is judged by the clock that it uses: a TTL by the wall clock, and
+/* Reads the clocks of a simulated node for the checks of deadlines. A fault can make these clocks drift or jump.
+ *
+ * A node can follow only its own clocks, so each rule is judged by the clock that it uses: a TTL by the wall clock, and
  * everything else by the monotonic one. A wrong clock thus moves a deadline by its error, and excuses nothing else.
  * Private to this folder. */
 #ifndef CRASHQ_ORACLE_NODE_CLOCKS_H

@@ -1,4 +1,5 @@
-/* The properties that the judge tests, and sets of them.
+/* Lists the correctness properties that the test oracle checks, such as durability and FIFO order, and defines bit sets
+ * of them.
  *
  * A set is a value without padding, so states can contain it. Its size follows from the number of properties, and
  * {0} is the empty set. */

@@ -1,4 +1,5 @@
-/* A breach that another judge has found (models/invariants). */
+/* Lets the invariant checker (models/invariants) report a broken protocol rule through the test oracle, so that it
+ * appears like any other violated property. */
 #ifndef CRASHQ_ORACLE_REPORTED_H
 #define CRASHQ_ORACLE_REPORTED_H
 

@@ -1,4 +1,6 @@
-/* The step of a judge whose world has rules or a guest. */
+/* Passes each reported event (observation) to the checks of optional queue features, such as TTLs, length limits and
+ * dead letters. These features are called rules. The file also calls the checks for a real client program (the guest);
+ * rules.h lists them all. */
 #include "models/oracle/shadow_queue.h"
 #include "models/oracle/timing.h"
 

@@ -1,5 +1,6 @@
-/* The judgements of rules and of a guest. They surround the ordinary step, so other worlds do not pay for them. Private
- * to this folder.
+/* The state of the checks for optional queue features (rules), such as TTLs and dead letters, and for a real client
+ * program (the guest). They wrap the oracle's ordinary checks, so other scenarios do not pay for them. Private to this
+ * folder.
  *
  *   rules.c         the step, and removals that end the promise of durability
  *   guests.c        real programs
@@ -20,12 +21,12 @@
 
 #define ROUNDING_NS (2 * NS_PER_MS) /* a node rounds both the present time and that of a rule */
 
-/* With config.shadow queues, the nodes, the queues and the shadow queues follow it. */
+/* With config.shadows, the nodes, the queues and the shadow queues follow it. */
 struct rules {
-    struct omap views; /* the spare ones */
+    struct omap views; /* the extra client views, for dead letters and the guest */
     uint16_t alarmed;  /* bit per node that knows of an alarm */
     uint8_t deleted;   /* the guest has deleted a queue */
-    /* only with config.shadow queues */
+    /* only with config.shadows */
     uint8_t unrest; /* calm reviews that must pass before each dead letter has to arrive */
     uint32_t reserved;
     struct marks marks;

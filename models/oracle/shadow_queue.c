@@ -1,4 +1,6 @@
-/* The shadow queues follow the messages of each replica, and pass each decision of a leader to its judgement. */
+/* Keeps the test oracle's own copy of each replica of a queue: a shadow queue. The oracle compares each decision of the
+ * leader with it, for example whether an expired message was old enough. A hearing bundles the arguments of one such
+ * comparison. */
 #include "models/oracle/shadow_queue.h"
 
 #define ITEM_UNITS (sizeof(struct item) / UNIT_BYTES)

@@ -1,6 +1,6 @@
-/* A shadow queue is the judge's own picture of one replica of a queue with rules: its messages by place, their states,
- * and its consumers. Each decision of a leader is compared with the rules before the shadow queue follows it. Only runs
- * have shadow queues. Private to this folder.
+/* A shadow queue is the test oracle's own copy of one replica of a queue: its messages, their states, and its
+ * consumers. It serves to check the queue's rules, such as a TTL or a length limit. Each decision of a leader is
+ * compared with the rules before the shadow queue follows it. Only runs have shadow queues. Private to this folder.
  *
  *   shadow_queue.c  the messages, and that each death has its dead letter
  *   expiry.c        ttl

@@ -1,5 +1,6 @@
-/* Liveness of each consumer, producer and replica. liveness.c judges a queue as a whole, so the progress of one client
- * excuses all others there. Here, each of them must make progress within REVIEWS reviews:
+/* Checks that no single consumer, producer or replica starves. A review is the oracle's periodic check for progress.
+ * liveness.c judges a queue as a whole, so the progress of one client excuses all others there. Here, each of them must
+ * make progress within REVIEWS reviews:
  *
  *   delivered           a consumer with room gets a message, if messages wait or the others get many
  *   answered, serves    the oldest publish on a connection enters its queue and gets its answer

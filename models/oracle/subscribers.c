@@ -1,4 +1,7 @@
-/* The consumers of a queue, as its leader knows them:
+/* Checks that the leader of a queue delivers to the right consumer, if consumers have priorities or only one may be
+ * active.
+ *
+ * The consumers of a queue, as its leader knows them:
  *
  *   single-active-consumer  only the oldest consumer gets messages. In a quorum queue, a higher priority replaces it
  *                           when it holds none, and a change of the leader does not

@@ -1,4 +1,5 @@
-/* See timing.h. */
+/* Passes each reported event to the checks of Kafka's time-outs, for example "a follower leaves the in-sync set only
+ * after the lag time-out". It also tracks the in-sync set of each partition for them. timing.h lists the checks. */
 #include "models/oracle/timing.h"
 
 void timing_judge(struct judgement *judgement, enum property property, uint16_t queue, bool holds,

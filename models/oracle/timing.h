@@ -1,5 +1,5 @@
-/* The judgements of Kafka's time-outs. They follow the other judgements of an observation, so other worlds do not pay
- * for them. Private to this folder.
+/* The state of the checks that Kafka's time-outs expire neither too early nor too late. They run after the oracle's
+ * other checks of an event, and only in scenarios with such time-outs. Private to this folder.
  *
  *   timing.c       the step, and the marks of producers, in-sync sets and topics
  *   retries.c      one-answer: a producer repeats a publish until its deadline

@@ -1,4 +1,4 @@
-/* The step of a judge whose world has topics, and the properties of partitions:
+/* Passes each reported event to the checks of Kafka topics (topics.h), and checks these properties of partitions:
  *
  *   durability  a record that a group has skipped is lost, too
  *   ttl         no record leaves before its retention time, and none stays much longer than its segment requires

@@ -1,5 +1,5 @@
-/* The judgements of partitions and groups (models/contract/topics.h). They surround the ordinary step, so other worlds
- * do not pay for them. Private to this folder.
+/* The state of the correctness checks for Kafka's partitions and consumer groups (models/contract/topics.h). They wrap
+ * the oracle's ordinary checks, so scenarios without topics do not pay for them. Private to this folder.
  *
  *   topics.c       the step, the offsets of partitions, and retention: ttl and max-length
  *   members.c      single-active-consumer, redelivery-cause, delivered, prefetch and consumer-timeout
@@ -28,7 +28,7 @@ struct topic_view {
     uint8_t skips; /* partition: a member has gone to the latest offset, past records that were still there */
     /* group, only in runs and since the last review */
     uint8_t waits;         /* a member was removed, or is still in the same poll, so a rebalance may be under way */
-    uint8_t busy;          /* a member is */
+    uint8_t busy;          /* a member is still in the same poll */
     uint8_t alive;         /* only during a review: a member is not down */
     uint64_t record_term;  /* truncations.c: the highest term that a leader has given its records */
     uint64_t first_offset; /* ... and the offset of the first one */

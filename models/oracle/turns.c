@@ -1,4 +1,5 @@
-/* The dispatch policies, as a part of `delivered`: each consumer with room gets its turn.
+/* Checks that a queue divides its messages among its consumers as its dispatch policy says, for example round-robin. A
+ * failure violates the property `delivered`.
  *
  * The judge sees deliveries and answers at the leader's connections. The leader decides earlier than a delivery leaves,
  * for example before a commit, and it may act on an answer later than that arrives. So at the time of a decision, the

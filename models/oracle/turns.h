@@ -1,4 +1,5 @@
-/* The memory of the judgement of dispatch policies (turns.c). It is part of the audit. Private to this folder. */
+/* The state of the check that a queue divides its messages fairly among its consumers (turns.c). The check compares
+ * each chosen consumer with one other, the rival, for a series of deliveries, a duel. Private to this folder. */
 #ifndef CRASHQ_ORACLE_TURNS_H
 #define CRASHQ_ORACLE_TURNS_H
 

@@ -1,4 +1,5 @@
-/* Collects the tests and the breaches of one observation in its verdict. */
+/* Records the results of the test oracle's checks for one event (observation). The verdict lists the properties that
+ * were tested (exercised) and that failed (breached). A breach is a violation if the settings promise that property. */
 #include "models/oracle/oracle_block.h"
 #include "models/oracle/reported.h"
 

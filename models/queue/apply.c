@@ -1,4 +1,5 @@
-/* The commands of a queue.
+/* Applies a command, such as an enqueue, a delivery or an acknowledgement, to the state machine of a queue. It returns
+ * the change as an effect, which the caller stores and replicates (queue.h).
  *
  * A queue with a delivery limit removes a message when its delivery has failed more often than the limit, so that a
  * message that no consumer can process does not return for ever. With a limit of 20, it can be delivered 21 times

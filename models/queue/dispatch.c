@@ -7,14 +7,14 @@
  * number. The number is that of the connection and of the consumer on it, so equal sets of takers are equal maps. The
  * rank depends on the policy:
  *
- * round-robin, random, two-choices   always 0 least-loaded     its number of unacknowledged messages weighted         a
- * time that advances by 1 / weight with each message; the earliest taker is next (C. A. Waldspurger, "Stride
- * Scheduling", 1995). Consumers start at different fractions of their interval, so those with equal weights do not
- * alternate in bursts. A consumer that was no taker for a while continues at the present time of the queue and does not
- * catch up consistent-hash  a fixed point on a ring. A producer has PROBES points, and the taker with the shortest
- * distance behind one of them is next (B. Appleton, M. O'Reilly, "Multi-probe consistent hashing", 2015). So a consumer
- * that comes or goes moves only the producers that it serves itself. A consumer that can not take a message counts as
- * gone
+ * - round-robin, random, two-choices: always 0.
+ * - least-loaded: its number of unacknowledged messages.
+ * - weighted: a time that advances by 1 / weight with each message; the earliest taker is next (C. A. Waldspurger,
+ *   "Stride Scheduling", 1995). Consumers start at different fractions of their interval, so those with equal weights
+ *   do not alternate in bursts. A consumer that was no taker for a while continues at the present time of the queue.
+ * - consistent-hash: a fixed point on a ring. A producer has PROBES points, and the taker with the shortest distance
+ *   behind one of them is next (B. Appleton, M. O'Reilly, "Multi-probe consistent hashing", 2015). So a consumer that
+ *   comes or goes moves only the producers that it serves itself. A consumer that cannot take a message counts as gone.
  *
  * Points on the ring and starts of intervals are multiples of the golden ratio, which are spread evenly for any
  * number of them. */

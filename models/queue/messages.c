@@ -1,4 +1,5 @@
-/* The messages of a queue, their states and their order.
+/* Keeps the messages of a queue in their order of delivery, and changes their states, for example from ready to held by
+ * a consumer. A queue that "lends" is a quorum queue; a turn is a message's position among the requeued ones.
  *
  * Without an index, new messages form a list. With one, a cursor moves through it, so a follower that becomes the
  * leader has nothing to prepare. In both cases, returned messages are in a map and precede the others. With

@@ -1,4 +1,5 @@
-/* The messages of a queue with rules: their sizes, their priorities and their deaths. */
+/* Does the bookkeeping for the optional features (rules) of a queue: it counts bytes for length limits, orders messages
+ * by priority, and tracks dead letters. struct ruling holds this state. */
 #include "models/queue/internal.h"
 
 #define RANK_SHIFT 48

@@ -1,4 +1,5 @@
-/* The rules of a queue and their state. They lie in a table of their own, which a node without rules does not have. */
+/* struct ruling holds the settings and the state of a queue's optional features (rules), such as length limits,
+ * priorities and dead letters. These structs lie in a table of their own, which a node without rules does not have. */
 #ifndef CRASHQ_QUEUE_RULING_H
 #define CRASHQ_QUEUE_RULING_H
 

@@ -1,5 +1,5 @@
-/* The takers of a queue with rules, among which dispatch.c picks: the single active consumer, or those with the highest
- * priority among the consumers that can take a message. */
+/* Selects the consumers that may get the next message: the single active consumer, or those with the highest priority
+ * among the consumers with room. They are called takers, and dispatch.c picks one of them. */
 #include "models/queue/internal.h"
 
 /* Begin with *name = 0. NULL: those were all. */

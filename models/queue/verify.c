@@ -1,4 +1,5 @@
-/* Counts the messages and takers of a queue again, and compares them with its counters. */
+/* A consistency check: it recounts the messages of a queue and the consumers that can take one (takers), and asserts
+ * that the queue's counters agree. */
 #include "models/queue/internal.h"
 
 struct recount {

@@ -1,4 +1,5 @@
-/* The effects of a leader's commands as records and observations. */
+/* Writes a change of a queue (an effect, such as "a message has entered") to the node's write-ahead log. Also reports
+ * the change as an observation: an event for the correctness checks and the measures. */
 #include "models/replication/mode.h"
 
 void effect_log(struct step *step, const struct queue_effect *effect, uint64_t index)

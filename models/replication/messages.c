@@ -1,4 +1,5 @@
-/* The messages of replication as frames. Every frame has the queue in `queue` and the sender's term in `term`.
+/* Serialises the messages between the replicas of a queue (messages.h) into network frames, and back. The table shows
+ * which field of struct frame carries each value. Every frame has the queue in `queue` and the sender's term in `term`.
  *
  *   passive       frame          flags                     count               tag          hint         view, message
  *   JOIN          JOIN           FIRST: unplaced                               bytes        last_place,  report

@@ -1,4 +1,5 @@
-/* A mode of replication is one row of functions. Private to this folder. */
+/* The interface that each mode of replication implements as a table of functions: a single node, primary-backup
+ * (passive), or Raft (quorum). Private to this folder. */
 #ifndef CRASHQ_REPLICATION_MODE_H
 #define CRASHQ_REPLICATION_MODE_H
 

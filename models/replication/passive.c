@@ -1,5 +1,5 @@
-/* Passive replication as a row of struct mode. Events only store facts; replica_review() then makes all decisions about
- * a queue. A second review without a new event has no effect.
+/* The entry points of primary-backup (passive) replication, which passive.h explains. Events only store facts;
+ * replica_review() then makes all decisions about a queue. A second review without a new event has no effect.
  *
  * BROKER_TIMER_ELECTION runs while a queue has no leader and this node could become it, or while a leader waits for a
  * member of its in-sync set that has never connected. After the failure detector has given the leader up, the queue

@@ -1,5 +1,5 @@
-/* Fencing: the rules of Kafka's controller (KRaft) for leaders and in-sync sets. The names in brackets are those of
- * Kafka 4.1.0.
+/* Simulates how Kafka's controller (KRaft) excludes (fences) a silent broker, and then chooses leaders and in-sync
+ * sets. The names in brackets are those of Kafka 4.1.0.
  *
  * A session is the connection of a node to a controller, which its failure detector ends. Each controller tells all
  * nodes whom it misses (SESSIONS). A node that a majority of them misses is fenced: it leaves the in-sync sets, and

@@ -1,4 +1,5 @@
-/* The leader makes operations and sends them to its followers.
+/* The leader's side of primary-backup replication: it numbers each change of the queue as an operation, and sends the
+ * operations to its followers.
  *
  * A replica asks to follow with its position (JOIN). If the leader's history contains that position, the replica
  * continues behind it. If the operations behind it are not in memory any more, the replica gets a copy of the present

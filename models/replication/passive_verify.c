@@ -1,4 +1,5 @@
-/* Compares what a replica has noted about its history with the operations themselves.
+/* A consistency check for primary-backup replication: it compares the positions that a replica has noted with its
+ * history, the list of recent changes (operations) of the queue.
  *
  * A wrong note breaks no property: a follower gets a copy where the difference would do, or confirms fall back at the
  * wrong time. */

@@ -1,5 +1,6 @@
-/* The leader's side of the roster: it logs the consumers that come and go, and gives those that it has inherited their
- * old rank. It holds deliveries back
+/* Keeps the order of a quorum queue's consumers across a failover, so that the same one stays the single active
+ * consumer. The leader logs each consumer that comes or goes in a replicated list, the roster (quorum_roster.h), and
+ * gives inherited consumers their old rank. It holds deliveries back
  *
  *   - while the first in line has not reported, or one that may still hold messages;
  *   - until it has proposed the CANCEL of each consumer that is gone. So no delivery to a successor is committed while

@@ -1,4 +1,6 @@
-/* The roster of a replica: committed entries, snapshots, copies and recovery. */
+/* Maintains the roster: the replicated list of a quorum queue's consumers, whose ranks decide the single active
+ * consumer. A replica updates it from committed Raft entries, writes it into snapshots, and recovers it after a
+ * restart. */
 #include "models/replication/quorum_roster.h"
 
 enum { ROSTER_BEGINS = 1, ROSTER_ENDS = 2 }; /* flags of RECORD_CONSUMER */

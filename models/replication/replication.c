@@ -1,4 +1,5 @@
-/* Passes events and work to the modes of the queues.
+/* Dispatches the events of a node to the replication mode of each queue: a single node, primary-backup (passive), or
+ * Raft (quorum).
  *
  * One input can concern many queues, such as the loss of a connection between nodes. So events only store the new facts
  * and add the queue to WORK_REVIEW. Frames are not queued: a mode composes each one when the connection has room, and

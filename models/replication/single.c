@@ -1,4 +1,5 @@
-/* A queue on one node, which always leads term 1. leadership.state is the number of that node. */
+/* The replication mode (mode.h) of an unreplicated queue. It needs no elections: its one node always leads term 1.
+ * leadership.state is the number of that node. */
 #include "models/replication/mode.h"
 
 static uint64_t single_units(const struct broker_config *config)

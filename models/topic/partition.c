@@ -1,4 +1,5 @@
-/* A partition: the offsets of its records, its segments and its terms.
+/* Keeps the offsets, segments and leader terms of a Kafka partition. A note is a metadata entry among its records.
+ * Records that all groups have committed are folded to save memory: a note keeps only their number and size.
  *
  * An entry has no room for an offset. The records count on from the last boundary that a note describes: the end of the
  * folded ones, or the beginning of the oldest segment.

@@ -1,4 +1,7 @@
-/* A step of a node often sends several inputs to the monitor, to its disk or to a connection. No state has the contents
+/* Batches inputs, to save the model checker time and memory. The memo is its cache of executed steps, the monitor holds
+ * the test oracle, and a content is the state of one part, such as a disk.
+ *
+ * A step of a node often sends several inputs to the monitor, to its disk or to a connection. No state has the contents
  * between them. So these inputs become one bundle, which the memo executes as one step, and it stores only the content
  * at its end.
  *

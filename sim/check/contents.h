@@ -1,5 +1,6 @@
-/* The contents of parts. Each is stored once, with its offers and its share of the fingerprint, so a state of the world
- * is a short tuple of numbers.
+/* The model checker's table of contents. A content is the state of one part of the system, such as a node or a disk.
+ * Each is stored once, with its hash and its possible actions (offers), so a state of the whole system is a short tuple
+ * of numbers.
  *
  * All threads share the table, and each adds to it through a writer of its own. Numbers depend on the timing of the
  * threads, so no result may depend on their values. */

@@ -1,3 +1,5 @@
+/* A concurrent hash set of 32-bit ids, with which the threads of the model checker store equal objects only once. Only
+ * the growth of the table takes a lock (ids.h). */
 #include "sim/check/ids.h"
 
 #include "models/base/check.h"

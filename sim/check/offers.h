@@ -1,5 +1,6 @@
-/* The actions that a part offers while it has a certain content, sorted and with the facts that the search needs. Many
- * contents have the same offers, so each list is computed and stored once. All threads share the lists. */
+/* An offer is an action that one part of the system can take in a given state (content): for example, a connection can
+ * deliver its next frame. The model checker finds its transitions in sorted lists of offers. Many contents have the
+ * same offers, so each list is computed and stored once. All threads share the lists. */
 #ifndef CRASHQ_CHECK_OFFERS_H
 #define CRASHQ_CHECK_OFFERS_H
 

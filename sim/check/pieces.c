@@ -1,3 +1,5 @@
+/* Compresses the states of the model checker by deduplication. It cuts each block of memory into pieces of 128 bytes,
+ * stores each distinct piece once, and represents the block as a list of their ids. */
 #include "sim/check/pieces.h"
 
 #include <string.h>

@@ -1,6 +1,7 @@
-/* The contents of a part have most of their bytes in common. So a block is cut into pieces, each different piece is
- * stored once, and a content is a list of their ids (like COLLAPSE of SPIN; Holzmann 1997). Equal blocks give equal
- * lists. All threads share the pieces, and any of them may add to them. */
+/* Compresses the states of the model checker. The states (contents) of one node, disk or other part have most of their
+ * bytes in common. So a block is cut into pieces, each different piece is stored once, and a content is a list of their
+ * ids (like COLLAPSE of SPIN; Holzmann 1997). Equal blocks give equal lists. All threads share the pieces, and any of
+ * them may add to them. */
 #ifndef CRASHQ_CHECK_PIECES_H
 #define CRASHQ_CHECK_PIECES_H
 

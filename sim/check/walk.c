@@ -1,4 +1,8 @@
-/* The chunk of a thread is the stack of its walks: `looked_up` tuples wait for their expansion, and the new successors
+/* Explores the states behind the last fault depth first, without storing them, which speeds up the model checker
+ * (walk.h). Such a search is a walk. A wave is the batch of states that the main search expands next, and a tuple is
+ * one state.
+ *
+ * The chunk of a thread is the stack of its walks: `looked_up` tuples wait for their expansion, and the new successors
  * lie behind them. */
 #include <string.h>
 

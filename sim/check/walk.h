@@ -1,4 +1,5 @@
-/* Walks: a cheaper way through the ends of the schedules.
+/* A walk is a depth-first search with which the model checker cheaply explores the states behind the last fault. A wave
+ * is the batch of states that the main search expands next, and a tuple is one state.
  *
  * The search stores a state for two purposes: a later level branches from it, and a trace leads through it. With
  * `check.reorderings: 0` and a fixed number of faults, there is no later level. Most states then lie behind the last

@@ -1,5 +1,5 @@
-/* The alarms that faults impose on a node. A paused node learns of them when it continues, a booting one after its
- * recovery. */
+/* Raises and clears the memory and disk alarms of a node for the faults `alarm` and `full-disk`. An
+ * alarm blocks publishers. A paused node learns of them when it continues, a booting one after its recovery. */
 #include "sim/run/simulator_state.h"
 
 static uint32_t alarms_of(const struct simulator *sim, uint32_t node)

@@ -1,4 +1,5 @@
-/* See clocks.h. The state of a clock follows from the faults that are active at its node:
+/* Simulates wrong clocks on a node, for the faults `clock-jump` and `clock-drift`. The state of a clock follows from
+ * the faults that are active at its node:
  *
  * - Jumps add up. Each one is undone when its fault ends.
  * - Of several drifts, the latest one applies. When the last one ends, the wall clock is set right, as a time service

@@ -1,3 +1,5 @@
+/* Cross-checks the failure detectors: it computes a second time, with independent code, when a detector must suspect a
+ * silent peer. An account is the list of heartbeat samples for this computation (deadlines.h). */
 #include "sim/run/deadlines.h"
 
 #include "models/base/check.h"

@@ -1,4 +1,6 @@
-/* The simulator as `crashq serve` sees it: the client's ends of the guest's connections (sim/world/guest.h).
+/* The interface through which `crashq serve` advances the simulator at the pace of a clock, and receives frames for a
+ * real client program. That program is the guest (sim/world/guest.h), a wire is one of its simulated connections, and
+ * the host is the caller.
  *
  * The host appends an input to those of the guest, and calls simulator_run() up to its time. So a repetition takes the
  * same way through the code as the original. */

@@ -1,5 +1,6 @@
-/* The sort of a step is a digest of its action, its marks, and the kinds of its observations and frames. So a new path
- * through a model is a new sort without a mark of its own. */
+/* Classifies and counts the steps of a simulation, so that a search for bugs can inject faults at rare ones. The class
+ * (sort) of a step is a hash of its action, its coverage points (marks), and the kinds of its reported events and
+ * frames. So a new code path is a new sort, even without a mark. */
 #include "sim/run/step_sorts.h"
 
 #include "models/base/digest.h"

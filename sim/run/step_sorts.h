@@ -1,4 +1,5 @@
-/* Finds the rare states of a run. Private to this folder; simulator.h has the result. */
+/* Counts the steps of a simulation by class (sort), so that a search for bugs can inject faults at rare ones. Private
+ * to this folder; simulator.h has the result. */
 #ifndef CRASHQ_STEP_SORTS_H
 #define CRASHQ_STEP_SORTS_H
 

@@ -1,4 +1,6 @@
-/* The constants are those of include/net/tcp.h in Linux 6.1. */
+/* Computes when Linux's TCP retransmits a lost packet, and so how long a loss delays a simulated connection (tcp.h).
+ *
+ * The constants are those of include/net/tcp.h in Linux 6.1. */
 #include "sim/run/tcp.h"
 
 #include <string.h>

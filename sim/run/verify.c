@@ -1,4 +1,5 @@
-/* See verify.h. */
+/* Runs the slow self-checks of the setting `cluster.verify` during a simulation (verify.h). It checks the protocol
+ * rules and the counters of the nodes, and compares clients with an independent model, their shadow. */
 #include "sim/run/verify.h"
 
 #include "models/base/host.h"

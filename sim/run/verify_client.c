@@ -1,4 +1,5 @@
-/* The connections and timers of a shadow (verify_client.h). */
+/* Checks that a simulated client connects, backs off and sets its timers as its settings demand. It compares each
+ * output of the client with an independent model, the shadow (verify_client.h). */
 #include "sim/run/verify_client.h"
 
 #include "models/base/bits.h"

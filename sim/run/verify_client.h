@@ -1,5 +1,5 @@
-/* The shadow of a client: a second account of what docs/reference/clients.md demands of it. It sees only the client's
- * settings, inputs and outputs, and shares no code with it. Private to this folder.
+/* Checks a simulated client against its shadow: an independent model of the rules in docs/reference/clients.md. It sees
+ * only the client's settings, inputs and outputs, and shares no code with it. Private to this folder.
  *
  * A step goes through three stages: the input says what is due, each output must be permitted, and at the end nothing
  * that is due may be missing. A client may put work off until INPUT_CONTINUE, so some demands apply only at rest.

@@ -1,4 +1,7 @@
-/* The watchers lie in the order of their lanes, so those of clients come first. Each is followed by the host's
+/* Stores and updates the state of the failure detectors in a simulation. A watcher is one detector at one end of a
+ * connection, and a lane is one direction of a connection.
+ *
+ * The watchers lie in the order of their lanes, so those of clients come first. Each is followed by the host's
  * account of its heartbeats, and by its arrivals. */
 #include "sim/run/watchers.h"
 

@@ -1,4 +1,5 @@
-/* Carries frames between the guest and the nodes.
+/* Carries frames between a real client program (the guest of `crashq serve`) and the simulated nodes. A wire is one
+ * connection of this program, and a lane is one direction of a simulated network link.
  *
  * The wires to a node share the lanes between it and the guest's actor, so they have their latency, bandwidth, losses
  * and cuts. As in network.c, a packet waits at a cut until a retransmission gets through, and a node that has lost its

@@ -1,4 +1,6 @@
-/* Derives from the frames of a guest the observations that a simulated client makes itself. They differ in this:
+/* Turns the traffic of a real client program (the guest) into observations: events such as "published" or
+ * "acknowledged", which the correctness checks and the measures read. A simulated client reports these itself. Those of
+ * a guest differ in this:
  *
  *   ATTEMPTED, ANSWERED   one for each queue of the message, which is its route; UINT16_MAX: it has none
  *   ATTEMPTED             tag 0: without a confirm; value: enum publish_trait; position: guest_input.alike

@@ -1,5 +1,5 @@
-/* The faults that aim at the real program of `crashq serve` (the guest), and those of its events that are no
- * observations.
+/* Schedules faults such as `kill` against the real client program of `crashq serve` (the guest). Also records the
+ * events of its connections (wires), which can trigger faults.
  *
  * The simulator only keeps the schedule of the guest's processes. Its host follows the history: it signals them when a
  * fault begins or ends, reports GUEST_DOWN when they are gone, and starts them at EVENT_RESTARTED. */

@@ -1,4 +1,5 @@
-/* The ways that the messages of a scenario can take as dead letters.
+/* Computes the routes of all dead letters when a scenario is loaded. A dead letter is a message that a queue passes on,
+ * for example because it expired or was rejected.
  *
  * A search from the queues of each producer through all dead-letter exchanges.
  *

@@ -1,4 +1,5 @@
-/* See detector_list.h. The trees are not checked yet, so entries can be anything; load_cluster.c reports that. */
+/* Applies an override, such as `--set cluster.detector.timeout=5s`, to the right entry if a scenario's YAML lists
+ * several failure detectors. The trees are not checked yet, so entries can be anything; load_cluster.c reports that. */
 #include "sim/scenario/detector_list.h"
 
 #include "sim/scenario/value.h"

@@ -1,4 +1,5 @@
-/* `cluster.detector` as a list: paths and variants change its entries as they change a single detector. */
+/* Applies an override, such as `--set cluster.detector.timeout=5s`, to the right entry if a scenario's YAML lists
+ * several failure detectors. A path is such a dotted name, and a part is one word of it. */
 #ifndef CRASHQ_SCENARIO_DETECTOR_LIST_H
 #define CRASHQ_SCENARIO_DETECTOR_LIST_H
 

@@ -1,3 +1,6 @@
+/* Words the line of a report that tells how far a simulated result applies to a real broker. The scenario may match
+ * measurements of that broker (recordings), only use defaults from its source code (a profile), or do neither. A doubt
+ * names a figure that may differ on the real broker. */
 #include "sim/scenario/evidence.h"
 
 #include "sim/scenario/in_sync.h"

@@ -1,5 +1,6 @@
-/* The evidence for an answer: its cases lie within the recordings of a real broker, its settings were read in the
- * source of one, or it describes only crashq's own broker. In doubt, the weaker statement is made. */
+/* Tells how far a simulated result applies to a real broker. Either measurements of that broker (recordings) cover the
+ * scenario, or its settings come from the broker's source code (a profile), or it describes only crashq's own broker.
+ * In doubt, the weaker statement is made. */
 #ifndef CRASHQ_SCENARIO_EVIDENCE_H
 #define CRASHQ_SCENARIO_EVIDENCE_H
 

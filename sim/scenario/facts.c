@@ -1,3 +1,6 @@
+/* Flattens one queue of a scenario, with its clients, cluster and faults, into facts: pairs such as
+ * "consumers.*.prefetch = 30". recorded.c compares them with the facts of experiments on real brokers, to tell whether
+ * a measurement supports a simulated result. */
 #include "sim/scenario/facts.h"
 
 #include <string.h>
@@ -13,7 +16,7 @@
 
 #define FAULTS_NAMED_MAX 6 /* of more faults, only the number is a fact */
 
-/* They do not change the behaviour of a broker, or other facts stand for them. */
+/* These keys do not change the behaviour of a broker, or other facts stand for them. */
 static const char *const irrelevant[] = {"schema",
                                          "name",
                                          "description",

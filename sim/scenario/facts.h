@@ -1,4 +1,6 @@
-/* A case is one queue of a scenario, with its clients, the cluster and the faults. Its facts are the values by which it
+/* Describes a scenario as pairs of name and value, to compare it with experiments that were recorded on real brokers.
+ *
+ * A case is one queue of a scenario, with its clients, the cluster and the faults. Its facts are the values by which it
  * is compared with recorded cases: every key, unless facts.c lists it as irrelevant. So a new key needs no code here.
  *
  *     replication   quorum

@@ -1,4 +1,6 @@
-/* Files of formats 1 and 2 do not state their format, and some defaults differ between them. A key that only format 1
+/* Translates scenario files of older releases into the current format, for example the key `crashes` into `kills`.
+ *
+ * Files of formats 1 and 2 do not state their format, and some defaults differ between them. A key that only format 1
  * had identifies that format. Its defaults are then written into the tree, so the file keeps its meaning. */
 #include "sim/scenario/formats.h"
 

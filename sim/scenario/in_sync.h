@@ -1,4 +1,5 @@
-/* The effects of the keys for Kafka's in-sync set, which depend on each other and on the queue. */
+/* Predicates that tell which features of Kafka's replication a scenario uses, such as in-sync replica sets, or fencing:
+ * the exclusion of a silent broker by the controllers. Each depends on several settings. */
 #ifndef CRASHQ_SCENARIO_IN_SYNC_H
 #define CRASHQ_SCENARIO_IN_SYNC_H
 

@@ -1,5 +1,5 @@
-/* Refuses the keys of Kafka's in-sync set where they could not have their effect. Values of a profile are left alone:
- * they apply where they can. */
+/* Reports an error if a scenario sets a key of Kafka's replication, such as `fencing`, where it cannot have an effect.
+ * The defaults of a real broker (a profile) raise no error: they apply where they can. */
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"

@@ -1,4 +1,5 @@
-/* Settings of queues and clients that a log cannot have. Each one is refused by name.
+/* Finds the settings of a scenario that a Kafka topic (a queue of `kind: log`) cannot have, such as a consumer that
+ * rejects messages. Each one is refused by name.
  *
  * Scenarios of `profile: kafka` were written when a topic was a queue, and may use these settings. There the queue
  * stays a queue, with a note, unless it says `kind: log` itself. So it does for the default of a `client`. */

@@ -1,4 +1,5 @@
-/* The partitions and groups of logs as queues of their own, and the lanes of their producers (logs.h).
+/* Expands each Kafka topic of a scenario (a queue of `kind: log`) into one internal queue for each partition and
+ * consumer group. A producer becomes one client, a lane, for each partition that it uses (logs.h).
  *
  * Partition p has the replicas of the named queue, moved on by p nodes. A group is like a partition of Kafka's
  * __consumer_offsets: it has `offset-replicas`, and its first leader is the last broker. */

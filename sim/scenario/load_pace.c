@@ -1,5 +1,5 @@
-/* Refuses what repeats so fast that a run would not end, which is nearly always a wrong unit, such as 1ns for 1s. A
- * fast repetition is allowed for a short time. */
+/* Refuses a scenario whose faults or clients repeat so fast that a run would not end. The cause is nearly always a
+ * wrong unit, such as 1ns for 1s. A fast repetition is allowed for a short time. */
 #include "models/base/units.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/value.h"

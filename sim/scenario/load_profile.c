@@ -1,5 +1,6 @@
-/* Fills the values of `profile` and `client` into the tree of a scenario, before any other key is read. They then pass
- * the same checks as those of the file. The scenario's own keys win over a client, and a client over a profile. */
+/* Fills the defaults of a real broker (`profile: kafka`) and of a client library (`client: pika`) into the YAML tree of
+ * a scenario, before any other key is read. They then pass the same checks as those of the file. The scenario's own
+ * keys win over a client, and a client over a profile. */
 #include <string.h>
 
 #include "models/base/check.h"

@@ -1,5 +1,6 @@
-/* Loads the section `program`: the patterns of its ledger, and the queues that may lose messages. The program can
- * declare these itself, so their names are not checked. */
+/* Loads the section `program` of a scenario, which describes a real client program under test. `ledger` has regular
+ * expressions for the lines in which the program reports its wanted and finished work. `may-lose` names the queues that
+ * may lose messages; the program can declare these itself, so their names are not checked. */
 #include "sim/scenario/loading.h"
 
 static void pattern_check(struct loading *loading, const struct tree_node *word, const struct tree_node *value)

@@ -1,4 +1,5 @@
-/* Checks and completes the rules of queues and the limits of alarms, after their keys are read. */
+/* Validates and completes the optional features (rules) of a scenario's queues, such as dead letters and length limits,
+ * and the limits for memory and disk alarms. */
 #include <string.h>
 
 #include "sim/scenario/loading.h"

@@ -1,5 +1,6 @@
-/* Logs in a scenario. A named queue of `kind: log` is partition 0 of its topic. The other partitions, and a queue for
- * each group, follow all named queues (models/contract/topics.h). */
+/* Maps the Kafka topics (logs) of a scenario, with their partitions and consumer groups, to the numbers of internal
+ * queues. A named queue of `kind: log` is partition 0 of its topic. The other partitions, and a queue for each group,
+ * follow all named queues (models/contract/topics.h). */
 #ifndef CRASHQ_SCENARIO_LOGS_H
 #define CRASHQ_SCENARIO_LOGS_H
 

@@ -1,4 +1,5 @@
-/* Finds the timeouts by the names of their keys, so that a new one counts without a change here. */
+/* Finds the longest timeout in a scenario. It recognises timeouts by the names of their YAML keys, so a new one counts
+ * without a change here. */
 #include "models/base/units.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tree.h"

@@ -1,3 +1,4 @@
+/* Parses timestamps into nanoseconds since 1970: dates of ISO 8601, such as 2026-03-01T10:00:00Z, and Unix times. */
 #include "sim/scenario/moment.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* `--explain` of a scenario with a profile or a client: a comment names the origin of each value. */
+/* Annotates each value of a scenario with its origin, for the option `--explain`. The origin is a line of the file, the
+ * command line, a default, or a profile: the defaults of a real broker or client library. */
 #include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"

@@ -1,3 +1,5 @@
+/* Adds advice to the error for an unknown word in a scenario, if the word comes from RabbitMQ, Kafka or NATS. For
+ * example, the key `publishers` gets "write 'producers'". */
 #include "sim/scenario/other_names.h"
 
 #include <glib.h>

@@ -1,3 +1,5 @@
+/* Repairs YAML that was pasted from a web page or a chat. It blanks out a Markdown fence, and replaces typographic
+ * quotes, spaces and dashes with ASCII. */
 #include "sim/scenario/pasted.h"
 
 #include <string.h>

@@ -1,4 +1,7 @@
-/* A case lies within the recordings if
+/* Decides whether experiments on real brokers (recordings) cover a scenario, so that a report can say how reliable its
+ * prediction is. A case is one queue with its clients, cluster and faults, and a fact is one of its settings (facts.h).
+ *
+ * A case lies within the recordings if
  *
  * - a recorded case with its replication has the same faults, in the same order and on the same roles,
  * - the keys of its faults, and the places of its clients, lie within those of these cases, and

@@ -1,4 +1,6 @@
-/* The cases that were recorded on real brokers, and how far they cover a case of a scenario (facts.h).
+/* The table of experiments on real brokers (recordings), and the test of how far they cover a scenario. A case is one
+ * queue with its clients, cluster and faults (facts.h). A doubt arises where a similar recording differs from crashq's
+ * prediction.
  *
  * `make fidelity` derives the table from scenarios/data/recorded. No rule here names a broker, a fault or a value. */
 #ifndef CRASHQ_SCENARIO_RECORDED_H

@@ -1,4 +1,5 @@
-/* The rules of queues that a scenario asks for, beyond the defaults of its profile. */
+/* Lists the optional broker features (rules) that a scenario uses, such as TTLs or dead letters, as a bit mask, and
+ * names them for messages. */
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
 

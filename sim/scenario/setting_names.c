@@ -1,3 +1,5 @@
+/* Translates a scenario's key and value into the setting of a real broker, so that a report can tell an operator which
+ * setting to change. For example, `cluster.client-detector.timeout: 10s` becomes RabbitMQ's `heartbeat = 10`. */
 #include "sim/scenario/setting_names.h"
 
 #include <inttypes.h>

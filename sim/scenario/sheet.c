@@ -1,3 +1,5 @@
+/* Parses the rows and numbers of CSV files as spreadsheets of different countries save them, with a decimal point or a
+ * decimal comma. */
 #include "sim/scenario/sheet.h"
 
 #include <string.h>

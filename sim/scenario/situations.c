@@ -1,3 +1,5 @@
+/* Predicts from a scenario's settings which situations can arise in it, such as a failed consumer or a growing backlog.
+ * A report uses them to warn where the real broker has a behaviour that crashq does not simulate. */
 #include "sim/scenario/situations.h"
 
 #include <glib.h>

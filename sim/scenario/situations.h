@@ -1,4 +1,6 @@
-/* What can happen in a scenario, judged before it runs. In doubt, it can. */
+/* Predicts from a scenario's settings which situations can arise in it, such as a failed consumer or a growing backlog.
+ * A report uses them to warn where the real broker has a behaviour that crashq does not simulate. In doubt, a situation
+ * counts as possible. */
 #ifndef CRASHQ_SCENARIO_SITUATIONS_H
 #define CRASHQ_SCENARIO_SITUATIONS_H
 

@@ -1,3 +1,5 @@
+/* The first stage of loading a scenario: it decodes the file, parses its YAML into a tree, applies the overrides of
+ * --set, and escapes control characters. */
 #include "sim/scenario/source.h"
 
 #include <string.h>

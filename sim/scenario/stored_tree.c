@@ -1,3 +1,5 @@
+/* Reads single values from the scenario file in a result folder. It parses the YAML without validating it, so it also
+ * reads the scenarios of other releases. */
 #include "sim/scenario/stored_tree.h"
 
 #include <string.h>

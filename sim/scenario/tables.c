@@ -1,3 +1,5 @@
+/* Holds the global tables of the faults, measures, events and broker implementations (models) that a scenario can name.
+ * The program fills them once, before it loads a scenario (tables.h). */
 #include "sim/scenario/tables.h"
 
 #include <glib.h>

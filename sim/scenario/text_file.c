@@ -1,3 +1,4 @@
+/* Reads a user's text file, and converts UTF-16 and UTF-32 to UTF-8. Also escapes text for a terminal or a shell. */
 #include "sim/scenario/text_file.h"
 
 #include <errno.h>

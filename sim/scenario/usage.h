@@ -13,7 +13,7 @@ struct usage {
     bool *shared;                       /* [queue]: it has several consumers */
     bool *refused;                      /* [queue]: a consumer rejects messages without requeue */
     bool ranked, letters_ranked;        /* some message has a priority; some queue of dead letters has priorities */
-    bool reads_headers;                 /* some exchange does */
+    bool reads_headers;                 /* some exchange routes by headers */
     uint8_t strictest_fsync[NODES_MAX]; /* of the durable queues of a node; UINT8_MAX: it has none */
 };
 

@@ -1,3 +1,6 @@
+/* Translates a scenario's settings for producers and consumers, such as batches, retries and heartbeats, into the
+ * configuration of the simulated clients. `timed` is true in a simulation, and false where the model checker ("a
+ * check") runs without a clock. */
 #include "sim/world/client_setup.h"
 
 #include "models/base/units.h"

@@ -1,4 +1,5 @@
-/* The settings in which real clients differ, as their configuration and as limits of the promises. */
+/* Translates a scenario's settings for producers and consumers, such as retries and heartbeats, into the configuration
+ * of the simulated clients. Also withdraws the guarantees (promises) that a queue cannot keep with such clients. */
 #ifndef CRASHQ_CLIENT_SETUP_H
 #define CRASHQ_CLIENT_SETUP_H
 

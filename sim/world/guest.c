@@ -1,3 +1,5 @@
+/* Adds the guest, the real client program that `crashq serve` tests, to the configuration of a simulation. The guest
+ * counts as one client (actor), the last producer. Its recorded inputs show how it uses each queue (guest.h). */
 #include "sim/world/guest.h"
 
 #include "sim/world/blocks.h"

@@ -1,3 +1,6 @@
+/* Encodes and decodes the recorded actions of a real client program (the guest), such as a publish or an
+ * acknowledgement. A result stores them in inputs.bin, so crashq can repeat the run without the program. guest_input.h
+ * describes the format. */
 #include "sim/world/guest_input.h"
 
 #include <string.h>

@@ -1,3 +1,6 @@
+/* Connects a simulation to the invariant checker (models/invariants), which tests protocol rules such as "a node stores
+ * its vote before it sends it". It passes on the input and outputs of each step, with the true state of the node's
+ * disk. */
 #include "sim/world/invariant_check.h"
 
 #include "models/base/host.h"

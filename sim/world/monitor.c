@@ -1,3 +1,5 @@
+/* Passes a reported event (observation) to the test oracle, which checks the broker's guarantees. It adds the context
+ * that some checks need, such as the time, the TTL of the message, or the deadline of its producer. */
 #include "sim/world/monitor.h"
 
 #include "models/base/units.h"

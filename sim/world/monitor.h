@@ -1,4 +1,5 @@
-/* Gives an observation to the oracle, with the circumstances that it needs to judge rules. */
+/* Passes a reported event (observation) to the test oracle, which checks the broker's guarantees. For features such as
+ * TTLs, topics and time-outs, it adds the time and the relevant settings. */
 #ifndef CRASHQ_WORLD_MONITOR_H
 #define CRASHQ_WORLD_MONITOR_H
 

@@ -1,4 +1,5 @@
-/* The values of an EVENT_LOST of a real broker. They continue the flags of event.h. */
+/* Flags of EVENT_LOST that tell how a test of a real broker found that a message was lost. They continue the flags of
+ * event.h. */
 #ifndef CRASHQ_WORLD_REAL_LOSS_H
 #define CRASHQ_WORLD_REAL_LOSS_H
 

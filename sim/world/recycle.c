@@ -1,3 +1,5 @@
+/* Zeroes the memory of a finished simulation (a world), and keeps it for the next one in this thread. This saves page
+ * faults, which are a large share of a short run. */
 #include "sim/world/recycle.h"
 
 #include <string.h>

@@ -1,3 +1,5 @@
+/* Tests whether the simulated system has finished all its work without a violation, so that a run can end early. It
+ * tries the final checks of the test oracle (the monitor), and then restores the oracle's state. */
 #include "sim/world/settled.h"
 
 #include <string.h>

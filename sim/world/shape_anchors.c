@@ -1,4 +1,5 @@
-/* The size of a checked world.
+/* Tests whether a scenario is small enough for the model checker. An anchor is the lowest value in use of a counter,
+ * such as a delivery tag. The hash (fingerprint) of a state takes counters relative to their anchors.
  *
  * A fingerprint contains the lowest value of each counter in each part, and the memory for these is limited. The
  * largest possible number is computed with every client connected to every node over both slots, so that a world

@@ -1,4 +1,5 @@
-/* See shape_clocks.h. */
+/* Computes how much clock drift the failure detectors of a scenario tolerate, and how much a drift prolongs a recovery.
+ * The correctness checks allow for both. The shape is the fixed configuration that is derived from the scenario. */
 #include "sim/world/shape_clocks.h"
 
 #include "models/contract/node_clock.h"

@@ -1,4 +1,5 @@
-/* See shape_copies.h. */
+/* Estimates how many copies of messages a simulation can hold at most, including those that producers send again. This
+ * bound sizes the memory of the simulated nodes. */
 #include "sim/world/shape_copies.h"
 
 #include "models/base/units.h"

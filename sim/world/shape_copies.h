@@ -1,4 +1,4 @@
-/* How often the messages of a run can multiply. */
+/* Estimates how many copies of messages a simulation can hold at most, to size the memory of the simulated nodes. */
 #ifndef CRASHQ_WORLD_SHAPE_COPIES_H
 #define CRASHQ_WORLD_SHAPE_COPIES_H
 

@@ -1,4 +1,6 @@
-/* See shape_risks.h. */
+/* Derives from a scenario which failures can happen, such as a power loss or a broken connection, and how long a
+ * recovery may take. These answers decide which guarantees the test oracle demands. The shape is the fixed
+ * configuration of a simulation (a run) or of the model checker (a check). */
 #include "sim/world/shape_risks.h"
 
 #include "models/base/bits.h"

@@ -1,5 +1,6 @@
-/* The faults that can happen, and the time that a recovery from them may take. A run has the faults of its scenario,
- * and a check has those that `check:` permits. */
+/* Tells which failures can happen in a scenario, and how long a recovery may take. These answers decide which
+ * guarantees the test oracle demands. A simulation (a run) has the faults of its scenario, and the model checker (a
+ * check) has those that `check:` permits. */
 #ifndef CRASHQ_WORLD_SHAPE_RISKS_H
 #define CRASHQ_WORLD_SHAPE_RISKS_H
 

@@ -1,4 +1,5 @@
-/* Rules and alarms in the configuration of the nodes. `timed`: a run, or a check that continues one. */
+/* Translates a scenario's queue features (rules, such as consumer timeouts) and alarm limits into the configuration of
+ * the nodes. `timed`: for a simulation, or for the model checker if it continues one. */
 #ifndef CRASHQ_SHAPE_RULES_H
 #define CRASHQ_SHAPE_RULES_H
 

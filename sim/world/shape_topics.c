@@ -1,3 +1,6 @@
+/* Derives the configuration of Kafka's partitions, consumer groups and consumers (members) from a scenario, and the
+ * guarantees (promises) that the test oracle demands of them. `timed` is false where the model checker ("a check") runs
+ * without a clock. */
 #include "sim/world/shape_topics.h"
 
 #include "models/base/units.h"

@@ -1,4 +1,5 @@
-/* The actions of the failure detectors between nodes, and their steps on a connection. See suspicion.h. */
+/* Decides how a node's failure detector reacts to a silent peer: it only reports a suspicion, or it closes the
+ * connection. Also computes how long the detectors take. See suspicion.h. */
 #include "sim/world/suspicion.h"
 
 #include "models/base/check.h"

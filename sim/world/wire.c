@@ -1,3 +1,5 @@
+/* Reports the traffic of a simulated node to the test oracle, like a wire tap: for example, that a consumer's
+ * acknowledgement has arrived. The reports come from outside the node, so a faulty node cannot leave them out. */
 #include "sim/world/wire.h"
 
 #include "sim/world/blocks.h"

@@ -1,6 +1,6 @@
-/* What the host tells the oracle about a node, apart from the node's own observations: the frames and connections that
- * the audit of a run needs (models/oracle/audit.h), and the end of its log. These reports are no outputs, so a faulty
- * node cannot leave them out, and they do not change the fingerprint of a run. */
+/* Reports the frames and connections of a simulated node, and the end of its log, to the test oracle
+ * (models/oracle/audit.h), like a wire tap. These reports are no outputs, so a faulty node cannot leave them out, and
+ * they do not change the fingerprint of a run. */
 #ifndef CRASHQ_WIRE_H
 #define CRASHQ_WIRE_H
 

@@ -1,4 +1,5 @@
-/* The table of all behaviours. */
+/* Registers the behaviours that a scenario needs with the simulator. A behaviour is a plug-in that imitates the timing
+ * of a real broker or client, such as Kafka's session timeout. It has its own state and a set of callbacks (hooks). */
 #include <stddef.h>
 #include <string.h>
 

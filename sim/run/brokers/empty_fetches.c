@@ -1,4 +1,7 @@
-/* A leader of Kafka answers a fetch in time, even without messages. So after a cut, TCP soon backs off on an idle link,
+/* Simulates the empty fetch responses between Kafka brokers, because they delay the recovery from a network partition
+ * (a cut).
+ *
+ * A leader of Kafka answers a fetch in time, even without messages. So after a cut, TCP soon backs off on an idle link,
  * too. The simulator sends such an answer only when a cut can hold it up. */
 #include "sim/run/brokers/kafka.h"
 

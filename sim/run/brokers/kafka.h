@@ -1,4 +1,5 @@
-/* The state and the functions that the behaviours of Kafka share. Private to this folder. */
+/* The state and functions shared by the files that simulate Kafka's timing: the active controller, and the heartbeat
+ * sessions by which it excludes (fences) silent brokers. Private to this folder. */
 #ifndef CRASHQ_RUN_KAFKA_H
 #define CRASHQ_RUN_KAFKA_H
 

@@ -1,4 +1,6 @@
-/* Kafka's clients have a connection to each broker, and ask one that answers for the leader. So a silent broker holds
+/* Simulates when a Kafka producer refreshes its metadata and finds the new leader of a partition.
+ *
+ * Kafka's clients have a connection to each broker, and ask one that answers for the leader. So a silent broker holds
  * them up only if it leads. The producers of the world have one connection, and this file tells them where to open it.
  * The requests for metadata take no time. The names are those of librdkafka 2.0.2.
  *
