@@ -203,7 +203,7 @@ void program_prepare(struct tree *tree, struct thread *thread)
     struct call start;
     uint64_t word = 0, entry[2];
     timers_forget(tree, thread->process, true);
-    news_add_program(tree, thread);
+    tracer_event_add_program(tree, thread);
     thread->process->shortcuts = 0;
     if (!machine_call_read(thread->id, &start) || !memory_read(thread->id, start.stack, &word, sizeof word))
         return;

@@ -63,7 +63,7 @@ enum traffic_kind {
     TRAFFIC_KINDS,
 };
 
-struct traffic_news { /* the bytes of NEWS_TRAFFIC. Only TRAFFIC_DIALLED names its process */
+struct traffic_event { /* the bytes of TRACER_EVENT_TRAFFIC. Only TRAFFIC_DIALLED names its process */
     enum traffic_kind kind;
     uint32_t peer; /* HOST_HUB: the address is that of no host */
     uint32_t bytes;
@@ -85,7 +85,7 @@ struct host_traffic {
 void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic);
 /* The host reaches `to_port` of the host `to` at this port of its localhost. False: it has too many such ports. */
 bool host_forward(uint32_t host, uint16_t port, uint32_t to, uint16_t to_port);
-/* The caller of the supervisor gets these bytes as NEWS_TOLD, in their order with all other news. */
+/* The caller of the supervisor gets these bytes as TRACER_EVENT_TOLD, in their order with all other events. */
 void host_tell(const void *bytes, size_t count);
 
 /* ---- disks: disks.h has the rules of a power loss ---- */

@@ -218,9 +218,9 @@ int64_t links_advance(struct tree *tree)
     int64_t next_ns = NS_NEVER;
     if (links == NULL)
         return next_ns;
-    bool has_news = links->polled_changes != tree->changes;
+    bool has_events = links->polled_changes != tree->changes;
     links->polled_changes = tree->changes;
-    for (int count = EVENTS_MAX; has_news && count == EVENTS_MAX;) {
+    for (int count = EVENTS_MAX; has_events && count == EVENTS_MAX;) {
         count = (int)TEMP_FAILURE_RETRY(epoll_wait(links->poller, events, EVENTS_MAX, 0));
         for (int i = 0; i < count; i++)
             ((struct wire_end *)events[i].data.ptr)->events |= events[i].events;

@@ -26,7 +26,9 @@ static void child_adopt(struct tree *tree, struct thread *parent, bool vforked)
     child->host = parent->host;
     if (child->process != parent->process) {
         child->process->host = parent->host;
-        news_add(tree, child, (struct news){.kind = NEWS_FORKED, .value = (uint32_t)parent->process->id}, NULL);
+        tracer_event_add(tree, child,
+                         (struct tracer_event){.kind = TRACER_EVENT_FORKED, .value = (uint32_t)parent->process->id},
+                         NULL);
     }
     parent->vforked = child->id;
     parent->state = vforked ? THREAD_VFORKED : THREAD_READY;
@@ -66,7 +68,7 @@ static bool stop_serve(struct tree *tree, struct thread *thread)
         tree->now_ns += COUNTER_NS;
     else
         thread->signal = signal;
-    news_add_signal(tree, thread);
+    tracer_event_add_signal(tree, thread);
     if (thread->signal == SIGSEGV || thread->signal == SIGBUS || thread->signal == SIGILL || thread->signal == SIGFPE)
         tree->now_ns += CALL_NS; /* a handler that returns to its fault must not stop the clock */
     return thread->state == THREAD_READY;

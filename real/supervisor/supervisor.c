@@ -35,17 +35,17 @@ static void tracer_lost(struct tracer_report *report)
 }
 
 /* False: the tracer is gone. */
-static bool news_hear(const struct supervisor *supervisor)
+static bool tracer_events_receive(const struct supervisor *supervisor)
 {
-    uint32_t count = supervisor->report.news_bytes;
+    uint32_t count = supervisor->report.event_bytes;
     g_autofree char *bytes = g_malloc(count);
-    for (uint32_t at = 0; at < count; at += NEWS_PACKET_BYTES)
+    for (uint32_t at = 0; at < count; at += TRACER_EVENT_PACKET_BYTES)
         if (TEMP_FAILURE_RETRY(recv(supervisor->socket, bytes + at, count - at, 0)) <= 0)
             return false;
-    struct news news;
-    for (size_t at = 0; at < count; at += sizeof news + news.bytes) {
-        memcpy(&news, bytes + at, sizeof news);
-        supervisor->options.heard(supervisor->options.context, &news, bytes + at + sizeof news);
+    struct tracer_event event;
+    for (size_t at = 0; at < count; at += sizeof event + event.bytes) {
+        memcpy(&event, bytes + at, sizeof event);
+        supervisor->options.heard(supervisor->options.context, &event, bytes + at + sizeof event);
     }
     return true;
 }
@@ -56,7 +56,8 @@ static void order_give(struct supervisor *supervisor, struct order order)
     order.now_ns = report->state.now_ns;
     supervisor->rests = false;
     if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
-        TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0 || !news_hear(supervisor))
+        TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0 ||
+        !tracer_events_receive(supervisor))
         tracer_lost(report);
     supervisor_delay(supervisor, 0);
     for (enum limit limit = 0; limit < LIMITS; limit++) {

@@ -15,7 +15,7 @@
 
 #include "real/supervisor/hosts.h"
 #include "real/supervisor/isolation.h"
-#include "real/supervisor/news.h"
+#include "real/supervisor/tracer_event.h"
 
 #define SUPERVISOR_PROCESS_NAME "crashq-tracer" /* this descendant holds copies of the program's sockets */
 
@@ -26,7 +26,7 @@ struct supervisor_options {
     int64_t date_s;                                     /* of CLOCK_REALTIME at the time 0 */
     bool aside;                                         /* its standard output goes to standard error */
     void (*limited)(void *context, const char *reason); /* once for each kind of limit */
-    news_listener *heard;                               /* or NULL */
+    tracer_event_listener *heard;                       /* or NULL */
     void *context;
     /* The caller serves no socket, so the clock jumps without its turns, and its main context is not dispatched. */
     bool alone;

@@ -163,7 +163,8 @@ static bool report_collect(struct tree *tree, pid_t from)
     }
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     if (thread != NULL && id == thread->process->id)
-        news_add(tree, thread, (struct news){.kind = NEWS_ENDED, .value = (uint32_t)code}, NULL);
+        tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_ENDED, .value = (uint32_t)code},
+                         NULL);
     if (thread != NULL)
         thread_end(tree, thread);
     if (id == tree->command) {

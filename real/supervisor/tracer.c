@@ -111,8 +111,10 @@ bool tree_output_forward(const struct tree *tree, const struct thread *writer)
         ssize_t count = read(tree->outputs[i], bytes, sizeof bytes);
         any |= count > 0;
         if (count > 0)
-            news_add(tree, writer,
-                     (struct news){.kind = NEWS_OUTPUT, .value = 1U + (uint32_t)i, .bytes = (uint32_t)count}, bytes);
+            tracer_event_add(
+                tree, writer,
+                (struct tracer_event){.kind = TRACER_EVENT_OUTPUT, .value = 1U + (uint32_t)i, .bytes = (uint32_t)count},
+                bytes);
         for (ssize_t done = 0; done < count;) {
             ssize_t written = write(to.fd, bytes + done, (size_t)(count - done));
             if (written < 0 && (errno != EAGAIN || poll(&to, 1, -1) < 0))
@@ -143,9 +145,9 @@ void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread
     thread_file_read(thread->process->id, "comm", name, sizeof name);
     va_list arguments;
     va_start(arguments, format);
-    g_autofree char *deed = g_strdup_vprintf(format, arguments);
+    g_autofree char *symptom = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    g_snprintf(reason, REASON_BYTES, "'%s' %s", g_strchomp(name), deed);
+    g_snprintf(reason, REASON_BYTES, "'%s' %s", g_strchomp(name), symptom);
     for (char *at = reason; *at != '\0'; at++)
         *at = g_ascii_isprint(*at) ? *at : '?';
 }
@@ -249,7 +251,7 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
                         .real_date_ns = real_date.tv_sec * NS_PER_S + real_date.tv_nsec,
                         .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
                         .threads = g_ptr_array_new(),
-                        .news = g_byte_array_new(),
+                        .tracer_events = g_byte_array_new(),
                         .polled = g_array_new(FALSE, FALSE, sizeof(struct pollfd)),
                         .timers = timers_new(),
                         .connections = connections_new()};
@@ -276,9 +278,9 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
     stream_seed(&tree.entropy, options->seed, DRAW_BODY, 0);
     for (struct order order; recv(socket, &order, sizeof order, 0) > 0;) {
         order_obey(&tree, &heritage, &order);
-        tree.report.news_bytes = tree.news->len;
+        tree.report.event_bytes = tree.tracer_events->len;
         send(socket, &tree.report, sizeof tree.report, MSG_NOSIGNAL);
-        news_send(&tree);
+        tracer_events_send(&tree);
     }
     tree_end(&tree);
 }

@@ -9,7 +9,7 @@
 #include "real/supervisor/supervisor.h"
 
 #define REASON_BYTES 200
-#define NEWS_PACKET_BYTES 32768U
+#define TRACER_EVENT_PACKET_BYTES 32768U
 
 enum limit { LIMIT_PROCESSOR, LIMIT_CALL, LIMIT_SPIN, LIMIT_OUTSIDE, LIMITS };
 
@@ -27,7 +27,7 @@ struct tracer_report {
     bool paced;                         /* the clock must not jump */
     bool unwatched;                     /* a thread waits for something that the epoll set lacks */
     bool wrote;                         /* in this turn, to any file, or a process has ended */
-    uint32_t news_bytes;                /* that follow the report, in packets */
+    uint32_t event_bytes;               /* that follow the report, in packets */
     char reasons[LIMITS][REASON_BYTES]; /* the first one of each kind; empty: there was none */
 };
 

@@ -1,5 +1,5 @@
 /* The traffic of a watched host: the beginning, the bytes and the end of each connection that it makes. The caller gets
- * them as news, and the driver as counts for which it can wait. */
+ * them as events, and the driver as counts for which it can wait. */
 #include <errno.h>
 #include <signal.h>
 #include <sys/epoll.h>
@@ -40,9 +40,9 @@ static bool watch_count(struct tree *tree, struct watch *watch, enum traffic_kin
 }
 
 /* `thread` can be NULL. */
-static void traffic_tell(struct tree *tree, uint32_t host, const struct thread *thread, struct traffic_news told)
+static void traffic_tell(struct tree *tree, uint32_t host, const struct thread *thread, struct traffic_event told)
 {
-    news_add(tree, thread, (struct news){.kind = NEWS_TRAFFIC, .bytes = sizeof told}, &told);
+    tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_TRAFFIC, .bytes = sizeof told}, &told);
     struct watch *watch = tree->hosts[host].watch;
     if (watch == NULL)
         return;
@@ -53,9 +53,9 @@ static void traffic_tell(struct tree *tree, uint32_t host, const struct thread *
     watch_count(tree, watch, told.kind);
 }
 
-static struct traffic_news news_of(enum traffic_kind kind, const union address *own, const union address *to)
+static struct traffic_event tracer_event_of(enum traffic_kind kind, const union address *own, const union address *to)
 {
-    return (struct traffic_news){
+    return (struct traffic_event){
         .kind = kind, .peer = host_at(address_number(to)), .own_port = address_port(own), .port = address_port(to)};
 }
 
@@ -74,14 +74,14 @@ void traffic_dialled(struct tree *tree, const struct thread *thread, int copy, c
     if (tree->options->alone && tree->hosts[thread->host].watch == NULL)
         return;
     union address own = socket_address(copy);
-    traffic_tell(tree, thread->host, thread, news_of(TRAFFIC_DIALLED, &own, to));
+    traffic_tell(tree, thread->host, thread, tracer_event_of(TRAFFIC_DIALLED, &own, to));
 }
 
 void traffic_answered(struct tree *tree, const struct wire_end *ends, bool opened)
 {
     if (tree->hosts[ends[0].host].watch != NULL)
         traffic_tell(tree, ends[0].host, NULL,
-                     news_of(opened ? TRAFFIC_OPENED : TRAFFIC_REFUSED, &ends[0].address, &ends[1].address));
+                     tracer_event_of(opened ? TRAFFIC_OPENED : TRAFFIC_REFUSED, &ends[0].address, &ends[1].address));
 }
 
 void traffic_follow(struct tree *tree, struct wire *wire)
@@ -92,7 +92,7 @@ void traffic_follow(struct tree *tree, struct wire *wire)
     const uint32_t bytes[] = {[TRAFFIC_SENT] = own->untold_taken, [TRAFFIC_RECEIVED] = other->untold_delivered};
     own->untold_taken = other->untold_delivered = 0;
     for (enum traffic_kind kind = TRAFFIC_SENT; kind <= TRAFFIC_RECEIVED; kind++) {
-        struct traffic_news told = news_of(kind, &own->address, &other->address);
+        struct traffic_event told = tracer_event_of(kind, &own->address, &other->address);
         told.bytes = bytes[kind];
         if (told.bytes > 0)
             traffic_tell(tree, own->host, NULL, told);
@@ -102,7 +102,7 @@ void traffic_follow(struct tree *tree, struct wire *wire)
         closed || own->socket < 0 || (other->finished && other->delivered == other->first + other->segments->len);
     if (wire->has_ended)
         traffic_tell(tree, own->host, NULL,
-                     news_of(closed ? TRAFFIC_CLOSED : TRAFFIC_BROKEN, &own->address, &other->address));
+                     tracer_event_of(closed ? TRAFFIC_CLOSED : TRAFFIC_BROKEN, &own->address, &other->address));
 }
 
 /* ---- files ---- */
@@ -157,6 +157,6 @@ long order_tell(struct tree *tree, struct thread *thread, uint32_t host, const i
     size_t count = (size_t)values[1];
     if (count > sizeof bytes || !memory_read(thread->id, (uint64_t)values[0], bytes, count))
         return -EINVAL;
-    news_add(tree, thread, (struct news){.kind = NEWS_TOLD, .bytes = (uint32_t)count}, bytes);
+    tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_TOLD, .bytes = (uint32_t)count}, bytes);
     return 0;
 }

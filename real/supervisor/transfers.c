@@ -154,7 +154,8 @@ static void writer_note(const struct tree *tree, const struct thread *thread, in
     if (tree->options->alone || thread->process->writer == thread->id || socket_peer(copy).any.sa_family == AF_UNIX)
         return;
     thread->process->writer = thread->id;
-    news_add(tree, thread, (struct news){.kind = NEWS_WRITER, .value = (uint32_t)status->st_ino}, NULL);
+    tracer_event_add(tree, thread,
+                     (struct tracer_event){.kind = TRACER_EVENT_WRITER, .value = (uint32_t)status->st_ino}, NULL);
 }
 
 enum step call_write(struct tree *tree, struct thread *thread)

@@ -141,7 +141,7 @@ struct tree {
     int socket, poller;
     int outputs[2]; /* the pipes behind standard output and standard error of the program */
     struct tracer_report report;
-    GByteArray *news;
+    GByteArray *tracer_events;
     int64_t now_ns, computed_ns;
     int64_t real_date_ns;   /* of the start */
     GHashTable *file_dates; /* see disk_views.c */
@@ -149,7 +149,7 @@ struct tree {
     GPtrArray *threads; /* the oldest first */
     struct stream order, entropy;
     uint64_t tickets, timer_files; /* given so far */
-    uint64_t changes;              /* grows with each deed that can make a descriptor ready */
+    uint64_t changes;              /* grows with each action that can make a descriptor ready */
     uint64_t polled_changes;       /* its value at the last waits_poll() */
     bool signalled;                /* a signal may be pending for a parked thread */
     bool killed;                   /* a stopped thread may be dying */
@@ -174,14 +174,15 @@ bool tree_output_forward(const struct tree *tree, const struct thread *writer);
 void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
-/* ---- news.c ---- */
+/* ---- tracer_event.c ---- */
 
 /* Sets the time, and the members that name the thread, which can be NULL. */
-void news_add(const struct tree *tree, const struct thread *thread, struct news news, const void *bytes);
+void tracer_event_add(const struct tree *tree, const struct thread *thread, struct tracer_event event,
+                      const void *bytes);
 /* The thread has executed a program; it gets `thread->signal`. */
-void news_add_program(const struct tree *tree, const struct thread *thread);
-void news_add_signal(const struct tree *tree, const struct thread *thread);
-void news_send(const struct tree *tree);
+void tracer_event_add_program(const struct tree *tree, const struct thread *thread);
+void tracer_event_add_signal(const struct tree *tree, const struct thread *thread);
+void tracer_events_send(const struct tree *tree);
 
 /* ---- threads.c ---- */
 
@@ -226,7 +227,7 @@ void tree_run(struct tree *tree, int64_t until_ns);
 enum step {
     STEP_WORKS,  /* it continues */
     STEP_FREE,   /* the same, and the call takes no time: the number of such calls may vary between runs */
-    STEP_IDLES,  /* it continues, and has only looked for news */
+    STEP_IDLES,  /* it continues, and has only looked for events */
     STEP_YIELDS, /* the same, but another thread should run first */
     STEP_PARKS,
 };

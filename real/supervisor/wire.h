@@ -4,7 +4,7 @@
  *
  * The socket of each program is connected to a socket of the tracer, and never loses a byte on that way. An end takes
  * only the bytes that it may send. The others stay in the kernel's buffers, so a silent link blocks the writer. The
- * tracer needs no copy of the program's socket: it reads a FIN or a reset like any other news.
+ * tracer needs no copy of the program's socket: it reads a FIN or a reset like any other input.
  *
  * Under all faults of the lanes, the receiver gets the bytes of the sender in their order, each at most once. */
 #ifndef CRASHQ_SUPERVISOR_WIRE_H

@@ -9,13 +9,13 @@
 /* The same bytes are the arguments and the output of a process that dies. */
 static void output_hear(struct work_ledger *ledger, const uint8_t *data, size_t size)
 {
-    static const enum news_kind kinds[] = {NEWS_EXECUTED, NEWS_OUTPUT, NEWS_ENDED};
+    static const enum tracer_event_kind kinds[] = {TRACER_EVENT_EXECUTED, TRACER_EVENT_OUTPUT, TRACER_EVENT_ENDED};
     g_autoptr(GArray) records = served_processes_new();
     struct roster *roster = roster_new(records);
     roster_use_ledger(roster, ledger);
     roster_number(roster, 1);
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++)
-        roster_hear(roster, &(struct news){.kind = kinds[i], .process = 1, .value = 2, .bytes = (uint32_t)size},
+        roster_hear(roster, &(struct tracer_event){.kind = kinds[i], .process = 1, .value = 2, .bytes = (uint32_t)size},
                     size > 0 ? (const char *)data : "");
     roster_end(roster);
     roster_free(roster);

@@ -12,8 +12,9 @@ static void output_tell(const uint8_t *data, size_t size)
 {
     struct run_story *story = run_story_new(-1);
     struct json json = json_stored(NULL);
-    struct news first = {.time_ns = 1, .kind = NEWS_OUTPUT, .bytes = (uint32_t)(size / 2)};
-    struct news second = {.time_ns = 2, .kind = NEWS_OUTPUT, .thread = *data % 2, .bytes = (uint32_t)(size - size / 2)};
+    struct tracer_event first = {.time_ns = 1, .kind = TRACER_EVENT_OUTPUT, .bytes = (uint32_t)(size / 2)};
+    struct tracer_event second = {
+        .time_ns = 2, .kind = TRACER_EVENT_OUTPUT, .thread = *data % 2, .bytes = (uint32_t)(size - size / 2)};
     run_story_hear(story, &first, (const char *)data);
     run_story_hear(story, &second, (const char *)data + size / 2);
     run_story_json(&json, story, &(struct guest_end){.how = GUEST_EXITED, .time_ns = 3});

@@ -134,19 +134,20 @@ static void limit_note(void *context, const char *reason)
     live_doubt(log, "the run may not repeat: its clock fell back to the real pace, because %s", reason);
 }
 
-/* The caller reads the news of the program while the run goes on. */
-static void news_keep(void *context, const struct news *news, const char *bytes)
+/* The caller reads the events of the program while the run goes on. */
+static void tracer_event_keep(void *context, const struct tracer_event *event, const char *bytes)
 {
     struct live_log *log = context;
-    size_t at = log->news_bytes, count = sizeof *news + news->bytes;
-    if (news->kind < NEWS_TRAFFIC && news->kind != NEWS_OUTPUT && news->host != log->errand.program_host)
+    size_t at = log->event_bytes, count = sizeof *event + event->bytes;
+    if (event->kind < TRACER_EVENT_TRAFFIC && event->kind != TRACER_EVENT_OUTPUT &&
+        event->host != log->errand.program_host)
         return;
-    log->news_overflow |= count > sizeof log->news - at;
-    if (log->news_overflow)
+    log->event_overflow |= count > sizeof log->tracer_events - at;
+    if (log->event_overflow)
         return;
-    memcpy(log->news + at, news, sizeof *news);
-    memcpy(log->news + at + sizeof *news, bytes, news->bytes);
-    log->news_bytes = at + count;
+    memcpy(log->tracer_events + at, event, sizeof *event);
+    memcpy(log->tracer_events + at + sizeof *event, bytes, event->bytes);
+    log->event_bytes = at + count;
 }
 
 /* Nodes fail in many ways on a full disk, and none of them is a finding about the scenario. */
@@ -175,7 +176,7 @@ static void driver_supervise(struct live_log *log, const struct isolation *isola
         .aside = true,
         .alone = true,
         .limited = limit_note,
-        .heard = log->errand.has_program ? news_keep : NULL,
+        .heard = log->errand.has_program ? tracer_event_keep : NULL,
         .context = log,
     });
     int error = supervisor == NULL ? errno : supervisor_start(supervisor);
@@ -202,7 +203,7 @@ static void keeper_run(struct live_log *log)
     struct isolation isolation = {.discards_writes = log->errand.discards_writes};
     struct rlimit stack;
     umask(022);
-    if (log->errand.has_program) /* its output reaches the caller as news */
+    if (log->errand.has_program) /* its output reaches the caller as events */
         dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
     if (getrlimit(RLIMIT_STACK, &stack) == 0)
         setrlimit(RLIMIT_STACK, &(struct rlimit){MIN(STACK_BYTES, stack.rlim_max), stack.rlim_max});

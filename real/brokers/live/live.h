@@ -73,7 +73,7 @@ enum live_note_kind {
     NOTE_LEDGER,  /* `text` has `value` bytes of it, which the process `actor` has written */
 };
 
-struct live_note { /* the bytes of NEWS_TOLD, without the unused part of `text` */
+struct live_note { /* the bytes of TRACER_EVENT_TOLD, without the unused part of `text` */
     enum live_note_kind kind;
     enum history_kind history;
     uint32_t fault, actor, value;

@@ -15,7 +15,7 @@
 #define LIVE_CLIENTS_MAX 100
 #define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
 #define LIVE_RECIPE_BYTES (64 << 10)
-#define LIVE_NEWS_BYTES (256U << 20)
+#define LIVE_TRACER_EVENT_BYTES (256U << 20)
 #define LIVE_PPM 1000000
 #define LIVE_WAKE_SIGNAL SIGUSR1 /* to the driver: an event has happened for which a fault waits */
 
@@ -88,9 +88,10 @@ struct live_log {
     bool unstarted;     /* `failure` says that its command cannot start */
     bool keeps_writes;  /* `discards_writes` has not worked */
     char temporary[64]; /* the program's TMPDIR */
-    _Atomic size_t news_bytes;
-    _Atomic bool news_overflow;
-    char news[LIVE_NEWS_BYTES]; /* of the supervisor about the program: each struct news, and then its bytes */
+    _Atomic size_t event_bytes;
+    _Atomic bool event_overflow;
+    char tracer_events
+        [LIVE_TRACER_EVENT_BYTES]; /* of the supervisor about the program: each struct tracer_event, and then its bytes */
     struct live_record records[];
 };
 

@@ -127,20 +127,20 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     struct report *report = subject->report;
     g_autofree char *queues = list_text(test, "created"), *exchanges = list_text(test, "exchanges");
     g_autofree char *fed = list_text(test, "fed"), *unfed = list_text(test, "unfed");
-    g_autoptr(GPtrArray) deeds = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) actions = g_ptr_array_new_with_free_func(g_free);
     if (*queues != '\0')
-        g_ptr_array_add(deeds, g_strdup_printf("created the %s%squeue%s %s", field_text(test, "created_as"),
-                                               field(test, "created_as") != NULL ? " " : "",
-                                               plural_ending(field_count(test, "created")), queues));
+        g_ptr_array_add(actions, g_strdup_printf("created the %s%squeue%s %s", field_text(test, "created_as"),
+                                                 field(test, "created_as") != NULL ? " " : "",
+                                                 plural_ending(field_count(test, "created")), queues));
     if (*exchanges != '\0')
-        g_ptr_array_add(deeds, g_strdup_printf("created the topic exchange%s %s",
-                                               plural_ending(field_count(test, "exchanges")), exchanges));
+        g_ptr_array_add(actions, g_strdup_printf("created the topic exchange%s %s",
+                                                 plural_ending(field_count(test, "exchanges")), exchanges));
     if (*fed != '\0')
-        g_ptr_array_add(deeds,
+        g_ptr_array_add(actions,
                         g_strdup_printf("fed %s with %s", fed,
                                         field_is(test, "made_up", "true") ? "made-up JSON messages" : "the bodies"));
-    g_autofree char *list = list_words(deeds);
-    if (deeds->len > 0)
+    g_autofree char *list = list_words(actions);
+    if (actions->len > 0)
         report_add(report, BLOCK_ANSWER, "crashq %s.", list);
     if (field_is(test, "older_profile", "true"))
         report_statement(report, STATEMENT_NOTE,

@@ -22,7 +22,7 @@ static void child_end(struct child *child, int status)
     child->ended = true;
 }
 
-/* Returns the value of an answer, or -1 after other news. The command dies with its keeper. A signal may have reached
+/* Returns the value of an answer, or -1 after other events. The command dies with its keeper. A signal may have reached
  * both crashq and the keeper, and must count once. */
 static int child_hear(struct child *child, int flags)
 {
@@ -33,16 +33,16 @@ static int child_hear(struct child *child, int flags)
     if (count <= 0) {
         g_clear_handle_id(&child->watch, g_source_remove);
         child_end(child, 128 + SIGKILL);
-    } else if (packet.news == KEEPER_EXITED && !child->struck) {
+    } else if (packet.event == KEEPER_EXITED && !child->struck) {
         child_end(child, packet.value);
-    } else if (packet.news == KEEPER_SIGNALLED && !cli_interrupted()) {
+    } else if (packet.event == KEEPER_SIGNALLED && !cli_interrupted()) {
         raise(packet.value);
     }
-    child->gone |= packet.news == KEEPER_EMPTY;
-    return packet.news == KEEPER_DONE ? packet.value : -1;
+    child->gone |= packet.event == KEEPER_EMPTY;
+    return packet.event == KEEPER_DONE ? packet.value : -1;
 }
 
-static gboolean child_has_news(int socket, GIOCondition condition, gpointer child)
+static gboolean child_readable(int socket, GIOCondition condition, gpointer child)
 {
     (void)socket, (void)condition;
     child_hear(child, MSG_DONTWAIT);
@@ -93,7 +93,7 @@ static bool parent_start(struct child *child, const struct server_options *optio
     pid_t keeper = keeper_start(&command, &child->socket);
     if (keeper > 0) {
         child->keeper = keeper;
-        child->watch = g_unix_fd_add(child->socket, G_IO_IN, child_has_news, child);
+        child->watch = g_unix_fd_add(child->socket, G_IO_IN, child_readable, child);
     }
     return keeper > 0;
 }

@@ -44,7 +44,7 @@ void child_finish(struct child *child);
 /* A packet to the keeper is an int: the number of a signal for all processes, or this. */
 #define KEEPER_START 0
 
-enum keeper_news {
+enum keeper_event {
     KEEPER_DONE,      /* the answer to each packet; value: the errno of a failed start, or 0 */
     KEEPER_EXITED,    /* the command has ended; value: its status, or 128 + the number of a signal */
     KEEPER_EMPTY,     /* no process is left */
@@ -52,7 +52,7 @@ enum keeper_news {
 };
 
 struct keeper_packet {
-    enum keeper_news news;
+    enum keeper_event event;
     int value;
 };
 

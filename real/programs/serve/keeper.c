@@ -34,9 +34,9 @@ struct keeper {
     sigset_t mask;   /* of crashq */
 };
 
-static void keeper_tell(const struct keeper *keeper, enum keeper_news news, int value)
+static void keeper_tell(const struct keeper *keeper, enum keeper_event event, int value)
 {
-    send(keeper->socket, &(struct keeper_packet){news, value}, sizeof(struct keeper_packet), MSG_NOSIGNAL);
+    send(keeper->socket, &(struct keeper_packet){event, value}, sizeof(struct keeper_packet), MSG_NOSIGNAL);
 }
 
 /* ---- the descendants ---- */

@@ -1,4 +1,4 @@
-/* The roster: the processes of a program, from the news of the supervisor. It follows all of them, and keeps a record
+/* The roster: the processes of a program, from the events of the supervisor. It follows all of them, and keeps a record
  * of those that get a number: each process that connects to the broker, and each of several commands.
  *
  * Arguments can be passwords, so a name has only the program, its file, and one plain word that tells it from another
@@ -35,7 +35,7 @@ struct member {
     uint32_t writes;     /* that had lines of the ledger */
     uint32_t last_count; /* ... and their number in the last one */
     int64_t wrote_ns;
-    uint32_t socket, turns; /* of its last NEWS_WRITER, and their number in a row */
+    uint32_t socket, turns; /* of its last TRACER_EVENT_WRITER, and their number in a row */
 };
 
 struct roster {
@@ -155,21 +155,22 @@ static void error_set(const struct roster *roster, struct member *member, const 
 
 /* Returns whether it is a line of the ledger. The frames of a stack trace are indented. A process that dies
  * flushes the old lines of its standard output after its trace. */
-static bool line_end(const struct roster *roster, struct member *member, const struct news *news, GString *line)
+static bool line_end(const struct roster *roster, struct member *member, const struct tracer_event *event,
+                     GString *line)
 {
     line_clean(line);
-    bool listed = roster->ledger != NULL && work_ledger_match(roster->ledger, news->process, line->str);
+    bool listed = roster->ledger != NULL && work_ledger_match(roster->ledger, event->process, line->str);
     if (line->len > 0 && !g_ascii_isspace(*line->str) && !listed) {
-        bool is_stale = news->value != STDERR_FILENO && member->last_words != NULL && member->record.error != NULL &&
-                        news->time_ns - member->last_words_ns <= AT_EXIT_NS &&
-                        news->time_ns - member->record.error_ns <= AT_EXIT_NS;
+        bool is_stale = event->value != STDERR_FILENO && member->last_words != NULL && member->record.error != NULL &&
+                        event->time_ns - member->last_words_ns <= AT_EXIT_NS &&
+                        event->time_ns - member->record.error_ns <= AT_EXIT_NS;
         if (!is_stale && g_regex_match(roster->names_error, line->str, 0, NULL) &&
             !g_regex_match(roster->introduces, line->str, 0, NULL))
-            error_set(roster, member, line->str, news->time_ns);
-        if (news->value == STDERR_FILENO) {
+            error_set(roster, member, line->str, event->time_ns);
+        if (event->value == STDERR_FILENO) {
             g_free(member->last_words);
             member->last_words = g_strdup(line->str);
-            member->last_words_ns = news->time_ns;
+            member->last_words_ns = event->time_ns;
         }
     }
     g_string_truncate(line, 0);
@@ -177,24 +178,25 @@ static bool line_end(const struct roster *roster, struct member *member, const s
 }
 
 /* Python writes the words of one print() one by one, so each thread has its own line. */
-static void output_hear(const struct roster *roster, struct member *member, const struct news *news, const char *bytes)
+static void output_hear(const struct roster *roster, struct member *member, const struct tracer_event *event,
+                        const char *bytes)
 {
-    gpointer key = GSIZE_TO_POINTER((gsize)news->thread << 1 | (news->value == STDERR_FILENO));
+    gpointer key = GSIZE_TO_POINTER((gsize)event->thread << 1 | (event->value == STDERR_FILENO));
     GString *line = g_hash_table_lookup(member->lines, key);
     uint32_t listed = 0;
     if (line == NULL)
         g_hash_table_insert(member->lines, key, line = g_string_new(NULL));
-    for (const char *at = bytes; at < bytes + news->bytes; at++) {
+    for (const char *at = bytes; at < bytes + event->bytes; at++) {
         if (*at == '\n' || *at == '\r')
-            listed += line->len > 0 && line_end(roster, member, news, line);
+            listed += line->len > 0 && line_end(roster, member, event, line);
         else if (line->len < LINE_BYTES_MAX)
             g_string_append_c(line, *at);
     }
     if (listed > 0) {
-        member->record.buffers |= listed > 1 && member->writes == 0 && news->bytes >= FULL_BUFFER_BYTES;
+        member->record.buffers |= listed > 1 && member->writes == 0 && event->bytes >= FULL_BUFFER_BYTES;
         member->writes++;
         member->last_count = listed;
-        member->wrote_ns = news->time_ns;
+        member->wrote_ns = event->time_ns;
     }
     if (line->len == 0)
         g_hash_table_remove(member->lines, key);
@@ -208,25 +210,25 @@ static bool status_is_imposed(uint32_t status)
 }
 
 /* The last line of a killed process may be cut short, and could then name other work. */
-static void member_end(struct roster *roster, struct member *member, const struct news *news)
+static void member_end(struct roster *roster, struct member *member, const struct tracer_event *event)
 {
     struct served_process *record = &member->record;
     GHashTableIter lines;
     gpointer key, line;
     g_hash_table_iter_init(&lines, member->lines);
-    while (!status_is_imposed(news->value) && g_hash_table_iter_next(&lines, &key, &line)) {
-        struct news last = *news;
+    while (!status_is_imposed(event->value) && g_hash_table_iter_next(&lines, &key, &line)) {
+        struct tracer_event last = *event;
         last.value = (GPOINTER_TO_SIZE(key) & 1) != 0 ? STDERR_FILENO : STDOUT_FILENO;
         line_end(roster, member, &last, line);
     }
-    record->ended_ns = news->time_ns;
-    record->status = news->value;
-    record->dismissed |= status_is_imposed(news->value);
-    record->buffers |= member->writes == 1 && member->last_count > 1 && news->time_ns - member->wrote_ns <= AT_EXIT_NS;
-    if (member->last_words != NULL && news->time_ns - member->last_words_ns <= LAST_WORDS_NS &&
-        (record->error == NULL || news->time_ns - record->error_ns > LAST_WORDS_NS))
+    record->ended_ns = event->time_ns;
+    record->status = event->value;
+    record->dismissed |= status_is_imposed(event->value);
+    record->buffers |= member->writes == 1 && member->last_count > 1 && event->time_ns - member->wrote_ns <= AT_EXIT_NS;
+    if (member->last_words != NULL && event->time_ns - member->last_words_ns <= LAST_WORDS_NS &&
+        (record->error == NULL || event->time_ns - record->error_ns > LAST_WORDS_NS))
         error_set(roster, member, member->last_words, member->last_words_ns);
-    g_hash_table_remove(roster->by_id, GINT_TO_POINTER(news->process));
+    g_hash_table_remove(roster->by_id, GINT_TO_POINTER(event->process));
     if (member->number == 0 && !member->is_command && !record->buffers)
         g_ptr_array_remove(roster->members, member);
     else if (record->status != 0 && !record->dismissed && member->arguments != NULL)
@@ -266,30 +268,30 @@ static void restart_note(const struct roster *roster, const struct member *born)
     }
 }
 
-void roster_hear(struct roster *roster, const struct news *news, const char *bytes)
+void roster_hear(struct roster *roster, const struct tracer_event *event, const char *bytes)
 {
-    if (news->kind > NEWS_ENDED)
+    if (event->kind > TRACER_EVENT_ENDED)
         return;
-    struct member *member = member_of(roster, news->process, news->time_ns);
-    if (news->kind == NEWS_FORKED) {
-        const struct member *parent = g_hash_table_lookup(roster->by_id, GINT_TO_POINTER(news->value));
+    struct member *member = member_of(roster, event->process, event->time_ns);
+    if (event->kind == TRACER_EVENT_FORKED) {
+        const struct member *parent = g_hash_table_lookup(roster->by_id, GINT_TO_POINTER(event->value));
         g_strfreev(member->arguments);
         member->arguments = parent != NULL ? g_strdupv(parent->arguments) : NULL;
         member->is_command = parent != NULL && parent->joins;
         restart_note(roster, member);
-    } else if (news->kind == NEWS_EXECUTED) {
-        arguments_set(member, bytes, news->bytes);
+    } else if (event->kind == TRACER_EVENT_EXECUTED) {
+        arguments_set(member, bytes, event->bytes);
         restart_note(roster, member);
-    } else if (news->kind == NEWS_OUTPUT) {
-        output_hear(roster, member, news, bytes);
-    } else if (news->kind == NEWS_WRITER) {
-        member->turns = member->socket == news->value ? member->turns + 1 : 1;
-        member->socket = news->value;
+    } else if (event->kind == TRACER_EVENT_OUTPUT) {
+        output_hear(roster, member, event, bytes);
+    } else if (event->kind == TRACER_EVENT_WRITER) {
+        member->turns = member->socket == event->value ? member->turns + 1 : 1;
+        member->socket = event->value;
         member->record.shares |= member->turns >= SHARED_TURNS;
-    } else if (news->kind == NEWS_SIGNALLED) {
+    } else if (event->kind == TRACER_EVENT_SIGNALLED) {
         member->record.dismissed = true;
     } else {
-        member_end(roster, member, news);
+        member_end(roster, member, event);
     }
 }
 

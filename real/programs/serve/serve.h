@@ -153,7 +153,7 @@ void roster_free(struct roster *roster);
 /* From now on, the ledger gets each line of the output. */
 void roster_use_ledger(struct roster *roster, struct work_ledger *ledger);
 
-void roster_hear(struct roster *roster, const struct news *news, const char *bytes);
+void roster_hear(struct roster *roster, const struct tracer_event *event, const char *bytes);
 /* Processes are numbered from 1, in the order of these calls. The id 0 is an unknown process, and has the number 0. */
 uint32_t roster_number(struct roster *roster, int32_t id);
 /* `client` can be NULL. */
@@ -233,7 +233,7 @@ struct watcher {
     void (*published)(void *context, const struct publication *publication, uint32_t queues);
     void (*missed)(void *context, const char *virtual_host, const char *name, bool is_exchange);
     void (*noted)(void *context, int64_t time_ns, const char *text, bool of_fault);
-    news_listener *heard; /* in virtual time, until crashq ends the command */
+    tracer_event_listener *heard; /* in virtual time, until crashq ends the command */
     /* Between two turns of the program. False: the scenario ends now. */
     bool (*turned)(void *context, const struct stage *stage, struct gateway *gateway);
     /* Returns the exit status. */

@@ -1,5 +1,5 @@
 /* Moves bytes between the sockets of real clients and the AMQP server of `crashq serve` (the gateway). One epoll
- * descriptor stands for all sockets, and only those with news are visited, so idle ones cost nothing.
+ * descriptor stands for all sockets, and only those with events are visited, so idle ones cost nothing.
  *
  * While a node is silent, the gateway still reads from its clients, so that the verdict knows their publishes. Their
  * frames wait in the wires, and the gateway's own output, such as heartbeats, waits here. */
@@ -30,7 +30,7 @@ struct socket {
     struct tls *tls;   /* the same; or NULL */
     uint32_t wire, events, patience_s;
     uint16_t node;
-    bool listed; /* in sockets.news */
+    bool listed; /* in sockets.pending */
     bool wired;  /* from GUEST_OPEN to GUEST_END */
     bool over;   /* the client has closed it */
     bool heard;  /* frames have arrived, and their bytes are not written yet */
@@ -50,9 +50,9 @@ struct sockets {
     const struct certificates *certificates;
     int poller;
     guint watch;
-    GPtrArray *news, *visited; /* struct socket */
-    bool stirred;              /* the gateway has events since it ran */
-    bool disturbed;            /* any wire may have changed */
+    GPtrArray *pending, *visited; /* struct socket */
+    bool stirred;                 /* the gateway has events since it ran */
+    bool disturbed;               /* any wire may have changed */
     uint32_t next_wire, notes;
     struct socket *by_wire[GUEST_WIRES];
 };
@@ -60,7 +60,7 @@ struct sockets {
 static void socket_list(struct sockets *sockets, struct socket *socket)
 {
     if (!socket->listed)
-        g_ptr_array_add(sockets->news, socket);
+        g_ptr_array_add(sockets->pending, socket);
     socket->listed = true;
 }
 
@@ -412,7 +412,7 @@ static void socket_tell_supervisor(const struct sockets *sockets, struct socket 
     socket->peer = peer;
 }
 
-/* Returns whether it needs another visit without news. */
+/* Returns whether it needs another visit without events. */
 static bool socket_serve(struct sockets *sockets, struct socket *socket, const struct wire_view *view)
 {
     enum reach reach = paced_reach(sockets->stage->sim, socket->node);
@@ -490,20 +490,20 @@ int64_t sockets_run(struct sockets *sockets)
         if (sockets->by_wire[wire] != NULL)
             socket_list(sockets, sockets->by_wire[wire]);
     sockets->disturbed = false;
-    GPtrArray *news = sockets->news;
-    sockets->news = sockets->visited;
-    sockets->visited = news;
-    for (guint i = 0; i < news->len; i++)
-        socket_visit(sockets, news->pdata[i]);
-    g_ptr_array_set_size(news, 0);
+    GPtrArray *pending = sockets->pending;
+    sockets->pending = sockets->visited;
+    sockets->visited = pending;
+    for (guint i = 0; i < pending->len; i++)
+        socket_visit(sockets, pending->pdata[i]);
+    g_ptr_array_set_size(pending, 0);
     stage_advance(stage, stage->now_ns);
     return sockets->stirred || sockets->disturbed ? stage->now_ns : due_ns;
 }
 
 bool sockets_rest(const struct sockets *sockets)
 {
-    for (guint i = 0; i < sockets->news->len; i++)
-        if (((const struct socket *)sockets->news->pdata[i])->link != NULL)
+    for (guint i = 0; i < sockets->pending->len; i++)
+        if (((const struct socket *)sockets->pending->pdata[i])->link != NULL)
             return false;
     return !sockets->stirred && !sockets->disturbed;
 }
@@ -544,7 +544,7 @@ struct sockets *sockets_new(struct stage *stage, struct accounts *accounts, cons
     sockets->poller = poller;
     sockets->peers = peers_new();
     sockets->watch = g_unix_fd_add(poller, G_IO_IN, sockets_are_ready, NULL);
-    sockets->news = g_ptr_array_new();
+    sockets->pending = g_ptr_array_new();
     sockets->visited = g_ptr_array_new();
     sockets->gateway = gateway_new(&hooks, sockets, accounts);
     gateway_use_bodies(sockets->gateway, stage->bodies);
@@ -591,7 +591,7 @@ void sockets_free(struct sockets *sockets)
     g_source_remove(sockets->watch);
     close(sockets->poller);
     peers_free(sockets->peers);
-    g_ptr_array_unref(sockets->news);
+    g_ptr_array_unref(sockets->pending);
     g_ptr_array_unref(sockets->visited);
     g_free(sockets);
 }

@@ -35,14 +35,14 @@ bool virtual_run_valid(const struct virtual_run *run, const struct scenario *sce
     return false;
 }
 
-static void news_note(void *context, const struct news *news, const char *bytes)
+static void tracer_event_note(void *context, const struct tracer_event *event, const char *bytes)
 {
     const struct virtual_run *run = context;
     if (run->roster == NULL)
         return;
-    roster_hear(run->roster, news, bytes);
+    roster_hear(run->roster, event, bytes);
     if (run->watcher != NULL)
-        run->watcher->heard(run->watcher->context, news, bytes);
+        run->watcher->heard(run->watcher->context, event, bytes);
 }
 
 static void limit_note(void *context, const char *reason)
@@ -140,7 +140,7 @@ struct supervisor *virtual_run_supervise(struct virtual_run *run, char **command
                                                        .date_s = run->date_s,
                                                        .aside = aside,
                                                        .limited = limit_note,
-                                                       .heard = news_note,
+                                                       .heard = tracer_event_note,
                                                        .context = run});
 }
 

@@ -27,7 +27,7 @@ struct run {
     GPtrArray *trees, *scenarios; /* of each turn */
     bool shares;
     GPtrArray *answers; /* char*: of the turns that have held */
-    /* The present turn, as far as its news is read */
+    /* The present turn, as far as its events are read */
     size_t from, read;
     uint64_t transfers;
     bool is_over; /* nothing more is read */
@@ -245,27 +245,27 @@ static void turn_end(struct run *run, const struct live_log *log, struct live_ce
         g_ptr_array_add(run->answers, answer);
 }
 
-/* The news alone decides where the reading ends, and not the moment of this call. A tree that is done is not killed,
+/* The events alone decide where the reading ends, and not the moment of this call. A tree that is done is not killed,
  * because the kernel would then give its processor time to no parent. */
 static bool run_goes_on(void *context, const struct live_log *log)
 {
     struct run *run = context;
-    struct news news;
+    struct tracer_event event;
     struct live_note note;
-    while (!run->is_over && run->read < log->news_bytes) {
+    while (!run->is_over && run->read < log->event_bytes) {
         size_t at = run->read;
-        run->read = news_at(log, at, &news, &note);
-        if (news.kind == NEWS_TOLD && note.kind == NOTE_BEGINS) {
+        run->read = tracer_event_at(log, at, &event, &note);
+        if (event.kind == TRACER_EVENT_TOLD && note.kind == NOTE_BEGINS) {
             run->from = at;
             run->transfers = 0;
-        } else if (news.kind == NEWS_TOLD && note.kind == NOTE_ENDS) {
+        } else if (event.kind == TRACER_EVENT_TOLD && note.kind == NOTE_ENDS) {
             turn_end(run, log, note.census);
-        } else if (news.kind == NEWS_TRAFFIC) {
+        } else if (event.kind == TRACER_EVENT_TRAFFIC) {
             run->too_busy = ++run->transfers >= TEST_RUN_EVENTS_MAX;
             run->is_over = run->too_busy || (run->learns && run->transfers >= LEARNT_TRANSFERS);
         }
     }
-    run->too_busy |= !run->is_over && log->news_overflow && run->read == log->news_bytes;
+    run->too_busy |= !run->is_over && log->event_overflow && run->read == log->event_bytes;
     run->is_over |= run->too_busy;
     return (!run->is_over || run->is_done) && !cli_interrupted();
 }

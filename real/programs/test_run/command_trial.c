@@ -53,12 +53,12 @@ static void test_run_noted(void *context, int64_t time_ns, const char *text, boo
     protocol_noted(&test_run->protocol, text);
 }
 
-static void test_run_heard(void *context, const struct news *news, const char *bytes)
+static void test_run_heard(void *context, const struct tracer_event *event, const char *bytes)
 {
     struct test_run *test_run = context;
-    struct traffic_news traffic;
-    run_story_hear(test_run->story, news, bytes);
-    if (news->kind != NEWS_TRAFFIC)
+    struct traffic_event traffic;
+    run_story_hear(test_run->story, event, bytes);
+    if (event->kind != TRACER_EVENT_TRAFFIC)
         return;
     memcpy(&traffic, bytes, sizeof traffic);
     if (traffic.port != SERVER_PORT)
@@ -166,7 +166,8 @@ static void numbers_json(struct json *json, const struct experiment *experiment)
     json_bool(json, "drained", verdict->end->time_ns >= experiment->scenario->duration_ns);
     json_unsigned(json, "published", verdict->messages);
     json_unsigned(json, "deliveries", verdict->deliveries);
-    json_number(json, "lost", MAX(result_value(result, "messages.lost"), (double)verdict->deeds[DEED_BROKER].count));
+    json_number(json, "lost",
+                MAX(result_value(result, "messages.lost"), (double)verdict->symptoms[SYMPTOM_BROKER].count));
 }
 
 static void expectations_json(struct json *json, const char *key, const struct experiment *experiment, bool held)

@@ -33,8 +33,9 @@ struct sights { /* see struct sighted_run */
     const struct protocol *protocol; /* of a port that no node has, or NULL */
 };
 
-/* Copies the news at this offset, and the note of NEWS_TOLD. Returns the offset of the next one. */
-size_t news_at(const struct live_log *log, size_t at, struct news *ret_news, struct live_note *ret_note);
+/* Copies the tracer event at this offset, and the note of TRACER_EVENT_TOLD. Returns the offset of the next one. */
+size_t tracer_event_at(const struct live_log *log, size_t at, struct tracer_event *ret_event,
+                       struct live_note *ret_note);
 /* `from` is the offset of the scenario's NOTE_BEGINS. */
 struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to);
 void sights_clear(struct sights *sights);
@@ -69,8 +70,8 @@ void run_story_struck(struct run_story *story, int64_t time_ns);
 void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign);
 /* Reads the new output, which gets this time. The file does not tell its writers apart. */
 void run_story_listen(struct run_story *story, int64_t now_ns);
-/* Takes the news of the supervisor. From the first one on, the story no longer reads the file. */
-void run_story_hear(struct run_story *story, const struct news *news, const char *bytes);
+/* Takes the events of the supervisor. From the first one on, the story no longer reads the file. */
+void run_story_hear(struct run_story *story, const struct tracer_event *event, const char *bytes);
 
 /* Adds the steps that only the verdict can tell. */
 void run_story_judged(struct run_story *story, const struct program_verdict *verdict);

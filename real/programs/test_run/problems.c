@@ -52,7 +52,7 @@ const char *problems_outcome(const GArray *problems, const struct program_verdic
 {
     if (problems->len > 0)
         return test_run_word(judgements_rank(problems)->outcome);
-    if (has_faults && (!verdict->struck || verdict->deeds[DEED_UNTOUCHED].count > 0))
+    if (has_faults && (!verdict->struck || verdict->symptoms[SYMPTOM_UNTOUCHED].count > 0))
         return TEST_RUN_UNTOUCHED;
     return judgements_first(verdict->remarks, OUTCOME_UNTESTED) != NULL ? TEST_RUN_ENDED_FIRST
                                                                         : test_run_word(OUTCOME_HELD);
@@ -105,16 +105,16 @@ void verdict_numbers_json(struct json *json, const struct program_verdict *verdi
     json_decimal(json, "ended", verdict->end->time_ns, 9);
     json_unsigned(json, "connections", verdict->connections);
     json_unsigned(json, "ledger", verdict->ledger.lines);
-    json_unsigned(json, "unroutable", verdict->deeds[DEED_UNROUTABLE].count);
-    json_unsigned(json, "permitted", verdict->deeds[DEED_PERMITTED].count);
-    json_unsigned(json, "discarded", verdict->deeds[DEED_DISCARDED].count);
+    json_unsigned(json, "unroutable", verdict->symptoms[SYMPTOM_UNROUTABLE].count);
+    json_unsigned(json, "permitted", verdict->symptoms[SYMPTOM_PERMITTED].count);
+    json_unsigned(json, "discarded", verdict->symptoms[SYMPTOM_DISCARDED].count);
     json_unsigned(json, "wanted", verdict->ledger.wanted);
     json_unsigned(json, "done", verdict->ledger.done);
-    json_unsigned(json, "twice", verdict->deeds[DEED_TWICE].count);
+    json_unsigned(json, "twice", verdict->symptoms[SYMPTOM_TWICE].count);
     json_number(json, "back",
                 returned ? (double)MAX(verdict->connection.longest_ns, verdict->consumer.longest_ns) / 1e9 : NAN);
     if (verdict->shape != NULL)
         return;
-    json_unsigned(json, "lost", verdict->deeds[DEED_BROKER].count);
-    json_bool(json, "blame_open", verdict->deeds[DEED_BROKER].count > 0);
+    json_unsigned(json, "lost", verdict->symptoms[SYMPTOM_BROKER].count);
+    json_bool(json, "blame_open", verdict->symptoms[SYMPTOM_BROKER].count > 0);
 }

@@ -52,7 +52,7 @@ struct writer {
 struct run_story {
     int output;
     off_t read_bytes, freed_bytes;
-    bool has_news;   /* it gets the output from the supervisor, and not from the file */
+    bool has_events; /* it gets the output from the supervisor, and not from the file */
     GArray *writers; /* with an incomplete line, the oldest first */
     GString *kept;   /* the output */
     char *last;      /* the last line that it could show */
@@ -241,7 +241,7 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
 
 void run_story_judged(struct run_story *story, const struct program_verdict *verdict)
 {
-    const struct instance *first = &verdict->deeds[DEED_ACKNOWLEDGED].first;
+    const struct instance *first = &verdict->symptoms[SYMPTOM_ACKNOWLEDGED].first;
     if (first->cause != CAUSE_SKIPS_REDELIVERY)
         return;
     g_autofree char *name = message_name(verdict->shape, &first->message);
@@ -299,26 +299,26 @@ static void writer_end(struct run_story *story, guint index, int64_t now_ns)
 }
 
 /* Returns its index. */
-static guint writer_need(struct run_story *story, const struct news *news)
+static guint writer_need(struct run_story *story, const struct tracer_event *event)
 {
     for (guint i = 0; i < story->writers->len; i++)
-        if (writer_at(story, i)->thread == news->thread && writer_at(story, i)->stream == news->value)
+        if (writer_at(story, i)->thread == event->thread && writer_at(story, i)->stream == event->value)
             return i;
     if (story->writers->len == WRITERS_MAX)
-        writer_end(story, 0, news->time_ns);
+        writer_end(story, 0, event->time_ns);
     struct writer writer = {
-        .process = news->process, .thread = news->thread, .stream = news->value, .line = g_string_new(NULL)};
+        .process = event->process, .thread = event->thread, .stream = event->value, .line = g_string_new(NULL)};
     return g_array_append_val(story->writers, writer)->len - 1;
 }
 
-static void output_take(struct run_story *story, const struct news *news, const char *bytes)
+static void output_take(struct run_story *story, const struct tracer_event *event, const char *bytes)
 {
-    guint index = writer_need(story, news);
+    guint index = writer_need(story, event);
     struct writer *writer = writer_at(story, index);
-    story->read_bytes += news->bytes;
-    for (const char *at = bytes; at < bytes + news->bytes; at++) {
+    story->read_bytes += event->bytes;
+    for (const char *at = bytes; at < bytes + event->bytes; at++) {
         if (*at == '\n' || *at == '\r')
-            line_end(story, writer, news->time_ns);
+            line_end(story, writer, event->time_ns);
         else if (writer->in_escape || *at == '\033')
             writer->in_escape = !g_ascii_isalpha(*at);
         else if (writer->line->len < LINE_BYTES_MAX)
@@ -328,14 +328,14 @@ static void output_take(struct run_story *story, const struct news *news, const 
         g_array_remove_index(story->writers, index);
 }
 
-void run_story_hear(struct run_story *story, const struct news *news, const char *bytes)
+void run_story_hear(struct run_story *story, const struct tracer_event *event, const char *bytes)
 {
-    story->has_news = true;
-    if (news->kind == NEWS_OUTPUT)
-        output_take(story, news, bytes);
-    for (guint i = 0; news->kind == NEWS_ENDED && i < story->writers->len;) {
-        if (writer_at(story, i)->process == news->process)
-            writer_end(story, i, news->time_ns);
+    story->has_events = true;
+    if (event->kind == TRACER_EVENT_OUTPUT)
+        output_take(story, event, bytes);
+    for (guint i = 0; event->kind == TRACER_EVENT_ENDED && i < story->writers->len;) {
+        if (writer_at(story, i)->process == event->process)
+            writer_end(story, i, event->time_ns);
         else
             i++;
     }
@@ -344,10 +344,10 @@ void run_story_hear(struct run_story *story, const struct news *news, const char
 void run_story_listen(struct run_story *story, int64_t now_ns)
 {
     char bytes[READ_BYTES];
-    for (ssize_t count = READ_BYTES; count == READ_BYTES && !story->has_news;) {
+    for (ssize_t count = READ_BYTES; count == READ_BYTES && !story->has_events;) {
         count = pread(story->output, bytes, sizeof bytes, story->read_bytes);
         if (count > 0)
-            output_take(story, &(struct news){.time_ns = now_ns, .bytes = (uint32_t)count}, bytes);
+            output_take(story, &(struct tracer_event){.time_ns = now_ns, .bytes = (uint32_t)count}, bytes);
     }
     if (story->read_bytes - story->freed_bytes > (off_t)2 * OUTPUT_BYTES_MAX) {
         story->freed_bytes = story->read_bytes - OUTPUT_BYTES_MAX;

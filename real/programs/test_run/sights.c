@@ -1,4 +1,4 @@
-/* Reads the supervisor's events (news) for one scenario of `crashq test --broker`. It makes the sightings for the
+/* Reads the supervisor's events (events) for one scenario of `crashq test --broker`. It makes the sightings for the
  * verdict, and the story.
  *
  * Earlier scenarios of the same run leave only their processes and open connections, which then count from the time
@@ -68,7 +68,7 @@ static void line_take(void *context, enum guest_sign sign, uint64_t number, int3
 
 /* ---- connections ---- */
 
-static void traffic_read(struct reading *reading, const struct news *news, const struct traffic_news *traffic)
+static void traffic_read(struct reading *reading, const struct tracer_event *event, const struct traffic_event *traffic)
 {
     static const struct {
         enum sighting_kind kind;
@@ -86,7 +86,7 @@ static void traffic_read(struct reading *reading, const struct news *news, const
     if (traffic->peer >= reading->scenario->node_count)
         return;
     if (traffic->kind == TRAFFIC_DIALLED) {
-        struct sighting dial = {.process = roster_number(reading->roster, news->process),
+        struct sighting dial = {.process = roster_number(reading->roster, event->process),
                                 .connection = ++reading->dials,
                                 .node = traffic->peer};
         g_hash_table_insert(reading->connections, port, g_memdup2(&dial, sizeof dial));
@@ -182,7 +182,7 @@ static void fault_read(struct reading *reading, const struct live_note *note)
                                actor_name(reading, note->value));
 }
 
-/* ---- all news ---- */
+/* ---- all events ---- */
 
 static void note_read(struct reading *reading, const struct live_note *note)
 {
@@ -202,27 +202,29 @@ static void note_read(struct reading *reading, const struct live_note *note)
         sights->end = (struct guest_end){.how = GUEST_EXITED, .time_ns = reading->now_ns, .status = note->value};
 }
 
-size_t news_at(const struct live_log *log, size_t at, struct news *ret_news, struct live_note *ret_note)
+size_t tracer_event_at(const struct live_log *log, size_t at, struct tracer_event *ret_event,
+                       struct live_note *ret_note)
 {
-    memcpy(ret_news, log->news + at, sizeof *ret_news);
-    if (ret_news->kind == NEWS_TOLD)
-        memcpy(ret_note, log->news + at + sizeof *ret_news, MIN(ret_news->bytes, sizeof *ret_note));
-    return at + sizeof *ret_news + ret_news->bytes;
+    memcpy(ret_event, log->tracer_events + at, sizeof *ret_event);
+    if (ret_event->kind == TRACER_EVENT_TOLD)
+        memcpy(ret_note, log->tracer_events + at + sizeof *ret_event, MIN(ret_event->bytes, sizeof *ret_note));
+    return at + sizeof *ret_event + ret_event->bytes;
 }
 
-static void news_read(struct reading *reading, struct news news, const struct live_note *note, const char *bytes)
+static void tracer_event_read(struct reading *reading, struct tracer_event event, const struct live_note *note,
+                              const char *bytes)
 {
     bool has_begun = reading->began_ns != NS_NEVER;
-    struct traffic_news traffic;
-    reading->now_ns = news.time_ns = has_begun ? news.time_ns - reading->began_ns : 0;
-    if (news.kind == NEWS_TRAFFIC)
-        traffic_read(reading, &news, memcpy(&traffic, bytes, sizeof traffic));
-    else if (news.kind == NEWS_TOLD && has_begun)
+    struct traffic_event traffic;
+    reading->now_ns = event.time_ns = has_begun ? event.time_ns - reading->began_ns : 0;
+    if (event.kind == TRACER_EVENT_TRAFFIC)
+        traffic_read(reading, &event, memcpy(&traffic, bytes, sizeof traffic));
+    else if (event.kind == TRACER_EVENT_TOLD && has_begun)
         note_read(reading, note);
-    else if (news.kind != NEWS_OUTPUT || has_begun)
-        roster_hear(reading->roster, &news, bytes);
+    else if (event.kind != TRACER_EVENT_OUTPUT || has_begun)
+        roster_hear(reading->roster, &event, bytes);
     if (has_begun)
-        run_story_hear(reading->sights->story, &news, bytes);
+        run_story_hear(reading->sights->story, &event, bytes);
 }
 
 struct sights sights_read(const struct scenario *scenario, const struct live_log *log, size_t from, size_t to)
@@ -240,13 +242,13 @@ struct sights sights_read(const struct scenario *scenario, const struct live_log
                               .connections = g_hash_table_new_full(NULL, NULL, NULL, g_free),
                               .line = g_string_new(NULL)};
     reading.ledger = work_ledger_for(scenario, (struct ledger_sink){line_take, &reading, sights.work});
-    struct news news;
+    struct tracer_event event;
     struct live_note note;
     for (size_t at = 0, next; at < to && sights.end.how != GUEST_EXITED; at = next) {
-        next = news_at(log, at, &news, &note);
+        next = tracer_event_at(log, at, &event, &note);
         if (at == from)
-            scenario_begin(&reading, news.time_ns);
-        news_read(&reading, news, &note, log->news + at + sizeof news);
+            scenario_begin(&reading, event.time_ns);
+        tracer_event_read(&reading, event, &note, log->tracer_events + at + sizeof event);
     }
     sights.end.time_ns = reading.now_ns;
     strike_end(&reading);

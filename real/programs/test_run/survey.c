@@ -60,7 +60,7 @@ struct survey {
     GArray *sources;
     GPtrArray *hosts;
     uint64_t changes; /* of the topology, at the last look */
-    bool has_news;
+    bool has_events;
     struct guest_input input;
 };
 
@@ -130,7 +130,7 @@ static struct source *source_of(struct survey *survey, uint16_t queue)
             return &g_array_index(survey->sources, struct source, i);
     if (survey->sources->len == SURVEY_NAMES_MAX)
         return NULL;
-    survey->has_news = true;
+    survey->has_events = true;
     survey->read_ns = survey->sources->len == 0 ? survey->now_ns : survey->read_ns;
     g_array_append_vals(survey->sources, &(struct source){.queue = queue}, 1);
     return &g_array_index(survey->sources, struct source, survey->sources->len - 1);
@@ -198,7 +198,7 @@ static struct lack *lack_of(struct survey *survey, GPtrArray *list, const char *
                           .since_ns = survey->now_ns,
                           .keys = g_ptr_array_new_with_free_func(g_free)};
     g_ptr_array_add(list, lack);
-    survey->has_news = true;
+    survey->has_events = true;
     return lack;
 }
 
@@ -269,9 +269,9 @@ void survey_turned(struct survey *survey, const struct stage *stage, struct gate
 {
     const struct directory *directory = gateway_directory(gateway);
     survey->now_ns = stage->now_ns;
-    if (!survey->has_news && survey->changes == stage->changes)
+    if (!survey->has_events && survey->changes == stage->changes)
         return;
-    survey->has_news = false;
+    survey->has_events = false;
     survey->changes = stage->changes;
     for (guint i = 0; i < survey->queues->len; i++)
         lack_look(survey->queues->pdata[i], directory, false);

@@ -1,10 +1,10 @@
-/* The causes in the verdict on a real program. A deed says which harm occurred, and its cause says which mistake the
+/* The causes in the verdict on a real program. A symptom says which harm occurred, and its cause says which mistake the
  * history shows behind it. The remedy follows from the cause, so it advises nothing that the program does already. */
 #ifndef CRASHQ_VERDICT_CAUSES_H
 #define CRASHQ_VERDICT_CAUSES_H
 
-enum deed_cause {
-    CAUSE_UNKNOWN, /* the words of the deed apply */
+enum symptom_cause {
+    CAUSE_UNKNOWN, /* the words of the symptom apply */
     /* the end of a process */
     CAUSE_UNCAUGHT,
     CAUSE_DIES_OF_OUTAGE,
@@ -69,9 +69,9 @@ enum deed_cause {
 enum client_setting { SETTING_NONE, SETTING_CONFIRMS, SETTING_PERSISTENT, SETTING_MANUAL_ACK, SETTINGS };
 
 struct cause_row {
-    const char *mistake; /* runs with the same one belong to one finding; NULL: the key of the deed */
+    const char *mistake; /* runs with the same one belong to one finding; NULL: the key of the symptom */
     const char *remedy;
-    const char *one, *many; /* NULL: the words of the deed */
+    const char *one, *many; /* NULL: the words of the symptom */
     enum client_setting setting;
 };
 

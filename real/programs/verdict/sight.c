@@ -138,7 +138,7 @@ static void line_read(struct reading *reading, guint index)
                                  .message.route = UINT16_MAX,
                                  .work = (uint32_t)line->value};
         if (errand->done_ns != NS_NEVER)
-            deed_add(sight->verdict, breaks ? DEED_DONE_TWICE : DEED_TWICE, again);
+            symptom_add(sight->verdict, breaks ? SYMPTOM_DONE_TWICE : SYMPTOM_TWICE, again);
         errand->done_ns = MIN(errand->done_ns, line->time_ns);
         sight->worker = line_writer(sight, index);
         sight->worked_ns = MAX(line->time_ns, 1);

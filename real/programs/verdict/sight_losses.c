@@ -12,8 +12,8 @@
 #define SUBSCRIBING_NS (3 * NS_PER_S) /* a consumer can miss messages for so long after it has connected */
 
 struct blame {
-    enum deed deed;
-    enum deed_cause cause;
+    enum symptom symptom;
+    enum symptom_cause cause;
 };
 
 /* The course of a message after its line `want`, or just before it. */
@@ -132,9 +132,9 @@ static bool nodes_had_recovered(const struct sight *sight, int64_t time_ns)
 
 /* The first bytes that the worker gets after a message was sent count as its delivery. An early acknowledgement needs
  * bytes in the other direction before the kill. */
-static enum deed_cause kill_explain(const struct sight *sight, const struct errand *errand)
+static enum symptom_cause kill_explain(const struct sight *sight, const struct errand *errand)
 {
-    enum deed_cause cause = CAUSE_KILLED_AT_WORK;
+    enum symptom_cause cause = CAUSE_KILLED_AT_WORK;
     for (guint i = passage_start(sight, errand); i < sight->sightings->len; i++) {
         const struct sighting *seen = sighting_at(sight, i);
         if (seen->kind == SEEN_FAULT_BEGINS && seen->flags == (STRIKES_PROGRAM | STRIKES_DEAD))
@@ -174,26 +174,26 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
         arrived && sight->habit != WITHOUT_ANSWER && ((faults & BY_NODE) == 0 || broker_is_safe(sight)) && gap.is_late;
     bool was_ended = sight->habit == BEFORE_ANSWER ? (faults & BY_END) != 0 : faults == BY_END && !passage.sent;
     if (faults == 0)
-        return (struct blame){DEED_WANTED, CAUSE_DROPPED};
+        return (struct blame){SYMPTOM_WANTED, CAUSE_DROPPED};
     if (!arrived && sight->habit == AFTER_ANSWER)
-        return (struct blame){DEED_UNANSWERED, CAUSE_ERROR_IGNORED};
+        return (struct blame){SYMPTOM_UNANSWERED, CAUSE_ERROR_IGNORED};
     if (is_late)
-        return (faults & BY_END) != 0 ? (struct blame){DEED_WANTED, CAUSE_IDS_BEGIN_AGAIN}
-                                      : (struct blame){DEED_TRANSIENT, CAUSE_RESUMES_LATE};
+        return (faults & BY_END) != 0 ? (struct blame){SYMPTOM_WANTED, CAUSE_IDS_BEGIN_AGAIN}
+                                      : (struct blame){SYMPTOM_TRANSIENT, CAUSE_RESUMES_LATE};
     if (arrived && nodes_had_recovered(sight, errand->wanted_ns) && !worker_was_present(sight, errand->wanted_ns) &&
         ((faults & BY_NODE) == 0 || sight->habit != WITHOUT_ANSWER))
-        return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
     if ((faults & BY_NODE) != 0 && sight->habit != WITHOUT_ANSWER && !broker_is_safe(sight))
-        return (struct blame){DEED_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER};
+        return (struct blame){SYMPTOM_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER};
     if (!arrived || ((faults & BY_NODE) != 0 && sight->habit == WITHOUT_ANSWER))
-        return (struct blame){DEED_NO_CONFIRM, was_ended ? CAUSE_KEPT_IN_MEMORY : CAUSE_NO_ANSWER_AWAITED};
+        return (struct blame){SYMPTOM_NO_CONFIRM, was_ended ? CAUSE_KEPT_IN_MEMORY : CAUSE_NO_ANSWER_AWAITED};
     if ((faults & BY_NODE) != 0)
-        return (struct blame){DEED_TRANSIENT, CAUSE_NOT_STORED};
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED};
     if (!worker_was_present(sight, errand->wanted_ns))
-        return (struct blame){DEED_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY};
     if ((faults & BY_END) != 0)
-        return (struct blame){DEED_ACKNOWLEDGED, kill_explain(sight, errand)};
-    return (struct blame){DEED_AUTO_ACK, CAUSE_ON_ITS_WAY};
+        return (struct blame){SYMPTOM_ACKNOWLEDGED, kill_explain(sight, errand)};
+    return (struct blame){SYMPTOM_AUTO_ACK, CAUSE_ON_ITS_WAY};
 }
 
 /* The times at which the finished work was wanted. */
@@ -226,21 +226,21 @@ static void loss_add(const struct sight *sight, guint number, struct gap gap, bo
     struct program_verdict *verdict = sight->verdict;
     const struct errand *errand = errand_at(sight, number);
     struct blame blame = blame_find(sight, errand, gap);
-    bool of_sender = blame.deed == DEED_NO_CONFIRM || blame.deed == DEED_UNANSWERED;
+    bool of_sender = blame.symptom == SYMPTOM_NO_CONFIRM || blame.symptom == SYMPTOM_UNANSWERED;
     bool exited = verdict->end->how == GUEST_EXITED;
     int64_t waited_ns = verdict->end->time_ns - sight->disturbed_ns;
     bool is_final = sight->outages->len == 0 || (exited && of_sender && is_passed && sight->habit != BEFORE_ANSWER) ||
                     (sight->due_ns <= verdict->end->time_ns && waited_ns >= REDELIVERY_NS);
     if (!is_passed && !of_sender)
         return;
-    bool is_certain = blame.deed != DEED_BROKER && is_final && ledger_is_sound(&verdict->ledger);
+    bool is_certain = blame.symptom != SYMPTOM_BROKER && is_final && ledger_is_sound(&verdict->ledger);
     const char *const *may_lose = (const char *const *)verdict->scenario->program.may_lose;
-    bool is_permitted = blame.deed == DEED_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");
+    bool is_permitted = blame.symptom == SYMPTOM_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");
     const char *detail = NULL;
-    if (blame.deed == DEED_ACKNOWLEDGED || blame.deed == DEED_AUTO_ACK)
+    if (blame.symptom == SYMPTOM_ACKNOWLEDGED || blame.symptom == SYMPTOM_AUTO_ACK)
         detail = verdict_keep(verdict, g_strdup_printf("crashq waited %.0f s for a redelivery", in_seconds(waited_ns)));
-    deed_add(
-        verdict, blame.deed,
+    symptom_add(
+        verdict, blame.symptom,
         (struct instance){.weight = is_permitted ? OUTCOME_HELD
                                     : is_certain ? OUTCOME_FAILED
                                                  : OUTCOME_UNTESTED,

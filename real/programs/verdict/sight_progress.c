@@ -149,7 +149,7 @@ static void halt_add(const struct sight *sight, uint32_t process, bool consumes,
 {
     const struct served_process *record = process_record(sight->verdict, process);
     struct standing standing = standing_of(sight, process);
-    enum deed deed = consumes ? DEED_CONSUMER_AWAY : DEED_PUBLISHER_STALLED;
+    enum symptom symptom = consumes ? SYMPTOM_CONSUMER_AWAY : SYMPTOM_PUBLISHER_STALLED;
     int64_t lately_ns = MAX(sight->due_ns, sight->verdict->end->time_ns - patience_ns(sight->verdict));
     halt.process = process;
     halt.message.route = UINT16_MAX;
@@ -160,14 +160,14 @@ static void halt_add(const struct sight *sight, uint32_t process, bool consumes,
         absence_explain(sight, &standing, &halt);
     } else if (record->error != NULL && record->error_ns > MAX(halt.time_ns, lately_ns)) {
         error_explain(sight, &halt);
-        deed = consumes ? DEED_CONSUMER_STALLED : deed;
+        symptom = consumes ? SYMPTOM_CONSUMER_STALLED : symptom;
     } else if (standing.is_back) {
         halt.cause = !consumes ? CAUSE_WAITS_ON_OLD : CAUSE_BACK_BUT_IDLE;
     } else {
         halt.cause = consumes ? CAUSE_STOPS_WORKING : CAUSE_WAITS_FOR_ANSWER;
-        deed = consumes ? DEED_CONSUMER_STALLED : deed;
+        symptom = consumes ? SYMPTOM_CONSUMER_STALLED : symptom;
     }
-    deed_add(sight->verdict, deed, halt);
+    symptom_add(sight->verdict, symptom, halt);
 }
 
 /* After a restart, the successor of the worker is to blame. */
@@ -336,7 +336,7 @@ static void lines_pace_judge(const struct sight *sight)
         calm_open = seen->time_ns < sight->struck_ns ? MAX(calm_open, open) : calm_open;
         calm_ns = open <= calm_open ? seen->time_ns : calm_ns;
     }
-    if (open > calm_open && sight->due_ns != NS_NEVER && verdict->deeds[DEED_CONSUMER_AWAY].count == 0)
+    if (open > calm_open && sight->due_ns != NS_NEVER && verdict->symptoms[SYMPTOM_CONSUMER_AWAY].count == 0)
         pace_judge(
             verdict, finished_ns, MAX(calm_ns, sight->disturbed_ns + patience_short_ns(verdict)),
             (struct instance){.time_ns = sight->struck_ns, .message.route = UINT16_MAX, .process = sight->worker});
@@ -349,8 +349,8 @@ void progress_judge(const struct sight *sight)
         if (process_record(verdict, process)->ended_ns == NS_NEVER)
             process_judge(sight, process);
     lines_pace_judge(sight);
-    if (verdict->deeds[DEED_DIED].count > 0)
-        end_explain(sight, &verdict->deeds[DEED_DIED].first, verdict->deeds[DEED_DIED].first.process);
-    if (verdict->deeds[DEED_QUIT].count > 0 && sight->calls->len > 0)
-        end_explain(sight, &verdict->deeds[DEED_QUIT].first, call_at(sight, sight->calls->len - 1)->process);
+    if (verdict->symptoms[SYMPTOM_DIED].count > 0)
+        end_explain(sight, &verdict->symptoms[SYMPTOM_DIED].first, verdict->symptoms[SYMPTOM_DIED].first.process);
+    if (verdict->symptoms[SYMPTOM_QUIT].count > 0 && sight->calls->len > 0)
+        end_explain(sight, &verdict->symptoms[SYMPTOM_QUIT].first, call_at(sight, sight->calls->len - 1)->process);
 }

@@ -94,11 +94,12 @@ bool ledger_count(struct ledger_summary *ledger, uint32_t sign, uint64_t number)
     return has_work;
 }
 
-void deed_add(struct program_verdict *verdict, enum deed deed, struct instance instance)
+void symptom_add(struct program_verdict *verdict, enum symptom symptom, struct instance instance)
 {
     CHECK(instance.weight != OUTCOME_SKIPPED);
-    struct deed_count *count = &verdict->deeds[deed];
-    if (deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && verdict->detailed && verdict->follow != NULL) {
+    struct symptom_count *count = &verdict->symptoms[symptom];
+    if (symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_POLLER_STALLED && verdict->detailed &&
+        verdict->follow != NULL) {
         const struct process *process = &g_array_index(verdict->follow->processes, struct process, instance.process);
         instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
     }
@@ -114,18 +115,18 @@ void deed_add(struct program_verdict *verdict, enum deed deed, struct instance i
         count->first = instance;
 }
 
-/* DEEDS: a correct program can cause this error, for example by asking for a queue that is down. The closes of a
+/* SYMPTOMS: a correct program can cause this error, for example by asking for a queue that is down. The closes of a
  * channel by its two ends can cross, so one of them may find it closed. */
-static enum deed error_deed(uint32_t code, uint64_t method)
+static enum symptom error_symptom(uint32_t code, uint64_t method)
 {
     if (code == CODE_PRECONDITION_FAILED &&
         (method == METHOD_BASIC_ACK || method == METHOD_BASIC_REJECT || method == METHOD_BASIC_NACK))
-        return DEED_UNKNOWN_TAG;
+        return SYMPTOM_UNKNOWN_TAG;
     if (code == CODE_FRAME_ERROR || code == CODE_UNEXPECTED_FRAME)
-        return DEED_FRAME_ORDER;
+        return SYMPTOM_FRAME_ORDER;
     if (code == CODE_CHANNEL_ERROR && method != METHOD_CHANNEL_CLOSE && method != METHOD_CHANNEL_CLOSE_OK)
-        return DEED_CLOSED_CHANNEL;
-    return DEEDS;
+        return SYMPTOM_CLOSED_CHANNEL;
+    return SYMPTOMS;
 }
 
 static void input_follow(struct program_verdict *verdict, const struct history_event *event)
@@ -153,13 +154,13 @@ static void input_follow(struct program_verdict *verdict, const struct history_e
     senders_input(verdict, event->time_ns);
     workers_input(verdict, event->time_ns);
     bool is_error = input->kind == GUEST_SIGN && input->value == SIGN_ERROR;
-    enum deed deed = is_error ? error_deed(input->frame.count, input->frame.tag) : DEEDS;
+    enum symptom symptom = is_error ? error_symptom(input->frame.count, input->frame.tag) : SYMPTOMS;
     struct instance error = {.weight = OUTCOME_FAILED,
                              .time_ns = event->time_ns,
                              .message.route = UINT16_MAX,
                              .process = follow->session->process};
-    if (deed != DEEDS)
-        deed_add(verdict, deed, error);
+    if (symptom != SYMPTOMS)
+        symptom_add(verdict, symptom, error);
 }
 
 void verdict_recorded(struct program_verdict *verdict, const struct history_event *event)
@@ -193,15 +194,15 @@ void verdict_end_judge(struct program_verdict *verdict, bool overdue)
     const struct guest_end *end = verdict->end;
     if (end->how == GUEST_EXITED && end->status == 0 &&
         end->time_ns < MIN(scenario->program.min_length_ns, scenario->duration_ns))
-        deed_add(verdict, DEED_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = end->time_ns});
+        symptom_add(verdict, SYMPTOM_QUIT, (struct instance){.weight = OUTCOME_FAILED, .time_ns = end->time_ns});
     if (!scenario->program.must_end || end->how != GUEST_OUTLASTED)
         return;
-    bool excused = verdict->deeds[DEED_BROKER].count > 0;
-    deed_add(verdict, DEED_UNFINISHED,
-             (struct instance){.weight = excused   ? OUTCOME_HELD
-                                         : overdue ? OUTCOME_FAILED
-                                                   : OUTCOME_UNTESTED,
-                               .time_ns = end->time_ns});
+    bool excused = verdict->symptoms[SYMPTOM_BROKER].count > 0;
+    symptom_add(verdict, SYMPTOM_UNFINISHED,
+                (struct instance){.weight = excused   ? OUTCOME_HELD
+                                            : overdue ? OUTCOME_FAILED
+                                                      : OUTCOME_UNTESTED,
+                                  .time_ns = end->time_ns});
 }
 
 void verdict_end(struct program_verdict *verdict, bool complete)

@@ -14,65 +14,65 @@
 #define REMARK_OF_STATUS "command_failed"
 #define REMARK_OF_PATTERN "ledger_unusable" /* the lines of the output cannot serve as a ledger */
 
-enum deed {
+enum symptom {
     /* lost messages, by their last publish */
-    DEED_NO_CONFIRM,
-    DEED_NACKED,
-    DEED_UNANSWERED,
-    DEED_TRANSIENT,
-    DEED_AUTO_ACK,
-    DEED_RETURNED,
-    DEED_LETTER_LOST,
-    DEED_BROKER, /* it was confirmed, and the program has done nothing wrong */
-    DEED_UNROUTABLE,
-    DEED_DISCARDED, /* rejected without requeue, and without a dead letter */
-    DEED_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
-    DEED_CALL_LOST, /* a call or its reply, and the caller went on */
+    SYMPTOM_NO_CONFIRM,
+    SYMPTOM_NACKED,
+    SYMPTOM_UNANSWERED,
+    SYMPTOM_TRANSIENT,
+    SYMPTOM_AUTO_ACK,
+    SYMPTOM_RETURNED,
+    SYMPTOM_LETTER_LOST,
+    SYMPTOM_BROKER, /* it was confirmed, and the program has done nothing wrong */
+    SYMPTOM_UNROUTABLE,
+    SYMPTOM_DISCARDED, /* rejected without requeue, and without a dead letter */
+    SYMPTOM_PERMITTED, /* its queue may lose messages, or the ledger does not miss it */
+    SYMPTOM_CALL_LOST, /* a call or its reply, and the caller went on */
     /* progress */
-    DEED_CONSUMER_AWAY,
-    DEED_CONNECTION_AWAY,
-    DEED_CONSUMER_STALLED,
-    DEED_PUBLISHER_STALLED,
-    DEED_POLLER_STALLED,
-    DEED_SLOWED,
-    DEED_NOT_ROUTED,
-    DEED_QUEUE_MISSING,
-    DEED_ARRIVED,  /* without a confirm, and was never sent again */
-    DEED_REPEATED, /* after its confirm */
+    SYMPTOM_CONSUMER_AWAY,
+    SYMPTOM_CONNECTION_AWAY,
+    SYMPTOM_CONSUMER_STALLED,
+    SYMPTOM_PUBLISHER_STALLED,
+    SYMPTOM_POLLER_STALLED,
+    SYMPTOM_SLOWED,
+    SYMPTOM_NOT_ROUTED,
+    SYMPTOM_QUEUE_MISSING,
+    SYMPTOM_ARRIVED,  /* without a confirm, and was never sent again */
+    SYMPTOM_REPEATED, /* after its confirm */
     /* protocol errors */
-    DEED_UNKNOWN_TAG,
-    DEED_FRAME_ORDER,
-    DEED_CLOSED_CHANNEL,
+    SYMPTOM_UNKNOWN_TAG,
+    SYMPTOM_FRAME_ORDER,
+    SYMPTOM_CLOSED_CHANNEL,
     /* the ledger */
-    DEED_WANTED,
-    DEED_ACKNOWLEDGED,
-    DEED_DONE_TWICE,
+    SYMPTOM_WANTED,
+    SYMPTOM_ACKNOWLEDGED,
+    SYMPTOM_DONE_TWICE,
     /* others */
-    DEED_EXHAUSTED, /* the delivery limit has removed it during a fault */
-    DEED_DIED,
-    DEED_QUIT,
-    DEED_UNFINISHED,
-    DEED_TWICE,
-    DEED_UNNAMED, /* different messages with the same body and no message-id */
-    DEED_ENDLESS_WAIT,
-    DEED_LEAKS, /* connections or subscriptions */
-    DEED_SETTING_DROPPED,
-    DEED_UNTOUCHED,
-    DEEDS,
+    SYMPTOM_EXHAUSTED, /* the delivery limit has removed it during a fault */
+    SYMPTOM_DIED,
+    SYMPTOM_QUIT,
+    SYMPTOM_UNFINISHED,
+    SYMPTOM_TWICE,
+    SYMPTOM_UNNAMED, /* different messages with the same body and no message-id */
+    SYMPTOM_ENDLESS_WAIT,
+    SYMPTOM_LEAKS, /* connections or subscriptions */
+    SYMPTOM_SETTING_DROPPED,
+    SYMPTOM_UNTOUCHED,
+    SYMPTOMS,
 };
 
-/* One case of a deed. */
+/* One case of a symptom. */
 struct instance {
     enum outcome_kind weight;
     int64_t time_ns;
     struct message message; /* `route` is its queue; sequence 0: none */
     uint32_t work, process; /* 0: none */
     uint32_t error;         /* the code of the last error that the process got since then; 0: none */
-    enum deed_cause cause;
+    enum symptom_cause cause;
     const char *detail; /* from verdict_keep(), or NULL */
 };
 
-struct deed_count {
+struct symptom_count {
     const char *mistake; /* after verdict_judge() */
     uint64_t count;
     uint64_t gravest;      /* the cases with the weight of `first` */
@@ -105,14 +105,14 @@ struct program_verdict {
     uint64_t connections, processes, messages, sent_again, nacks, without_confirms, deliveries;
     uint64_t refusals; /* commands that got an error from 400 to 499 */
     uint32_t refusal;  /* the code of the last one */
-    struct deed_count deeds[DEEDS];
+    struct symptom_count symptoms[SYMPTOMS];
     struct absence connection, consumer;
     struct ledger_summary ledger;
     bool struck;            /* a fault has begun */
     bool left_down;         /* ... has ended the program, and it has not been started again */
     bool had_no_time;       /* the command has succeeded during a fault, or a moment after the last one */
     bool detailed;          /* the inputs have signs. Older ones keep the rules of their release */
-    GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a deed, or REMARK_OF_STATUS */
+    GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a symptom, or REMARK_OF_STATUS */
     struct message example; /* of the first remark that has failed; sequence 0: none */
     struct follow *follow;  /* until verdict_end() */
 };

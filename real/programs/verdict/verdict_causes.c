@@ -34,7 +34,7 @@ static struct course course_of(const struct follow *follow, uint32_t process, in
 }
 
 /* crashq does not see an attempt to connect to a node that is down, so only the length of the outage hints at them. */
-static enum deed_cause absence_cause(const struct follow *follow, const struct course *course)
+static enum symptom_cause absence_cause(const struct follow *follow, const struct course *course)
 {
     if (!course->lost->noticed && course->lost->heartbeat_s == 0)
         return CAUSE_DEAF;
@@ -45,7 +45,7 @@ static enum deed_cause absence_cause(const struct follow *follow, const struct c
     return course->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
 }
 
-static enum deed_cause halt_cause(const struct program_verdict *verdict, const struct instance *halt, bool consumes)
+static enum symptom_cause halt_cause(const struct program_verdict *verdict, const struct instance *halt, bool consumes)
 {
     const struct follow *follow = verdict->follow;
     struct course course = course_of(follow, halt->process, halt->time_ns);
@@ -61,7 +61,7 @@ static enum deed_cause halt_cause(const struct program_verdict *verdict, const s
     return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
 }
 
-/* A process that outlives the news of its loss for a while, and ends during the outage, has waited for the broker. */
+/* A process that outlives the notice of its loss for a while, and ends during the outage, has waited for the broker. */
 static void death_explain(struct program_verdict *verdict, struct instance *death)
 {
     const struct follow *follow = verdict->follow;
@@ -87,7 +87,7 @@ static void quit_explain(struct program_verdict *verdict, struct instance *quit)
 }
 
 /* On the first connection of a process, no bytes of an earlier one can be to blame. */
-static enum deed_cause disorder_cause(const struct follow *follow, const struct instance *disorder)
+static enum symptom_cause disorder_cause(const struct follow *follow, const struct instance *disorder)
 {
     for (guint i = 0; i < follow->sessions->len; i++) {
         const struct session *session = follow->sessions->pdata[i];
@@ -99,20 +99,21 @@ static enum deed_cause disorder_cause(const struct follow *follow, const struct 
 }
 
 /* pika's BlockingConnection permits one thread, and the other adapters write from one. */
-static bool threads_collide(const struct program_verdict *verdict, enum deed deed)
+static bool threads_collide(const struct program_verdict *verdict, enum symptom symptom)
 {
-    uint32_t process = verdict->deeds[deed].first.process;
+    uint32_t process = verdict->symptoms[symptom].first.process;
     const struct served_process *record = process_record(verdict, verdict->processes == 1 ? 1 : process);
-    bool can_follow = deed == DEED_UNANSWERED || deed == DEED_NACKED || deed == DEED_PUBLISHER_STALLED ||
-                      deed == DEED_CLOSED_CHANNEL || deed == DEED_FRAME_ORDER || deed == DEED_UNFINISHED ||
-                      deed == DEED_WANTED || deed == DEED_ARRIVED;
+    bool can_follow = symptom == SYMPTOM_UNANSWERED || symptom == SYMPTOM_NACKED ||
+                      symptom == SYMPTOM_PUBLISHER_STALLED || symptom == SYMPTOM_CLOSED_CHANNEL ||
+                      symptom == SYMPTOM_FRAME_ORDER || symptom == SYMPTOM_UNFINISHED || symptom == SYMPTOM_WANTED ||
+                      symptom == SYMPTOM_ARRIVED;
     return can_follow && record->shares && record->client != NULL && g_str_has_prefix(record->client, "Pika ");
 }
 
 /* A loss for lack of a setting is the same mistake as dropping that setting. */
 static bool drop_explains(const struct program_verdict *verdict, const struct instance *loss)
 {
-    const struct instance *drop = &verdict->deeds[DEED_SETTING_DROPPED].first;
+    const struct instance *drop = &verdict->symptoms[SYMPTOM_SETTING_DROPPED].first;
     enum client_setting setting = cause_rows[drop->cause].setting;
     return setting != SETTING_NONE && setting == cause_rows[loss->cause].setting &&
            (loss->process == drop->process || loss->process == 0);
@@ -121,29 +122,30 @@ static bool drop_explains(const struct program_verdict *verdict, const struct in
 void causes_find(struct program_verdict *verdict)
 {
     const struct follow *follow = verdict->follow;
-    for (enum deed deed = 0; deed < DEEDS && verdict->detailed; deed++) {
-        struct instance *first = &verdict->deeds[deed].first;
-        if (verdict->deeds[deed].count == 0)
+    for (enum symptom symptom = 0; symptom < SYMPTOMS && verdict->detailed; symptom++) {
+        struct instance *first = &verdict->symptoms[symptom].first;
+        if (verdict->symptoms[symptom].count == 0)
             continue;
-        if (deed == DEED_DIED)
+        if (symptom == SYMPTOM_DIED)
             death_explain(verdict, first);
-        else if (deed == DEED_QUIT)
+        else if (symptom == SYMPTOM_QUIT)
             quit_explain(verdict, first);
-        else if (threads_collide(verdict, deed))
+        else if (threads_collide(verdict, symptom))
             first->cause = CAUSE_SHARED_CHANNEL;
         else if (drop_explains(verdict, first))
-            first->cause = verdict->deeds[DEED_SETTING_DROPPED].first.cause;
+            first->cause = verdict->symptoms[SYMPTOM_SETTING_DROPPED].first.cause;
         else if (first->cause != CAUSE_UNKNOWN)
             continue;
-        else if (deed == DEED_CONSUMER_AWAY || deed == DEED_CONNECTION_AWAY || deed == DEED_PUBLISHER_STALLED)
-            first->cause = halt_cause(verdict, first, deed == DEED_CONSUMER_AWAY);
+        else if (symptom == SYMPTOM_CONSUMER_AWAY || symptom == SYMPTOM_CONNECTION_AWAY ||
+                 symptom == SYMPTOM_PUBLISHER_STALLED)
+            first->cause = halt_cause(verdict, first, symptom == SYMPTOM_CONSUMER_AWAY);
         else if (first->error == CODE_NOT_FOUND)
             first->cause = CAUSE_NOT_FOUND;
-        else if (deed == DEED_FRAME_ORDER)
+        else if (symptom == SYMPTOM_FRAME_ORDER)
             first->cause = disorder_cause(follow, first);
-        else if (deed == DEED_UNANSWERED && verdict->sent_again > 0)
+        else if (symptom == SYMPTOM_UNANSWERED && verdict->sent_again > 0)
             first->cause = CAUSE_RESENDS_SOME;
-        else if (deed == DEED_ACKNOWLEDGED)
+        else if (symptom == SYMPTOM_ACKNOWLEDGED)
             first->cause = follow->acknowledges ? CAUSE_EARLY_ACK : CAUSE_AUTO_ACK;
     }
 }

@@ -55,12 +55,12 @@ static bool growth_judge(struct program_verdict *verdict, const GArray *holdings
     if (growths < GROWTHS_MIN || census.count < most || end_ns - grown_ns < patience_short_ns(verdict))
         return false;
     char *detail = g_strdup_printf("its %s grew from %u to %u in %u recoveries", noun, first, most, growths);
-    deed_add(verdict, DEED_LEAKS,
-             (struct instance){.weight = OUTCOME_FAILED,
-                               .time_ns = grown_ns,
-                               .message.route = UINT16_MAX,
-                               .process = process,
-                               .detail = verdict_keep(verdict, detail)});
+    symptom_add(verdict, SYMPTOM_LEAKS,
+                (struct instance){.weight = OUTCOME_FAILED,
+                                  .time_ns = grown_ns,
+                                  .message.route = UINT16_MAX,
+                                  .process = process,
+                                  .detail = verdict_keep(verdict, detail)});
     return true;
 }
 

@@ -62,7 +62,7 @@ static bool loss_was_avoidable(const struct program_verdict *verdict, const stru
 }
 
 /* A route that has vanished led to a queue that was not durable. */
-static enum deed_cause letter_explain(const struct program_verdict *verdict, const struct letter *letter)
+static enum symptom_cause letter_explain(const struct program_verdict *verdict, const struct letter *letter)
 {
     if (letter->to == NO_QUEUE)
         return loss_was_avoidable(verdict, letter, false) ? CAUSE_NOT_DURABLE : CAUSE_LETTER_UNROUTED;
@@ -89,7 +89,7 @@ static void letter_is_lost(void *context, const struct message *message, bool en
                             .message = *message,
                             .cause = letter_explain(verdict, letter)};
     loss.message.route = entered && letter->to != NO_QUEUE ? letter->to : letter->from;
-    deed_add(verdict, DEED_LETTER_LOST, loss);
+    symptom_add(verdict, SYMPTOM_LETTER_LOST, loss);
 }
 
 void letters_end(struct program_verdict *verdict)

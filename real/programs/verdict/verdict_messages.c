@@ -91,10 +91,10 @@ void messages_free(struct messages_seen *messages)
     g_free(messages);
 }
 
-static void note_add(struct program_verdict *verdict, enum deed deed, const struct history_event *event)
+static void note_add(struct program_verdict *verdict, enum symptom symptom, const struct history_event *event)
 {
-    deed_add(
-        verdict, deed,
+    symptom_add(
+        verdict, symptom,
         (struct instance){.weight = OUTCOME_HELD, .time_ns = event->time_ns, .message = event->observation->message});
 }
 
@@ -136,7 +136,7 @@ static uint32_t original_find(struct program_verdict *verdict, const struct hist
         return first->original;
     first->flags |= IS_COMMON;
     if (!similar)
-        note_add(verdict, DEED_UNNAMED, event);
+        note_add(verdict, SYMPTOM_UNNAMED, event);
     return (uint32_t)seen->message.sequence;
 }
 
@@ -211,7 +211,7 @@ static void wait_judge(struct program_verdict *verdict, const struct publish *pu
                             .message = event->observation->message,
                             .process = session->process};
     wait.message.route = publish->queue;
-    deed_add(verdict, DEED_ENDLESS_WAIT, wait);
+    symptom_add(verdict, SYMPTOM_ENDLESS_WAIT, wait);
 }
 
 static void publish_answered(struct program_verdict *verdict, const struct history_event *event)
@@ -281,7 +281,7 @@ static void discards_judge(struct program_verdict *verdict)
         bool is_known = work_is_reported(verdict, discard.instance.message.route);
         discard.instance.weight = is_known ? OUTCOME_FAILED : OUTCOME_HELD;
         if (is_known ? !work_is_settled(verdict, &discard.instance.message) : !discard.is_duplicate)
-            deed_add(verdict, DEED_DISCARDED, discard.instance);
+            symptom_add(verdict, SYMPTOM_DISCARDED, discard.instance);
     }
 }
 
@@ -300,7 +300,7 @@ static void delivery_follow(struct program_verdict *verdict, const struct histor
         if (holder != NULL || (copy_get(verdict, key) & COPY_RECEIVED) == 0)
             g_hash_table_insert(holders, key, verdict->follow->session);
         if (copy_mark(verdict, key, COPY_RECEIVED) && !copy_mark(verdict, key, COPY_TWICE))
-            note_add(verdict, DEED_TWICE, event);
+            note_add(verdict, SYMPTOM_TWICE, event);
     } else if ((seen->flags & FRAME_NEGATIVE) != 0) {
         if ((seen->flags & FRAME_REQUEUE) == 0)
             discard_add(verdict, event, (copy_get(verdict, key) & (COPY_TWICE | COPY_UNFINISHED)) == COPY_TWICE);
@@ -342,22 +342,22 @@ static bool was_dispatched(const struct program_verdict *verdict, const struct m
     return (copy_get(verdict, copy_key(verdict, message, true)) & COPY_DISPATCHED) != 0;
 }
 
-enum deed messages_loss_cause(const struct program_verdict *verdict, const struct message *message)
+enum symptom messages_loss_cause(const struct program_verdict *verdict, const struct message *message)
 {
     const struct scenario *scenario = verdict->shape->scenario;
     if (message->producer != verdict->shape->guest)
-        return was_dispatched(verdict, message) ? DEED_AUTO_ACK : DEEDS;
+        return was_dispatched(verdict, message) ? SYMPTOM_AUTO_ACK : SYMPTOMS;
     uint32_t flags = publish_at(verdict, message->sequence)->flags;
     if (message->route >= scenario->queue_count)
-        return (flags & IS_RETURNED) != 0 ? DEED_RETURNED : DEED_UNROUTABLE;
+        return (flags & IS_RETURNED) != 0 ? SYMPTOM_RETURNED : SYMPTOM_UNROUTABLE;
     const struct scenario_queue *queue = &scenario->queues[message->route];
     if (was_dispatched(verdict, message))
-        return DEED_AUTO_ACK;
+        return SYMPTOM_AUTO_ACK;
     if ((flags & IS_ASKED) == 0)
-        return DEED_NO_CONFIRM;
+        return SYMPTOM_NO_CONFIRM;
     if ((flags & IS_CONFIRMED) == 0)
-        return (flags & IS_NACKED) != 0 ? DEED_NACKED : DEED_UNANSWERED;
-    return queue->quorum || (queue->durable && (flags & IS_PERSISTENT) != 0) ? DEED_BROKER : DEED_TRANSIENT;
+        return (flags & IS_NACKED) != 0 ? SYMPTOM_NACKED : SYMPTOM_UNANSWERED;
+    return queue->quorum || (queue->durable && (flags & IS_PERSISTENT) != 0) ? SYMPTOM_BROKER : SYMPTOM_TRANSIENT;
 }
 
 /* A queue that was declared again has a name such as "orders#7", and one of several virtual hosts "HOST:orders". */
@@ -384,13 +384,15 @@ static bool sender_was_ended(const struct program_verdict *verdict, const struct
                                 process_of(verdict->follow, session)->last_published_ns <= session->ended_ns));
 }
 
-static enum deed_cause loss_explain(const struct program_verdict *verdict, enum deed deed,
-                                    const struct message *message)
+static enum symptom_cause loss_explain(const struct program_verdict *verdict, enum symptom symptom,
+                                       const struct message *message)
 {
-    if (deed == DEED_UNANSWERED && sender_was_ended(verdict, publish_at(verdict, message->sequence)->session))
+    if (symptom == SYMPTOM_UNANSWERED && sender_was_ended(verdict, publish_at(verdict, message->sequence)->session))
         return CAUSE_NO_OUTBOX;
-    if (deed != DEED_TRANSIENT)
-        return deed == DEED_NO_CONFIRM ? CAUSE_NO_CONFIRMS : deed == DEED_AUTO_ACK ? CAUSE_AUTO_ACK : CAUSE_UNKNOWN;
+    if (symptom != SYMPTOM_TRANSIENT)
+        return symptom == SYMPTOM_NO_CONFIRM ? CAUSE_NO_CONFIRMS
+               : symptom == SYMPTOM_AUTO_ACK ? CAUSE_AUTO_ACK
+                                             : CAUSE_UNKNOWN;
     if ((publish_at(verdict, message->sequence)->flags & IS_PERSISTENT) != 0)
         return CAUSE_NOT_DURABLE;
     return verdict->scenario->queues[message->route].durable ? CAUSE_NOT_PERSISTENT : CAUSE_UNKNOWN;
@@ -412,39 +414,40 @@ static bool publish_is_unheard(const struct program_verdict *verdict, const stru
 }
 
 /* A program that still runs may yet send a message again. A simulated message has no publish. */
-void messages_loss_add(struct program_verdict *verdict, enum deed cause, const struct message *message)
+void messages_loss_add(struct program_verdict *verdict, enum symptom cause, const struct message *message)
 {
     const struct publish *publish =
         message->producer == verdict->shape->guest ? publish_at(verdict, message->sequence) : NULL;
     struct instance loss = {
         .weight = OUTCOME_FAILED, .time_ns = publish != NULL ? publish->time_ns : 0, .message = *message};
-    if (cause == DEED_BROKER || cause == DEED_UNROUTABLE) {
+    if (cause == SYMPTOM_BROKER || cause == SYMPTOM_UNROUTABLE) {
         loss.weight = OUTCOME_HELD;
     } else if (loss_is_reported(verdict, publish)) {
         loss.weight = OUTCOME_HELD;
-        cause = DEED_CALL_LOST;
+        cause = SYMPTOM_CALL_LOST;
         recorder_supersede(verdict->follow->recorder, message);
     } else if (queue_may_lose(verdict->shape->scenario, message->route) || work_excuses(verdict, message)) {
         loss.weight = OUTCOME_HELD;
-        cause = DEED_PERMITTED;
-    } else if (publish != NULL && (cause == DEED_NACKED || cause == DEED_UNANSWERED || cause == DEED_RETURNED) &&
+        cause = SYMPTOM_PERMITTED;
+    } else if (publish != NULL &&
+               (cause == SYMPTOM_NACKED || cause == SYMPTOM_UNANSWERED || cause == SYMPTOM_RETURNED) &&
                !program_finished(verdict->follow) &&
                patience_due_ns(verdict, publish->session, loss.time_ns) > verdict->follow->end->time_ns) {
         loss.weight = OUTCOME_UNTESTED;
     }
     loss.cause = loss_explain(verdict, cause, message);
-    if (cause != DEED_AUTO_ACK && publish != NULL && publish->session != NULL)
+    if (cause != SYMPTOM_AUTO_ACK && publish != NULL && publish->session != NULL)
         loss.process = publish->session->process;
-    deed_add(verdict, cause, loss);
+    symptom_add(verdict, cause, loss);
 }
 
 /* The publishes of a queue come in their order, so the last one of a message decides. */
 static void publish_is_gone(void *context, const struct message *message)
 {
     struct program_verdict *verdict = context;
-    enum deed cause = messages_loss_cause(verdict, message);
+    enum symptom cause = messages_loss_cause(verdict, message);
     if (message->producer != verdict->shape->guest) {
-        if (cause != DEEDS)
+        if (cause != SYMPTOMS)
             messages_loss_add(verdict, cause, message);
         return;
     }
@@ -454,12 +457,12 @@ static void publish_is_gone(void *context, const struct message *message)
     guint state = copy_get(verdict, key) + COPY_GONE;
     copy_set(verdict, key, state);
     bool other = state / COPY_GONE < original->sends;
-    if (cause == DEED_UNROUTABLE && publish_is_unheard(verdict, publish))
+    if (cause == SYMPTOM_UNROUTABLE && publish_is_unheard(verdict, publish))
         recorder_supersede(verdict->follow->recorder, message);
-    if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != DEED_UNROUTABLE && cause != DEED_RETURNED)
+    if (other && (publish->flags & IS_CONFIRMED) == 0 && cause != SYMPTOM_UNROUTABLE && cause != SYMPTOM_RETURNED)
         recorder_supersede(verdict->follow->recorder, message);
     if (other || (original->flags & IS_COUNTED) != 0 ||
-        (cause == DEED_UNROUTABLE && (publish->flags & IS_MANDATORY) != 0))
+        (cause == SYMPTOM_UNROUTABLE && (publish->flags & IS_MANDATORY) != 0))
         return;
     if (!queue_may_lose(verdict->shape->scenario, message->route))
         original->flags |= IS_COUNTED;
@@ -500,7 +503,7 @@ static void confirms_judge(struct program_verdict *verdict)
         if (first->needless >= LOOP_COUNT && !follow->messages->repeats && last->time_ns > follow->disturbed_ns) {
             struct instance loop = note_of(verdict, sequence);
             loop.weight = unknown && last->time_ns >= lately_ns ? OUTCOME_UNTESTED : OUTCOME_HELD;
-            deed_add(verdict, DEED_REPEATED, loop);
+            symptom_add(verdict, SYMPTOM_REPEATED, loop);
         }
         if ((first->flags & (IS_SETTLED | IS_COUNTED)) != 0 || (last->flags & (IS_DOUBTED | IS_NACKED)) != IS_DOUBTED ||
             last->queue == UINT16_MAX || last->session->killed || queue_may_lose(verdict->shape->scenario, last->queue))
@@ -509,7 +512,7 @@ static void confirms_judge(struct program_verdict *verdict)
         struct instance open = note_of(verdict, first->last);
         bool idle = newest->time_ns < lately_ns && newest->session->ended_ns >= end_ns;
         open.weight = unknown && idle ? OUTCOME_UNTESTED : OUTCOME_HELD;
-        deed_add(verdict, DEED_ARRIVED, open);
+        symptom_add(verdict, SYMPTOM_ARRIVED, open);
     }
 }
 

@@ -116,12 +116,12 @@ static bool faults_delay(const struct scenario *scenario)
 void pace_judge(struct program_verdict *verdict, const GArray *finished_ns, int64_t from_ns, struct instance slow)
 {
     double slowdown = pace_slowdown(finished_ns, slow.time_ns, from_ns, verdict->end->time_ns);
-    if (slowdown == 0 || verdict->deeds[DEED_CONSUMER_STALLED].count > 0 || faults_delay(verdict->scenario))
+    if (slowdown == 0 || verdict->symptoms[SYMPTOM_CONSUMER_STALLED].count > 0 || faults_delay(verdict->scenario))
         return;
     slow.weight = OUTCOME_FAILED;
     slow.detail =
         verdict_keep(verdict, g_strdup_printf("its work is %.1f times slower, although messages wait", slowdown));
-    deed_add(verdict, DEED_SLOWED, slow);
+    symptom_add(verdict, SYMPTOM_SLOWED, slow);
 }
 
 void paces_end(struct program_verdict *verdict)

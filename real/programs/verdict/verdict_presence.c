@@ -542,16 +542,17 @@ void presence_end(struct program_verdict *verdict, bool publishers_idle)
     const struct presence *presence = follow->presence;
     for (guint i = 0; i < presence->consumers->len; i++) {
         const struct change *loss = &g_array_index(presence->consumers, struct change, i);
-        deed_add(verdict, DEED_CONSUMER_AWAY, absence_of(loss, consumer_weight(verdict, loss)));
+        symptom_add(verdict, SYMPTOM_CONSUMER_AWAY, absence_of(loss, consumer_weight(verdict, loss)));
     }
     for (guint i = 0; i < presence->connections->len; i++) {
         const struct change *loss = &g_array_index(presence->connections, struct change, i);
-        deed_add(verdict, DEED_CONNECTION_AWAY, absence_of(loss, connection_weight(verdict, loss, publishers_idle)));
+        symptom_add(verdict, SYMPTOM_CONNECTION_AWAY,
+                    absence_of(loss, connection_weight(verdict, loss, publishers_idle)));
     }
     for (uint32_t node = 0; node < verdict->shape->node_count; node++)
         follow->touched |= presence->nodes[node].interrupted;
-    for (enum deed deed = 0; deed <= DEED_BROKER; deed++)
-        follow->touched |= verdict->deeds[deed].count > 0;
+    for (enum symptom symptom = 0; symptom <= SYMPTOM_BROKER; symptom++)
+        follow->touched |= verdict->symptoms[symptom].count > 0;
     if (verdict->detailed && verdict->struck && verdict->connections > 0 && !follow->touched)
-        deed_add(verdict, DEED_UNTOUCHED, (struct instance){.weight = OUTCOME_UNTESTED});
+        symptom_add(verdict, SYMPTOM_UNTOUCHED, (struct instance){.weight = OUTCOME_UNTESTED});
 }

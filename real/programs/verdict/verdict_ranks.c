@@ -1,4 +1,4 @@
-/* Ranks the findings about a real program (deeds), and decides which of them only follow from another one.
+/* Ranks the findings about a real program (symptoms), and decides which of them only follow from another one.
  *
  * One mistake has several effects: a process that dies also stops consuming, and leaves a message unconfirmed. A
  * failure follows from a graver one of the same process and the same side. A setting that loses messages is a mistake
@@ -8,82 +8,82 @@
 enum side { CONSUMING = 1, PUBLISHING = 2, BOTH = CONSUMING | PUBLISHING, OWN = 4 };
 
 static const struct {
-    enum deed deed;
+    enum symptom symptom;
     enum side side;
 } ranks[] = {
-    {DEED_DIED, BOTH},
-    {DEED_QUIT, BOTH},
-    {DEED_FRAME_ORDER, BOTH},
-    {DEED_CLOSED_CHANNEL, BOTH},
-    {DEED_UNKNOWN_TAG, CONSUMING},
-    {DEED_CONSUMER_AWAY, BOTH},
-    {DEED_NOT_ROUTED, BOTH},
-    {DEED_QUEUE_MISSING, BOTH},
-    {DEED_PUBLISHER_STALLED, BOTH},
-    {DEED_POLLER_STALLED, BOTH},
-    {DEED_CONNECTION_AWAY, BOTH},
-    {DEED_CONSUMER_STALLED, BOTH},
-    {DEED_EXHAUSTED, BOTH},
-    {DEED_UNFINISHED, BOTH},
-    {DEED_ENDLESS_WAIT, PUBLISHING},
-    {DEED_SETTING_DROPPED, OWN}, /* its side is that of its setting */
-    {DEED_LETTER_LOST, OWN | CONSUMING},
-    {DEED_TRANSIENT, OWN | BOTH},
-    {DEED_AUTO_ACK, OWN | CONSUMING},
-    {DEED_NO_CONFIRM, OWN | PUBLISHING},
-    {DEED_RETURNED, PUBLISHING},
-    {DEED_NACKED, PUBLISHING},
-    {DEED_UNANSWERED, PUBLISHING},
-    {DEED_DISCARDED, CONSUMING},
-    {DEED_ACKNOWLEDGED, CONSUMING},
-    {DEED_DONE_TWICE, OWN},
-    {DEED_SLOWED, CONSUMING},
-    {DEED_LEAKS, OWN},
+    {SYMPTOM_DIED, BOTH},
+    {SYMPTOM_QUIT, BOTH},
+    {SYMPTOM_FRAME_ORDER, BOTH},
+    {SYMPTOM_CLOSED_CHANNEL, BOTH},
+    {SYMPTOM_UNKNOWN_TAG, CONSUMING},
+    {SYMPTOM_CONSUMER_AWAY, BOTH},
+    {SYMPTOM_NOT_ROUTED, BOTH},
+    {SYMPTOM_QUEUE_MISSING, BOTH},
+    {SYMPTOM_PUBLISHER_STALLED, BOTH},
+    {SYMPTOM_POLLER_STALLED, BOTH},
+    {SYMPTOM_CONNECTION_AWAY, BOTH},
+    {SYMPTOM_CONSUMER_STALLED, BOTH},
+    {SYMPTOM_EXHAUSTED, BOTH},
+    {SYMPTOM_UNFINISHED, BOTH},
+    {SYMPTOM_ENDLESS_WAIT, PUBLISHING},
+    {SYMPTOM_SETTING_DROPPED, OWN}, /* its side is that of its setting */
+    {SYMPTOM_LETTER_LOST, OWN | CONSUMING},
+    {SYMPTOM_TRANSIENT, OWN | BOTH},
+    {SYMPTOM_AUTO_ACK, OWN | CONSUMING},
+    {SYMPTOM_NO_CONFIRM, OWN | PUBLISHING},
+    {SYMPTOM_RETURNED, PUBLISHING},
+    {SYMPTOM_NACKED, PUBLISHING},
+    {SYMPTOM_UNANSWERED, PUBLISHING},
+    {SYMPTOM_DISCARDED, CONSUMING},
+    {SYMPTOM_ACKNOWLEDGED, CONSUMING},
+    {SYMPTOM_DONE_TWICE, OWN},
+    {SYMPTOM_SLOWED, CONSUMING},
+    {SYMPTOM_LEAKS, OWN},
 };
 
 /* Any other failure explains lost work, so that comes last. */
-static uint32_t deed_rank(enum deed deed)
+static uint32_t symptom_rank(enum symptom symptom)
 {
     for (uint32_t rank = 0; rank < G_N_ELEMENTS(ranks); rank++)
-        if (ranks[rank].deed == deed)
+        if (ranks[rank].symptom == symptom)
             return rank;
-    return (uint32_t)G_N_ELEMENTS(ranks) + (deed == DEED_WANTED ? DEEDS : deed);
+    return (uint32_t)G_N_ELEMENTS(ranks) + (symptom == SYMPTOM_WANTED ? SYMPTOMS : symptom);
 }
 
-static int deed_compare(const void *one, const void *other)
+static int symptom_compare(const void *one, const void *other)
 {
-    return (int)deed_rank(*(const enum deed *)one) - (int)deed_rank(*(const enum deed *)other);
+    return (int)symptom_rank(*(const enum symptom *)one) - (int)symptom_rank(*(const enum symptom *)other);
 }
 
-void deeds_order(enum deed ret_deeds[DEEDS])
+void symptoms_order(enum symptom ret_symptoms[SYMPTOMS])
 {
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        ret_deeds[deed] = deed;
-    qsort(ret_deeds, DEEDS, sizeof *ret_deeds, deed_compare);
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++)
+        ret_symptoms[symptom] = symptom;
+    qsort(ret_symptoms, SYMPTOMS, sizeof *ret_symptoms, symptom_compare);
 }
 
-static enum side deed_side(const struct program_verdict *verdict, enum deed deed)
+static enum side symptom_side(const struct program_verdict *verdict, enum symptom symptom)
 {
-    enum deed_cause cause = verdict->deeds[deed].first.cause;
-    if (deed == DEED_SETTING_DROPPED && cause != CAUSE_DROPS_PREFETCH)
+    enum symptom_cause cause = verdict->symptoms[symptom].first.cause;
+    if (symptom == SYMPTOM_SETTING_DROPPED && cause != CAUSE_DROPS_PREFETCH)
         return OWN | (cause == CAUSE_DROPS_MANUAL_ACK ? CONSUMING : PUBLISHING);
-    return deed_rank(deed) < G_N_ELEMENTS(ranks) ? ranks[deed_rank(deed)].side : BOTH;
+    return symptom_rank(symptom) < G_N_ELEMENTS(ranks) ? ranks[symptom_rank(symptom)].side : BOTH;
 }
 
 /* The end of the command ends all its processes. Beside a real broker, a loss is explained from less, so any graver
  * failure can be its cause. */
-static bool deed_follows(const struct program_verdict *verdict, enum deed deed)
+static bool symptom_follows(const struct program_verdict *verdict, enum symptom symptom)
 {
-    const struct instance *effect = &verdict->deeds[deed].first;
-    if ((deed_side(verdict, deed) & OWN) != 0 && verdict->shape != NULL)
+    const struct instance *effect = &verdict->symptoms[symptom].first;
+    if ((symptom_side(verdict, symptom) & OWN) != 0 && verdict->shape != NULL)
         return false;
     if (verdict->end->status != 0)
         return true;
-    for (enum deed graver = 0; graver < DEEDS; graver++) {
-        const struct instance *cause = &verdict->deeds[graver].first;
+    for (enum symptom graver = 0; graver < SYMPTOMS; graver++) {
+        const struct instance *cause = &verdict->symptoms[graver].first;
         bool is_related = cause->process == effect->process || cause->process == 0 || effect->process == 0;
-        if (deed_rank(graver) < deed_rank(deed) && cause->weight == OUTCOME_FAILED && is_related &&
-            (deed_side(verdict, graver) & deed_side(verdict, deed) & BOTH) != 0)
+        if (symptom_rank(graver) < symptom_rank(symptom) && cause->weight == OUTCOME_FAILED && is_related &&
+            (symptom_side(verdict, graver) & symptom_side(verdict, symptom) & BOTH) != 0)
             return true;
     }
     return false;
@@ -91,11 +91,12 @@ static bool deed_follows(const struct program_verdict *verdict, enum deed deed)
 
 struct mistake verdict_mistake(const struct program_verdict *verdict, const char *key)
 {
-    const char *death = verdict->deeds[DEED_DIED].mistake;
+    const char *death = verdict->symptoms[SYMPTOM_DIED].mistake;
     if (g_str_equal(key, REMARK_OF_STATUS))
-        return (struct mistake){death != NULL ? death : key, deed_rank(DEED_DIED), false};
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        if (g_str_equal(key, deed_key(deed)) && verdict->deeds[deed].mistake != NULL)
-            return (struct mistake){verdict->deeds[deed].mistake, deed_rank(deed), deed_follows(verdict, deed)};
-    return (struct mistake){key, deed_rank(DEED_WANTED) + 1, false};
+        return (struct mistake){death != NULL ? death : key, symptom_rank(SYMPTOM_DIED), false};
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++)
+        if (g_str_equal(key, symptom_key(symptom)) && verdict->symptoms[symptom].mistake != NULL)
+            return (struct mistake){verdict->symptoms[symptom].mistake, symptom_rank(symptom),
+                                    symptom_follows(verdict, symptom)};
+    return (struct mistake){key, symptom_rank(SYMPTOM_WANTED) + 1, false};
 }

@@ -365,7 +365,7 @@ bool senders_end(struct program_verdict *verdict)
                                  .message.route = habit.hit->queue,
                                  .process = habit.hit->session->process};
         if (stall.weight != OUTCOME_HELD)
-            deed_add(verdict, habit.hit->polls ? DEED_POLLER_STALLED : DEED_PUBLISHER_STALLED, stall);
+            symptom_add(verdict, habit.hit->polls ? SYMPTOM_POLLER_STALLED : SYMPTOM_PUBLISHER_STALLED, stall);
         else
             idle |= work_is_finished(verdict);
     }

@@ -9,7 +9,7 @@
 
 /* One setting of one process for one address or queue. */
 struct habit {
-    enum deed_cause cause;
+    enum symptom_cause cause;
     uint16_t queue;
     const struct session *keeper; /* of the last use with the setting; NULL: none */
     int64_t kept_ns, dropped_ns;  /* this use, and the first one without the setting */
@@ -39,7 +39,7 @@ void habits_free(struct habits *habits)
     g_free(habits);
 }
 
-static struct habit *habit_of(const struct follow *follow, enum deed_cause cause, uint32_t place, uint16_t queue)
+static struct habit *habit_of(const struct follow *follow, enum symptom_cause cause, uint32_t place, uint16_t queue)
 {
     const struct habits *habits = follow->habits;
     gpointer key = key_of((uint64_t)follow->session->process << 32 | cause, place);
@@ -104,17 +104,17 @@ static bool habit_is_dropped(const struct scenario *scenario, const struct habit
 void habits_end(struct program_verdict *verdict)
 {
     const GArray *all = verdict->follow->habits->all;
-    for (enum deed_cause cause = CAUSE_DROPS_CONFIRMS;
-         cause <= CAUSE_DROPS_PREFETCH && verdict->deeds[DEED_SETTING_DROPPED].count == 0; cause++) {
+    for (enum symptom_cause cause = CAUSE_DROPS_CONFIRMS;
+         cause <= CAUSE_DROPS_PREFETCH && verdict->symptoms[SYMPTOM_SETTING_DROPPED].count == 0; cause++) {
         for (guint i = 0; i < all->len; i++) {
             const struct habit *habit = &g_array_index(all, struct habit, i);
             if (habit->cause == cause && habit_is_dropped(verdict->scenario, habit))
-                deed_add(verdict, DEED_SETTING_DROPPED,
-                         (struct instance){.weight = OUTCOME_FAILED,
-                                           .time_ns = habit->dropped_ns,
-                                           .message.route = habit->queue,
-                                           .process = habit->keeper->process,
-                                           .cause = cause});
+                symptom_add(verdict, SYMPTOM_SETTING_DROPPED,
+                            (struct instance){.weight = OUTCOME_FAILED,
+                                              .time_ns = habit->dropped_ns,
+                                              .message.route = habit->queue,
+                                              .process = habit->keeper->process,
+                                              .cause = cause});
         }
     }
 }

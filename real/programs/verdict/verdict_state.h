@@ -12,7 +12,7 @@
  *   verdict_settings.c  whether new channels have the settings of the old ones
  *   verdict_work.c      the ledger
  *   verdict_processes.c which processes have died
- *   verdict_causes.c    the mistake behind each deed
+ *   verdict_causes.c    the mistake behind each symptom
  *
  * A silent connection is known to be lost only when it ends, so most files collect facts and judge them at the end. */
 #ifndef CRASHQ_VERDICT_VERDICT_STATE_H
@@ -59,7 +59,7 @@ struct queue_seen {
     bool waiting, ready; /* it has messages; ... that no consumer holds */
     bool away;           /* at the end: a consumer of it has never returned */
     bool abandoned;      /* ... it was doomed, and the source of its messages has gone on */
-    uint8_t unrouted;    /* ... the worst enum outcome_kind with which it is reported as DEED_NOT_ROUTED */
+    uint8_t unrouted;    /* ... the worst enum outcome_kind with which it is reported as SYMPTOM_NOT_ROUTED */
     bool of_replies;     /* ... it was doomed, and publishers named it directly */
     uint16_t leader;
     int64_t used_ns, fed_ns; /* the program's last use of it, and its last delivery to the program; 0: none */
@@ -119,7 +119,7 @@ static inline gpointer key_of(uint64_t one, uint64_t other)
     return GSIZE_TO_POINTER(digest_u64(one, other));
 }
 
-void deed_add(struct program_verdict *verdict, enum deed deed, struct instance instance);
+void symptom_add(struct program_verdict *verdict, enum symptom symptom, struct instance instance);
 /* Takes a text, which then lives as long as the verdict. */
 const char *verdict_keep(const struct program_verdict *verdict, char *text);
 /* Whether the command has ended too early, or not at all. `overdue`: it has had its time since the last fault. */
@@ -141,19 +141,19 @@ void processes_judge(struct program_verdict *verdict);
 /* verdict_causes.c */
 void causes_find(struct program_verdict *verdict);
 
-/* verdict_ranks.c: all deeds, the gravest first. */
-void deeds_order(enum deed ret_deeds[DEEDS]);
+/* verdict_ranks.c: all symptoms, the gravest first. */
+void symptoms_order(enum symptom ret_symptoms[SYMPTOMS]);
 
 /* verdict_text.c */
-const char *deed_key(enum deed deed);
+const char *symptom_key(enum symptom symptom);
 
 /* verdict_messages.c */
 struct messages_seen *messages_new(void);
 void messages_free(struct messages_seen *messages);
 void messages_observed(struct program_verdict *verdict, const struct history_event *event);
-/* Why a message that is gone was lost; DEEDS: a simulated one, which the program has not lost. */
-enum deed messages_loss_cause(const struct program_verdict *verdict, const struct message *message);
-void messages_loss_add(struct program_verdict *verdict, enum deed cause, const struct message *message);
+/* Why a message that is gone was lost; SYMPTOMS: a simulated one, which the program has not lost. */
+enum symptom messages_loss_cause(const struct program_verdict *verdict, const struct message *message);
+void messages_loss_add(struct program_verdict *verdict, enum symptom cause, const struct message *message);
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct program_verdict *verdict);
 

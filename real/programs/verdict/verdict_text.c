@@ -1,7 +1,7 @@
-/* Puts the findings about a real program (deeds) into words and numbers.
+/* Puts the findings about a real program (symptoms) into words and numbers.
  *
- * Apart from those of the ledger and of its end, a deed fails the program only if a fault has struck. An expectation
- * about a deed replaces this judgement. */
+ * Apart from those of the ledger and of its end, a symptom fails the program only if a fault has struck. An expectation
+ * about a symptom replaces this judgement. */
 #include <math.h>
 #include <string.h>
 
@@ -16,137 +16,144 @@
 #define LONGER_WORK "The command ended too soon after the fault. Let it work for a minute."
 #define BEHIND_NS (100 * NS_PER_MS) /* a shorter delay is the jitter of any machine */
 
-static const struct deed_row {
+static const struct symptom_row {
     const char *key;
     const char *one, *many, *remedy;
-} deed_rows[DEEDS] = {
-    [DEED_NO_CONFIRM] = {"lost_without_confirms", "message was published without confirms and was lost",
-                         "messages were published without confirms and were lost", NULL},
-    [DEED_NACKED] = {"nacked_not_sent_again", "message was nacked and never sent again",
-                     "messages were nacked and never sent again",
-                     "A nack means that the broker has not taken the message: send it again."},
-    [DEED_UNANSWERED] = {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
-                         "messages got no confirm, were never sent again and were lost",
-                         "Its confirm cannot come after its connection or channel has ended. Keep each message until "
-                         "its confirm, and send it again after each error, without a limit on the attempts."},
-    [DEED_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
-                        "confirmed messages were only in memory and were lost",
-                        "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
-    [DEED_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
-                       "messages were lost on their way to a consumer with auto-ack", NULL},
-    [DEED_RETURNED] = {"returned_not_sent_again", "message was returned and never sent again",
-                       "messages were returned and never sent again",
-                       "A returned message has reached no queue, although it gets a confirm. Handle basic.return, and "
-                       "send the message again. If you report it to your caller, write 'refused ID' to the ledger."},
-    [DEED_LETTER_LOST] = {"lost_dead_letters", "dead letter was lost", "dead letters were lost",
-                          "Its queue passes dead letters on without a confirm. Declare it with x-dead-letter-strategy "
-                          "at-least-once and x-overflow reject-publish."},
-    [DEED_CALL_LOST] = {"lost_calls", "call or reply was lost, and its caller went on",
-                        "calls or replies were lost, and their callers went on",
-                        "To test that the caller learns of it, write 'want ID' and 'refused ID' to the ledger."},
-    [DEED_SLOWED] = {"slower_after_fault", "consumer stays slower after the fault",
-                     "consumers stay slower after the fault",
-                     "After a reconnection, restore the prefetch count and all workers, and reset each back-off."},
-    [DEED_ENDLESS_WAIT] =
+} symptom_rows[SYMPTOMS] = {
+    [SYMPTOM_NO_CONFIRM] = {"lost_without_confirms", "message was published without confirms and was lost",
+                            "messages were published without confirms and were lost", NULL},
+    [SYMPTOM_NACKED] = {"nacked_not_sent_again", "message was nacked and never sent again",
+                        "messages were nacked and never sent again",
+                        "A nack means that the broker has not taken the message: send it again."},
+    [SYMPTOM_UNANSWERED] =
+        {"unconfirmed_not_sent_again", "message got no confirm, was never sent again and was lost",
+         "messages got no confirm, were never sent again and were lost",
+         "Its confirm cannot come after its connection or channel has ended. Keep each message until "
+         "its confirm, and send it again after each error, without a limit on the attempts."},
+    [SYMPTOM_TRANSIENT] = {"lost_transient", "confirmed message was only in memory and was lost",
+                           "confirmed messages were only in memory and were lost",
+                           "Publish with delivery-mode 2 (persistent), and declare the queue as durable."},
+    [SYMPTOM_AUTO_ACK] = {"lost_by_auto_ack", "message was lost on its way to a consumer with auto-ack",
+                          "messages were lost on their way to a consumer with auto-ack", NULL},
+    [SYMPTOM_RETURNED] =
+        {"returned_not_sent_again", "message was returned and never sent again",
+         "messages were returned and never sent again",
+         "A returned message has reached no queue, although it gets a confirm. Handle basic.return, and "
+         "send the message again. If you report it to your caller, write 'refused ID' to the ledger."},
+    [SYMPTOM_LETTER_LOST] =
+        {"lost_dead_letters", "dead letter was lost", "dead letters were lost",
+         "Its queue passes dead letters on without a confirm. Declare it with x-dead-letter-strategy "
+         "at-least-once and x-overflow reject-publish."},
+    [SYMPTOM_CALL_LOST] = {"lost_calls", "call or reply was lost, and its caller went on",
+                           "calls or replies were lost, and their callers went on",
+                           "To test that the caller learns of it, write 'want ID' and 'refused ID' to the ledger."},
+    [SYMPTOM_SLOWED] = {"slower_after_fault", "consumer stays slower after the fault",
+                        "consumers stay slower after the fault",
+                        "After a reconnection, restore the prefetch count and all workers, and reset each back-off."},
+    [SYMPTOM_ENDLESS_WAIT] =
         {"endless_waits", "publisher waited for a confirm for minutes, without heartbeats",
          "publishers waited for a confirm for minutes, without heartbeats",
          "TCP does not notice a frozen node. Turn heartbeats on, or limit each wait for a confirm and "
          "then drop the connection."},
-    [DEED_BROKER] =
+    [SYMPTOM_BROKER] =
         {"lost_after_confirm", "message was lost after its confirm", "messages were lost after their confirms",
          "A publisher cannot prevent this. 'expect: {program.lost_after_confirm: 0}' makes it fail the run."},
-    [DEED_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
-                         "messages reached no queue, and the broker dropped them silently",
-                         "With the flag 'mandatory', the broker returns such messages."},
-    [DEED_DISCARDED] = {"discarded", "message was rejected without requeue, and is gone",
-                        "messages were rejected without requeue, and are gone",
-                        "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
-                        "the message is invalid, write 'refused ID' to the ledger."},
-    [DEED_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
-                            "consumers were cut off and never returned",
-                            "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
-    [DEED_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
-                              "connections were lost and never replaced",
-                              "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
-    [DEED_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
-                        "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
-    [DEED_CONSUMER_STALLED] =
+    [SYMPTOM_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
+                            "messages reached no queue, and the broker dropped them silently",
+                            "With the flag 'mandatory', the broker returns such messages."},
+    [SYMPTOM_DISCARDED] =
+        {"discarded", "message was rejected without requeue, and is gone",
+         "messages were rejected without requeue, and are gone",
+         "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
+         "the message is invalid, write 'refused ID' to the ledger."},
+    [SYMPTOM_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
+                               "consumers were cut off and never returned",
+                               "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
+    [SYMPTOM_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
+                                 "connections were lost and never replaced",
+                                 "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
+    [SYMPTOM_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
+                           "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
+    [SYMPTOM_CONSUMER_STALLED] =
         {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
          "Acknowledge each delivery on the channel that it came from. Do not swallow errors, or requeue for ever."},
-    [DEED_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
-                                "publishers stopped with a fault and did not go on",
-                                "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
-    [DEED_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
-                             "loops of basic.get stopped with a fault and did not go on",
-                             "Open a new connection and channel after an error, and poll again."},
-    [DEED_NOT_ROUTED] = {"no_longer_routed", "queue was removed by a fault, and its messages reach no new one",
-                         "queues were removed by a fault, and their messages reach no new ones",
-                         "After a reconnection, declare and bind temporary queues again, and use their new names."},
-    [DEED_QUEUE_MISSING] = {"queue_not_found", "queue was removed by a fault, and the program gets error 404",
-                            "queues were removed by a fault, and the program gets error 404",
+    [SYMPTOM_PUBLISHER_STALLED] =
+        {"stalled_publishers", "publisher stopped with a fault and did not go on",
+         "publishers stopped with a fault and did not go on",
+         "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
+    [SYMPTOM_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
+                                "loops of basic.get stopped with a fault and did not go on",
+                                "Open a new connection and channel after an error, and poll again."},
+    [SYMPTOM_NOT_ROUTED] = {"no_longer_routed", "queue was removed by a fault, and its messages reach no new one",
+                            "queues were removed by a fault, and their messages reach no new ones",
                             "After a reconnection, declare and bind temporary queues again, and use their new names."},
-    [DEED_ARRIVED] = {"unconfirmed_but_arrived", "message arrived without a confirm and was never sent again",
-                      "messages arrived without a confirm and were never sent again",
-                      "The confirms of a lost connection never come. Send its unconfirmed messages again."},
-    [DEED_REPEATED] =
+    [SYMPTOM_QUEUE_MISSING] =
+        {"queue_not_found", "queue was removed by a fault, and the program gets error 404",
+         "queues were removed by a fault, and the program gets error 404",
+         "After a reconnection, declare and bind temporary queues again, and use their new names."},
+    [SYMPTOM_ARRIVED] = {"unconfirmed_but_arrived", "message arrived without a confirm and was never sent again",
+                         "messages arrived without a confirm and were never sent again",
+                         "The confirms of a lost connection never come. Send its unconfirmed messages again."},
+    [SYMPTOM_REPEATED] =
         {"repeated_after_confirm", "message was sent again and again after its confirm",
          "messages were sent again and again after their confirms",
          "The program misses the confirm or a reply. The tags of confirms start at 1 on each new channel."},
-    [DEED_UNKNOWN_TAG] = {"unknown_delivery_tags", "acknowledgement had an unknown delivery tag",
-                          "acknowledgements had unknown delivery tags",
-                          "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
-    [DEED_FRAME_ORDER] = {"frames_out_of_order", "frame was malformed or out of order",
-                          "frames were malformed or out of order",
-                          "Give each thread its own channel, and carry no buffered bytes over to a new connection."},
-    [DEED_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
-                             "commands went to channels in the wrong state",
-                             "A closed channel stays closed. Open a new one, and wait until it is open."},
-    [DEED_WANTED] = {"wanted_not_done", "piece of wanted work is neither done nor in a queue",
-                     "pieces of wanted work are neither done nor in a queue",
-                     "Accept work only after its confirm, or store it and send it until it is confirmed."},
-    [DEED_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
-                           "messages were acknowledged, but their work was never done",
-                           "Acknowledge a message after its work, and turn automatic acknowledgements off."},
-    [DEED_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
-                         "pieces of work were promised once and done twice",
-                         "Store the id of each message together with its effect, and skip known ids."},
-    [DEED_EXHAUSTED] = {"removed_by_delivery_limit",
-                        "message returned to its queue until the delivery limit removed it",
-                        "messages returned to their queue until the delivery limit removed them",
-                        "Each requeue during an outage uses up a delivery. Hold the message until the outage is over, "
-                        "or give the queue a dead-letter exchange."},
-    [DEED_DIED] = {"process_died", NULL, NULL, NULL},
-    [DEED_QUIT] = {"ended_early", "command gave up, and ended with status 0", NULL,
-                   "Go on after an error: connect again in a loop."},
-    [DEED_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
-                         "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
-    [DEED_LEAKS] =
+    [SYMPTOM_UNKNOWN_TAG] = {"unknown_delivery_tags", "acknowledgement had an unknown delivery tag",
+                             "acknowledgements had unknown delivery tags",
+                             "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
+    [SYMPTOM_FRAME_ORDER] = {"frames_out_of_order", "frame was malformed or out of order",
+                             "frames were malformed or out of order",
+                             "Give each thread its own channel, and carry no buffered bytes over to a new connection."},
+    [SYMPTOM_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
+                                "commands went to channels in the wrong state",
+                                "A closed channel stays closed. Open a new one, and wait until it is open."},
+    [SYMPTOM_WANTED] = {"wanted_not_done", "piece of wanted work is neither done nor in a queue",
+                        "pieces of wanted work are neither done nor in a queue",
+                        "Accept work only after its confirm, or store it and send it until it is confirmed."},
+    [SYMPTOM_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
+                              "messages were acknowledged, but their work was never done",
+                              "Acknowledge a message after its work, and turn automatic acknowledgements off."},
+    [SYMPTOM_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
+                            "pieces of work were promised once and done twice",
+                            "Store the id of each message together with its effect, and skip known ids."},
+    [SYMPTOM_EXHAUSTED] =
+        {"removed_by_delivery_limit", "message returned to its queue until the delivery limit removed it",
+         "messages returned to their queue until the delivery limit removed them",
+         "Each requeue during an outage uses up a delivery. Hold the message until the outage is over, "
+         "or give the queue a dead-letter exchange."},
+    [SYMPTOM_DIED] = {"process_died", NULL, NULL, NULL},
+    [SYMPTOM_QUIT] = {"ended_early", "command gave up, and ended with status 0", NULL,
+                      "Go on after an error: connect again in a loop."},
+    [SYMPTOM_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
+                            "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
+    [SYMPTOM_LEAKS] =
         {"leaking_processes", "process leaks connections or subscriptions with each fault",
          "processes leak connections or subscriptions with each fault",
          "This ends at a limit of the broker. Start only one recovery for each loss, even if both an error and a close "
          "report it, or if the client library recovers too. Close or cancel the old one before you replace it."},
-    [DEED_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault",
-                              "settings were not restored after a fault", NULL},
-    [DEED_UNTOUCHED] = {"untouched", NULL, NULL,
-                        "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
-                        "program, restart: 2s}."},
-    [DEED_TWICE] = {"delivered_twice", "message was delivered twice", "messages were delivered twice",
-                    "Faults cause this in any broker, so the work on a message must be safe to repeat."},
-    [DEED_UNNAMED] = {"without_identity", "message has the body of another one and no message-id",
-                      "messages have the body of another one and no message-id",
-                      "With a message-id, crashq can tell exactly which ones were sent again."},
+    [SYMPTOM_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault",
+                                 "settings were not restored after a fault", NULL},
+    [SYMPTOM_UNTOUCHED] =
+        {"untouched", NULL, NULL,
+         "Aim a fault at it, such as {when: {event: connected, of: program}, after: 2s, kill: node of "
+         "program, restart: 2s}."},
+    [SYMPTOM_TWICE] = {"delivered_twice", "message was delivered twice", "messages were delivered twice",
+                       "Faults cause this in any broker, so the work on a message must be safe to repeat."},
+    [SYMPTOM_UNNAMED] = {"without_identity", "message has the body of another one and no message-id",
+                         "messages have the body of another one and no message-id",
+                         "With a message-id, crashq can tell exactly which ones were sent again."},
 };
 
-/* Why a deed is undecided, if more time would not help. */
-static const char *const doubts[DEEDS] = {
-    [DEED_BROKER] = "crashq cannot tell whether the program or the broker is at fault",
-    [DEED_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
-    [DEED_REPEATED] = "this went on to the end: other work may wait behind it",
+/* Why a symptom is undecided, if more time would not help. */
+static const char *const doubts[SYMPTOMS] = {
+    [SYMPTOM_BROKER] = "crashq cannot tell whether the program or the broker is at fault",
+    [SYMPTOM_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
+    [SYMPTOM_REPEATED] = "this went on to the end: other work may wait behind it",
 };
 
-const char *deed_key(enum deed deed)
+const char *symptom_key(enum symptom symptom)
 {
-    return deed_rows[deed].key;
+    return symptom_rows[symptom].key;
 }
 
 /* ---- remarks ---- */
@@ -157,22 +164,23 @@ static struct judgement *remark_add(struct program_verdict *verdict, enum outcom
 }
 
 /* NULL: there is none. */
-static const struct scenario_expectation *deed_expectation(const struct program_verdict *verdict, enum deed deed)
+static const struct scenario_expectation *symptom_expectation(const struct program_verdict *verdict,
+                                                              enum symptom symptom)
 {
     const struct scenario *scenario = verdict->scenario;
-    g_autofree char *path = g_strconcat("program.", deed_rows[deed].key, NULL);
+    g_autofree char *path = g_strconcat("program.", symptom_rows[symptom].key, NULL);
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (g_str_equal(scenario->expectations[i].path, path))
             return &scenario->expectations[i];
     return NULL;
 }
 
-static enum outcome_kind deed_weight(const struct program_verdict *verdict, enum deed deed)
+static enum outcome_kind symptom_weight(const struct program_verdict *verdict, enum symptom symptom)
 {
-    bool needs_fault = (deed < DEED_WANTED || deed > DEED_UNFINISHED) && deed != DEED_DISCARDED;
-    if ((!verdict->struck && needs_fault) || deed_expectation(verdict, deed) != NULL)
+    bool needs_fault = (symptom < SYMPTOM_WANTED || symptom > SYMPTOM_UNFINISHED) && symptom != SYMPTOM_DISCARDED;
+    if ((!verdict->struck && needs_fault) || symptom_expectation(verdict, symptom) != NULL)
         return OUTCOME_HELD;
-    return verdict->deeds[deed].first.weight;
+    return verdict->symptoms[symptom].first.weight;
 }
 
 static bool names_differ(const struct program_verdict *verdict)
@@ -209,7 +217,7 @@ static void instance_describe(const struct program_verdict *verdict, const struc
         g_string_append_printf(text, ", last error %u", instance->error);
 }
 
-static void death_describe(const struct program_verdict *verdict, const struct deed_count *count, GString *text)
+static void death_describe(const struct program_verdict *verdict, const struct symptom_count *count, GString *text)
 {
     const struct served_process *record = process_record(verdict, count->first.process);
     if (verdict->end->status != 0)
@@ -224,17 +232,17 @@ static void death_describe(const struct program_verdict *verdict, const struct d
         g_string_append_printf(text, ", and so did %" G_GUINT64_FORMAT " more", count->gravest - 1);
 }
 
-static void deed_describe(const struct program_verdict *verdict, enum deed deed, GString *text)
+static void symptom_describe(const struct program_verdict *verdict, enum symptom symptom, GString *text)
 {
-    const struct deed_count *count = &verdict->deeds[deed];
+    const struct symptom_count *count = &verdict->symptoms[symptom];
     const struct instance *first = &count->first;
     const struct cause_row *cause = &cause_rows[first->cause];
     const struct served_process *record = process_record(verdict, first->process);
-    const char *one = cause->one != NULL ? cause->one : deed_rows[deed].one;
-    const char *many = cause->many != NULL ? cause->many : deed_rows[deed].many;
-    if (deed == DEED_DIED) {
+    const char *one = cause->one != NULL ? cause->one : symptom_rows[symptom].one;
+    const char *many = cause->many != NULL ? cause->many : symptom_rows[symptom].many;
+    if (symptom == SYMPTOM_DIED) {
         death_describe(verdict, count, text);
-    } else if (deed == DEED_QUIT || deed == DEED_UNFINISHED) {
+    } else if (symptom == SYMPTOM_QUIT || symptom == SYMPTOM_UNFINISHED) {
         g_string_printf(text, "the %s after " MOMENT, one, in_seconds(first->time_ns));
     } else {
         g_string_printf(text, "%" G_GUINT64_FORMAT " %s (%s", count->gravest, count->gravest == 1 ? one : many,
@@ -244,12 +252,13 @@ static void deed_describe(const struct program_verdict *verdict, enum deed deed,
     }
     if (first->detail != NULL)
         g_string_append_printf(text, "; %s", first->detail);
-    bool has_stopped = deed >= DEED_CONSUMER_AWAY && deed <= DEED_POLLER_STALLED && first->weight != OUTCOME_HELD;
+    bool has_stopped =
+        symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_POLLER_STALLED && first->weight != OUTCOME_HELD;
     if (has_stopped && record->error != NULL && record->error_ns >= first->time_ns)
         g_string_append_printf(text, "; its last error was '%s'", record->error);
 }
 
-/* A deed without a process can still have a library, if all processes use the same one. */
+/* A symptom without a process can still have a library, if all processes use the same one. */
 static const char *client_of(const struct program_verdict *verdict, uint32_t process)
 {
     const char *client = process_record(verdict, MAX(process, 1))->client;
@@ -259,56 +268,57 @@ static const char *client_of(const struct program_verdict *verdict, uint32_t pro
     return client;
 }
 
-static const char *remedy_find(const struct program_verdict *verdict, enum deed deed)
+static const char *remedy_find(const struct program_verdict *verdict, enum symptom symptom)
 {
-    const struct instance *first = &verdict->deeds[deed].first;
+    const struct instance *first = &verdict->symptoms[symptom].first;
     const struct cause_row *cause = &cause_rows[first->cause];
     g_autofree char *advice = client_advice(client_of(verdict, first->process), cause->setting);
     if (advice != NULL)
         return verdict_keep(verdict, g_strjoin(" ", cause->remedy, advice, NULL));
-    return cause->remedy != NULL ? cause->remedy : deed_rows[deed].remedy;
+    return cause->remedy != NULL ? cause->remedy : symptom_rows[symptom].remedy;
 }
 
-static const char *mistake_name(const struct program_verdict *verdict, enum deed deed)
+static const char *mistake_name(const struct program_verdict *verdict, enum symptom symptom)
 {
-    const struct instance *first = &verdict->deeds[deed].first;
+    const struct instance *first = &verdict->symptoms[symptom].first;
     const char *mistake = cause_rows[first->cause].mistake;
-    if (deed == DEED_DIED)
+    if (symptom == SYMPTOM_DIED)
         return verdict_keep(verdict, g_strconcat("death of ", process_record(verdict, first->process)->name, NULL));
-    bool gives_up = deed == DEED_NACKED || deed == DEED_UNANSWERED || (deed == DEED_WANTED && verdict->shape != NULL);
-    return mistake != NULL ? mistake : gives_up ? "gives up a message" : deed_rows[deed].key;
+    bool gives_up = symptom == SYMPTOM_NACKED || symptom == SYMPTOM_UNANSWERED ||
+                    (symptom == SYMPTOM_WANTED && verdict->shape != NULL);
+    return mistake != NULL ? mistake : gives_up ? "gives up a message" : symptom_rows[symptom].key;
 }
 
 /* The death that ends the command is the failure of that command. */
-static void deed_tell(struct program_verdict *verdict, enum deed deed)
+static void symptom_tell(struct program_verdict *verdict, enum symptom symptom)
 {
-    const struct deed_count *count = &verdict->deeds[deed];
-    const struct deed_row *row = &deed_rows[deed];
-    enum outcome_kind weight = deed_weight(verdict, deed);
-    if (deed == DEED_UNTOUCHED) {
+    const struct symptom_count *count = &verdict->symptoms[symptom];
+    const struct symptom_row *row = &symptom_rows[symptom];
+    enum outcome_kind weight = symptom_weight(verdict, symptom);
+    if (symptom == SYMPTOM_UNTOUCHED) {
         judgement_add(verdict->remarks, weight, row->key, g_strdup("no fault touched the program"))->remedy =
             row->remedy;
         return;
     }
     bool open = (count->first.weight == OUTCOME_UNTESTED && verdict->struck) || weight == OUTCOME_UNTESTED;
-    const char *remedy = remedy_find(verdict, deed);
-    const char *key = deed == DEED_DIED && verdict->end->status != 0 ? REMARK_OF_STATUS : row->key;
+    const char *remedy = remedy_find(verdict, symptom);
+    const char *key = symptom == SYMPTOM_DIED && verdict->end->status != 0 ? REMARK_OF_STATUS : row->key;
     GString *text = g_string_new(NULL);
-    deed_describe(verdict, deed, text);
-    verdict->deeds[deed].mistake = mistake_name(verdict, deed);
-    if (open && doubts[deed] != NULL) {
-        g_string_append_printf(text, ", and %s", doubts[deed]);
+    symptom_describe(verdict, symptom, text);
+    verdict->symptoms[symptom].mistake = mistake_name(verdict, symptom);
+    if (open && doubts[symptom] != NULL) {
+        g_string_append_printf(text, ", and %s", doubts[symptom]);
     } else if (open) {
         g_string_append(text, ", but the run cannot show that this is final");
         remedy = verdict->end->how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
-    } else if (deed == DEED_WANTED && verdict->deeds[DEED_REPEATED].count > 0) {
+    } else if (symptom == SYMPTOM_WANTED && verdict->symptoms[SYMPTOM_REPEATED].count > 0) {
         g_string_append(text, ", while the program repeats a confirmed message");
-        remedy = deed_rows[DEED_REPEATED].remedy;
+        remedy = symptom_rows[SYMPTOM_REPEATED].remedy;
     }
     if (weight == OUTCOME_FAILED && verdict->example.sequence == 0)
         verdict->example = count->first.message;
     struct judgement *remark = judgement_add(verdict->remarks, weight, key, g_string_free(text, FALSE));
-    remark->too_soon = open && doubts[deed] == NULL;
+    remark->too_soon = open && doubts[symptom] == NULL;
     remark->remedy = remedy;
 }
 
@@ -328,7 +338,7 @@ static void ledger_tell(struct program_verdict *verdict)
                       g_strdup("no id of the ledger has both a line 'want' and a line 'done'"))
             ->remedy = "Let the sender and the consumer write the same id.";
     else if (ledger->unmatched)
-        remark_add(verdict, deed_expectation(verdict, DEED_WANTED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
+        remark_add(verdict, symptom_expectation(verdict, SYMPTOM_WANTED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
                    g_strdup("no message has an id of the ledger, so crashq cannot tell which work the queues hold"))
             ->remedy = name_id;
     else if (ledger->unjudged > 0 && ledger->done > 0 && ledger->wanted == 0)
@@ -339,7 +349,8 @@ static void ledger_tell(struct program_verdict *verdict)
                                    ledger->unjudged))
             ->remedy = name_id;
     if (ledger->unlisted > 0)
-        remark_add(verdict, deed_expectation(verdict, DEED_ACKNOWLEDGED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
+        remark_add(verdict,
+                   symptom_expectation(verdict, SYMPTOM_ACKNOWLEDGED) != NULL ? OUTCOME_HELD : OUTCOME_UNTESTED,
                    g_strdup_printf("the ledger reports only a part of the work of a queue, and has no line about "
                                    "%" G_GUINT64_FORMAT " acknowledged messages",
                                    ledger->unlisted))
@@ -425,12 +436,12 @@ static void refusals_tell(struct program_verdict *verdict)
 static void gaps_tell(struct program_verdict *verdict)
 {
     const struct scenario *scenario = verdict->scenario;
-    if (verdict->struck && verdict->without_confirms > 0 && verdict->deeds[DEED_NO_CONFIRM].count == 0 &&
+    if (verdict->struck && verdict->without_confirms > 0 && verdict->symptoms[SYMPTOM_NO_CONFIRM].count == 0 &&
         verdict->ledger.wanted == 0 && scenario->program.may_lose == NULL)
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
     if (verdict->struck && verdict->connections > 0 && verdict->connection.losses == 0 &&
-        verdict->deeds[DEED_UNTOUCHED].count == 0)
+        verdict->symptoms[SYMPTOM_UNTOUCHED].count == 0)
         remark_add(verdict, OUTCOME_HELD, g_strdup("the program lost no connection, so reconnecting was not tested"));
     if (verdict->left_down)
         remark_add(verdict, OUTCOME_UNTESTED,
@@ -445,18 +456,18 @@ static void gaps_tell(struct program_verdict *verdict)
 void verdict_judge(struct program_verdict *verdict)
 {
     verdict->remarks = judgements_new();
-    enum deed order[DEEDS];
-    deeds_order(order);
+    enum symptom order[SYMPTOMS];
+    symptoms_order(order);
     if (verdict->end->status != 0 &&
-        (verdict->deeds[DEED_DIED].count == 0 || deed_weight(verdict, DEED_DIED) != OUTCOME_FAILED))
+        (verdict->symptoms[SYMPTOM_DIED].count == 0 || symptom_weight(verdict, SYMPTOM_DIED) != OUTCOME_FAILED))
         judgement_add(verdict->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
                       g_strdup_printf("the command ended with status %u", verdict->end->status))
             ->remedy = verdict->struck ? "Catch the error, and connect again. If a supervisor restarts your program, "
                                          "put that loop into the command."
                                        : NULL;
-    for (const enum deed *deed = order; deed < order + DEEDS; deed++)
-        if (verdict->deeds[*deed].count > 0 && (*deed != DEED_UNNAMED || verdict->connection.losses > 0))
-            deed_tell(verdict, *deed);
+    for (const enum symptom *symptom = order; symptom < order + SYMPTOMS; symptom++)
+        if (verdict->symptoms[*symptom].count > 0 && (*symptom != SYMPTOM_UNNAMED || verdict->connection.losses > 0))
+            symptom_tell(verdict, *symptom);
     absence_tell(verdict, &verdict->connection, "reconnected");
     absence_tell(verdict, &verdict->consumer, "subscribed again");
     patterns_tell(verdict);
@@ -468,11 +479,11 @@ void verdict_judge(struct program_verdict *verdict)
 
 bool verdict_may_mend(const char *key)
 {
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        if (g_str_equal(key, deed_rows[deed].key))
-            return (deed >= DEED_CONSUMER_AWAY && deed <= DEED_REPEATED) || deed == DEED_NACKED ||
-                   deed == DEED_UNANSWERED || deed == DEED_RETURNED || deed == DEED_WANTED ||
-                   deed == DEED_ACKNOWLEDGED || deed == DEED_UNFINISHED;
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++)
+        if (g_str_equal(key, symptom_rows[symptom].key))
+            return (symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_REPEATED) || symptom == SYMPTOM_NACKED ||
+                   symptom == SYMPTOM_UNANSWERED || symptom == SYMPTOM_RETURNED || symptom == SYMPTOM_WANTED ||
+                   symptom == SYMPTOM_ACKNOWLEDGED || symptom == SYMPTOM_UNFINISHED;
     return false;
 }
 
@@ -495,21 +506,21 @@ static double absence_longest(const struct absence *absence)
     return absence->returns > 0 ? in_seconds(absence->longest_ns) : NAN;
 }
 
-/* An undecided deed has no value, unless its expectation accepts any. */
+/* An undecided symptom has no value, unless its expectation accepts any. */
 GArray *verdict_measures(const struct program_verdict *verdict)
 {
     GArray *measures = g_array_new(FALSE, FALSE, sizeof(struct measure));
     g_array_set_clear_func(measures, measure_clear);
-    for (enum deed deed = 0; deed < DEEDS; deed++) {
-        const struct deed_count *count = &verdict->deeds[deed];
-        const struct scenario_expectation *expectation = deed_expectation(verdict, deed);
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++) {
+        const struct symptom_count *count = &verdict->symptoms[symptom];
+        const struct scenario_expectation *expectation = symptom_expectation(verdict, symptom);
         bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
-        bool is_certain = deed == DEED_UNTOUCHED || doubts[deed] != NULL;
+        bool is_certain = symptom == SYMPTOM_UNTOUCHED || doubts[symptom] != NULL;
         bool open = (count->count > 0 && count->first.weight == OUTCOME_UNTESTED && !is_certain) ||
-                    (deed == DEED_WANTED && verdict->ledger.unmatched && count->count == 0) ||
-                    (deed == DEED_ACKNOWLEDGED && verdict->ledger.unlisted > 0 && count->count == 0) ||
-                    (deed >= DEED_WANTED && deed <= DEED_DONE_TWICE && verdict->ledger.lines == 0);
-        measure_add(measures, deed_rows[deed].key, MEASURE_COUNT, open && !waived ? NAN : (double)count->count);
+                    (symptom == SYMPTOM_WANTED && verdict->ledger.unmatched && count->count == 0) ||
+                    (symptom == SYMPTOM_ACKNOWLEDGED && verdict->ledger.unlisted > 0 && count->count == 0) ||
+                    (symptom >= SYMPTOM_WANTED && symptom <= SYMPTOM_DONE_TWICE && verdict->ledger.lines == 0);
+        measure_add(measures, symptom_rows[symptom].key, MEASURE_COUNT, open && !waived ? NAN : (double)count->count);
     }
     measure_add(measures, "reconnect.max", MEASURE_SECONDS, absence_longest(&verdict->connection));
     measure_add(measures, "resubscribe.max", MEASURE_SECONDS, absence_longest(&verdict->consumer));
@@ -560,8 +571,8 @@ void verdict_json(struct json *json, const struct program_verdict *verdict)
     json_unsigned(json, "nacks", verdict->nacks);
     json_unsigned(json, "without_confirms", verdict->without_confirms);
     json_unsigned(json, "deliveries", verdict->deliveries);
-    for (enum deed deed = 0; deed < DEEDS; deed++)
-        json_unsigned(json, deed_rows[deed].key, verdict->deeds[deed].count);
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++)
+        json_unsigned(json, symptom_rows[symptom].key, verdict->symptoms[symptom].count);
     absence_json(json, "reconnect", &verdict->connection);
     absence_json(json, "resubscribe", &verdict->consumer);
     json_unsigned(json, "processes", verdict->processes);

@@ -120,11 +120,11 @@ static void line_add(struct program_verdict *verdict, const struct guest_input *
     work->done_ns = MIN(work->done_ns, now_ns);
     work->settled_ns = MIN(work->settled_ns, now_ns);
     if (input->value == SIGN_ONCE && ++work->once == 2)
-        deed_add(verdict, DEED_DONE_TWICE,
-                 (struct instance){.weight = OUTCOME_FAILED,
-                                   .time_ns = now_ns,
-                                   .message.route = UINT16_MAX,
-                                   .work = (uint32_t)input->alike});
+        symptom_add(verdict, SYMPTOM_DONE_TWICE,
+                    (struct instance){.weight = OUTCOME_FAILED,
+                                      .time_ns = now_ns,
+                                      .message.route = UINT16_MAX,
+                                      .work = (uint32_t)input->alike});
 }
 
 void work_input(struct program_verdict *verdict, int64_t now_ns)
@@ -186,7 +186,7 @@ static void message_is_kept(void *context, const struct message *message)
 static void message_is_gone(void *context, const struct message *message)
 {
     const struct program_verdict *verdict = context;
-    if (messages_loss_cause(verdict, message) == DEED_BROKER)
+    if (messages_loss_cause(verdict, message) == SYMPTOM_BROKER)
         fate_of(verdict->follow->book, message)->flags |= FATE_PERMITTED;
 }
 
@@ -274,7 +274,7 @@ static bool backlog_shrinks(const struct program_verdict *verdict)
 }
 
 /* Adds work that has been open since `open.time_ns`, unless it is still in progress. */
-static void open_add(struct program_verdict *verdict, enum deed deed, struct instance open, int64_t due_ns)
+static void open_add(struct program_verdict *verdict, enum symptom symptom, struct instance open, int64_t due_ns)
 {
     const struct follow *follow = verdict->follow;
     open.weight = OUTCOME_FAILED;
@@ -286,7 +286,7 @@ static void open_add(struct program_verdict *verdict, enum deed deed, struct ins
     }
     if (!ledger_is_sound(&verdict->ledger))
         open.weight = OUTCOME_UNTESTED;
-    deed_add(verdict, deed, open);
+    symptom_add(verdict, symptom, open);
 }
 
 /* A program that catches up with a backlog has not done much later messages already. */
@@ -324,8 +324,9 @@ static const struct fate *fate_result(const struct work_book *book, const struct
 /* Whether this message, which is in no queue, had a confirm and was not rejected. */
 static bool fate_was_dropped(const struct program_verdict *verdict, const struct fate *fate)
 {
-    enum deed deed = messages_loss_cause(verdict, &fate->message);
-    return (deed == DEED_BROKER || deed == DEED_TRANSIENT) && (fate->flags & (FATE_DISOWNED | FATE_REMOVED)) == 0;
+    enum symptom symptom = messages_loss_cause(verdict, &fate->message);
+    return (symptom == SYMPTOM_BROKER || symptom == SYMPTOM_TRANSIENT) &&
+           (fate->flags & (FATE_DISOWNED | FATE_REMOVED)) == 0;
 }
 
 static void acknowledged_judge(struct program_verdict *verdict, const enum coverage *coverage, bool catches_up)
@@ -352,7 +353,7 @@ static void acknowledged_judge(struct program_verdict *verdict, const enum cover
         open.cause = result != NULL                   ? CAUSE_ACK_BEFORE_OUTPUT
                      : fate_is_skipped(verdict, fate) ? CAUSE_SKIPS_REDELIVERY
                                                       : CAUSE_UNKNOWN;
-        open_add(verdict, DEED_ACKNOWLEDGED, open,
+        open_add(verdict, SYMPTOM_ACKNOWLEDGED, open,
                  catches_up && open.time_ns >= overtaken_ns ? NS_NEVER
                                                             : ns_later(open.time_ns, patience_short_ns(verdict)));
     }
@@ -409,7 +410,8 @@ void work_judge(struct program_verdict *verdict)
         if (accounted > 0)
             accounted--;
         else
-            open_add(verdict, DEED_WANTED, open, catches_up ? NS_NEVER : patience_due_ns(verdict, NULL, open.time_ns));
+            open_add(verdict, SYMPTOM_WANTED, open,
+                     catches_up ? NS_NEVER : patience_due_ns(verdict, NULL, open.time_ns));
     }
 }
 

@@ -298,12 +298,12 @@ static void stall_add(struct program_verdict *verdict, const struct session *ses
     struct worker *worker = &follow->workers->queues[queue];
     bool requeues = worker->requeued_ns > MAX(worker->acknowledged_ns, follow->disturbed_ns);
     worker->stalled = true;
-    deed_add(verdict, DEED_CONSUMER_STALLED,
-             (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                               .time_ns = since_ns,
-                               .message.route = queue,
-                               .process = session->process,
-                               .cause = requeues ? CAUSE_REQUEUES : CAUSE_UNKNOWN});
+    symptom_add(verdict, SYMPTOM_CONSUMER_STALLED,
+                (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
+                                  .time_ns = since_ns,
+                                  .message.route = queue,
+                                  .process = session->process,
+                                  .cause = requeues ? CAUSE_REQUEUES : CAUSE_UNKNOWN});
 }
 
 /* Since the fault, its consumers have rejected each message, or have lost their channel with it. */
@@ -359,7 +359,7 @@ static void removals_judge(struct program_verdict *verdict)
         struct instance removal = g_array_index(workers->removals, struct instance, i);
         removal.weight = workers->has_poison ? OUTCOME_HELD : OUTCOME_FAILED;
         if (!work_is_settled(verdict, &removal.message))
-            deed_add(verdict, DEED_EXHAUSTED, removal);
+            symptom_add(verdict, SYMPTOM_EXHAUSTED, removal);
     }
 }
 
@@ -409,8 +409,8 @@ static void source_judge(struct program_verdict *verdict, const struct source *s
         uint16_t number = g_array_index(removed, uint16_t, i);
         uint8_t *reported = &follow->queues[number].unrouted;
         if (weight > *reported)
-            deed_add(verdict, DEED_NOT_ROUTED,
-                     (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = number});
+            symptom_add(verdict, SYMPTOM_NOT_ROUTED,
+                        (struct instance){.weight = weight, .time_ns = removed_ns, .message.route = number});
         *reported = (uint8_t)outcome_worst(*reported, weight);
     }
 }
@@ -434,11 +434,11 @@ static void search_judge(struct program_verdict *verdict)
     if (missed == NULL || (!goes_on && missed->used_ns != 0))
         return;
     bool overdue = goes_on && patience_due_ns(verdict, search->session, missed->deleted_ns) <= search->last_ns;
-    deed_add(verdict, DEED_QUEUE_MISSING,
-             (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                               .time_ns = missed->deleted_ns,
-                               .message.route = (uint16_t)(missed - follow->queues),
-                               .process = search->session->process});
+    symptom_add(verdict, SYMPTOM_QUEUE_MISSING,
+                (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
+                                  .time_ns = missed->deleted_ns,
+                                  .message.route = (uint16_t)(missed - follow->queues),
+                                  .process = search->session->process});
 }
 
 void workers_end(struct program_verdict *verdict)

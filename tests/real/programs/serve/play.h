@@ -237,9 +237,9 @@ static inline void notice_loss(struct play *play, uint32_t wire)
     hang_up(play, wire, WIRE_END_ABRUPT);
 }
 
-static inline uint64_t deeds(const struct play *play, enum deed deed)
+static inline uint64_t symptoms(const struct play *play, enum symptom symptom)
 {
-    return play->result->program_verdict->deeds[deed].count;
+    return play->result->program_verdict->symptoms[symptom].count;
 }
 
 static inline uint64_t measured(const struct play *play, const char *path)

@@ -94,20 +94,20 @@ static void a_confirmed_message_that_a_declared_queue_loses_is_counted(void **st
     play_free(play);
 }
 
-static void deed_draw(struct play *play, struct stream *dice, GArray *queues)
+static void action_draw(struct play *play, struct stream *dice, GArray *queues)
 {
     static const char *const faults[] = {"kill: random, restart: 300ms", "power-off: random, restart: 200ms",
                                          "pause: random, for: 200ms",    "disconnect: producer web",
                                          "alarm: random, for: 200ms",    "isolate: random, for: 400ms"};
-    uint64_t deed = draw_below(stream_next(dice), 10), draw = stream_next(dice);
+    uint64_t action = draw_below(stream_next(dice), 10), draw = stream_next(dice);
     guint index = (guint)(draw % MAX(queues->len, 1));
-    if (deed < 2 || queues->len == 0) {
+    if (action < 2 || queues->len == 0) {
         struct queue_wish wish = {
             .name = "q", .node = (uint16_t)(draw % 3), .quorum = draw % 5 < 2, .config.durable = draw % 7 < 5};
         g_array_append_vals(queues, &(uint16_t){declare(play, wish)}, 1);
-    } else if (deed < 7) {
-        binding_set(play, g_array_index(queues, uint16_t, index), deed < 6);
-    } else if (deed == 7) {
+    } else if (action < 7) {
+        binding_set(play, g_array_index(queues, uint16_t, index), action < 6);
+    } else if (action == 7) {
         queue_delete(play, g_array_index(queues, uint16_t, index));
         g_array_remove_index(queues, index);
     } else {
@@ -131,8 +131,8 @@ static void no_change_of_bindings_under_faults_breaks_a_promise(void **state)
         struct play *play = play_following(yaml);
         struct stream dice;
         stream_seed(&dice, seed, DRAW_PICK, 0);
-        for (int deed = 0; deed < 40; deed++) {
-            deed_draw(play, &dice, queues);
+        for (int action = 0; action < 40; action++) {
+            action_draw(play, &dice, queues);
             pass_ms(play, (int64_t)draw_below(stream_next(&dice), 200));
         }
         assert_true(play->scenario->guest->reroutes.count > 1);

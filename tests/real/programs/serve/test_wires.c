@@ -22,26 +22,26 @@ static void random_fault(const struct play *play, GRand *random)
 /* Uses the last four connections, and the last four queues. */
 static void random_step(struct play *play, GRand *random)
 {
-    uint32_t deed = below(random, 40), wire = play->client_count - 1 - below(random, 4),
+    uint32_t action = below(random, 40), wire = play->client_count - 1 - below(random, 4),
              queues = play->scenario->queue_count;
     uint16_t node = (uint16_t)below(random, 3), queue = (uint16_t)(queues - 1 - below(random, MIN(queues, 4)));
     pass_ns(play, (int64_t)1 << below(random, 29));
     bool exists = !play->stage->shape->queue[queue].undeclared;
     if (wire >= play->client_count || !play->clients[wire].open)
         log_in(play, node);
-    else if (deed == 0 || play->clients[wire].lost)
+    else if (action == 0 || play->clients[wire].lost)
         hang_up(play, wire, WIRE_END_ABRUPT);
-    else if (deed < 3)
+    else if (action < 3)
         random_fault(play, random);
-    else if (deed < 5 && paced_reach(play->stage->sim, node) == REACH_SERVES)
-        queue_bind(
-            play, queue,
-            declare(play, (struct queue_wish){.name = "more", .node = node, .quorum = deed == 3, .config.durable = 1}));
-    else if (deed == 5 && queue > 0 && exists)
+    else if (action < 5 && paced_reach(play->stage->sim, node) == REACH_SERVES)
+        queue_bind(play, queue,
+                   declare(play, (struct queue_wish){
+                                     .name = "more", .node = node, .quorum = action == 3, .config.durable = 1}));
+    else if (action == 5 && queue > 0 && exists)
         queue_delete(play, queue);
-    else if (deed < 9 && exists)
-        consume(play, log_in(play, node), queue, deed == 8 ? FRAME_AUTO_ACK : 0);
-    else if (deed < 14)
+    else if (action < 9 && exists)
+        consume(play, log_in(play, node), queue, action == 8 ? FRAME_AUTO_ACK : 0);
+    else if (action < 14)
         answer_all(play, wire, 0);
     else
         publish(play, wire, queue, "a", wire % 3 == 0 ? 0 : CONFIRMED);
@@ -164,7 +164,7 @@ static void any_run_repeats_and_keeps_its_confirmed_messages(void **state)
         for (int step = 0; step < 400; step++)
             random_step(play, random);
         play_end(play, GUEST_EXITED);
-        if (measured(play, "messages.acknowledged") == 0 || deeds(play, DEED_BROKER) != 0)
+        if (measured(play, "messages.acknowledged") == 0 || symptoms(play, SYMPTOM_BROKER) != 0)
             fail_msg("seed %u", seed);
         play_free(play);
     }

@@ -118,12 +118,12 @@ static void a_mistake_behind_another_one_is_named(void **state)
 
 static void hear_from(struct run_story *story, int64_t time_s, int32_t thread, const char *text)
 {
-    struct news news = {.time_ns = time_s * NS_PER_S,
-                        .kind = text != NULL ? NEWS_OUTPUT : NEWS_ENDED,
-                        .process = thread,
-                        .thread = thread,
-                        .bytes = text != NULL ? (uint32_t)strlen(text) : 0};
-    run_story_hear(story, &news, text);
+    struct tracer_event event = {.time_ns = time_s * NS_PER_S,
+                                 .kind = text != NULL ? TRACER_EVENT_OUTPUT : TRACER_EVENT_ENDED,
+                                 .process = thread,
+                                 .thread = thread,
+                                 .bytes = text != NULL ? (uint32_t)strlen(text) : 0};
+    run_story_hear(story, &event, text);
 }
 
 static void hear(struct run_story *story, int64_t time_s, const char *text)

@@ -29,7 +29,7 @@ static void a_header_tells_a_repetition_from_an_equal_body(void **state)
         tagged_publish(play, wire, repeats ? "3" : "4");
         pass_ms(play, 1000);
         play_end(play, GUEST_EXITED);
-        assert_int_equal(deeds(play, DEED_NO_CONFIRM), !repeats);
+        assert_int_equal(symptoms(play, SYMPTOM_NO_CONFIRM), !repeats);
         play_free(play);
     }
 }
@@ -45,7 +45,7 @@ static void a_transient_event_without_a_listener_is_not_counted_as_lost(void **s
         publish(play, wire, NOWHERE, "heartbeat", CONFIRMED | how | NAMED);
         pass_ms(play, 1000);
         play_end(play, GUEST_EXITED);
-        assert_int_equal(deeds(play, DEED_UNROUTABLE), 1);
+        assert_int_equal(symptoms(play, SYMPTOM_UNROUTABLE), 1);
         assert_int_equal(measured(play, "messages.lost"), how == TRANSIENT ? 0 : 2);
         play_free(play);
     }
@@ -73,7 +73,7 @@ static uint64_t slowdowns(int later_ms, int spurt_s)
         }
     }
     play_end(play, GUEST_OUTLASTED);
-    uint64_t count = deeds(play, DEED_SLOWED);
+    uint64_t count = symptoms(play, SYMPTOM_SLOWED);
     play_free(play);
     return count;
 }

@@ -8,8 +8,8 @@
 #define STEP_MS 100
 #define LONG_MS 13000 /* beyond the patience */
 
-/* Expects this status, and for a failure this deed. */
-static void verdict_is(struct play *play, enum guest_ending how, int status, enum deed deed)
+/* Expects this status, and for a failure this symptom. */
+static void verdict_is(struct play *play, enum guest_ending how, int status, enum symptom symptom)
 {
     int actual = play_end(play, how);
     const struct program_verdict *verdict = play->result->program_verdict;
@@ -17,8 +17,8 @@ static void verdict_is(struct play *play, enum guest_ending how, int status, enu
         print_error("%s\n", g_array_index(verdict->remarks, struct judgement, i).text);
     assert_int_equal(actual, status);
     if (status != EXIT_HELD) {
-        assert_int_not_equal(deeds(play, deed), 0);
-        assert_int_equal(verdict->deeds[deed].first.weight,
+        assert_int_not_equal(symptoms(play, symptom), 0);
+        assert_int_equal(verdict->symptoms[symptom].first.weight,
                          status == EXIT_VIOLATED ? OUTCOME_FAILED : OUTCOME_UNTESTED);
     }
     play_free(play);
@@ -79,7 +79,7 @@ static void a_consumer_that_returns_must_acknowledge_again(void **state)
         uint32_t wire = reconnect(play, worker_start(play, 0, 1), KILL);
         consume(play, wire, 0, 0);
         work_for(play, wire, faulty ? UINT32_MAX : 1, 0, 8000);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_CONSUMER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_CONSUMER_STALLED);
     }
 }
 
@@ -89,7 +89,7 @@ static void a_consumer_that_has_just_returned_has_not_shown_that_it_works(void *
     struct play *play = play_new(FED);
     consume(play, reconnect(play, worker_start(play, 0, 1), KILL), 0, 0);
     pass_ms(play, 2000);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, DEED_CONSUMER_STALLED);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONSUMER_STALLED);
 }
 
 static void a_consumer_may_keep_an_incomplete_batch(void **state)
@@ -100,7 +100,7 @@ static void a_consumer_may_keep_an_incomplete_batch(void **state)
     consume(play, wire, 0, 0);
     work_for(play, wire, 10, 0, 20000);
     assert_true(play->clients[wire].delivered > play->clients[wire].answered);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, SYMPTOMS);
 }
 
 static void a_consumer_may_be_as_slow_as_it_was(void **state)
@@ -113,7 +113,7 @@ static void a_consumer_may_be_as_slow_as_it_was(void **state)
     wire = reconnect(play, wire, KILL);
     consume(play, wire, 0, 0);
     work_for(play, wire, 80, 0, 14000);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, SYMPTOMS);
 }
 
 static void a_consumer_that_rejects_everything_since_the_fault_has_stalled(void **state)
@@ -123,7 +123,7 @@ static void a_consumer_that_rejects_everything_since_the_fault_has_stalled(void 
     uint32_t wire = reconnect(play, worker_start(play, 0, 1), KILL);
     consume(play, wire, 0, 0);
     work_for(play, wire, 1, FRAME_NEGATIVE, 8000);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_STALLED);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_STALLED);
 }
 
 static void a_consumer_that_requeues_everything_has_stalled_whatever_it_holds_at_the_end(void **state)
@@ -135,7 +135,7 @@ static void a_consumer_that_requeues_everything_has_stalled_whatever_it_holds_at
     work_for(play, wire, 1, FRAME_NEGATIVE | FRAME_REQUEUE, 8000);
     pass_ms(play, STEP_MS);
     assert_true(play->clients[wire].delivered > play->clients[wire].answered);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_STALLED);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_STALLED);
 }
 
 static void a_program_whose_every_message_is_refused_is_not_tested(void **state)
@@ -162,7 +162,7 @@ static void a_working_consumer_does_not_hide_a_stalled_one(void **state)
     consume(play, reconnect(play, worker_start(play, 0, 1), KILL), 0, 0);
     consume(play, other, 0, 0);
     work_for(play, other, 1, 0, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_STALLED);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_STALLED);
 }
 
 static void a_consumer_whose_channel_was_closed_must_return(void **state)
@@ -175,7 +175,7 @@ static void a_consumer_whose_channel_was_closed_must_return(void **state)
     stage_sign(play->stage, SIGN_ERROR, wire, 0, (struct frame){.channel = 1, .count = 404});
     stage_send(play->stage, wire, &(struct frame){.kind = FRAME_CLOSE, .channel = 1});
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);
 }
 
 static void a_consumer_that_has_never_acknowledged_is_undecided(void **state)
@@ -184,7 +184,7 @@ static void a_consumer_that_has_never_acknowledged_is_undecided(void **state)
     struct play *play = play_new(FED);
     consume(play, reconnect(play, worker_start(play, 0, UINT32_MAX), KILL), 0, 0);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, DEED_CONSUMER_STALLED);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONSUMER_STALLED);
 }
 
 static void a_worker_that_empties_the_queue_does_not_hide_a_dead_one(void **state)
@@ -196,7 +196,7 @@ static void a_worker_that_empties_the_queue_does_not_hide_a_dead_one(void **stat
     strike(play, KILL);
     notice_loss(play, wire);
     work_for(play, other, 1, 0, LONG_MS);
-    verdict_is(play, GUEST_EXITED, EXIT_VIOLATED, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_EXITED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);
 }
 
 /* ---- patience ---- */
@@ -208,7 +208,7 @@ static void silent_verdict_is(const char *yaml, uint32_t heartbeat_s, const char
     pass_ms(play, 10);
     strike(play, fault);
     pass_ms(play, ms);
-    verdict_is(play, GUEST_OUTLASTED, status, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, status, SYMPTOM_CONSUMER_AWAY);
 }
 
 static void a_client_gets_the_time_of_its_heartbeats_to_notice_a_silent_node(void **state)
@@ -240,7 +240,7 @@ static void a_connection_that_waits_for_a_retransmission_is_undecided(void **sta
     strike(play, "cut: program <-> n1, for: 53s");
     stage_input(play->stage, GUEST_SILENCE, wire, 1);
     pass_ms(play, 85000);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONSUMER_AWAY);
 }
 
 static void a_slow_network_gives_no_more_time(void **state)
@@ -256,7 +256,7 @@ static void a_process_that_has_logged_in_again_needs_no_other_node(void **state)
     struct play *play = play_new(FED);
     reconnect(play, worker_start(play, 0, 1), "kill: n1");
     pass_ms(play, 7000);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);
 }
 
 static void a_program_that_ends_with_its_connection_fails_even_with_status_0(void **state)
@@ -268,7 +268,7 @@ static void a_program_that_ends_with_its_connection_fails_even_with_status_0(voi
         strike(play, KILL);
         notice_loss(play, wire);
         pass_ms(play, at_once ? 0 : 3000);
-        verdict_is(play, GUEST_EXITED, at_once ? EXIT_VIOLATED : EXIT_VACUOUS, DEED_CONSUMER_AWAY);
+        verdict_is(play, GUEST_EXITED, at_once ? EXIT_VIOLATED : EXIT_VACUOUS, SYMPTOM_CONSUMER_AWAY);
     }
 }
 
@@ -286,7 +286,7 @@ static void a_restarted_program_must_subscribe_again(void **state)
         if (!faulty)
             consume(play, wire, 0, 0);
         work_for(play, wire, 1, 0, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_CONSUMER_AWAY);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_CONSUMER_AWAY);
     }
 }
 
@@ -306,7 +306,7 @@ static void a_publisher_that_returns_must_send_more_than_one_message(void **stat
         struct play *play = play_new(PLAIN);
         send_for(play, reconnect(play, sender_start(play), KILL), 0, count * STEP_MS);
         pass_ms(play, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(count < 2), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(count < 2), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -318,7 +318,7 @@ static void a_publisher_that_had_finished_need_not_publish_again(void **state)
     pass_ms(play, 1000);
     reconnect(play, wire, KILL);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, SYMPTOMS);
 }
 
 static void a_publisher_without_confirms_can_finish_during_a_silence(void **state)
@@ -335,7 +335,7 @@ static void a_publisher_without_confirms_can_finish_during_a_silence(void **stat
     hang_up(play, wire, WIRE_END_ABRUPT);
     log_in_as(play, 1, 1, 0);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, SYMPTOMS);
 }
 
 static void an_idle_publisher_may_reconnect_only_with_its_next_message(void **state)
@@ -347,7 +347,7 @@ static void an_idle_publisher_may_reconnect_only_with_its_next_message(void **st
     strike(play, KILL);
     notice_loss(play, wire);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, DEED_CONNECTION_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONNECTION_AWAY);
 }
 
 static void only_a_new_process_can_take_over_from_a_dead_publisher(void **state)
@@ -360,7 +360,7 @@ static void only_a_new_process_can_take_over_from_a_dead_publisher(void **state)
         strike(play, KILL);
         notice_loss(play, first);
         send_for(play, old ? other : log_in_as(play, 2, 2, 0), 0, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(old), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(old), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -369,7 +369,7 @@ static void publishes_to_another_queue_do_not_hide_a_dead_publisher(void **state
     (void)state;
     struct play *play = play_new(PLAIN);
     send_for(play, reconnect(play, sender_start(play), KILL), 1, LONG_MS);
-    verdict_is(play, GUEST_EXITED, EXIT_VIOLATED, DEED_PUBLISHER_STALLED);
+    verdict_is(play, GUEST_EXITED, EXIT_VIOLATED, SYMPTOM_PUBLISHER_STALLED);
 }
 
 static void a_pool_may_shrink_if_it_does_the_same_work(void **state)
@@ -386,7 +386,7 @@ static void a_pool_may_shrink_if_it_does_the_same_work(void **state)
             send_for(play, wire, 0, STEP_MS);
             pass_ms(play, (int64_t)slower * STEP_MS);
         }
-        verdict_is(play, GUEST_OUTLASTED, failing(slower), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(slower), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -410,7 +410,7 @@ static void a_publisher_with_a_connection_for_each_message_must_go_on(void **sta
         pass_ms(play, 2000);
         send_briefly(play, 0, faulty ? 0 : 10);
         pass_ms(play, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -426,7 +426,7 @@ static void a_publisher_must_go_on_after_a_nack(void **state)
         send_for(play, wire, 0, faulty ? 300 : 4000);
         assert_int_not_equal(play->clients[wire].nacks, 0);
         pass_ms(play, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -439,7 +439,7 @@ static void a_publisher_must_go_on_after_a_late_confirm(void **state)
         strike(play, "pause: n1, for: 1s");
         send_for(play, wire, 0, faulty ? STEP_MS : 800);
         pass_ms(play, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -459,7 +459,7 @@ static void a_worker_must_publish_again_only_if_it_gets_deliveries(void **state)
         wire = reconnect(play, wire, KILL);
         consume(play, wire, 0, 0);
         work_for(play, wire, 1, 0, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_PUBLISHER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_PUBLISHER_STALLED);
     }
 }
 
@@ -480,7 +480,7 @@ static void a_poller_must_poll_again(void **state)
         poll_for(play, wire, 2000);
         poll_for(play, reconnect(play, wire, KILL), faulty ? 0 : 2000);
         pass_ms(play, LONG_MS);
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_POLLER_STALLED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_POLLER_STALLED);
     }
 }
 
@@ -515,7 +515,7 @@ static void a_subscriber_must_bind_its_new_queue(void **state)
             bind_to(play, 0, new);
         consume(play, subscriber, new, FRAME_AUTO_ACK);
         send_for(play, sender, 0, cases[i].ms);
-        verdict_is(play, GUEST_EXITED, cases[i].status, DEED_NOT_ROUTED);
+        verdict_is(play, GUEST_EXITED, cases[i].status, SYMPTOM_NOT_ROUTED);
     }
 }
 
@@ -537,7 +537,7 @@ static void a_queue_for_replies_must_return_only_if_replies_go_on(void **state)
             if (faulty)
                 publish(play, server, replies, "reply", DIRECT);
         }
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_CONSUMER_AWAY);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_CONSUMER_AWAY);
     }
 }
 
@@ -564,7 +564,7 @@ static void a_caller_may_change_its_queue_for_replies_again(void **state)
             pass_ms(play, 1000);
             publish(play, server, faulty ? first : third, "reply", DIRECT);
         }
-        verdict_is(play, GUEST_OUTLASTED, failing(faulty), DEED_NOT_ROUTED);
+        verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_NOT_ROUTED);
     }
 }
 
@@ -575,7 +575,7 @@ static void a_command_that_must_end_fails_if_it_outlasts_the_scenario(void **sta
         struct play *play = play_new("{" CLUSTER ", program: {must-end: true}}");
         send_one(play, log_in_as(play, 0, 1, 0), 0);
         pass_ms(play, 1000);
-        verdict_is(play, faulty ? GUEST_OUTLASTED : GUEST_EXITED, failing(faulty), DEED_UNFINISHED);
+        verdict_is(play, faulty ? GUEST_OUTLASTED : GUEST_EXITED, failing(faulty), SYMPTOM_UNFINISHED);
     }
 }
 
@@ -590,7 +590,7 @@ static void the_consumer_of_a_queue_that_the_program_has_deleted_need_not_return
     pass_ms(play, 1000);
     reconnect(play, wire, KILL);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, DEEDS);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_HELD, SYMPTOMS);
 }
 
 static void a_consumer_must_return_if_its_queue_dies_with_another_node(void **state)
@@ -602,7 +602,7 @@ static void a_consumer_must_return_if_its_queue_dies_with_another_node(void **st
     strike(play, KILL);
     queue_delete(play, queue);
     pass_ms(play, LONG_MS);
-    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, DEED_CONSUMER_AWAY);
+    verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);
 }
 
 int main(void)

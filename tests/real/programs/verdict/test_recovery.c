@@ -189,7 +189,7 @@ static void each_subscriber_without_a_binding_counts(void **state G_GNUC_UNUSED)
     }
     send_for(play, sender, NULL, 3000);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_NOT_ROUTED), 2);
+    assert_int_equal(symptoms(play, SYMPTOM_NOT_ROUTED), 2);
     play_free(play);
 }
 
@@ -274,7 +274,7 @@ static void only_connections_that_grow_with_each_recovery_are_a_leak(void **stat
         }
         pass_ms(play, LONG_MS);
         play_end(play, GUEST_OUTLASTED);
-        assert_int_equal(deeds(play, DEED_LEAKS), cases[i].leaks);
+        assert_int_equal(symptoms(play, SYMPTOM_LEAKS), cases[i].leaks);
         assert_int_equal(says(play, "its connections grew from 1 to 4 in 2 recoveries"), cases[i].leaks);
         play_free(play);
     }
@@ -307,7 +307,7 @@ static void connections_that_silent_faults_leave_behind_are_no_leak(void **state
     }
     play_end(play, GUEST_OUTLASTED);
     assert_int_equal(play->result->program_verdict->connections, 3);
-    assert_int_equal(deeds(play, DEED_LEAKS), 0);
+    assert_int_equal(symptoms(play, SYMPTOM_LEAKS), 0);
     play_free(play);
 }
 

@@ -24,8 +24,8 @@ static void publishes_without_confirms_die_with_their_node(void **state)
     publish(play, first, 0, "a", 0);
     publish(play, first, 0, "b", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_NO_CONFIRM), 2);
-    assert_int_equal(play->result->program_verdict->deeds[DEED_NO_CONFIRM].first.message.sequence, 2);
+    assert_int_equal(symptoms(play, SYMPTOM_NO_CONFIRM), 2);
+    assert_int_equal(play->result->program_verdict->symptoms[SYMPTOM_NO_CONFIRM].first.message.sequence, 2);
     play_free(play);
 }
 
@@ -42,7 +42,7 @@ static void only_the_unconfirmed_message_that_is_not_sent_again_is_lost(void **s
     publish(play, second, 0, "by body", CONFIRMED);
     pass_ms(play, 100);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_UNANSWERED), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_UNANSWERED), 1);
     assert_int_equal(play->result->program_verdict->sent_again, 2);
     assert_int_equal(play->result->program_verdict->connection.longest_ns, 2 * NS_PER_S);
     play_free(play);
@@ -62,8 +62,8 @@ static void equal_bodies_on_a_healthy_connection_are_different_messages(void **s
     publish(play, first, 0, "ping", 0);
     publish(play, fail_over(play, first, "kill: n1", 1), 0, "ping", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_TWICE), 0);
-    assert_int_equal(deeds(play, DEED_NO_CONFIRM), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_TWICE), 0);
+    assert_int_equal(symptoms(play, SYMPTOM_NO_CONFIRM), 1);
     assert_int_equal(play->result->program_verdict->messages, 4);
     play_free(play);
 }
@@ -81,7 +81,7 @@ static void a_nacked_message_must_be_sent_again(void **state)
     publish(play, wire, 0, "a", CONFIRMED);
     pass_ms(play, 100);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_NACKED), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_NACKED), 1);
     assert_int_equal(measured(play, "messages.attempted"), 2);
     assert_int_equal(play->result->program_verdict->nacks, 2);
     play_free(play);
@@ -97,7 +97,7 @@ static void a_transient_message_is_the_fault_of_its_publisher(void **state)
     pass_ms(play, 10);
     fail_over(play, first, "kill: n1, restart: 1s", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_TRANSIENT), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_TRANSIENT), 1);
     assert_int_equal(measured(play, "messages.lost"), 1);
     assert_int_equal(measured(play, "messages.kept"), 1);
     play_free(play);
@@ -112,7 +112,7 @@ static void a_lost_disk_is_not_the_fault_of_the_program(void **state)
     pass_ms(play, 10);
     fail_over(play, first, "kill: n1, restart: 1s, disk: wipe", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
-    assert_int_equal(deeds(play, DEED_BROKER), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_BROKER), 1);
     play_free(play);
 }
 
@@ -128,8 +128,8 @@ static void automatic_acknowledgements_lose_the_messages_on_their_way(void **sta
     hang_up(play, first, WIRE_END_ABRUPT);
     consume(play, log_in(play, 1), 0, FRAME_AUTO_ACK);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_AUTO_ACK), 1);
-    assert_int_equal(deeds(play, DEED_CONSUMER_AWAY), 0);
+    assert_int_equal(symptoms(play, SYMPTOM_AUTO_ACK), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_CONSUMER_AWAY), 0);
     play_free(play);
 }
 
@@ -147,7 +147,7 @@ static void a_message_whose_confirm_was_lost_is_delivered_twice(void **state)
     consume(play, second, 0, 0);
     answer_all(play, second, 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
-    assert_int_equal(deeds(play, DEED_TWICE), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_TWICE), 1);
     assert_int_equal(measured(play, "messages.duplicated"), 1);
     play_free(play);
 }
@@ -162,7 +162,7 @@ static void a_requeued_message_is_not_delivered_twice(void **state)
     answer_all(play, first, FRAME_NEGATIVE | FRAME_REQUEUE);
     pass_ms(play, 10);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
-    assert_int_equal(deeds(play, DEED_TWICE), 0);
+    assert_int_equal(symptoms(play, SYMPTOM_TWICE), 0);
     assert_int_equal(play->result->program_verdict->deliveries, 2);
     play_free(play);
 }
@@ -176,7 +176,7 @@ static void a_consumer_that_waits_at_a_dead_machine_has_never_returned(void **st
     strike(play, "power-off: n1");
     pass_ms(play, 11000);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_CONSUMER_AWAY), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_CONSUMER_AWAY), 1);
     play_free(play);
 }
 
@@ -219,7 +219,7 @@ static void the_messages_of_a_deleted_queue_are_not_lost(void **state)
     pass_ms(play, 10);
     fail_over(play, first, "kill: n1, restart: 1s", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_HELD);
-    assert_int_equal(deeds(play, DEED_BROKER), 0);
+    assert_int_equal(symptoms(play, SYMPTOM_BROKER), 0);
     assert_int_equal(measured(play, "messages.lost"), 0);
     play_free(play);
 }
@@ -260,7 +260,7 @@ static int status_after_resending(const char *yaml, struct publication first, st
     publish_content(play, fail_over(play, wire, "kill: n1", 1), 0, again, CONFIRMED);
     pass_ms(play, 100);
     int status = play_end(play, GUEST_EXITED);
-    assert_int_equal(deeds(play, DEED_UNANSWERED), status == EXIT_VIOLATED);
+    assert_int_equal(symptoms(play, SYMPTOM_UNANSWERED), status == EXIT_VIOLATED);
     play_free(play);
     return status;
 }
@@ -338,7 +338,7 @@ static void a_body_that_many_messages_share_hides_no_loss(void **state)
                     CONFIRMED);
     pass_ms(play, 100);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
-    assert_int_equal(deeds(play, DEED_UNANSWERED), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_UNANSWERED), 1);
     play_free(play);
 }
 
@@ -373,7 +373,7 @@ static int status_of_a_careless_publisher(const char *settings)
     publish(play, first, queue, "a", 0);
     fail_over(play, first, "kill: n1", 1);
     int status = play_end(play, GUEST_EXITED);
-    assert_int_equal(deeds(play, DEED_NO_CONFIRM) + deeds(play, DEED_PERMITTED), 1);
+    assert_int_equal(symptoms(play, SYMPTOM_NO_CONFIRM) + symptoms(play, SYMPTOM_PERMITTED), 1);
     play_free(play);
     return status;
 }
@@ -406,18 +406,18 @@ static void only_the_errors_of_the_program_itself_fail_it(void **state)
     static const struct {
         uint16_t code;
         uint32_t method;
-        enum deed deed;
-    } errors[] = {{406, ACK, DEED_UNKNOWN_TAG},
-                  {406, NACK, DEED_UNKNOWN_TAG},
-                  {505, PUBLISH, DEED_FRAME_ORDER},
-                  {501, 0, DEED_FRAME_ORDER},
-                  {504, PUBLISH, DEED_CLOSED_CHANNEL},
-                  {504, CLOSE_OK, DEEDS},
-                  {406, 0, DEEDS},
-                  {404, DECLARE, DEEDS}};
+        enum symptom symptom;
+    } errors[] = {{406, ACK, SYMPTOM_UNKNOWN_TAG},
+                  {406, NACK, SYMPTOM_UNKNOWN_TAG},
+                  {505, PUBLISH, SYMPTOM_FRAME_ORDER},
+                  {501, 0, SYMPTOM_FRAME_ORDER},
+                  {504, PUBLISH, SYMPTOM_CLOSED_CHANNEL},
+                  {504, CLOSE_OK, SYMPTOMS},
+                  {406, 0, SYMPTOMS},
+                  {404, DECLARE, SYMPTOMS}};
     for (size_t i = 0; i < 2 * G_N_ELEMENTS(errors); i++) {
         struct play *play = play_new(THREE);
-        bool struck = i % 2 == 0, blames = errors[i / 2].deed != DEEDS;
+        bool struck = i % 2 == 0, blames = errors[i / 2].symptom != SYMPTOMS;
         uint32_t wire = log_in(play, 0);
         publish(play, wire, 0, "a", CONFIRMED);
         pass_ms(play, 5000);
@@ -425,7 +425,7 @@ static void only_the_errors_of_the_program_itself_fail_it(void **state)
         stage_sign(play->stage, SIGN_ERROR, wire, 0,
                    (struct frame){.channel = 1, .count = errors[i / 2].code, .tag = errors[i / 2].method});
         assert_int_equal(play_end(play, GUEST_EXITED), struck && blames ? EXIT_VIOLATED : EXIT_HELD);
-        assert_true(!blames || deeds(play, errors[i / 2].deed) == 1);
+        assert_true(!blames || symptoms(play, errors[i / 2].symptom) == 1);
         play_free(play);
     }
 }
@@ -443,7 +443,7 @@ static int status_after_fault(const char *fault, bool early)
         strike(play, fault);
     pass_ms(play, 5000);
     int status = play_end(play, GUEST_OUTLASTED);
-    assert_int_equal(deeds(play, DEED_UNTOUCHED), status == EXIT_VACUOUS);
+    assert_int_equal(symptoms(play, SYMPTOM_UNTOUCHED), status == EXIT_VACUOUS);
     play_free(play);
     return status;
 }

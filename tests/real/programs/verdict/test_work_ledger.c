@@ -64,9 +64,9 @@ static void a_lost_message_does_harm_only_if_its_work_is_wanted(void **state)
         note(&books, lines[i]);
         send_body(&books, 0, "c", CONFIRMED | NAMED);
         assert_int_equal(books_close(&books, GUEST_EXITED), wanted ? EXIT_VIOLATED : EXIT_HELD);
-        assert_int_equal(deeds(books.play, DEED_WANTED), wanted);
-        assert_int_equal(deeds(books.play, DEED_UNANSWERED), wanted);
-        assert_int_equal(deeds(books.play, DEED_PERMITTED), !wanted);
+        assert_int_equal(symptoms(books.play, SYMPTOM_WANTED), wanted);
+        assert_int_equal(symptoms(books.play, SYMPTOM_UNANSWERED), wanted);
+        assert_int_equal(symptoms(books.play, SYMPTOM_PERMITTED), !wanted);
         play_free(books.play);
     }
 }
@@ -83,7 +83,7 @@ static void the_id_of_wanted_work_is_found_anywhere_in_its_message(void **state)
             send_body(&books, 0, body, CONFIRMED);
         }
         assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_VIOLATED);
-        assert_int_equal(deeds(books.play, DEED_WANTED), 1);
+        assert_int_equal(symptoms(books.play, SYMPTOM_WANTED), 1);
         failure_has(books.play, "id '3'");
         play_free(books.play);
     }
@@ -115,7 +115,7 @@ static void work_is_safe_with_a_simulated_consumer_and_not_missed_after_a_loss_o
         pass_ms(books.play, 1000);
         strike(books.play, "kill: n1, restart: 1s, disk: wipe");
         assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_HELD);
-        assert_int_equal(deeds(books.play, DEED_BROKER), i == 2);
+        assert_int_equal(symptoms(books.play, SYMPTOM_BROKER), i == 2);
         play_free(books.play);
     }
 }
@@ -133,23 +133,23 @@ static struct books worker_books(const char *lines)
     return books;
 }
 
-static void worker_verdict_is(const char *lines, int status, enum deed deed)
+static void worker_verdict_is(const char *lines, int status, enum symptom symptom)
 {
     struct books books = worker_books(lines);
     assert_int_equal(books_close(&books, GUEST_EXITED), status);
-    assert_int_equal(deeds(books.play, deed), status == EXIT_VIOLATED);
+    assert_int_equal(symptoms(books.play, symptom), status == EXIT_VIOLATED);
     play_free(books.play);
 }
 
 static void acknowledged_work_must_be_done_or_refused(void **state)
 {
     (void)state;
-    worker_verdict_is("done a\ndone c\n", EXIT_VIOLATED, DEED_ACKNOWLEDGED);
-    worker_verdict_is("done a\nonce b\ndone c\ndone a\n", EXIT_HELD, DEED_ACKNOWLEDGED);
-    worker_verdict_is("done a\nrefused b\ndone c\n", EXIT_HELD, DEED_ACKNOWLEDGED);
-    worker_verdict_is("done x\ndone y\n", EXIT_HELD, DEED_ACKNOWLEDGED);
-    worker_verdict_is("want a\nwant b\nwant c\n", EXIT_HELD, DEED_WANTED);
-    worker_verdict_is("want x\nwant y\ndone x\n", EXIT_VIOLATED, DEED_WANTED);
+    worker_verdict_is("done a\ndone c\n", EXIT_VIOLATED, SYMPTOM_ACKNOWLEDGED);
+    worker_verdict_is("done a\nonce b\ndone c\ndone a\n", EXIT_HELD, SYMPTOM_ACKNOWLEDGED);
+    worker_verdict_is("done a\nrefused b\ndone c\n", EXIT_HELD, SYMPTOM_ACKNOWLEDGED);
+    worker_verdict_is("done x\ndone y\n", EXIT_HELD, SYMPTOM_ACKNOWLEDGED);
+    worker_verdict_is("want a\nwant b\nwant c\n", EXIT_HELD, SYMPTOM_WANTED);
+    worker_verdict_is("want x\nwant y\ndone x\n", EXIT_VIOLATED, SYMPTOM_WANTED);
 }
 
 static void a_skipped_redelivery_is_no_early_acknowledgement(void **state)
@@ -165,7 +165,7 @@ static void a_skipped_redelivery_is_no_early_acknowledgement(void **state)
         answer_all(books.play, books.wire, 0);
         pass_ms(books.play, 20);
         assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_VIOLATED);
-        assert_int_equal(books.play->result->program_verdict->deeds[DEED_ACKNOWLEDGED].first.cause,
+        assert_int_equal(books.play->result->program_verdict->symptoms[SYMPTOM_ACKNOWLEDGED].first.cause,
                          again ? CAUSE_SKIPS_REDELIVERY : CAUSE_EARLY_ACK);
         play_free(books.play);
     }
@@ -183,7 +183,7 @@ static void a_worker_that_skips_most_of_its_work_never_holds(void **state)
         answer_all(books.play, books.wire, 0);
         pass_ms(books.play, 20);
         assert_int_equal(books_close(&books, GUEST_EXITED), early ? EXIT_VIOLATED : EXIT_VACUOUS);
-        assert_int_equal(deeds(books.play, DEED_ACKNOWLEDGED), early ? 10 : 0);
+        assert_int_equal(symptoms(books.play, SYMPTOM_ACKNOWLEDGED), early ? 10 : 0);
         assert_int_equal(books.play->result->program_verdict->ledger.unlisted, early ? 0 : 12);
         play_free(books.play);
     }
@@ -207,7 +207,7 @@ static void discarded_work_must_be_refused(void **state)
         answer_all(books.play, books.wire, FRAME_NEGATIVE);
         pass_ms(books.play, 20);
         assert_int_equal(books_close(&books, GUEST_EXITED), faulty ? EXIT_VIOLATED : EXIT_HELD);
-        assert_int_equal(deeds(books.play, DEED_DISCARDED), faulty);
+        assert_int_equal(symptoms(books.play, SYMPTOM_DISCARDED), faulty);
         play_free(books.play);
     }
 }
@@ -229,7 +229,7 @@ static void a_late_batch_does_not_excuse_much_older_work(void **state)
 static void work_that_is_promised_once_must_not_be_done_twice(void **state)
 {
     (void)state;
-    worker_verdict_is("once a\nonce b\nonce c\nonce b\nonce b\n", EXIT_VIOLATED, DEED_DONE_TWICE);
+    worker_verdict_is("once a\nonce b\nonce c\nonce b\nonce b\n", EXIT_VIOLATED, SYMPTOM_DONE_TWICE);
 }
 
 static void the_end_of_the_scenario_leaves_recent_work_in_progress(void **state)
@@ -292,7 +292,7 @@ static void a_publisher_that_refuses_work_must_publish_again_if_work_still_comes
             pass_ms(books.play, 200);
         }
         assert_int_equal(books_close(&books, GUEST_EXITED), goes_on ? EXIT_VIOLATED : EXIT_VACUOUS);
-        assert_int_equal(deeds(books.play, DEED_PUBLISHER_STALLED), 1);
+        assert_int_equal(symptoms(books.play, SYMPTOM_PUBLISHER_STALLED), 1);
         play_free(books.play);
     }
 }

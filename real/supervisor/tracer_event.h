@@ -1,0 +1,29 @@
+/* News: the events of single processes. The tracer collects them during an order, and the caller hears them after it.
+ * A process has the id of the tracer's PID namespace. */
+#ifndef CRASHQ_SUPERVISOR_TRACER_EVENT_H
+#define CRASHQ_SUPERVISOR_TRACER_EVENT_H
+
+#include <stdint.h>
+
+enum tracer_event_kind {
+    TRACER_EVENT_FORKED,   /* value: its parent */
+    TRACER_EVENT_EXECUTED, /* bytes: its first arguments, with a NUL after each */
+    TRACER_EVENT_OUTPUT, /* bytes for the pipes that the command has inherited; value: 1 or 2. Process 0: an unknown one */
+    TRACER_EVENT_WRITER,    /* another thread of the process than last time writes to a TCP socket; value: its inode */
+    TRACER_EVENT_SIGNALLED, /* it gets SIGTERM, SIGINT or SIGHUP */
+    TRACER_EVENT_ENDED,     /* value: its status, or 128 + the number of a signal */
+    TRACER_EVENT_TRAFFIC,   /* bytes: a struct traffic_event (hosts.h) */
+    TRACER_EVENT_TOLD,      /* bytes: those of host_tell() */
+};
+
+struct tracer_event {
+    int64_t time_ns;
+    enum tracer_event_kind kind;
+    int32_t process, thread;
+    uint32_t host, value;
+    uint32_t bytes; /* that follow it */
+};
+
+typedef void tracer_event_listener(void *context, const struct tracer_event *event, const char *bytes);
+
+#endif
