@@ -1,3 +1,5 @@
+/* Helpers for socket addresses and socket options. The supervisor uses them to emulate a network between traced
+ * processes. */
 #include "real/supervisor/addresses.h"
 
 #include <arpa/inet.h>

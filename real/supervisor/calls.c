@@ -1,4 +1,5 @@
-/* The system calls that stop a thread, and their virtual duration. */
+/* The table of the system calls that the tracer intercepts with seccomp and ptrace, to run a program in virtual
+ * time. It selects the handler and the virtual duration of each call. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>

@@ -1,4 +1,5 @@
-/* The program's sources of time and of random bytes. */
+/* Emulates the system calls for time and random bytes, such as clock_gettime() and getrandom(). A traced program
+ * gets virtual time and seeded bytes, so its run repeats. */
 #include <elf.h>
 #include <errno.h>
 #include <sys/resource.h>

@@ -1,5 +1,5 @@
-/* The timers of TCP. The kernel's own run in real time, so the tracer makes those that delay bytes needless, and acts
- * for those that end a connection:
+/* Emulates the TCP timers of a traced program in virtual time. The kernel's own run in real time, so the tracer
+ * makes those that delay bytes needless, and acts for those that end a connection:
  *
  *   Nagle, pacing           are turned off
  *   delayed ACKs            are sent before each turn of the program, and a write returns only when its bytes have left

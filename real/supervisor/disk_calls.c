@@ -1,4 +1,5 @@
-/* The system calls that change or sync files. Only a tree with hosts stops at them. */
+/* Intercepts the system calls that change or sync files, so that a simulated power loss can undo unsynced changes.
+ * It applies only to processes on simulated machines (hosts.h). */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>

@@ -1,3 +1,5 @@
+/* Keeps an undo log for each file that a traced program writes. A simulated power loss uses it to take back unsynced
+ * writes. */
 #include "real/supervisor/disk_files.h"
 
 #include <fcntl.h>

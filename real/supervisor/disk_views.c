@@ -1,5 +1,5 @@
-/* Facts about files that would depend on the machine or on real time: their dates, the free space, and the order of the
- * entries in a directory. */
+/* Gives a traced program repeatable file dates, free space and order of directory entries. The real values would
+ * depend on the machine and on real time. */
 #include <dirent.h>
 #include <fcntl.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* The journal, the speed and the power of a disk. See disks.h. */
+/* Simulates the disk of traced processes: its file system journal, its speed, and the loss of unsynced data in a
+ * power failure. See disks.h. */
 #include "real/supervisor/disks.h"
 
 #include <errno.h>

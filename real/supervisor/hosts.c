@@ -1,4 +1,5 @@
-/* The driver's side of the orders. */
+/* Functions that control simulated machines (hosts), for example to pause one or cut its power. The first traced
+ * process (the driver) calls them. Each request (order) is a special prctl() that the tracer intercepts. */
 #include "real/supervisor/hosts.h"
 
 #include <netinet/in.h>

@@ -1,3 +1,5 @@
+/* Isolates the program under test in unprivileged Linux namespaces. A run gets its own network, process ids and
+ * temporary directory. */
 #include "real/supervisor/isolation.h"
 
 #include <errno.h>

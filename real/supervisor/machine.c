@@ -1,3 +1,4 @@
+/* Reads and writes the registers and memory of a thread that ptrace has stopped. Only x86-64 is supported. */
 #include "real/supervisor/machine.h"
 
 #include <stddef.h>

@@ -1,4 +1,5 @@
-/* The tracer's side of the orders of hosts.h. */
+/* Executes requests (orders) to control a simulated machine (host), such as a pause or a power loss. A traced
+ * process sends them with the functions of hosts.h, and this code runs in the tracer. */
 #include "real/supervisor/orders.h"
 
 #include <errno.h>

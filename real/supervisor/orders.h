@@ -1,4 +1,5 @@
-/* The encoding of the orders of hosts.h: prctl(HOST_ORDER, order, host, value, value, value). */
+/* Encodes the requests (orders) with which a traced process asks the tracer to control a simulated machine
+ * (hosts.h): prctl(HOST_ORDER, order, host, value, value, value). */
 #ifndef CRASHQ_SUPERVISOR_ORDERS_H
 #define CRASHQ_SUPERVISOR_ORDERS_H
 

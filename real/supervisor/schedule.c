@@ -1,5 +1,5 @@
-/* The order of the threads. One of those that can continue is drawn, and runs until it waits or has used its share of
- * the virtual time. */
+/* Schedules the threads of a traced program one at a time, in an order that the seed decides. One of those that can
+ * continue is drawn, and runs until it waits or has used its share of the virtual time. */
 #include <signal.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>

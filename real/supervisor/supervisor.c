@@ -1,4 +1,5 @@
-/* The caller's side: it owns the clock between the turns of the program. */
+/* Runs a program in virtual time (supervisor.h). This part runs in the calling process: it starts the tracer (the
+ * ptrace process), sends it requests (orders), and advances the clock while the program waits. */
 #include "real/supervisor/supervisor.h"
 
 #include <errno.h>

@@ -1,11 +1,11 @@
 /* Runs a command and all its descendants with a virtual clock.
  *
- *  * The caller serves the sockets that the program talks to, on GLib's default main context. Caller and program take
+ * The caller serves the sockets that the program talks to, on GLib's default main context. Caller and program take
  * turns. Only one thread of the program runs at a time, and a seed decides their order and all random bytes.
  * Computation takes no time, except for a microsecond in most system calls. When all threads wait and the caller has no
  * input, the clock jumps to the next deadline.
  *
- *  * A jump is safe only if the supervisor knows why each thread waits. While it does not, the clock has the real pace,
+ * A jump is safe only if the supervisor knows why each thread waits. While it does not, the clock has the real pace,
  * so that the program meets no timeout which it would not meet without the supervisor. Each such reason is a limit. A
  * run without limits has a good chance to repeat, but only a second run proves it. */
 #ifndef CRASHQ_REAL_SUPERVISOR_H

@@ -1,5 +1,5 @@
-/* The life of traced threads. The kernel reports their stops in any order, so a stop is only noted here. schedule.c
- * serves it in the turn of its thread. */
+/* Tracks the threads that run under ptrace, from their creation to their exit. The kernel reports their stops in any
+ * order, so a stop is only noted here. schedule.c serves it in the turn of its thread. */
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* The timers of the kernel: alarm() and setitimer(), timer_create(), and timerfd. The kernel creates and deletes them,
- * but never arms them. Timers that count processor time stay with the kernel. */
+/* Emulates alarm(), setitimer(), timer_create() and timerfd in virtual time for a traced program. The kernel creates
+ * and deletes them, but never arms them. Timers that count processor time stay with the kernel. */
 #include <errno.h>
 #include <signal.h>
 #include <sys/ioctl.h>

@@ -1,3 +1,5 @@
+/* The main loop of the tracer: the process that starts a program under ptrace and seccomp, to run it in virtual
+ * time. It executes the requests (orders) of supervisor.c, and answers each with a report. */
 #include "real/supervisor/tracer.h"
 
 #include <dirent.h>

@@ -1,4 +1,5 @@
-/* The tracer's side of tracer_event.h. */
+/* Collects events of traced processes, such as exec or a signal, in the tracer (the ptrace process). It sends them
+ * to the crashq process that started the tracer. */
 #include <signal.h>
 #include <sys/socket.h>
 

@@ -1,14 +1,14 @@
-/* News: the events of single processes. The tracer collects them during an order, and the caller hears them after it.
- * A process has the id of the tracer's PID namespace. */
+/* Events of traced processes, such as fork, output and exit. The tracer (the ptrace process) collects them while the
+ * program runs, and then sends them to its parent. Process ids are those of the tracer's PID namespace. */
 #ifndef CRASHQ_SUPERVISOR_TRACER_EVENT_H
 #define CRASHQ_SUPERVISOR_TRACER_EVENT_H
 
 #include <stdint.h>
 
 enum tracer_event_kind {
-    TRACER_EVENT_FORKED,   /* value: its parent */
-    TRACER_EVENT_EXECUTED, /* bytes: its first arguments, with a NUL after each */
-    TRACER_EVENT_OUTPUT, /* bytes for the pipes that the command has inherited; value: 1 or 2. Process 0: an unknown one */
+    TRACER_EVENT_FORKED,    /* value: its parent */
+    TRACER_EVENT_EXECUTED,  /* bytes: its first arguments, with a NUL after each */
+    TRACER_EVENT_OUTPUT,    /* bytes for inherited pipes; value: 1 (stdout) or 2 (stderr). Process 0: unknown */
     TRACER_EVENT_WRITER,    /* another thread of the process than last time writes to a TCP socket; value: its inode */
     TRACER_EVENT_SIGNALLED, /* it gets SIGTERM, SIGINT or SIGHUP */
     TRACER_EVENT_ENDED,     /* value: its status, or 128 + the number of a signal */

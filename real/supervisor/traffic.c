@@ -1,5 +1,5 @@
-/* The traffic of a watched host: the beginning, the bytes and the end of each connection that it makes. The caller gets
- * them as events, and the driver as counts for which it can wait. */
+/* Records when a simulated machine (host) opens, uses and closes TCP connections. `crashq test --broker` judges a
+ * program by these events, and uses their counts to trigger faults. */
 #include <errno.h>
 #include <signal.h>
 #include <sys/epoll.h>

@@ -1,5 +1,6 @@
-/* Reading the clock without a stop. Most calls of a server read the clock, and runtimes make them through the vDSO: a
- * small library that the kernel maps into each program, also into a static one.
+/* Lets a traced program read the virtual clock without a ptrace stop. Most calls of a server read the clock, and
+ * runtimes make them through the vDSO: a small library that the kernel maps into each program, also into a static
+ * one.
  *
  * The tracer has two pages of shared memory, one with code and one with the clock. A new program attaches them before
  * its first instruction, and the functions of its vDSO become jumps to that code. Only one thread runs at a time, so

@@ -1,5 +1,5 @@
-/* Calls that wait for a time, a futex, descriptors or a signal. A call with an invalid argument goes to the kernel,
- * which gives the error. So does one whose descriptors the tracer cannot copy. */
+/* Emulates in virtual time the system calls that wait for a time, a futex, descriptors or a signal. A call with an
+ * invalid argument goes to the kernel, which gives the error. So does one whose descriptors the tracer cannot copy. */
 #include <errno.h>
 #include <linux/futex.h>
 #include <signal.h>

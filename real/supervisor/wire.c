@@ -1,4 +1,5 @@
-/* The TCP of a wire has the parts of Linux that decide when bytes arrive:
+/* Emulates a TCP connection (a wire) between two simulated machines in virtual time, with delay and packet loss.
+ * It has the parts of Linux that decide when bytes arrive:
  *
  *   slow start          the window starts at ten packets, and grows while it is the limit
  *   RACK                a segment is sent again when a later transmission is acknowledged (RFC 8985)

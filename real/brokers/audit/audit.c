@@ -1,4 +1,5 @@
-/* The steps of an audit, and the order of its rows. */
+/* Runs the steps of `crashq audit`, which simulates standard failures against a broker's configuration (audit.h). It
+ * also sorts the rows of the result: one for each queue and failure. */
 #include "real/brokers/audit/auditing.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* The result.json of an audit. Each queue has its cells and risks, also if another one of its kind was simulated. */
+/* Writes the result.json of `crashq audit`. A cell holds the results of one queue in one failure. Equal queues (a
+ * kind) are simulated once, but each gets its own cells and risks. */
 #include <math.h>
 
 #include "analysis/result/json.h"

@@ -1,4 +1,5 @@
-/* The state that the files of an audit share. Private to real/brokers/audit. */
+/* The state of `crashq audit`, which simulates standard failures against the configuration of a broker. audit.h
+ * explains its terms. Private to real/brokers/audit. */
 #ifndef CRASHQ_AUDIT_AUDITING_H
 #define CRASHQ_AUDIT_AUDITING_H
 

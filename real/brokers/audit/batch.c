@@ -1,3 +1,5 @@
+/* Runs the scenarios (cases) of `crashq audit` in parallel. It stores each finished run in a journal, so that
+ * --resume and a merge of shards do not repeat it. */
 #include "real/brokers/audit/batch.h"
 
 #include <string.h>

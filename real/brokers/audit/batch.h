@@ -1,4 +1,4 @@
-/* The cases of an audit as works for the runner, with one progress for the whole command.
+/* Runs a list of scenarios (cases) for `crashq audit`, with one progress display for the whole command.
  *
  * A run is known by the digest of its scenario, without name and description. So --resume and a merge find each
  * finished run, in whichever order the audit asks for them. Cases that are equal with all defaults run once. */

@@ -1,3 +1,5 @@
+/* Decides which results of `crashq audit` are risks. For example, an outage is no risk if it is short, or lasts only
+ * as long as a fault that stops all nodes. */
 #include "real/brokers/audit/findings.h"
 
 #include "analysis/measures/expect_harm.h"

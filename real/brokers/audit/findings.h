@@ -1,4 +1,5 @@
-/* Decides which figures of an audit are risks. A figure is none if it only repeats an input of the audit. */
+/* Decides which results (figures) of `crashq audit` are risks. A figure is no risk if it only repeats an input, such
+ * as the length of a fault that stops all nodes. */
 #ifndef CRASHQ_AUDIT_FINDINGS_H
 #define CRASHQ_AUDIT_FINDINGS_H
 

@@ -30,7 +30,7 @@ static inline const char *entry_key(const struct tree_node *map, guint index)
     return exists ? ((const struct tree_node *)map->items->pdata[2 * (size_t)index])->text : NULL;
 }
 
-/* ---- export.c ---- */
+/* ---- export.c: writes definitions as JSON ---- */
 
 #define EXPORT_MASK "***"
 
@@ -41,7 +41,7 @@ char *export_text(const struct tree_node *definitions, guint *ret_masked);
 /* A unified diff, which is empty for equal texts. Both end with a newline. The caller frees it. */
 char *export_diff(const char *before, const char *before_name, const char *after, const char *after_name);
 
-/* ---- gate.c ---- */
+/* ---- gate.c: the exit status for CI ---- */
 
 struct gate_options {
     unsigned harms;       /* of --fail-on; see option_harms() */
@@ -79,7 +79,7 @@ bool gate_risk_has_grown(enum harm harm, double before, double now);
 struct gate_result *gate_judge(const struct gate *gate, const struct audit *audit);
 void gate_result_free(struct gate_result *result);
 
-/* ---- load.c ---- */
+/* ---- load.c: the simulated traffic ---- */
 
 /* The queues that an audit leaves out, because equal ones stand for them. */
 struct load_others {
@@ -92,7 +92,7 @@ struct load_others {
 void audit_load_put(struct tree_node *tree, const struct scenario *scenario, const struct load_others *others,
                     GPtrArray *notes);
 
-/* ---- mistakes.c ----
+/* ---- mistakes.c: configuration errors ----
  * Mistakes in the files of a broker: settings that do not have the effect for which they were written. No simulation is
  * needed to find them. */
 
@@ -142,7 +142,7 @@ struct mistake *mistake_add(struct inspection *inspection, enum mistake_kind kin
 /* mistakes_routes.c: dead letters and bindings of the definitions. */
 void routes_inspect(struct inspection *inspection);
 
-/* ---- notices.c ---- */
+/* ---- notices.c: tests alert rules ---- */
 
 struct notices_options {
     const char **files, **labels; /* of --rules and --label; both end with NULL */
@@ -167,7 +167,7 @@ int notices_status(const struct notices *notices);
 /* The member `alerts` of result.json. */
 void notices_json(struct json *json, const struct notices *notices);
 
-/* ---- remains.c ----
+/* ---- remains.c: outages that the plan leaves ----
  * The outages that the plan leaves, and the timeouts behind them. */
 
 /* Fills audit.remains. False: interrupted. */
@@ -175,7 +175,7 @@ bool remains_prove(struct audit *audit);
 /* The member `remaining_outages` of result.json. */
 void remains_json(struct json *json, const struct audit *audit);
 
-/* ---- rewrite.c ----
+/* ---- rewrite.c: edits definitions ----
  * Gives the queues of RabbitMQ's or LavinMQ's definitions their remedies, and keeps all their other settings. */
 
 /* One change of the definitions for one queue, such as "remove x-max-length (argument of the queue)". */
@@ -210,13 +210,13 @@ remedy_set *rewrite_bars(const struct scenario *scenario, const struct imported 
 struct rewrite *rewrite_new(const struct scenario *scenario, const struct imported *imported, const remedy_set *wanted);
 void rewrite_free(struct rewrite *rewrite);
 
-/* ---- search.c ----
+/* ---- search.c: chooses remedies ----
  * Chooses the remedies of the plan. */
 
 /* Sets the plan of an audit that has its table, unless no remedy helps. False: interrupted. */
 bool plan_search(struct audit *audit);
 
-/* ---- watched.c ---- */
+/* ---- watched.c: collects metrics ---- */
 
 enum { TIMINGS = 3 };
 

@@ -1,5 +1,6 @@
-/* Colour refinement. A queue begins with a number for its own settings and its consumers. Each round then joins this
- * number with those of its neighbours, until no kind splits. */
+/* Groups equal queues into kinds, so that `crashq audit` simulates each kind once. The algorithm is colour
+ * refinement. A queue begins with a number for its own settings and its consumers. Each round then joins this number
+ * with those of its neighbours, until no kind splits. */
 #include "real/brokers/audit/kinds.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* The mistakes in policies and arguments. RabbitMQ 4.2.5 has refused each key that counts as refused here. */
+/* Finds errors in the policies and queue arguments of a broker's definitions, for `crashq audit`. RabbitMQ 4.2.5 has
+ * refused each key that counts as refused here. */
 #include "real/brokers/audit/internal.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-/* Would an alert report each failure? The cases without a backlog run again, for as long before and after the failure
- * as the user's rules need, and promtool evaluates the rules on their metrics.
+/* Tests whether the user's Prometheus alert rules would report each failure of `crashq audit`. The scenarios without
+ * a backlog run again, for as long as the rules need, and promtool evaluates the rules on their metrics.
  *
  * A short failure can fall between two scrapes. So a failure is reported only if an alert fires for each of its nodes,
  * and for each of three timings of the scrapes. A rule with an obstacle (alert_rules.c) counts neither way: it makes

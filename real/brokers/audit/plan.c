@@ -1,3 +1,5 @@
+/* Builds the plan of `crashq audit`: an ordered list of proposed configuration changes (remedies). Each step applies
+ * one remedy to all queues that need it. */
 #include "real/brokers/audit/plan.h"
 
 #include "real/brokers/audit/audit.h"

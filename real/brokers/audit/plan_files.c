@@ -1,5 +1,5 @@
-/* The files of a plan, in the terms of its broker: definitions and their diff, lines for the broker's configuration,
- * the steps of its script, and settings of clients. A change without a tested step is written in words. */
+/* Writes the changes that `crashq audit` proposes (the plan) as files for the broker: definitions and their diff,
+ * configuration lines, a script, and client settings. A change without a tested step is written in words. */
 #include <string.h>
 
 #include "models/base/bits.h"

@@ -1,5 +1,6 @@
-/* The prices of the steps of a plan, and their settings in the words of the broker. A price that depends on the input
- * comes from a comparison of the scenarios before and after the plan, so it also names side effects. */
+/* Describes each configuration change that `crashq audit` proposes (the plan): its broker settings, and its
+ * drawbacks (prices), such as slower confirms. A price that depends on the input comes from a comparison of the
+ * scenarios before and after the plan, so it also names side effects. */
 
 #include <math.h>
 

@@ -1,4 +1,5 @@
-/* For each failure, the longest outage that is still a risk with the plan, and the timeout that makes it so long. */
+/* Explains the outages that remain after the changes that `crashq audit` proposes. For each failure, it finds the
+ * longest risky outage and the timeout behind it. */
 #include "real/brokers/audit/internal.h"
 
 #include "real/brokers/audit/plan.h"

@@ -1,4 +1,5 @@
-/* One row for each remedy. With a profile, a row applies only if the real broker has such a setting. */
+/* The table of configuration changes (remedies) that `crashq audit` tries, such as more replicas. With a profile, a
+ * row applies only if the real broker has such a setting. */
 #include "real/brokers/audit/remedies.h"
 
 #include <string.h>

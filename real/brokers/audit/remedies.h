@@ -1,4 +1,5 @@
-/* The changes that an audit tries. */
+/* A remedy is a configuration change that `crashq audit` tries against a risk, such as more replicas against lost
+ * messages. Its price is its drawback. */
 #ifndef CRASHQ_AUDIT_REMEDIES_H
 #define CRASHQ_AUDIT_REMEDIES_H
 

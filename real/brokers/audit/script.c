@@ -1,3 +1,4 @@
+/* Writes the shell script that applies the changes proposed by `crashq audit` to RabbitMQ, NATS or Kafka. */
 #include "real/brokers/audit/script.h"
 
 /* The Makefile makes these of the files in steps/. */

@@ -1,4 +1,5 @@
-/* The script of a plan: commands.sh lists its steps, and steps.bash has their functions, which are those in steps/. */
+/* The shell script that applies the changes proposed by `crashq audit`. commands.sh lists the steps, and steps.bash
+ * has their functions, from the folder steps/. */
 #ifndef CRASHQ_AUDIT_SCRIPT_H
 #define CRASHQ_AUDIT_SCRIPT_H
 

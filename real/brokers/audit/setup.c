@@ -1,3 +1,5 @@
+/* Loads a scenario for `crashq audit`, and applies proposed configuration changes (remedies) to it. The scenario
+ * with its changes is a setup. */
 #include "real/brokers/audit/setup.h"
 
 #include <string.h>

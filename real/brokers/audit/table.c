@@ -1,3 +1,5 @@
+/* Builds the result table of `crashq audit`: all standard failures against one scenario. Equal queues form a kind,
+ * and one of them (the model) is simulated for all. */
 #include "real/brokers/audit/table.h"
 
 #include "real/brokers/audit/audit.h"

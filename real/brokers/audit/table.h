@@ -1,5 +1,5 @@
-/* All standard failures against one scenario. It is simulated with one queue of each kind, but a queue is always
- * named by its position in the whole scenario. */
+/* The result table of `crashq audit`: all standard failures against one scenario. Equal queues form a kind, and only
+ * one of them (the model) is simulated. A queue is always named by its position in the whole scenario. */
 #ifndef CRASHQ_AUDIT_TABLE_H
 #define CRASHQ_AUDIT_TABLE_H
 

@@ -1,3 +1,5 @@
+/* Runs one standard failure of `crashq audit` against one configuration (a trial). For each queue, it keeps the
+ * worst values (figures), such as lost messages. */
 #include "real/brokers/audit/trial.h"
 
 #include <math.h>

@@ -1,3 +1,5 @@
+/* Decodes an input file of `crashq import` and parses it once as JSON or YAML. The readers of all formats share the
+ * result. */
 #include "real/brokers/import/document.h"
 
 #include <string.h>

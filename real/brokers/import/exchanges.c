@@ -1,4 +1,4 @@
-/* The exchanges and bindings of the definitions as those of a scenario. */
+/* Converts the exchanges and bindings in exported RabbitMQ definitions into those of a scenario. */
 #include <string.h>
 
 #include "real/brokers/import/import.h"

@@ -1,3 +1,5 @@
+/* Helpers with which the file readers of `crashq import` record facts about a broker, such as its version or number
+ * of nodes. They warn if two files disagree. */
 #include "real/brokers/import/facts.h"
 
 #include <string.h>

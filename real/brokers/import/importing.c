@@ -1,3 +1,5 @@
+/* Small helpers that the parts of `crashq import` share. That command turns the configuration files of a broker into
+ * a scenario. */
 #include "real/brokers/import/importing.h"
 
 #include <string.h>

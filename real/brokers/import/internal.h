@@ -8,7 +8,7 @@
 #include "real/brokers/import/importing.h"
 #include "sim/scenario/tree.h"
 
-/* ---- definitions.c ---- */
+/* ---- definitions.c: merges RabbitMQ's exported definitions ---- */
 
 /* Adds a copy of an export, with its version. */
 void definitions_join(struct import *import, const struct tree_node *export);
@@ -17,7 +17,7 @@ void definitions_text_join(struct import *import, const struct tree_node *text);
 /* See struct broker_row. */
 void definitions_convert(struct import *import);
 
-/* ---- config.c ---- */
+/* ---- config.c: applies rabbitmq.conf ---- */
 
 /* Adds the settings in a value of another file, which can be NULL. */
 void config_text_add(struct import *import, const struct tree_node *text);
@@ -30,7 +30,7 @@ void config_apply(struct import *import, const struct tree_node *config, struct 
 /* After the queues are read: removes the settings that only quorum queues use, if there is none. */
 void config_trim(struct import *import);
 
-/* ---- policies.c ---- */
+/* ---- policies.c: matches policies to queues ---- */
 
 enum policy_owner { POLICY_OF_USER, POLICY_OF_OPERATOR };
 enum { POLICY_FOR_EXCHANGES = TYPE_ANY + 1 };
@@ -52,7 +52,7 @@ void policies_note_unused(struct import *import);
 /* The entry of the policy with the highest priority that mirrors queues of this virtual host, or NULL. */
 const struct tree_node *policy_find_mirroring(const struct import *import, const char *host);
 
-/* ---- queues.c ---- */
+/* ---- queues.c: converts queues ---- */
 
 #define EXAMPLE_QUEUE "example"
 
@@ -63,7 +63,7 @@ void import_queue(struct import *import, const struct tree_node *entry);
 /* For definitions without queues, whose clients declare them. */
 void import_example_queue(struct import *import);
 
-/* ---- settings.c ---- */
+/* ---- settings.c: precedence of queue settings ---- */
 
 struct settings {
     struct import *import;
@@ -85,7 +85,7 @@ void settings_refuse(const struct settings *settings, const char *name, const ch
 /* Writes the rules that crashq simulates into the queue, and notes all other settings. */
 void settings_apply(const struct settings *settings);
 
-/* ---- rules.c ---- */
+/* ---- rules.c: writes TTLs and limits ---- */
 
 /* The setting becomes the scenario's `key`. */
 typedef void rule_write(const struct settings *settings, const char *name, const char *key);
@@ -97,7 +97,7 @@ rule_write rule_version_write;
 /* After all bindings. Dead letters keep the key that the broker knows, also if their queue has another name here. */
 void rules_keep_keys(struct import *import);
 
-/* ---- exchanges.c ---- */
+/* ---- exchanges.c: converts exchanges and bindings ---- */
 
 /* Each reads an entry of `exchanges` or `bindings`. Call them in this order, after the queues. */
 void import_exchange(struct import *import, const struct tree_node *entry);
@@ -108,7 +108,7 @@ void import_bindings_to(struct import *import, const char *queue);
 /* The name in the scenario of the exchange `own` that `entry` refers to, or NULL. */
 const char *import_exchange_find(struct import *import, const struct tree_node *entry, const char *own);
 
-/* ---- kafka.c ---- */
+/* ---- kafka.c: converts topics ---- */
 
 /* The settings of nodes that the import reads. */
 #define KAFKA_BROKER_KEYS                                                                                              \
@@ -125,7 +125,7 @@ void properties_read(struct tree_node *map, const char *text, struct place origi
 /* See struct broker_row. */
 void kafka_convert(struct import *import);
 
-/* ---- kafka_nodes.c ---- */
+/* ---- kafka_nodes.c: settings by node role ---- */
 
 /* The variables of a container that can decide about its messages. */
 #define DECIDING_VARIABLES "REPLICA|INSYNC|UNCLEAN|FLUSH|RETENTION|SEGMENT|LOGS?_DIR|MNESIA|ROLES|VOTERS|CREATE_TOPICS"
@@ -142,19 +142,19 @@ void kafka_settings_join(struct import *import);
 struct tree_node *kafka_variables_read(struct import *import, const char *name, const struct tree_node *variables,
                                        const char **ret_directories);
 
-/* ---- nats.c ---- */
+/* ---- nats.c: converts streams ---- */
 
 /* See struct broker_row. */
 void nats_convert(struct import *import);
 
-/* ---- nats_tree.c ---- */
+/* ---- nats_tree.c: parses NATS configuration ---- */
 
 /* The configuration of a server, with the files that it includes. NULL after a problem. The caller frees it. */
 struct tree_node *nats_tree_read(struct import *import, const struct document *document);
 /* Whether `document` has an include with the name of `other`. */
 bool nats_includes(const struct document *document, const struct document *other);
 
-/* ---- read_spring.c ---- */
+/* ---- read_spring.c: reads Spring properties ---- */
 
 /* Properties of addresses, access, formats and monitoring. */
 #define SPRING_ACCESS                                                                                                  \
@@ -168,19 +168,19 @@ struct tree_node *spring_properties_new(struct import *import);
 /* A value without its placeholders; empty if its source is unknown. The caller frees it. */
 char *spring_resolved(const struct tree_node *properties, const char *text, enum spring_source *ret_source);
 
-/* ---- spring.c ---- */
+/* ---- spring.c: applies them to clients ---- */
 
 /* Changes the clients of an import that has files of Spring. */
 void spring_apply(struct import *import);
 
-/* ---- clients.c ---- */
+/* ---- clients.c: adds example clients ---- */
 
 /* Fills the producers and consumers of an import that has its queues, exchanges and bindings. */
 void example_clients_add(struct import *import);
 /* Adds a producer and a consumer to a stream or a topic, and returns the consumer. */
 struct tree_node *example_pair_add(struct import *import, const char *queue);
 
-/* ---- kubernetes.c ---- */
+/* ---- kubernetes.c: finds resources ---- */
 
 struct resource_row {
     const char *kind;
@@ -202,12 +202,12 @@ bool resources_any(const struct document *document, const struct resource_table 
 /* Reads the resources of the first cluster that the files name, and notes all others. */
 void resources_read(struct import *import, const struct document *document, const struct resource_table *table);
 
-/* ---- read_compose.c ---- */
+/* ---- read_compose.c: reads Docker Compose ---- */
 
 /* A text with the defaults of its variables. The caller frees it. */
 char *compose_interpolated(const char *text);
 
-/* ---- mounts.c ---- */
+/* ---- mounts.c: container volumes ---- */
 
 struct container {
     const char *name, *image;
@@ -220,13 +220,13 @@ struct container {
 /* Notes the mounted settings that the import lacks, and messages that a new container would not have. */
 void mounts_note(struct import *import, const struct container *container);
 
-/* ---- charts.c ---- */
+/* ---- charts.c: identifies Helm charts ---- */
 
 /* A copy of the values without the deciding keys that their chart ignores. Each of those is unread, and so is an
  * unknown chart. The caller frees it. */
 struct tree_node *chart_values_new(struct import *import, const struct tree_node *values);
 
-/* ---- images.c ---- */
+/* ---- images.c: parses image names ---- */
 
 #define DOCKER_RABBITMQ "^([^/]*[.:][^/]*/|(.*/)?(library|amd64|arm\\w+)/)?rabbitmq(:|@|$)"
 
@@ -237,7 +237,7 @@ unsigned image_broker(const char *image);
 /* Sets the version of the import from an image of its broker, or notes that the tag has none. */
 void image_version_put(struct import *import, const char *image, struct place at);
 
-/* ---- brokers.c ---- */
+/* ---- brokers.c: chooses broker and profile ---- */
 
 struct broker_row {
     enum import_broker broker;
@@ -265,14 +265,14 @@ void nodes_note(struct import *import);
 /* Whether a scenario has room for so many streams or topics, and the import has no problem. */
 bool queues_fit(struct import *import, guint count, const char *kinds);
 
-/* ---- conf_tree.c ---- */
+/* ---- conf_tree.c: parses rabbitmq.conf ---- */
 
 /* Adds the lines of a valid UTF-8 text to `map`; of two values for a key, the last one counts. The text begins at
  * `origin`. Unless it `spans` the lines of its file, all its settings have that place. */
 void conf_tree_read(struct tree_node *map, const char *text, struct place origin, bool spans,
                     struct problems *problems);
 
-/* ---- refused.c ----
+/* ---- refused.c: unsupported formats ----
  * The formats that crashq knows by name, but does not read. */
 
 struct refusal {

@@ -1,6 +1,7 @@
-/* The description of a Kafka cluster. `topics` maps each name to its `partitions`, `replicas` and `config`. The
- * settings of the import are those of server.properties. Its deployment can have the numbers of separate `controllers`,
- * and of `voters` among the brokers. kafka_nodes.c decides whose settings count.
+/* Converts the collected description of a Kafka cluster into a scenario, for `crashq import`. `topics` maps each
+ * name to its `partitions`, `replicas` and `config`. The settings of the import are those of server.properties. Its
+ * deployment can have the numbers of separate `controllers`, and of `voters` among the brokers. kafka_nodes.c
+ * decides whose settings count.
  *
  * A topic becomes a log. A setting of a topic wins over that of the brokers, and that one over the default of the
  * profile. Names and units are those of TopicConfig.java and ServerTopicConfigSynonyms.java in Kafka 4.1.0. */

@@ -1,6 +1,6 @@
-/* A broker accepts any UTF-8 as a name. Names of a scenario appear in paths, selectors and reports, so they are
- * printable and have no double quote. Other characters are written as in a URL. A name that is then too long or taken
- * gets a number. */
+/* Converts the names of queues and exchanges for `crashq import`. A broker accepts any UTF-8 as a name. Names of a
+ * scenario appear in paths, selectors and reports, so they are printable and have no double quote. Other characters
+ * are written as in a URL. A name that is then too long or taken gets a number. */
 #include "real/brokers/import/names.h"
 
 #include <string.h>

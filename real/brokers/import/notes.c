@@ -1,3 +1,5 @@
+/* Groups the warnings (notes) of `crashq import` by their reason. The same unsupported setting in 500 queues gives
+ * one note. */
 #include "real/brokers/import/notes.h"
 
 enum { NAMES_SHOWN_MAX = 8 };

@@ -1,4 +1,5 @@
-/* The queues of the definitions as those of a scenario: their type, their replicas and their rules. */
+/* Converts the queues in exported RabbitMQ definitions into those of a scenario, with their type, replicas and
+ * limits. */
 #include "models/base/check.h"
 #include "models/base/limits.h"
 #include "real/brokers/import/internal.h"

@@ -1,4 +1,5 @@
-/* A setting of a client as the property of the Spring application from which the import took the clients. */
+/* Translates a client setting of a scenario back into its Spring Boot property, so that advice uses the names of the
+ * user's own files. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

@@ -1,7 +1,6 @@
-/* Runs the program of `crashq test --broker` from the driver: the process that starts the nodes and applies the faults.
- * The program is the last actor, and a host like any client. The driver starts and ends its processes, turns its
- * traffic into the events for which faults wait, and tells the caller the things that only the driver knows (struct
- * live_note). */
+/* Starts and stops the user's program beside a real broker, for `crashq test --broker`. This code runs in the
+ * driver, the process that also starts the nodes and applies the faults. It turns the program's traffic into events
+ * that trigger faults, and reports to the calling process (struct live_note). */
 #include "real/brokers/live/internal.h"
 
 #include <errno.h>

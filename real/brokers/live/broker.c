@@ -1,3 +1,5 @@
+/* Lists the real brokers that `crashq live` can run. It also has the helpers that their adapters share, such as the
+ * format of a test message. */
 #include "real/brokers/live/broker.h"
 
 const struct live_broker *const live_brokers[] = {&live_rabbitmq, &live_nats, &live_kafka, NULL};

@@ -1,5 +1,6 @@
-/* Each queue of a measurement as a case: whether the faults had an effect on it, and the facts that were really
- * measured (sim/scenario/facts.h). `make fidelity` turns the cases of all recordings into the table of the evidence. */
+/* Records for each queue of `crashq live` whether the faults affected it, and which settings (facts,
+ * sim/scenario/facts.h) the run covered. Such a record is a case. `make fidelity` turns the cases of all recordings
+ * into the table of the evidence. */
 #include "analysis/result/json.h"
 #include "real/brokers/live/internal.h"
 

@@ -1,3 +1,5 @@
+/* Starts, watches and stops the processes of a run on a real broker. Each broker node and each client is one member
+ * of the cluster. */
 #include "real/brokers/live/cluster.h"
 
 #include <errno.h>

@@ -1,4 +1,5 @@
-/* The processes of a real run: one for each node and each client. Actors have the numbers of the world's shape. */
+/* The processes of a run on a real broker: one member for each node and each client. They have the same numbers as
+ * in the simulator (struct world_shape). */
 #ifndef CRASHQ_LIVE_CLUSTER_H
 #define CRASHQ_LIVE_CLUSTER_H
 

@@ -1,4 +1,5 @@
-/* crashq cluster: the two processes of crashq in a run in virtual time.
+/* The hidden command `crashq cluster` runs a real broker in virtual time, with two helper processes. Their
+ * parameters (the errand) are in shared memory (the log).
  *
  * The keeper enters namespaces and turns the clock of the supervisor. Its command is the driver, which runs the stages
  * of live.c. The driver is a new program with a fixed environment, so nothing of the caller can change a run. Both get

@@ -1,4 +1,5 @@
-/* Finds the queues whose damaged disks exceed the limit of their promise, by the rules of models/oracle/damage.c.
+/* Finds the queues of a real broker that had too many damaged disks to guarantee their messages, by the rules of
+ * models/oracle/damage.c.
  *
  * No client sees a repair. So a node is unsound from its start with damaged files until the whole cluster has had no
  * fault for the time that a recovery may take. */

@@ -19,7 +19,7 @@
 #include "sim/world/event.h"
 #include "sim/world/shape.h"
 
-/* ---- beside.c ---- */
+/* ---- beside.c: runs the user's program beside the broker, for `crashq test --broker` ---- */
 
 /* The caller frees the text. The results of the next two live as long as the driver. */
 char *live_program_text(const struct live_program *program);
@@ -57,18 +57,18 @@ uint32_t beside_leader(const struct beside *beside);
 void beside_fault_tell(struct beside *beside, const struct history_event *event);
 void beside_serves_tell(uint32_t node);
 
-/* ---- cases.c ---- */
+/* ---- cases.c: the settings that a run covered ---- */
 
 /* Writes the member `cases`. */
 struct json;
 void cases_json(struct json *json, const struct prediction *prediction);
 
-/* ---- client.c ---- */
+/* ---- client.c: a client process ---- */
 
 /* Runs until the process is killed. */
 _Noreturn void live_client_run(const struct cluster *cluster, uint32_t actor);
 
-/* ---- connecting.c ---- */
+/* ---- connecting.c: connects in a thread ---- */
 
 /* Writes to the eventfd `wake` when the attempt has ended. `timeout_ns` 0: none. */
 struct connecting *connecting_begin(const struct live_broker *broker, const struct session *wanted, uint32_t node,
@@ -79,7 +79,7 @@ struct session *connecting_take(struct connecting *connecting);
 /* Frees an attempt and closes its session, now or when it ends. */
 void connecting_release(struct connecting *connecting);
 
-/* ---- damage.c ---- */
+/* ---- damage.c: corrupts files ---- */
 
 /* Draws the place of the damage with `key`. False: the node has no message in its files. */
 bool damage_hide(struct cluster *cluster, uint32_t node, const struct scenario_fault *fault, uint64_t key);
@@ -88,7 +88,7 @@ void damage_expose(struct cluster *cluster, uint32_t node);
 /* At the end. Damage that no node has met tests nothing. */
 void damage_doubt(const struct cluster *cluster);
 
-/* ---- judge.c ----
+/* ---- judge.c: checks properties ----
  * Turns the log of a real run into measures, verdicts about properties, and the events of its trace. */
 
 struct live_judgement { /* the caller frees `measures`, `latencies` and `events` */
@@ -104,12 +104,12 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
 /* Whether a breach in this queue breaks a promise. */
 bool live_is_promised(const struct world_shape *shape, const bool *unpromised, uint32_t queue, enum property property);
 
-/* ---- exposure.c ---- */
+/* ---- exposure.c: queues with too many damaged disks ---- */
 
 /* By queue: it had too many damaged disks to promise durability. The caller frees it. */
 bool *exposure_find(const struct world_shape *shape, const struct live_log *log);
 
-/* ---- kafka.c ----
+/* ---- kafka.c: unsupported settings ----
  * Kafka with KRaft, through librdkafka. Queue number 1 is the topic q1, and its consumers are the group q1. Node
  * number 1 has the node.id 1.
  *
@@ -150,7 +150,7 @@ bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queu
 bool kafka_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
 bool kafka_redelivers(const struct cluster *cluster, uint32_t queue);
 
-/* ---- kafka_settings.c ---- */
+/* ---- kafka_settings.c: configures librdkafka ---- */
 
 /* Each line is "NAME=VALUE". The caller frees the text. */
 char *kafka_producer_settings(const struct scenario *scenario, const struct scenario_producer *producer);
@@ -161,18 +161,18 @@ rd_kafka_conf_t *kafka_conf_new(const char *settings, char **ret_problem);
 rd_kafka_t *kafka_handle_new(const struct cluster *cluster, rd_kafka_type_t type, rd_kafka_conf_t *conf, uint32_t node,
                              char **ret_problem);
 
-/* ---- kafka_clients.c ---- */
+/* ---- kafka_clients.c: client processes ---- */
 
 _Noreturn void kafka_client_run(const struct cluster *cluster, uint32_t actor);
 
-/* ---- live_runs.c ---- */
+/* ---- live_runs.c: a series of runs ---- */
 
 /* Judges a complete log. The `history` of the result has only its events. */
 struct run_result *live_result(const struct live_plan *plan, const struct live_log *log);
 /* Such as "load and faults, 12 of 60 s". The caller frees it. */
 char *live_stage_text(const struct scenario *scenario, const struct live_log *log);
 
-/* ---- machine.c ---- */
+/* ---- machine.c: measures this machine ---- */
 
 struct processor_time { /* of the processors that this process may use, in ticks */
     double busy, all;
@@ -196,7 +196,7 @@ bool nats_find(const char *directory, struct installation *installation);
 void nats_settings_check(const struct live_plan *plan, GPtrArray *lines);
 bool nats_start(struct cluster *cluster, uint32_t node, const char *home);
 
-/* ---- pace.c ---- */
+/* ---- pace.c: client timing ---- */
 
 struct pace {
     const struct live_order *order;
@@ -213,7 +213,7 @@ int64_t pace_arrival_ns(struct pace *pace, const struct scenario_producer *produ
 int64_t pace_stall_ns(const struct pace *pace, int64_t now_ns);
 int64_t pace_service_ns(struct pace *pace, const struct scenario_consumer *consumer);
 
-/* ---- program.c ---- */
+/* ---- program.c: starts other programs ---- */
 
 /* The absolute path of a program in `directory` or in a bin or sbin below it. Without a directory: on PATH, or in the
  * sbin of the system. NULL: there is none. The caller frees it. */
@@ -231,7 +231,7 @@ pid_t program_start(const char *const *argv, char **environment, const char *log
  * and the caller frees it. */
 bool program_run(const char *const *argv, const char *input, int patience_ms, char **ret_output);
 
-/* ---- triggers.c ---- */
+/* ---- triggers.c: events that start faults ---- */
 
 struct happening {
     uint32_t event, actor, queue; /* enum event_kind; the queue can be EVENT_NO_QUEUE */
@@ -254,7 +254,7 @@ void triggers_await(struct triggers *triggers, uint64_t events);
 /* Appends each struct happening since the last call. */
 void triggers_read(struct triggers *triggers, GArray *happenings);
 
-/* ---- unapplied.c ---- */
+/* ---- unapplied.c: settings that cannot reach the broker ---- */
 
 /* Whether a run in virtual time applies a key such as "queues.*.fsync". */
 bool live_setting_is_applied(const struct live_broker *broker, const char *pattern);
@@ -264,7 +264,7 @@ void live_config_check(const struct live_plan *plan, GPtrArray *lines);
 /* Whether a line of broker.config sets a name that matches this regular expression. */
 bool live_config_sets(const struct scenario *scenario, const char *names);
 
-/* ---- rabbitmq_server.c ---- */
+/* ---- rabbitmq_server.c: node processes ---- */
 
 #define RABBITMQ_PORT 5672
 #define RABBITMQ_PATIENCE_S 20 /* for each request outside of the scenario */
@@ -284,7 +284,7 @@ char *rabbitmq_cluster_check(const struct cluster *cluster);
 /* Moves the replicas and the leader of a declared queue to their nodes. */
 char *rabbitmq_replicas_place(const struct cluster *cluster, uint32_t index);
 
-/* ---- tally.c ---- */
+/* ---- tally.c: the state of each message ---- */
 
 struct tally_copy {
     uint32_t sent, fresh; /* publishes; deliveries without the flag `redelivered` */
@@ -330,7 +330,7 @@ static inline uint16_t producer_queue_at(const struct scenario *scenario, const 
     return (uint16_t)(position == 0 ? MIN(producer->queue, scenario->queue_count) : producer->further[position - 1]);
 }
 
-/* ---- derived.c ---- */
+/* ---- derived.c: inferred measures ---- */
 
 struct derived_queue {
     uint64_t absent; /* confirmed and processed records that were not found in the log */
@@ -346,12 +346,12 @@ void derived_record_close(struct derived_queue *queue, const struct tally_copy *
 void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
                  const struct derived_queue *queues, bool nodes_struck);
 
-/* ---- recovery.c ---- */
+/* ---- recovery.c: queues that stay down ---- */
 
 /* Adds a struct downtime that lasts for each such queue. The tally has the whole log. */
 void recovery_judge(const struct live_log *log, const struct tally *tally, struct recorder *recorder);
 
-/* ---- removals.c ----
+/* ---- removals.c: expired and dropped messages ----
  * The witness reports expired and dropped messages only at the end of a run, so they would seem to wait until then.
  * But a queue keeps the order of each producer. When it delivers a message, it has removed the earlier ones that it
  * has skipped. */
@@ -363,7 +363,7 @@ void removals_free(struct removals *removals);
 /* Sets the index in the log of the next removal that this delivery has passed. It names each one once. False: none. */
 bool removals_next(struct removals *removals, const struct message *delivered, uint64_t *ret_index);
 
-/* ---- schedule.c ---- */
+/* ---- schedule.c: applies faults ---- */
 
 /* It lives as long as its process. */
 struct schedule *schedule_new(struct cluster *cluster);

@@ -1,3 +1,5 @@
+/* Builds the private network of a run on a real broker, and applies packet loss and delay to it. Each node and
+ * client is a host with its own address (lan.h). */
 #include "real/brokers/live/lan.h"
 
 #include <arpa/inet.h>

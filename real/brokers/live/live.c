@@ -1,5 +1,5 @@
-/* The stages of a real run. They run in the driver, the first process of the sandbox, whose memory and children end
- * with it. */
+/* Runs the stages of a scenario on a real broker: boot, declare the queues, apply load and faults, and drain. They
+ * run in the driver, the first process of the sandbox, whose memory and children end with it. */
 
 #include <signal.h>
 

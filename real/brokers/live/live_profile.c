@@ -1,4 +1,5 @@
-/* The profile with which a real broker is predicted. */
+/* Chooses the simulator's settings (the profile) that match the installed broker version. `crashq live` uses them to
+ * predict its measurement. */
 #include "real/brokers/live/live.h"
 
 #include "sim/scenario/load.h"

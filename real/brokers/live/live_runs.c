@@ -1,4 +1,5 @@
-/* Real runs of a scenario, one after the other, as an experiment. */
+/* Runs a scenario several times on a real broker for `crashq live`. It collects the results as the simulator does
+ * (struct experiment). */
 
 #include "analysis/result/result.h"
 #include "analysis/story/story.h"

@@ -1,3 +1,5 @@
+/* Implements the event log of a run on a real broker. The log is in shared memory, so all processes of the run can
+ * append to it. */
 #include "real/brokers/live/log.h"
 
 #include <errno.h>

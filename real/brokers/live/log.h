@@ -90,8 +90,7 @@ struct live_log {
     char temporary[64]; /* the program's TMPDIR */
     _Atomic size_t event_bytes;
     _Atomic bool event_overflow;
-    char tracer_events
-        [LIVE_TRACER_EVENT_BYTES]; /* of the supervisor about the program: each struct tracer_event, and then its bytes */
+    char tracer_events[LIVE_TRACER_EVENT_BYTES]; /* about the program: each struct, and then its bytes */
     struct live_record records[];
 };
 

@@ -1,3 +1,5 @@
+/* Declares the queues and bindings of a scenario on a real RabbitMQ. Queue rules, such as a TTL, become AMQP
+ * arguments. */
 #include "real/brokers/live/rabbitmq_rules.h"
 
 #define DEATHS_EXCHANGE "crashq.deaths.%u"

@@ -1,4 +1,5 @@
-/* The broker of a recipe. Its nodes are the commands of the recipe, and other commands tell their state.
+/* Runs a broker from a recipe: a YAML file with shell commands (recipe.h). Its nodes are the commands of the recipe,
+ * and other commands tell their state.
  *
  * A node can have several commands, but the cluster knows one process for each node. So a warden starts them. It leads
  * their process group, and ends when they all have ended. */

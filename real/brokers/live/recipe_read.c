@@ -1,4 +1,5 @@
-/* Reads a recipe, and reports all its problems at once. It starts no program.
+/* Parses a recipe, the YAML file that tells how to start a broker, and reports all its errors at once. It starts no
+ * program.
  *
  * One function replaces the placeholders, both here and in a run. So a run meets none that the reader has not seen. */
 #include "real/brokers/live/recipe.h"

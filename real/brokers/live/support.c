@@ -1,4 +1,5 @@
-/* The parts of a scenario that a real run cannot follow. Both functions return an array that owns its texts. */
+/* Lists the settings of a scenario that a run on a real broker refuses or ignores, such as a simulated CPU speed.
+ * Both functions return an array that owns its texts. */
 
 #include "real/brokers/live/internal.h"
 #include "sim/run/faults/kinds.h"

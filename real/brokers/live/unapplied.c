@@ -1,5 +1,5 @@
-/* The settings that a run in virtual time cannot pass on. Such a run would hold for another system than the scenario
- * describes, so it must not begin.
+/* Finds the settings of a scenario that crashq cannot apply to a real broker in virtual time. Such a run would hold
+ * for another system than the scenario describes, so it must not begin.
  *
  * A stored scenario has all its defaults written. So a key counts only if its value differs from the one that the
  * scenario would have without it. */

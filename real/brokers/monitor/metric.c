@@ -1,3 +1,5 @@
+/* Defines the Prometheus metrics of a simulated node, and writes their text format. A metric that RabbitMQ also has
+ * keeps its name. */
 #include "real/brokers/monitor/metric.h"
 
 #include <math.h>

@@ -1,4 +1,4 @@
-/* One number about a cluster, from the metrics of its nodes. */
+/* Computes the value that `crashq probe` reports to Nagios or Zabbix, from the Prometheus metrics of all nodes. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <math.h>

@@ -1,5 +1,5 @@
-/* The connection of a client, as its node counts it. One confirm or acknowledgement can cover many messages, so a tap
- * remembers the open ones. */
+/* Counts the frames of one client connection for the Prometheus metrics of a simulated node. A tap is the state of
+ * this count. One confirm or acknowledgement can cover many messages, so a tap remembers the open ones. */
 #include "real/brokers/monitor/internal.h"
 
 #include "models/base/units.h"

@@ -1,4 +1,5 @@
-/* The plan of an audit: its sentence in the conclusion, its steps, and its files. */
+/* Writes the part of the `crashq audit` report that presents the proposed configuration changes (the plan): their
+ * effect, steps and files. */
 #include <math.h>
 #include <string.h>
 

@@ -1,3 +1,5 @@
+/* Reads the result.json of `crashq audit` into a table (the sheet) for its report. A figure is one value, such as
+ * the messages that a queue lost in one failure. */
 #include "real/brokers/report/audit_sheet.h"
 
 #include <math.h>

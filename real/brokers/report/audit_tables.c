@@ -1,4 +1,5 @@
-/* The tables of an audit: the coloured grids of a page, the worst figures of each kind, and each failure. */
+/* Builds the tables of the `crashq audit` report: coloured grids, the worst values of each group of equal queues (a
+ * kind), and the details of each failure. */
 #include <math.h>
 #include <string.h>
 

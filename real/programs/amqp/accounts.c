@@ -1,3 +1,4 @@
+/* Stores the users, password hashes and permissions of the AMQP server of `crashq serve`. */
 #include "real/programs/amqp/accounts.h"
 
 #include <string.h>

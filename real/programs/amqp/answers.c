@@ -1,5 +1,6 @@
-/* The answers of a client to deliveries. The channel checks their tags itself, so that no later command runs after an
- * error, and tag 0 does not cover deliveries that the client has not got yet. */
+/* Handles basic.ack, basic.nack and basic.reject (the answers to deliveries) in the AMQP server of `crashq serve`.
+ * The channel checks their tags itself, so that no later command runs after an error, and tag 0 does not cover
+ * deliveries that the client has not got yet. */
 #include <inttypes.h>
 
 #include "real/programs/amqp/internal.h"

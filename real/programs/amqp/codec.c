@@ -1,3 +1,4 @@
+/* Encodes and decodes AMQP 0-9-1 frames with librabbitmq, for `crashq serve`. A packet is one such frame. */
 #include "real/programs/amqp/codec.h"
 
 #include <string.h>

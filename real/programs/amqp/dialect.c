@@ -1,4 +1,5 @@
-/* The differences were read in RabbitMQ 3.10.8, 3.13.7, 4.2.5 and 4.3.5: FRAME-MIN-SIZE in amqp-rabbitmq-0.9.1.json,
+/* Chooses the limits and error codes (the dialect) with which `crashq serve` imitates one version of RabbitMQ. The
+ * differences were read in RabbitMQ 3.10.8, 3.13.7, 4.2.5 and 4.3.5: FRAME-MIN-SIZE in amqp-rabbitmq-0.9.1.json,
  * max_message_size in deps/rabbit/Makefile, check_type in rabbit_exchange.erl, check_resource_access in
  * rabbit_access_control.erl, and the attributes rabbit_deprecated_feature. */
 #include "real/programs/amqp/dialect.h"

@@ -1,3 +1,5 @@
+/* Keeps the virtual hosts, queues, exchanges and bindings of the AMQP server of `crashq serve`. It maps their names
+ * to the numbers that the simulated nodes use. */
 #include "real/programs/amqp/directory.h"
 
 #include <stdlib.h>

@@ -1,3 +1,4 @@
+/* Reads and builds AMQP field tables, such as queue arguments and message headers. */
 #include "real/programs/amqp/fields.h"
 
 #include <inttypes.h>

@@ -1,3 +1,5 @@
+/* Creates and runs the gateway: the AMQP server of `crashq serve`. It translates between real clients and simulated
+ * broker nodes. A link is one client connection. */
 #include "real/programs/amqp/gateway.h"
 
 #include "real/programs/amqp/internal.h"

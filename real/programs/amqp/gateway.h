@@ -1,4 +1,5 @@
-/* AMQP 0-9-1 in front of a cluster: the bytes of clients on one side, frames and declarations of the core on the other.
+/* The gateway is the AMQP server of `crashq serve`. It translates between the bytes of real clients and the frames
+ * of simulated nodes. Its host is the calling code, which owns the sockets.
  *
  * One gateway serves all nodes. It keeps the things that nodes know only as numbers: names, definitions and payloads.
  * It has no socket and no clock. Its host reports events, which are only noted, and then calls gateway_run(). Only that

@@ -5,7 +5,7 @@
 
 #include "real/programs/amqp/state.h"
 
-/* ---- link.c ---- */
+/* ---- link.c: client connections ---- */
 
 /* gateway_run() then calls link_run(). */
 void link_wake(struct link *link);
@@ -18,7 +18,7 @@ void link_leave(struct link *link, enum link_end end);
 /* Ends the link without a word to the client. */
 void link_hang_up(struct link *link, enum link_end end, const char *reason);
 
-/* ---- handshake.c ---- */
+/* ---- handshake.c: login and close ---- */
 
 /* Reads the protocol header. Returns the bytes that it has used. */
 size_t handshake_begin(struct link *link, const uint8_t *bytes, size_t count);
@@ -31,7 +31,7 @@ void on_connection_close(struct channel *channel, const void *arguments);
 /* librabbitmq 0.11 lacks this method. */
 void on_connection_update_secret(struct channel *channel);
 
-/* ---- channels.c ---- */
+/* ---- channels.c: runs the commands of a channel ---- */
 
 struct channel *channel_create(struct link *link, uint16_t number);
 void channel_dispose(struct channel *channel);
@@ -50,13 +50,13 @@ void channel_ask_queue(struct channel *channel, const struct named_queue *queue,
 /* Closes it at the node. Then the client gets its error or close-ok, behind all deliveries and confirms. */
 void channel_shut(struct channel *channel);
 
-/* ---- access.c ---- */
+/* ---- access.c: permission checks ---- */
 
 /* False: they have refused the command. */
 bool access_queue(struct channel *channel, enum right right, const char *name);
 bool access_exchange(struct channel *channel, enum right right, const char *name);
 
-/* ---- exchanges.c ---- */
+/* ---- exchanges.c: exchange methods and bindings ---- */
 
 void on_exchange_declare(struct channel *channel, const void *arguments);
 void on_exchange_delete(struct channel *channel, const void *arguments);
@@ -65,7 +65,7 @@ void on_exchange_unbind(struct channel *channel, const void *arguments);
 void on_queue_bind(struct channel *channel, const void *arguments);
 void on_queue_unbind(struct channel *channel, const void *arguments);
 
-/* ---- arguments.c ---- */
+/* ---- arguments.c: queue arguments ---- */
 
 /* Completes the pattern of a new queue, with texts in the pool. False: it has refused the command. */
 bool arguments_apply(struct channel *channel, struct named_queue *pattern, const amqp_table_t *arguments);
@@ -75,7 +75,7 @@ GBytes *arguments_kept(amqp_pool_t *pool, const amqp_table_t *arguments);
  * not repeat its rules, but must not contradict them. */
 bool arguments_agree(struct channel *channel, const struct named_queue *queue, const amqp_table_t *arguments);
 
-/* ---- publishing.c ---- */
+/* ---- publishing.c: publishes and confirms ---- */
 
 void on_basic_publish(struct channel *channel, const void *arguments);
 void on_confirm_select(struct channel *channel, const void *arguments);
@@ -98,7 +98,7 @@ void publishing_confirmed(struct channel *channel, const struct frame *frame);
 void publishing_returned(struct channel *channel, const struct frame *frame);
 void publishing_forget(struct channel *channel);
 
-/* ---- consuming.c ---- */
+/* ---- consuming.c: consume, get and qos ---- */
 
 void on_basic_qos(struct channel *channel, const void *arguments);
 void on_basic_consume(struct channel *channel, const void *arguments);
@@ -108,7 +108,7 @@ void on_basic_get(struct channel *channel, const void *arguments);
 void consuming_delivered(struct channel *channel, const struct frame *frame);
 void consuming_cancelled(struct channel *channel, const struct frame *frame);
 
-/* ---- answers.c ---- */
+/* ---- answers.c: ack, nack and reject ---- */
 
 void on_basic_ack(struct channel *channel, const void *arguments);
 void on_basic_nack(struct channel *channel, const void *arguments);
@@ -125,7 +125,7 @@ void answers_send(struct channel *channel, struct frame *frames, guint count);
 /* The node has sent CLOSE. */
 void answers_failed(struct channel *channel, const struct frame *frame);
 
-/* ---- transactions.c ---- */
+/* ---- transactions.c: tx methods ---- */
 
 void on_tx_select(struct channel *channel, const void *arguments);
 void on_tx_commit(struct channel *channel, const void *arguments);
@@ -138,7 +138,7 @@ void transaction_add_answers(struct channel *channel, const GArray *frames);
 void transaction_continue(struct channel *channel);
 void transaction_forget(struct channel *channel);
 
-/* ---- letters.c ---- */
+/* ---- letters.c: converts messages for nodes and clients ---- */
 
 amqp_basic_properties_t *letter_properties(amqp_pool_t *pool, const struct payload *payload);
 /* The further routing keys in the header CC or BCC. Only those for which field_is_name() holds count. */
@@ -162,18 +162,18 @@ const struct payload *letter_for(struct channel *channel, const struct message *
 /* Sends the content. `failures` above 0 become the header x-delivery-count. */
 void letter_reply(struct channel *channel, const struct payload *payload, uint32_t failures);
 
-/* ---- dead_letters.c ---- */
+/* ---- dead_letters.c: dead-letter headers ---- */
 
 /* For OBSERVE_DEAD_LETTERED. */
 void dead_letter_answer(struct gateway *gateway, const struct observation *death);
 
-/* ---- simulated.c ---- */
+/* ---- simulated.c: shows the scenario to real clients ---- */
 
 /* Its message-id is GROUP.MEMBER/SEQUENCE. Without a file of bodies, its body is that text, cut or filled with spaces
  * to the size of the message. NULL: no simulated producer has published it. */
 struct payload *simulated_payload(struct gateway *gateway, const struct message *message);
 
-/* ---- queues.c ---- */
+/* ---- queues.c: queue methods ---- */
 
 void on_queue_declare(struct channel *channel, const void *arguments);
 void on_queue_purge(struct channel *channel, const void *arguments);
@@ -205,7 +205,7 @@ void queues_lose_node(struct gateway *gateway, uint16_t node);
 void queues_expire(struct gateway *gateway);
 void queues_bury(struct gateway *gateway);
 
-/* ---- readers.c ---- */
+/* ---- readers.c: consumer state ---- */
 
 #define READER_NONE UINT16_MAX /* in place of a number: basic.get */
 
@@ -245,7 +245,7 @@ void readers_lose_node(struct link *link);
 /* The queue will be deleted. Its consumers stay until their nodes cancel them. */
 void readers_lose_queue(struct named_queue *queue);
 
-/* ---- replies.c ---- */
+/* ---- replies.c: replies and errors ---- */
 
 #define THE_QUEUE "queue '%s' in vhost '%s'"
 #define THE_EXCHANGE "exchange '%s' in vhost '%s'"

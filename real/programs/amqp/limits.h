@@ -1,4 +1,5 @@
-/* The limits of the gateway. docs/reference/limits.md lists the main ones for users. */
+/* The size and time limits of the AMQP server of `crashq serve`. A link is one client connection.
+ * docs/reference/limits.md lists the main ones for users. */
 #ifndef CRASHQ_AMQP_LIMITS_H
 #define CRASHQ_AMQP_LIMITS_H
 

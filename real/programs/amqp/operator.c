@@ -1,3 +1,5 @@
+/* Performs administrative operations on the AMQP server of `crashq serve` (the gateway). The management API uses
+ * them, for example to delete a queue without a connection. */
 #include "real/programs/amqp/operator.h"
 
 #include "real/programs/amqp/internal.h"

@@ -1,5 +1,6 @@
-/* The gateway as the operator of a broker sees and changes it, outside any connection. Call these functions between
- * two runs of the gateway. Those that change something call hooks, and gateway_run() must follow. */
+/* Administrative access to the AMQP server of `crashq serve` (the gateway), as the management API needs it. Call
+ * these functions between two runs of the gateway. Those that change something call hooks, and gateway_run() must
+ * follow. */
 #ifndef CRASHQ_AMQP_OPERATOR_H
 #define CRASHQ_AMQP_OPERATOR_H
 

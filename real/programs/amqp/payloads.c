@@ -1,3 +1,5 @@
+/* Stores the bodies and properties of messages for the AMQP server of `crashq serve`. The simulated nodes carry only
+ * message identities. */
 #include "real/programs/amqp/payloads.h"
 
 #include <string.h>

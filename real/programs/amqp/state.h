@@ -1,4 +1,4 @@
-/* The state of the gateway, its links and their channels.
+/* The state of the AMQP server of `crashq serve` (the gateway), its client connections (links) and their channels.
  *
  * A channel performs its commands in order. If one needs an answer of the node, the channel waits, and holds its later
  * packets back; other channels go on. Declarations do not travel with the frames, so before a command that is not a

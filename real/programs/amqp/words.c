@@ -1,3 +1,5 @@
+/* Interns names, parts of routing keys and headers as numbers (words) for `crashq serve`. The simulated nodes route
+ * messages by these numbers. */
 #include "real/programs/amqp/words.h"
 
 #include <string.h>

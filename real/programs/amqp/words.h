@@ -1,4 +1,5 @@
-/* Names, routing keys and headers as the words of models/broker/exchange.h.
+/* Interns names, parts of routing keys and headers as numbers (words), by which the simulated nodes route messages
+ * (models/broker/exchange.h).
  *
  * Only definitions keep words, so messages cannot fill the memory. All other texts share one number, which only
  * wildcards match. A number is never used again, because an address with it may still be on its way. */

@@ -1,3 +1,5 @@
+/* Helpers for one HTTP request (a call) to the RabbitMQ management API that `crashq serve` imitates, such as its
+ * JSON error replies. */
 #include "real/programs/management/call.h"
 
 enum status call_ok(struct call *call, json_object *json)

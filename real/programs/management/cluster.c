@@ -1,4 +1,5 @@
-/* The overview, the nodes and the health checks. A node that answers at all passes the simple checks. */
+/* Answers the requests for the overview, the nodes and the health checks in the RabbitMQ management API of
+ * `crashq serve`. A node that answers at all passes the simple checks. */
 #include "models/contract/broker_io.h"
 #include "real/programs/management/call.h"
 #include "sim/scenario/version.h"

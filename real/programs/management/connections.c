@@ -1,4 +1,5 @@
-/* Connections, their channels and their consumers. A user below the rank of monitoring sees only its own. */
+/* Answers the requests about connections, channels and consumers in the RabbitMQ management API of `crashq serve`. A
+ * user below the rank of monitoring sees only its own. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

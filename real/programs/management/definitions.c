@@ -1,5 +1,5 @@
-/* A file of definitions as a series of calls, one for each entry. As in RabbitMQ, an import keeps the queues and
- * exchanges that exist, and ends at its first error. */
+/* Loads exported RabbitMQ definitions into `crashq serve`, with one management API request (call) for each entry. As
+ * in RabbitMQ, an import keeps the queues and exchanges that exist, and ends at its first error. */
 #include "real/programs/management/call.h"
 
 static enum status user_load(struct call *call)

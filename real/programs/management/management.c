@@ -1,4 +1,5 @@
-/* The way of a request: login, route, authorisation, body, answer. The statuses and texts are those of RabbitMQ 4.2. */
+/* Handles a request to the RabbitMQ management API of `crashq serve`: login, routing, authorisation, body and reply.
+ * The statuses and texts are those of RabbitMQ 4.2. */
 #include "real/programs/management/management.h"
 
 #include <string.h>

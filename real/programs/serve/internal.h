@@ -13,7 +13,7 @@
 #include "real/supervisor/supervisor.h"
 #include "sim/run/paced.h"
 
-/* ---- child.c ---- */
+/* ---- child.c: controls the user's command ---- */
 
 /* GLib's default main context and the functions below set `ended`, `status` and `gone`. */
 struct child {
@@ -39,7 +39,7 @@ void child_dismiss(struct child *child);
 /* Waits five seconds for the command, and kills the other processes. */
 void child_finish(struct child *child);
 
-/* ---- keeper.c ---- */
+/* ---- keeper.c: the parent process of that command ---- */
 
 /* A packet to the keeper is an int: the number of a signal for all processes, or this. */
 #define KEEPER_START 0
@@ -65,7 +65,7 @@ struct keeper_command {
 /* Forks. Returns the id of the keeper; -1: see errno. */
 pid_t keeper_start(const struct keeper_command *command, int *ret_socket);
 
-/* ---- sockets.c ----
+/* ---- sockets.c: client socket I/O ----
  * The sockets of the clients. Each joins a link of the gateway, which speaks AMQP, to a wire of the simulator. */
 
 struct sockets;
@@ -98,7 +98,7 @@ bool sockets_rest(const struct sockets *sockets);
 /* Whether a client has closed its socket, and its last commands are not performed yet. */
 bool sockets_finishing(const struct sockets *sockets);
 
-/* ---- management_ports.c ---- */
+/* ---- management_ports.c: HTTP ports ---- */
 
 struct management_setup {
     struct stage *stage;
@@ -120,7 +120,7 @@ void management_ports_drive(struct management_ports *ports); /* see http_port_dr
 bool management_ports_add(struct management_ports *ports, const char *address, uint16_t node, uint16_t *number,
                           SSL_CTX *tls);
 
-/* ---- peers.c ---- */
+/* ---- peers.c: finds the process of a socket ---- */
 
 struct peers;
 
@@ -130,7 +130,7 @@ void peers_free(struct peers *peers);
 /* The process at the other end of a TCP socket. It has the id that the supervisor sees; 0: unknown. */
 int32_t peers_process(struct peers *peers, int descriptor);
 
-/* ---- port.c ---- */
+/* ---- port.c: listening sockets ---- */
 
 union port_address {
     struct sockaddr any;
@@ -160,7 +160,7 @@ bool port_open(struct port *port);
 bool port_change(struct port *port, enum reach reach);
 void port_close(struct port *port);
 
-/* ---- strike.c ---- */
+/* ---- strike.c: prints and injects faults ---- */
 
 /* The targets of a fault that begins or ends are collected into one line. */
 struct strikes {
@@ -184,7 +184,7 @@ void strikes_print(struct strikes *strikes);
 /* Performs a fault, or `heal`, at the time of the stage. See control_answer. */
 int strikes_inject(struct strikes *strikes, const char *request, GString *ret_line);
 
-/* ---- tls.c ---- */
+/* ---- tls.c: encrypts connections ---- */
 
 struct tls;
 struct tls *tls_new(SSL_CTX *context);

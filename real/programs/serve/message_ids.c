@@ -1,4 +1,5 @@
-/* The ids of messages. They tell which publishes repeat an earlier one, and which work of the ledger a message carries.
+/* Extracts ids from the messages of the program under test. They show which publishes are retries, and link a
+ * message to the program's own work log (the ledger).
  *
  * An id can be the message-id, the correlation-id, a header, a field of a JSON body, a short body, or its last word.
  * Only digests are kept, and only in memory, because a short text could be guessed from one. */

@@ -1,5 +1,6 @@
-/* The roster: the processes of a program, from the events of the supervisor. It follows all of them, and keeps a record
- * of those that get a number: each process that connects to the broker, and each of several commands.
+/* Keeps the list of the processes of the program under test (the roster), from ptrace events such as fork, output
+ * and exit. It follows all of them, and keeps a record of those that get a number: each process that connects to the
+ * broker, and each of several commands.
  *
  * Arguments can be passwords, so a name has only the program, its file, and one plain word that tells it from another
  * process. */

@@ -1,5 +1,6 @@
-/* The ledger of a program: a file to which it appends the lines `want ID`, `refused ID`, `done ID` and `once ID`. The
- * patterns of program.ledger make such lines of its output. Each goes to a sink, with a number in place of its id. */
+/* Reads the ledger: a work log in which the program under test reports its jobs with the lines `want ID`, `refused
+ * ID`, `done ID` and `once ID`. The patterns of program.ledger make such lines of its output. Each goes to a sink,
+ * with a number in place of its id. */
 #include "real/programs/serve/serve.h"
 
 #include <errno.h>

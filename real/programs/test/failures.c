@@ -1,4 +1,5 @@
-/* The standard failures of `crashq test`: a table, and the plans that its rows give for one program. */
+/* The table of the standard failures of `crashq test`, such as a killed node. Each row that applies to the program
+ * under test becomes a plan: the faults of one run. */
 #include "real/programs/test/internal.h"
 
 #include "models/base/units.h"

@@ -4,7 +4,7 @@
 
 #include "real/programs/test/test.h"
 
-/* ---- traits.c ---- */
+/* ---- traits.c: observes the program without faults; a feed is a simulated producer for it ---- */
 
 #define FEED_CALM "uniform(100ms..900ms)"
 #define FEED_FAST "uniform(1ms..99ms)"
@@ -50,7 +50,7 @@ struct json_object *traits_survey(struct rig *rig);
 /* Sets the members from `node` on from `answer`. */
 void traits_measure(struct traits *traits);
 
-/* ---- plan.c ----
+/* ---- plan.c: the faults of one run ----
  * The plan of one run: its faults, and the setting in which they strike. A plan becomes an ordinary scenario of
  * `crashq serve`. Its faults wait for events of the program, so they hit the same step of a changed program. */
 
@@ -104,7 +104,7 @@ bool plan_equal(const struct plan *one, const struct plan *other);
 /* The caller frees the tree. */
 struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan);
 
-/* ---- failures.c ---- */
+/* ---- failures.c: the standard failures ---- */
 
 bool failure_is_standard(const char *name);
 /* The names of all. The caller frees the text. */
@@ -116,19 +116,19 @@ bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
 /* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
 GArray *plans_standard(const struct rig *rig, const struct traits *traits);
 
-/* ---- real.c ---- */
+/* ---- real.c: prepares --broker ---- */
 
 /* The end of rig_load() if the tree names a real broker. `has_nodes`: the user has given their number. */
 int real_load(struct rig *rig, bool has_nodes);
 
-/* ---- shares.c ---- */
+/* ---- shares.c: several failures in one run ---- */
 
 /* Lets the standard `plans` share the boots of a real broker, if the program works steadily. */
 void plans_share(struct rig *rig, const struct traits *traits, GArray *plans);
 /* The answer of a plan that has held in a shared run, which the caller frees. NULL: it must run alone. */
 struct json_object *share_answer(struct rig *rig, const struct traits *traits, const struct plan *plan);
 
-/* ---- attempt.c ---- */
+/* ---- attempt.c: runs and reduces a plan ---- */
 
 /* Whether a run with this outcome and key needs the member `reduced`. */
 typedef bool attempt_is_new(void *context, struct json_object *answer);
@@ -137,7 +137,7 @@ typedef bool attempt_is_new(void *context, struct json_object *answer);
 struct json_object *attempt_perform(struct rig *rig, const struct traits *traits, struct plan plan,
                                     attempt_is_new *is_new, void *context);
 
-/* ---- needs.c ---- */
+/* ---- needs.c: adds missing queues and messages ---- */
 
 /* Reads the survey of traits->answer, changes the rig, and lists the additions in the traits. False: none. */
 bool needs_meet(struct traits *traits, struct rig *rig);
@@ -146,7 +146,7 @@ bool name_is_internal(const char *name);
 /* Makes the added queues quorum queues. */
 void needs_replicate(const struct traits *traits, struct tree_node *scenario);
 
-/* ---- test_result.c ---- */
+/* ---- test_result.c: writes the result ---- */
 
 /* The member `program` of the first record. `standard` is the number of the standard failures. */
 struct json_object *program_described(const struct rig *rig, const struct traits *traits, guint standard);

@@ -1,4 +1,5 @@
-/* The things that all runs of one `crashq test` share, and the start of a run (real/programs/test_run/test_run.h). */
+/* Prepares the setup that all runs of `crashq test` share (the rig): command, scenario and options. It also starts
+ * each run as a child process (real/programs/test_run/test_run.h). */
 #include "real/programs/test/internal.h"
 
 #include <errno.h>

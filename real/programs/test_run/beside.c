@@ -1,4 +1,5 @@
-/* One run of a program beside a real broker, and its answer (test_run.h). */
+/* Performs one run of `crashq test --broker`, in which the user's program runs beside a real broker, and writes the
+ * JSON result (the answer, test_run.h). Several scenarios can share the run, one after the other; each is a turn. */
 #include "real/programs/test_run/internal.h"
 #include "real/programs/test_run/test_run.h"
 

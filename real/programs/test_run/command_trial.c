@@ -1,4 +1,5 @@
-/* crashq trial: runs a command as `serve --virtual-time` does, and answers `crashq test` (test_run.h). */
+/* The hidden command `crashq trial` performs one run for `crashq test`. It runs the user's program as `serve
+ * --virtual-time` does, and writes a JSON result (the answer, test_run.h). */
 #include <fcntl.h>
 #include <sys/prctl.h>
 #include <unistd.h>

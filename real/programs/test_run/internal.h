@@ -1,4 +1,5 @@
-/* Private functions of the process that performs one run of `crashq test` (test_run.h). */
+/* Private functions of the child process that performs one run of `crashq test`. It runs the user's program under
+ * faults, and returns a JSON result (the answer, see test_run.h) to its parent. */
 #ifndef CRASHQ_TEST_RUN_INTERNAL_H
 #define CRASHQ_TEST_RUN_INTERNAL_H
 
@@ -7,12 +8,12 @@
 #include "real/programs/serve/serve.h"
 #include "real/programs/verdict/verdict.h"
 
-/* ---- beside.c ---- */
+/* ---- beside.c: runs the program against a real broker ---- */
 
-/* Makes the run, and writes its answer. Returns the exit status. */
+/* Performs the run and writes its JSON result. `learns` adds the survey (survey.c). Returns the exit status. */
 int beside_perform(const struct serve_options *options, struct tree_node *tree, bool learns, FILE *answer);
 
-/* ---- protocols.c ---- */
+/* ---- protocols.c: advice for a program that speaks another protocol ---- */
 
 struct protocol;
 
@@ -22,7 +23,7 @@ void protocol_noted(const struct protocol **protocol, const char *text);
 /* Rewords the problem of a program that has not logged in. `protocol` can be NULL. */
 void protocol_advise(const struct protocol *protocol, GArray *problems);
 
-/* ---- sights.c ---- */
+/* ---- sights.c: turns tracer events into observations (sightings) of faults and connections ---- */
 
 struct sights { /* see struct sighted_run */
     GArray *sightings, *processes;
@@ -41,7 +42,7 @@ struct sights sights_read(const struct scenario *scenario, const struct live_log
 void sights_clear(struct sights *sights);
 struct digest sights_fingerprint(const struct sights *sights);
 
-/* ---- problems.c ----
+/* ---- problems.c: lists the checks that did not hold ----
  * Problems are a list of struct judgement. They borrow their remedies from the verdict. */
 
 /* The caller frees the list. */
@@ -55,7 +56,7 @@ void problems_json(struct json *json, const GArray *problems, const struct progr
 /* The numbers of an answer that do not depend on the broker. Beside a real one, also `lost`. */
 void verdict_numbers_json(struct json *json, const struct program_verdict *verdict);
 
-/* ---- run_story.c ---- */
+/* ---- run_story.c: the timeline for the report ---- */
 
 struct run_story;
 
@@ -80,7 +81,7 @@ void run_story_json(struct json *json, struct run_story *story, const struct gue
 /* The last lines of the output up to then, each with its time. */
 const char *run_story_output(const struct run_story *story);
 
-/* ---- survey.c ---- */
+/* ---- survey.c: records the timing and needs of the program ---- */
 
 #define SURVEY_TIMES_MAX 1000U
 #define SURVEY_NAMES_MAX 20U /* in each list */

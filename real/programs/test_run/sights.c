@@ -1,5 +1,6 @@
-/* Reads the supervisor's events (events) for one scenario of `crashq test --broker`. It makes the sightings for the
- * verdict, and the story.
+/* Converts the tracer events of one scenario of `crashq test --broker` into sightings: observations such as
+ * "connection opened" or "20 bytes sent". The verdict judges the program by them. This file also fills the timeline
+ * for the report (the story).
  *
  * Earlier scenarios of the same run leave only their processes and open connections, which then count from the time
  * 0. */

@@ -1,4 +1,5 @@
-/* The words of the causes, and the settings of client libraries. */
+/* The report texts for each mistake (cause) that crashq can find in the program under test, such as a missing
+ * reconnect. They include the advice (remedy) and the settings of client libraries. */
 #include "real/programs/verdict/causes.h"
 
 #include <glib.h>

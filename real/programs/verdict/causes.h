@@ -1,10 +1,11 @@
-/* The causes in the verdict on a real program. A symptom says which harm occurred, and its cause says which mistake the
- * history shows behind it. The remedy follows from the cause, so it advises nothing that the program does already. */
+/* The root causes that `crashq test` and `crashq serve` can report for the program under test. A symptom is the
+ * visible harm, such as a consumer that never returns. Its cause is the mistake behind it, such as a missing
+ * reconnect. The cause selects the advice (remedy) in the report. */
 #ifndef CRASHQ_VERDICT_CAUSES_H
 #define CRASHQ_VERDICT_CAUSES_H
 
 enum symptom_cause {
-    CAUSE_UNKNOWN, /* the words of the symptom apply */
+    CAUSE_UNKNOWN, /* the report uses the general text of the symptom */
     /* the end of a process */
     CAUSE_UNCAUGHT,
     CAUSE_DIES_OF_OUTAGE,
@@ -71,7 +72,7 @@ enum client_setting { SETTING_NONE, SETTING_CONFIRMS, SETTING_PERSISTENT, SETTIN
 struct cause_row {
     const char *mistake; /* runs with the same one belong to one finding; NULL: the key of the symptom */
     const char *remedy;
-    const char *one, *many; /* NULL: the words of the symptom */
+    const char *one, *many; /* NULL: the text of the symptom */
     enum client_setting setting;
 };
 

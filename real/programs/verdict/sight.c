@@ -1,4 +1,6 @@
-/* The verdict without the protocol. This file reads the sightings, and sight.h lists the others. */
+/* Judges the program of `crashq test --broker`, whose protocol crashq does not decode. This file groups the
+ * observations (sightings) into faults, connections (calls) and jobs. sight.h lists the files that evaluate them.
+ * The ledger is the program's own work log. */
 #include "real/programs/verdict/sight.h"
 
 #define BACKOFF_MAX_NS (30 * NS_PER_S)

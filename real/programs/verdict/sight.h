@@ -1,4 +1,4 @@
-/* The state with which sight*.c judge a program beside a real broker (sighting.h):
+/* The state with which sight*.c judge the program of `crashq test --broker` from observations (sighting.h):
  *
  *   sight.c           reads the sightings into faults, connections and work
  *   sight_progress.c  whether each process is back and at work, and why not

@@ -1,4 +1,5 @@
-/* Judges work that the program of `crashq test --broker` wanted but never did, without a view of the protocol.
+/* Finds lost jobs in the program's own work log: a line `want ID` without a line `done ID`. Judges work that the
+ * program of `crashq test --broker` wanted but never did, without a view of the protocol.
  *
  * Such work is lost if the consumer has passed it: it has done later work. Otherwise it waits, and the consumer has
  * stopped or is behind. The faults tell who has lost it. A broker whose nodes have all kept running loses nothing, so

@@ -1,4 +1,5 @@
-/* Judges, without the protocol, whether each process is back and at work after the faults.
+/* Judges whether each process of `crashq test --broker` reconnects and works again after the faults, without
+ * decoding its protocol. The ledger is the program's own work log.
  *
  * The ledger shows work directly. Without it, the measure is the rhythm of a process's transfers before the first
  * fault, against which heartbeats are rare. A listener gets bytes that it has not just asked for. Its silence is a

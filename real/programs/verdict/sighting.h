@@ -1,5 +1,6 @@
-/* The history of a program beside a real broker. crashq does not see the protocol there, only faults, connections, the
- * sizes of their transfers, and the ledger. */
+/* A sighting is one observation of the program of `crashq test --broker`: a fault, a change of a connection, the
+ * size of a transfer, or a line of its work log (the ledger). The verdict uses them because crashq does not decode
+ * the protocol of a real broker. */
 #ifndef CRASHQ_VERDICT_SIGHTING_H
 #define CRASHQ_VERDICT_SIGHTING_H
 

@@ -1,4 +1,5 @@
-/* Gives the events of a history to the parts of the verdict (verdict_state.h), and counts protocol errors. */
+/* Computes the verdict: whether the program under test coped with the faults of the simulated broker. It passes each
+ * event of the run to the checks in verdict_state.h, and counts AMQP protocol errors. */
 #include "models/base/check.h"
 #include "real/programs/verdict/verdict_state.h"
 

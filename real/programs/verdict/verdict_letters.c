@@ -1,4 +1,5 @@
-/* Judges lost dead letters. The program has chosen their way, so it fails if a safer declaration would have kept them.
+/* Decides whether the program under test is to blame for lost dead letters: rejected or expired messages that a
+ * queue forwards. The program has chosen their way, so it fails if a safer declaration would have kept them.
  *
  * A letter that never had a route is no finding by itself: its exchange may belong to an operator, and exist in
  * production. A classic queue cannot pass a letter on safely, so that loss is the broker's. */

@@ -1,5 +1,5 @@
-/* The time by which a process must have resumed its work. Before that time, crashq cannot tell a dead program from one
- * that waits.
+/* Computes the deadline by which a process of the program under test must work again after a fault. The permitted
+ * delay is the patience. Before that time, crashq cannot tell a dead program from one that waits.
  *
  *   fault begins    fault ends    the process notices        due
  *        |--------------|------------------|---- patience ----|

@@ -1,5 +1,5 @@
-/* Follows faults, connections and subscriptions. It finds out whether a fault has touched the program, and which of its
- * lost connections and consumers have returned. */
+/* Tracks the faults, connections and subscriptions of the program under test. It finds out whether a fault has
+ * touched the program, and which of its lost connections and consumers have returned. */
 #include "real/programs/verdict/verdict_state.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/world/shape_clocks.h"

@@ -1,4 +1,5 @@
-/* The state with which verdict*.c follow a history. Each file keeps its own part:
+/* The shared state of the checks that decide whether the program under test coped with broker faults (the verdict).
+ * A symptom is a harm that they find, and the ledger is the program's own work log:
  *
  *   verdict.c           the inputs, and the end
  *   verdict_messages.c  publishes and deliveries: which messages are lost, and why

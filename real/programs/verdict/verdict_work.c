@@ -1,5 +1,5 @@
-/* Judges the work of a program by its ledger: the lines `want`, `refused`, `done` and `once`, and the messages that
- * carry the same ids.
+/* Finds lost and repeated jobs of the program under test. It compares the program's work log (the ledger: lines such
+ * as `want 7` and `done 7`) with the messages that carry the same ids.
  *
  * Wanted work is safe if it is done, a queue holds one of its messages, or a simulated consumer has processed one. An
  * acknowledgement of the program stands for `done` only in a queue whose work the ledger does not report. */
