@@ -31,6 +31,7 @@
 ##   MODE=release       or debug, or san (sanitizers; also SAN=1)
 ##   EXTRA=             more compiler flags, such as EXTRA=-march=native
 ##   LTO=1              0: `make install`, `make deb` and `make bench` use the plain program instead of the tuned one
+##   COLD=-Og           optimisation of rarely executed code; -O2 for `make install`, `make deb` and `make bench`
 ##   PCH=1              0: gcc does not precompile glib.h
 ##   CCACHE=ccache      caches objects if it is installed; CCACHE= turns that off
 ##   WERROR=0           1: warnings are errors, as in CI and in the other modes
@@ -50,11 +51,17 @@ MODE := $(strip $(MODE))
 ifeq ($(strip $(SAN)),1)
 MODE := san
 endif
+# The program that is installed or measured is optimised throughout, in a folder of its own.
+ifneq ($(filter install bench bench-live,$(MAKECMDGOALS)),)
+export BUILD ?= build/$(MODE)-full
+export COLD  ?= -O2
+endif
 BUILD ?= build/$(MODE)
+COLD  ?= -Og
 
 # Optimisation of the code that runs often, and of the rest, which takes longer to optimise than to run. The default is -O0.
 OPT_release_hot  := -O2
-OPT_release_cold := -Og
+OPT_release_cold := $(COLD)
 OPT_san_hot      := -O1
 OPT_fuzz_hot     := -O1
 
@@ -135,6 +142,7 @@ ALL_LINKED    := $(patsubst %.c,$(BUILD)/%.o,$(REAL_ROWS) $(HOST)) $(ARCHIVES)
 .PHONY: all crashq tests fuzzers benches help setup test test-engine transcripts test-long test-san test-mutants test-release test-real test-plans test-browser record bench-live test-install lint demo answers studies fidelity referee bench mutants fuzz clean always
 .PRECIOUS: $(BUILD)/%.o
 .DELETE_ON_ERROR:
+MAKEFLAGS += --no-builtin-rules
 
 all: crashq
 crashq: $(BUILD)/crashq # of the mode asked for now, whatever was built before
@@ -158,7 +166,7 @@ $(BUILD)/tests/%.o $(BUILD)/docs/%.o: private ALL_CPPFLAGS += $(PKG_CFLAGS)
 LEVEL := hot
 $(COLD_OBJ): private LEVEL := cold
 $(TEST_OBJ): private LEVEL := test
-COMPILE = $(CCACHE) $(CC) $(ALL_CPPFLAGS) $(OPT_$(MODE)_$(LEVEL)) $(ALL_CFLAGS) -MD -MP
+COMPILE = $(CCACHE) $(CC) $(ALL_CPPFLAGS) $(OPT_$(MODE)_$(LEVEL)) $(ALL_CFLAGS) -pipe -MD -MP
 
 # Reading glib.h is a third of the work for a file outside the pure zone. gcc needs a precompiled header for each level.
 ifeq ($(strip $(PCH))-$(findstring gcc,$(CC)),1-gcc)
