@@ -257,7 +257,7 @@ static void doubts_add(struct coverage *coverage, const struct comparing *compar
 {
     bool spares_delivery = only_recording_is_overloaded(doubt.recorded, comparing->facts);
     for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
-        if (!(spares_delivery && strstr(doubt.difference->figure, "delivery") != NULL) &&
+        if (!(spares_delivery && doubt.difference->is_delivery_outage) &&
             !doubt_is_refuted(comparing, recorded, doubt.difference->figure))
             g_array_append_val(coverage->doubts, doubt);
 }

@@ -14,6 +14,7 @@ struct recorded_difference {
     const char *figure; /* "duplicates" */
     const char *predicted, *measured;
     double factor; /* between them */
+    bool is_delivery_outage;
 };
 
 struct recorded_case {

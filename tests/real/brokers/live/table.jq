@@ -14,6 +14,7 @@ def figure: {"availability.publish.max_gap": "the outage of publishing", "outage
   "messages.rejected": "rejected publishes", "messages.unanswered": "unanswered publishes",
   "messages.missing": "missing messages", "messages.duplicated": "duplicates", "messages.consumed": "processed messages"}[.measure]
   // if .measure | startswith("wait_") then "the waits of priorities" else "messages that rules remove" end;
+def is_delivery_outage: .measure == "availability.delivery.max_gap" or .measure == "outage.delivery.total";
 def shown($side): "\(.[$side].median | short)\(if .measure | test("gap|total|wait_") then " s" else "" end)";
 
 # Each queue of each recording, with the measure that differs most for each figure.
@@ -47,7 +48,7 @@ def sections: sets
 def strings_in_c: map(tojson) | join(", ");
 def evidence: "/* Each struct recorded_case. `make fidelity` writes this file from scenarios/data/recorded. */",
   (cases[] | "{\([.profile, .version, .name, .queue, .replication, .faults, (.facts | map("\n" + .) | add)] | strings_in_c), {\(
-    .differences | map("{\([figure, shown("predicted"), shown("measured")] | strings_in_c), \(.factor | short)}, ") | add // ""){0}}},");
+    .differences | map("{\([figure, shown("predicted"), shown("measured")] | strings_in_c), \(.factor | short), \(is_delivery_outage)}, ") | add // ""){0}}},");
 
 map(if .seeds_stopped > 0 then error("simulated seeds of \(.name) stopped early") else . end)
 | if $part == "summary" then summary
