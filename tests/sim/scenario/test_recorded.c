@@ -117,6 +117,26 @@ static void an_equal_case_that_agrees_does_not_refute_a_difference(G_GNUC_UNUSED
     assert_coverage(cases, NULL, "", 1);
 }
 
+static void an_overloaded_recording_casts_doubt_on_losses_but_not_on_the_outage_of_delivery(G_GNUC_UNUSED void **state)
+{
+    struct recorded_case cases[] = {{CASE(KILL, "\nbacklog=800\ncluster.nodes=3")}, {0}};
+    struct scenario *scenario = loaded_with(SCENARIO, NULL);
+    struct facts facts;
+    struct coverage coverage;
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+    cases->differences[0] = (struct recorded_difference){.figure = "an outage", .is_delivery_outage = true};
+    cases->differences[1] = (struct recorded_difference){.figure = "messages lost between confirm and delivery"};
+    g_ptr_array_add(all, cases);
+    facts_init(&facts, scenario, scenario->tree, 0);
+    coverage_init(&coverage);
+    coverage_add(&coverage, all, &facts, 0);
+    assert_int_equal(coverage.doubts->len, 1);
+    assert_ptr_equal(g_array_index(coverage.doubts, struct recorded_doubt, 0).difference, &cases->differences[1]);
+    coverage_clear(&coverage);
+    facts_clear(&facts);
+    scenario_free(scenario);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -129,6 +149,7 @@ int main(void)
         cmocka_unit_test(an_active_queue_has_no_leader),
         cmocka_unit_test(a_difference_casts_doubt_unless_an_agreeing_case_is_nearer),
         cmocka_unit_test(an_equal_case_that_agrees_does_not_refute_a_difference),
+        cmocka_unit_test(an_overloaded_recording_casts_doubt_on_losses_but_not_on_the_outage_of_delivery),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
