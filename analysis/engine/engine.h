@@ -1,5 +1,6 @@
-/* The engine through one header: load a scenario, derive its world, simulate a seed, and measure the history. It needs
- * only glib, gsl and libyaml. docs/development/engine.md leads through it, and has an example.
+/* Includes the whole interface of the simulation library (the engine): load a scenario, build its nodes and clients
+ * (the world), simulate it with a random seed, and measure the events. main.c calls engine_init() at the start. The
+ * library needs only glib, gsl and libyaml. docs/development/engine.md leads through it, and has an example.
  *
  * This header is for readers of the source. It is not installed, and can change with any release. */
 #ifndef CRASHQ_ENGINE_H

@@ -1,4 +1,5 @@
-/* The ranges and ticks of the axes of figures. */
+/* Chooses the range, unit, scale (linear or logarithmic) and ticks of a figure's axis, and writes them as gnuplot
+ * commands. The figures of `crashq plot` and of reports first pass in all values that the axis must show. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

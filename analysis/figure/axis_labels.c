@@ -1,5 +1,6 @@
-/* The labels of axes. A unit in a label is never false: the axis counts in this unit if it can. Otherwise its own unit
- * replaces the written one, with a warning. */
+/* Builds the axis labels, with units, for the figures of `crashq plot`, and the column heads of measures in reports. If
+ * the user's label names a unit, the axis counts in this unit if it can. Otherwise the unit of the axis replaces the
+ * written one, with a warning. */
 #include <math.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* The figure of failovers: the outages after each fault, and the phases of each failover. */
+/* Writes the gnuplot data for the figure `failover` of `crashq plot`. It shows the outages after each fault, and the
+ * phases of each change of the leader. An episode is a group of injected faults (strikes) whose outages overlap. */
 #include <math.h>
 
 #include "analysis/figure/lanes.h"

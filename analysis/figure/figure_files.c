@@ -1,5 +1,5 @@
-/* From a script to the files of a figure. gnuplot does not notice a full disk, so it draws into a pipe, and crashq
- * writes the files. */
+/* Assembles the gnuplot script of a figure from the templates in plots/, runs it, and writes the output files, for
+ * `crashq plot` and for reports. gnuplot does not notice a full disk, so it draws into a pipe. */
 #include "analysis/figure/figure.h"
 
 #include <errno.h>

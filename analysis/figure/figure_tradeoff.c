@@ -1,5 +1,6 @@
-/* The figure of a trade-off: a panel for each measure in which the variants differ, above a price such as the confirm
- * latency, with one point for each variant. If points would cover each other, each variant gets a row instead. */
+/* Writes the gnuplot data for the trade-off figure of `crashq plot` and of comparison reports. It plots harms, such as
+ * lost messages, against a price, such as the confirm latency. Each compared configuration (variant) is a point, and
+ * each measure in which they differ has a panel. If points would cover each other, each variant gets a row instead. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

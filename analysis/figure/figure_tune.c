@@ -1,4 +1,6 @@
-/* The figure of `crashq tune`: the measure of each candidate, in the order of their rank. */
+/* Writes the gnuplot data with which `crashq plot` shows a result of `crashq tune`, the search for the best settings.
+ * The figure has the optimised measure of each tried combination of settings (candidate), in the order of their
+ * rank. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

@@ -1,5 +1,6 @@
-/* The faults and outages of a run as bars on a time axis, for figures. A lane is a row of bars: faults, publish outages
- * or delivery outages. figure_events.c reads the bars from a stored result. */
+/* Represents the faults and outages of a run as bars on a time axis, for figure_events.c and figure_failover.c. A lane
+ * is a row of bars: faults, publish outages or delivery outages. figure_events.c reads the bars from a stored
+ * result. */
 #ifndef CRASHQ_LANES_H
 #define CRASHQ_LANES_H
 

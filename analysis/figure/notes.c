@@ -1,4 +1,7 @@
-/* The notes of a figure. By default they are in the picture, because a caption does not travel with the file. */
+/* Writes the footnotes and caption sentences that keep a figure from misleading: a compared configuration (variant)
+ * lacks a value, ended with unfinished messages, or met other faults. By default the notes are in the picture, because
+ * a caption does not travel with the file. It also sizes point symbols (spots) so that overlapping ones stay
+ * visible. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

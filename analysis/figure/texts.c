@@ -1,5 +1,6 @@
-/* The words in a figure. Each text of a legend, a row or an axis passes figure_label(), so one table of labels lets
- * users replace any of them: by the name of a variant or a fault, by a path, or by the words that crashq would show. */
+/* Supplies the labels of figures, and estimates their printed width. Each text of a legend, a row or an axis passes
+ * figure_label(), so one table lets users of `crashq plot` replace any of them: by the name of a configuration
+ * (variant) or a fault, by the path of a measure or a setting, or by the words that crashq would show. */
 #include <string.h>
 
 #include "analysis/figure/figure.h"

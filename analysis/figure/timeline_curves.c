@@ -1,4 +1,5 @@
-/* The panels of a timeline. Each has one measure, with a curve for each variant, and all share the time axis. */
+/* Writes the gnuplot data of the timeline figure, which shows measures over the time of a run; figure_timeline.c calls
+ * it. Each measure has a panel, with a curve for each compared configuration (variant). All share the time axis. */
 #include <math.h>
 #include <stdio.h>
 

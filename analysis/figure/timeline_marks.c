@@ -1,5 +1,6 @@
-/* The lanes above the curves of a timeline: faults, lost, unprocessed and rejected messages, outages and elections. A
- * lane has a row for each variant with such events, and the lane of the faults has one for each fault.
+/* Reads the events (marks) that the timeline figure shows above its curves, and writes them for gnuplot and as CSV:
+ * faults, lost, unprocessed and rejected messages, outages and elections. A lane is the strip for one kind of event. It
+ * has a row for each configuration (variant) with such events; the lane of the faults has one for each fault.
  *
  * The marks come from timeline.csv, because the result.json of a variant can describe another seed than the timeline of
  * its comparison. Older results have only the outages and failovers of result.json. */

@@ -1,4 +1,5 @@
-/* The rule by which a prediction agrees with a measurement. docs/real/live.md explains it. */
+/* Decides whether a prediction of the simulator agrees with a measurement on a real broker, for `crashq live`. A spread
+ * is the median and the range of a measure over several runs. docs/real/live.md explains the rule. */
 #ifndef CRASHQ_AGREEMENT_H
 #define CRASHQ_AGREEMENT_H
 

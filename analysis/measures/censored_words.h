@@ -1,4 +1,5 @@
-/* Says why a measure of a run was cut short, and how to measure it whole. The caller frees each text. */
+/* Writes the sentences that explain a censored measure: a value that is only a bound, because the run ended too early.
+ * They give the reason and a remedy, for result.json and for undecided expectations. The caller frees each text. */
 #ifndef CRASHQ_MEASURES_CENSORED_WORDS_H
 #define CRASHQ_MEASURES_CENSORED_WORDS_H
 

@@ -1,5 +1,5 @@
-/* Censored measures. If the end of a run cuts an outage or a wait short, its value is only a bound. This file keeps the
- * reason, and gives the range of the true value. Private to the recorder. */
+/* Records why the end of a run cut an outage or a wait short, and gives the range of its true length. Such a value is
+ * only a bound (censored). Private to the recorder, which computes the measures of a run from its events. */
 #ifndef CRASHQ_MEASURES_CENSORING_H
 #define CRASHQ_MEASURES_CENSORING_H
 

@@ -1,4 +1,5 @@
-/* Interruptions of the confirms or the deliveries of a queue, as its clients see them.
+/* Tracks the longest gap in the confirms or the deliveries of a queue, as its clients see them. recorder.c, which
+ * collects the measures of a run, reports each attempt and each answer here.
  *
  * A gap lasts from one answer to the next. The first one begins with the first attempt, and one without an end lasts
  * until the last attempt, so a queue that never returns has a long gap. */

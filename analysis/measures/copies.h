@@ -1,6 +1,6 @@
-/* Deep copies of the recorder, which collects the measures of a run from its events. With a copy, each continuation of
- * a saved run has its own measures. Each function is in the file of its type, and its result is freed like the
- * original. */
+/* Declares the deep copies of the recorder, which collects the measures of a run from its events. A run that resumes
+ * from a snapshot (commands/study/experiment/beginning.h) needs a copy to have its own measures. Each function is in
+ * the file of its type, and its result is freed like the original. */
 #ifndef CRASHQ_MEASURES_COPIES_H
 #define CRASHQ_MEASURES_COPIES_H
 

@@ -1,4 +1,5 @@
-/* The measures of disks that fail: the errors, the damaged logs, and the reports of the nodes about them. */
+/* Counts disk errors, damaged logs, repairs and reported data losses during a run, for the table in measures.c. It also
+ * decides whether disk damage explains (excuses) the lost messages of a queue, so that the broker is not blamed. */
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/recorder.h"
 #include "models/base/bits.h"

@@ -1,5 +1,5 @@
-/* Finds the records that a partition has lost after all groups had processed them. No consumer misses such a record
- * today, but a log is kept so that it can be read again.
+/* Counts, for topics.c, the records that a Kafka-style partition has lost (erased) after all consumer groups had
+ * processed them. No consumer misses such a record yet, but a log is kept so that it can be read again.
  *
  * The records that one leader appends are a branch. It grows from the branch of the last record that this leader had.
  * At the end, the partition consists of the newest branch and the beginnings of its ancestors, and all else is erased.

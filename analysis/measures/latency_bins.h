@@ -1,4 +1,5 @@
-/* The latencies of runs as histograms.csv has them. A run keeps only the bins that it has used. */
+/* Extracts the latency histograms of a finished run, and formats those of several runs as the histograms.csv of a
+ * result. A run keeps only the bins that it has used. */
 #ifndef CRASHQ_LATENCY_BINS_H
 #define CRASHQ_LATENCY_BINS_H
 

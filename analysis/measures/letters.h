@@ -1,5 +1,7 @@
-/* Follows dead letters. A message counts for the queue that it was published to, wherever it goes from there. Its
- * journey begins with its first death, and has a stay for each queue that it enters later, however often it does. */
+/* Tracks dead letters, so that a run can count the lost and the waiting ones. A dead letter is a message that its queue
+ * has removed (its death), for example after a TTL, and that can move to another queue. It counts for the queue that it
+ * was published to. Its journey is its history from the first death on, with one stay for each queue that it enters
+ * later, however often it does. */
 #ifndef CRASHQ_LETTERS_H
 #define CRASHQ_LETTERS_H
 

@@ -1,4 +1,5 @@
-/* The measures of failure detectors, elections and failovers. */
+/* Computes a run's measures of failure detection, leader elections and failovers, for the table in measures.c. A
+ * mistake is a false suspicion by a node's failure detector. */
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/measures_parts.h"
 

@@ -1,4 +1,4 @@
-/* The rows `program.*` of the table of measures. They count the mistakes of a user's real client program under
+/* Defines the rows `program.*` of the table of measures. They count the mistakes of a user's real client program under
  * `crashq serve`, such as a missing reconnect. real/programs/verdict supplies the values. In a name, "a|b" defines two
  * measures. */
 #ifndef CRASHQ_MEASURES_PROGRAM_H

@@ -1,4 +1,6 @@
-/* Outages: the periods in which clients were not served. docs/reference/measures.md has the definition.
+/* Measures outages: the periods in which clients were not served. recorder.c, which receives the events of a run,
+ * reports the waits of messages here. A guest is a real client program under `crashq serve`. docs/reference/measures.md
+ * has the definition of an outage.
  *
  * Each message has two waits, which begin when it comes due: for its confirm and for its first delivery. The outages of
  * a queue are the union of the waits that last at least a minimum length. A wait is judged when it ends, so the waits

@@ -1,4 +1,5 @@
-/* Adds up the time in which a condition holds for at least one of several nodes or queues. */
+/* Adds up the time (a spell) in which a condition holds for at least one of several nodes or queues (the holders).
+ * rules.c uses it to measure, for example, how long any node had a memory or disk alarm. */
 #ifndef CRASHQ_SPELL_H
 #define CRASHQ_SPELL_H
 

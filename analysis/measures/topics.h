@@ -1,5 +1,6 @@
-/* The measures of logs. A record counts as delivered when all groups have polled it, and as consumed when all have
- * processed it. It is duplicated whenever one group processes it again. */
+/* Measures Kafka-style topics, which scenarios call logs, from the events that recorder.c passes on during a run. A
+ * record (message) counts as delivered when all consumer groups have polled it, and as consumed when all have processed
+ * it. It is duplicated whenever one group processes it again. */
 #ifndef CRASHQ_MEASURES_TOPICS_H
 #define CRASHQ_MEASURES_TOPICS_H
 

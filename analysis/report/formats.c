@@ -1,4 +1,4 @@
-/* The formats of `crashq report`. */
+/* Lists the output formats of `crashq report`, each with its name, file extension and writer function. */
 #include "analysis/report/report.h"
 
 const struct page_format page_formats[] = {

@@ -1,5 +1,6 @@
-/* Private functions of the reports, which turn result.json into sentences and tables. An entry is one of the compared
- * configurations in that file. A harm is a bad effect on clients, such as lost messages or an outage. */
+/* Declares the private helpers with which reports turn result.json into sentences and tables. An entry is one of the
+ * compared configurations in that file. A harm is a bad effect on clients, such as lost messages or an outage. Traits
+ * and aims are criteria for comparing entries (traits.c). */
 #ifndef CRASHQ_REPORT_INTERNAL_H
 #define CRASHQ_REPORT_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* A report before it has a format. Each result becomes a report of blocks, with the test cases that CI sees.
+/* Defines a report independently of its output format: a list of blocks, such as sentences, tables and figures, with
+ * the test cases that CI sees. Commands fill it from their results, and the files write_*.c render it.
  *
  * The terminal is one of the formats. It leaves out headings, notes, figures and definitions, and shows details only
  * with --verbose, but it states the same conclusion. A new format is a file write_NAME.c and a row in formats.c.

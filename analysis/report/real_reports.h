@@ -1,5 +1,6 @@
-/* The reports about real software, which the folders real/brokers/report and real/programs/report define. The
- * references are weak: in a build without real/, each of these functions is NULL. */
+/* Declares the report builders for results about real brokers and real client programs, so that result_report.c and
+ * report_run.c can call them. real/brokers/report and real/programs/report define them. The references are weak: in a
+ * build without real/, each of these functions is NULL. */
 #ifndef CRASHQ_REAL_REPORTS_H
 #define CRASHQ_REAL_REPORTS_H
 

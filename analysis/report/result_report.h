@@ -1,4 +1,5 @@
-/* From a result to its report. A kind of result is a row of `report_kinds` in result_report.c, and a function.
+/* Builds the report of a command's result, for the terminal and for `crashq report`. A `struct subject` holds the
+ * parsed result.json and the report to fill. Each kind of result has a builder in `report_kinds` (result_report.c).
  *
  * The command that makes a result passes the text of its result.json, and `crashq report` passes its directory. So
  * each fact that the terminal shows must be in result.json. Only figures and details may need the other files.

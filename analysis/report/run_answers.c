@@ -1,4 +1,6 @@
-/* The conclusion of a run: its losses, its outages, and other effects on clients. The statements cover all seeds. */
+/* Writes the summary sentences (answers) about lost messages at the top of a run's report; they cover all seeds. It
+ * also has the phrases that outage_answers.c and effect_answers.c use, such as "140 ms on average and 200 ms at
+ * most". */
 #include "analysis/report/internal.h"
 
 #include <math.h>

@@ -1,4 +1,4 @@
-/* The tables of a run. With several seeds, a value is the mean over them. */
+/* Adds the tables of outages, faults and measures to the report of a run. With several seeds, a value is their mean. */
 #ifndef CRASHQ_RUN_TABLES_H
 #define CRASHQ_RUN_TABLES_H
 

@@ -1,5 +1,6 @@
-/* The criteria (traits) by which a report compares variants or the points of a sweep: the kinds of harm, and the stored
- * measures. */
+/* Reads and compares the criteria by which the report of a comparison or a parameter sweep rates its configurations
+ * (entries). A trait is one stored measure or one kind of harm, such as lost messages. An aim is a latency or a group
+ * of harms that the recommendation (advice.c) minimises. */
 #include <math.h>
 
 #include "analysis/report/internal.h"

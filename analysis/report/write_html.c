@@ -1,5 +1,5 @@
-/* A report as one HTML file. Its content security policy forbids every request and every script except our own. Figures
- * are images, so their identifiers and texts cannot reach the page. */
+/* Renders a report (page.h) as one HTML file, for `crashq report`. Its content security policy forbids every request
+ * and every script except our own. Figures are images, so their identifiers and texts cannot reach the page. */
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/page.h"

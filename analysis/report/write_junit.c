@@ -1,5 +1,5 @@
-/* A report as JUnit XML, with a suite for each result. A result that decided nothing is an error, so CI is not green
- * after a vacuous or interrupted run. */
+/* Renders reports (page.h) as JUnit XML for `crashq report`, with a test suite for each result. A result that decided
+ * nothing is an error, so CI is not green after a run that was interrupted or tested nothing (vacuous). */
 #include "analysis/report/page.h"
 
 static void attribute(GString *out, const char *name, const char *text)

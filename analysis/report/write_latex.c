@@ -1,5 +1,6 @@
-/* The tables of a report as LaTeX. The file needs no package, so a paper can \input it or copy a table from it. It uses
- * the rules of booktabs if the paper has loaded them. Outside a document, it is a document itself. */
+/* Renders the tables of a report (page.h) as LaTeX, for `crashq report`. The file needs no package, so a paper can
+ * \input it or copy a table from it. It uses the rules of booktabs if the paper has loaded them. Outside a document, it
+ * is a document itself. */
 #include <math.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* A report in GitHub's Markdown, for a pull request: the conclusion is open, and each section is folded. */
+/* Renders a report (page.h) in GitHub's Markdown, so that `crashq report` can supply a comment for a pull request. The
+ * conclusion is visible, and each section is folded. */
 #include <string.h>
 
 #include "analysis/report/page.h"

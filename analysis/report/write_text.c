@@ -1,4 +1,4 @@
-/* A report as plain text, for the terminal. A report has this order:
+/* Renders a report (page.h) as plain text. Commands print their results to the terminal with it, in this order:
  *
  *   title and origin
  *   the conclusion, a line for each statement

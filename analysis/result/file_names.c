@@ -1,4 +1,5 @@
-/* Names of files and folders in a result. */
+/* Names the result folder for each cause of failure that `crashq hunt`, the search over random seeds, has found. It
+ * also tells whether such a cause counts as failed or as untested, and whether a directory has a given file. */
 #include "analysis/result/result.h"
 
 #define NAME_BYTES_MAX 230 /* of a directory; the text of a CHECK can be longer than file systems permit */

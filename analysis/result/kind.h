@@ -1,4 +1,5 @@
-/* The field `kind` of a result, which tells its readers which other fields it has. */
+/* Lists the kinds of results, such as a run or a sweep. Commands store one in the field `kind` of result.json, which
+ * tells readers such as `crashq report` which other fields the file has. */
 #ifndef CRASHQ_RESULT_KIND_H
 #define CRASHQ_RESULT_KIND_H
 

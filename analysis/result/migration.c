@@ -1,5 +1,6 @@
-/* Results of 0.5.0 and earlier have no `kind`, and state some facts only in a sentence. This file adds the missing
- * fields in memory. The phrases here are those of the old releases, so they do not follow changes of wording. */
+/* Upgrades the parsed result.json of release 0.5.0 or earlier in memory, so that readers see the current fields. Those
+ * results have no `kind`, and state some facts only in a sentence. The phrases here are those of the old releases, so
+ * they do not follow changes of wording. */
 #include "analysis/result/result.h"
 
 #include <string.h>

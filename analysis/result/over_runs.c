@@ -1,4 +1,5 @@
-/* Summarises one measure over the runs of a result, in words and as JSON. */
+/* Accumulates the statistics of one measure over the runs of a result, such as its mean and its maximum. It formats
+ * them as JSON for the `summary` of result.json, and in words for reports. */
 #include "analysis/result/result.h"
 
 #include <math.h>

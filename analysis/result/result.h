@@ -1,4 +1,6 @@
-/* Results on disk: the names of their files, and the reader for any release. */
+/* Declares the readers and the file names of a result: the directory that a command writes, with result.json, CSV files
+ * and the reproducer repro.yaml. `crashq report`, `plot` and `replay` use them, also for results of earlier
+ * releases. */
 #ifndef CRASHQ_ANALYSIS_RESULT_H
 #define CRASHQ_ANALYSIS_RESULT_H
 

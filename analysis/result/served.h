@@ -1,6 +1,6 @@
-/* The scenario of `crashq serve`, in which a real client program (the guest) uses the simulated broker. The session
- * adds queues, faults and client inputs to the scenario file. A result stores these additions in program.json and
- * inputs.bin, so that the run can be repeated. */
+/* Extends the scenario of `crashq serve`, in which a real client program (the guest) uses the simulated broker. The
+ * session adds queues, faults and client inputs to those of the scenario file. A result stores these additions in
+ * program.json and inputs.bin, so that the run can be repeated. */
 #ifndef CRASHQ_RESULTS_SERVED_H
 #define CRASHQ_RESULTS_SERVED_H
 

@@ -1,4 +1,5 @@
-/* Rules for all files that crashq reads back: their version, and their text. */
+/* Reads a file of a stored result into memory, for the JSON, CSV and YAML readers. It also words their common errors:
+ * the file is missing, is damaged, or comes from a newer crashq. */
 #include "analysis/result/result.h"
 
 #include <stdio.h>

@@ -1,4 +1,5 @@
-/* The reader of all JSON files that crashq stores. It gives a tree, which fields.c reads. */
+/* Parses a JSON file that crashq has stored, such as result.json, and checks the version of its format. Commands that
+ * open a result get a tree, which they query through fields.c. It also reads the stored verdict from such a tree. */
 #include "analysis/result/result.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
-/* The measures in the result.json of `crashq run` are those of one run. Its `summary` covers all runs: it has an entry
- * for each measure that differs between them, their longest outages, and the number of tests of each property. */
+/* Reads the `summary` in the result.json of `crashq run` for reports, and reconstructs it for older results. The other
+ * measures in that file are those of one run. The summary covers all runs: it has an entry for each measure that
+ * differs between them, their longest outages, and the number of tests of each property (a guarantee of the broker). */
 #include "analysis/result/result.h"
 
 #include <math.h>

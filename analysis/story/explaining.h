@@ -1,5 +1,6 @@
-/* The state of an explanation: a selection of the few events of a run that show why a property, such as durability,
- * broke. explanation.c collects the events, and weights.c rates their importance. Private to these two files. */
+/* Defines the state of an explanation: a selection of the few events of a run that show why a guarantee (property),
+ * such as durability, broke. explanation.c collects the events, and weights.c rates them. Private to these two
+ * files. */
 #ifndef CRASHQ_STORY_EXPLAINING_H
 #define CRASHQ_STORY_EXPLAINING_H
 

@@ -1,4 +1,5 @@
-/* Selects the few events that explain a broken property.
+/* Selects the few events of a run that show the user why a guarantee (property) of the broker, such as durability,
+ * broke. The selection is the story, and a mismatch holds the facts of the violation.
  *
  * An explanation collects the events of a run, with the steps of replication, until the property breaks. The mismatch
  * then names the messages, nodes, terms and entries that matter. If it names no message although clients wait, the

@@ -1,5 +1,5 @@
-/* history.csv: the events of a real run. A trace reads them, because it cannot repeat the run. Each run of a live
- * result has a directory seed-N with this file. */
+/* Writes and reads history.csv, the events of a run on a real broker. `crashq trace` and reports read them, because
+ * they cannot repeat the run. Each run in a result of `crashq live` has a directory seed-N with this file. */
 #include "analysis/story/story.h"
 
 #include <math.h>

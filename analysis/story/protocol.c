@@ -1,6 +1,6 @@
-/* The steps of replication as events of the kind EVENT_PROTOCOL: votes, entries, snapshots, repairs of logs, the
- * sessions between nodes, compactions, and the requests of members. They follow from the frames that nodes send, and
- * from their reports about their logs.
+/* Derives the steps of replication as events (EVENT_PROTOCOL), and words them for event lists such as `crashq trace`:
+ * votes, entries, snapshots, repairs of logs, sessions between nodes, compactions, and requests of group members. They
+ * follow from the network messages (frames) that nodes send, and from their reports about their logs.
  *
  * A position is a term (upper half) and an index (lower half). The operations of a passive queue count as entries. */
 #include "analysis/story/story.h"

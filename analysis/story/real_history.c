@@ -1,4 +1,5 @@
-/* The events and the logs of a run on a real broker, and the lines of these logs that a story quotes.
+/* Loads the stored events and log files of a run on a real broker. It also selects the log lines (quotes) that are
+ * shown to the user beside the events of that run.
  *
  * All three brokers begin a line with its date and time, and name the same few things with the same words. So one
  * pattern serves them all. */

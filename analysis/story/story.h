@@ -1,4 +1,5 @@
-/* Tells the events of a run or a counterexample as text, JSON or a diagram. */
+/* Turns a simulated run, or a counterexample of the model checker, into a list of readable events (a story).
+ * `crashq trace` and reports show it as text, JSON or a sequence diagram. */
 #ifndef CRASHQ_ANALYSIS_STORY_H
 #define CRASHQ_ANALYSIS_STORY_H
 

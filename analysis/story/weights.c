@@ -1,4 +1,5 @@
-/* Weighs the events of a run, so that the explanation of a broken property shows the important ones.
+/* Rates the importance (weight) of each event of a run. explanation.c then selects the events that show why a guarantee
+ * (property), such as durability, broke; that selection is the story.
  *
  * Some causes concern no message: a coordinator that changes, a reconnection, or a compaction before a crash. So the
  * story also has the last such events of the actors that matter. */

@@ -1,4 +1,4 @@
-/* Fields of the CSV files that crashq writes (RFC 4180).
+/* Quotes the fields of the CSV files that crashq writes (RFC 4180), and guards them against evaluation as formulas.
  *
  * A spreadsheet evaluates a field that begins with =, +, - or @, even in quotes. Such a field gets an apostrophe in
  * front, unless it is a number. So does a field that already looks guarded, which makes the guard reversible. */

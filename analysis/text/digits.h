@@ -1,4 +1,5 @@
-/* Numbers for CSV files. A large study has millions of them, and printf() would take most of the time of a merge. */
+/* Formats a double as "%.9g" does, but faster, for CSV files. A large result has millions of numbers, and printf()
+ * would take most of the time of `crashq merge`. */
 #ifndef CRASHQ_DIGITS_H
 #define CRASHQ_DIGITS_H
 

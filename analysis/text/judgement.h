@@ -1,8 +1,7 @@
-/* The one record that every judge returns, its ranking, and the words of a verdict.
- *
- * A judge lists a judgement for each thing that it has looked at: an expectation, the promises of a run, a cause of a
- * hunt, a symptom of a program, a case of a report. The worst outcome in the list gives the exit status and the stored
- * word. A list holds only if something in it has held, so an empty list and a forgotten outcome never hold. */
+/* Combines the outcomes of single checks (judgements) into a command's exit status and its verdict in result.json. A
+ * command lists one judgement for each thing that it has checked, such as an expectation of the scenario or a guarantee
+ * of the broker. The worst outcome decides. "Held" means passed. A list holds only if something in it has held, so an
+ * empty list and a forgotten outcome never hold. */
 #ifndef CRASHQ_JUDGEMENT_H
 #define CRASHQ_JUDGEMENT_H
 

@@ -1,4 +1,5 @@
-/* The formats of all numbers that people read, in terminals, pages and figures. The caller frees each char*. */
+/* Formats measured values, bounds and confidence intervals with a suitable unit, for the terminal, reports and figures.
+ * The caller frees each char*. */
 #ifndef CRASHQ_NUMBERS_H
 #define CRASHQ_NUMBERS_H
 

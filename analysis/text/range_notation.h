@@ -1,4 +1,5 @@
-/* How a range of numbers is written. The code that lays out tables parses their cells with the same constants. */
+/* Defines the words before a value that is only a bound, as in "at least 5 s". The code that lays out tables parses
+ * their cells with the same constants. */
 #ifndef CRASHQ_TEXT_RANGE_NOTATION_H
 #define CRASHQ_TEXT_RANGE_NOTATION_H
 

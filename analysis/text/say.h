@@ -1,4 +1,4 @@
-/* How a command ends, and its messages about errors. */
+/* Defines the exit statuses of all commands, and prints their error messages with control characters escaped. */
 #ifndef CRASHQ_SAY_H
 #define CRASHQ_SAY_H
 

@@ -1,5 +1,6 @@
-/* The table of all kinds of harm that clients can suffer, such as lost messages, duplicates and outages, the worst
- * first. Each row has the severity, the words for reports, and the measure that counts the harm, less its `parts`. */
+/* Lists all kinds of harm that clients can suffer, such as lost messages, duplicates and outages, the worst first, and
+ * computes their amounts for reports and for `expect.harm`. Each row has the severity, the words for reports, and the
+ * measure that counts the harm, less its `parts`. */
 #include "analysis/text/severity.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* The one ranking of harm. Each conclusion begins with the worst harm that occurred, whether or not the configuration
+/* Ranks the kinds of harm that clients can suffer, from outages up to lost messages, for reports and for the scenario's
+ * `expect.harm`. The conclusion of a report begins with the worst harm that occurred, whether or not the configuration
  * permits it, and a result is green only without any. */
 #ifndef CRASHQ_SEVERITY_H
 #define CRASHQ_SEVERITY_H

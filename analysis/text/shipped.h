@@ -1,4 +1,4 @@
-/* The data that ships with the program: the folders `plots` and `scenarios`. */
+/* Finds the data that ships with crashq: the templates in `plots`, and the examples in `scenarios`. */
 #ifndef CRASHQ_SHIPPED_H
 #define CRASHQ_SHIPPED_H
 

@@ -1,4 +1,5 @@
-/* Names and definitions of measures, and lists, for figures and reports. The caller frees each char*. */
+/* Gives measures such as "messages.lost" their readable names and definitions, for figures and reports. It also joins
+ * names into lists such as "a, b and c". The caller frees each char*. */
 #ifndef CRASHQ_WORDS_H
 #define CRASHQ_WORDS_H
 

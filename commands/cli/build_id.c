@@ -1,4 +1,5 @@
-/* Reads the build ID of the running program. The build ID is an ELF note, see elf(5). */
+/* Reads the build ID of the running program: an ELF note, see elf(5). Partial results (shards, and the journal for
+ * --resume) store it to identify the build that made their runs. */
 #include "commands/cli/cli.h"
 
 #include <link.h>

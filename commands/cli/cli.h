@@ -1,4 +1,5 @@
-/* The surroundings of a command: its options, exit status, messages, progress and signals. */
+/* Declares the services that all subcommands of crashq share: printing, the progress display, the handling of
+ * interrupts, and the lookup of a command by its name. */
 #ifndef CRASHQ_COMMANDS_CLI_H
 #define CRASHQ_COMMANDS_CLI_H
 

@@ -1,4 +1,5 @@
-/* A command, and the table of its options. The table gives the parser, --help, the man page and the completion.
+/* Defines how a subcommand of crashq declares itself and its options. One table of options drives the parser, --help,
+ * the man page and the bash completion.
  *
  * The file of a command defines OPTIONS as the type of its struct of options. The macros below then name members of
  * that struct, and do not compile if a member has the wrong type. See docs/development/adding-commands.md. */

@@ -1,4 +1,5 @@
-/* crashq describe: prints one of the descriptions of describe.h. */
+/* crashq describe: prints the man page, the bash completion or a JSON Schema of scenario files, which `make install`
+ * installs. describe_keys() lists the keys that are valid at one place of a scenario. */
 #include "commands/cli/describe.h"
 
 struct describe_options {

@@ -1,5 +1,5 @@
-/* Descriptions of crashq for other programs: a man page, bash completion and a JSON Schema of scenarios. All three come
- * from the tables of commands, options and keys, so a new row appears in them by itself. */
+/* Declares the generators behind `crashq describe`: a man page, bash completion and a JSON Schema of scenarios. All
+ * three come from the tables of commands, options and keys, so a new row appears in them by itself. */
 #ifndef CRASHQ_DESCRIBE_H
 #define CRASHQ_DESCRIBE_H
 

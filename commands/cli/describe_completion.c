@@ -1,4 +1,5 @@
-/* The completion for bash. Where it offers no words, bash completes the names of files. */
+/* Prints the bash completion script for `crashq describe completion`, from the tables of commands and options. Where
+ * the script offers no words, bash completes the names of files. */
 #include "commands/cli/cli.h"
 #include "commands/cli/describe.h"
 

@@ -1,4 +1,5 @@
-/* The page crashq(1), in the macros of man(7). */
+/* Prints the man page crashq(1) for `crashq describe man`, from the tables of commands and options, in man(7)
+ * macros. */
 #include "commands/cli/cli.h"
 #include "commands/cli/describe.h"
 

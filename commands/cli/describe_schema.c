@@ -1,4 +1,5 @@
-/* A JSON Schema (draft 7) of scenarios, with one definition for each place of keys.
+/* Prints a JSON Schema (draft 7) of scenario files for `crashq describe schema`. It has one definition for each kind of
+ * YAML mapping (a place of keys), such as a queue or a fault.
  *
  * It lets an editor complete and explain keys, and mark unknown keys, wrong words and counts out of range. Units and
  * relations between keys are left to `crashq validate`, so that the schema accepts the valid scenarios. */

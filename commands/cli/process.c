@@ -1,4 +1,5 @@
-/* The process in its surroundings: signals, closed streams, and the limits that batch systems set. */
+/* Prepares the crashq process for signals, closed standard streams, and the resource limits that batch systems set.
+ * Long commands poll cli_interrupted() to stop cleanly after Ctrl-C or an error of the system. */
 #include "commands/cli/cli.h"
 
 #include <errno.h>

@@ -1,4 +1,6 @@
-/* The groups of options that several commands share, with their rows for the table of a command (command.h). */
+/* Declares the command-line options that several commands share, such as --set and --runs (together a request), with
+ * their rows for an option table (command.h). Its functions load the scenario, and build the line that repeats a
+ * run. */
 #ifndef CRASHQ_CLI_REQUEST_H
 #define CRASHQ_CLI_REQUEST_H
 

@@ -1,4 +1,5 @@
-/* crashq explore: a page on which each click edits a scenario, which is then run again.
+/* Declares the private parts of `crashq explore`. That command serves a local web page on which each click edits a
+ * scenario, which is then run again.
  *
  * The page holds the text of the scenario, and sends it with each *order*. The server keeps nothing between orders, and
  * never parses one. It forks a *worker*, which parses the order, edits the text and performs the ordinary commands. So

@@ -1,5 +1,6 @@
 /* Describes a loaded scenario as JSON for the web page of `crashq explore`: the settings that the user can change
- * (controls), and the faults for the timeline. */
+ * (controls), and the faults for the timeline. It also gives the reason (excess) if the page must not run the scenario:
+ * it is too large, is a parameter sweep, or starts a real broker. */
 #include "commands/lab/explore/internal.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Carries the changes of a tree back into its YAML, so that the user's comments and layout stay.
+/* Updates the YAML text of a scenario after `crashq explore` has edited its parsed tree (edit.c), so that the user's
+ * comments and layout stay.
  *
  * It walks the old tree, the wanted one and libyaml's document side by side, and copies the text between the places
  * that differ. A mapping or a list in brackets is written anew if its entries change. In a block, whole lines come and

@@ -1,4 +1,4 @@
-/* The URLs of `crashq explore`, and their access checks.
+/* Opens the local web server of `crashq explore`, routes its URLs, and checks the access of each request (the gate).
  *
  * The port is on loopback, where other users and the pages of other sites can reach it, too. The token in each path
  * keeps both out. The header Host defeats a foreign name that resolves to loopback, and the header Origin a foreign

@@ -1,6 +1,6 @@
-/* The requests of the page of `crashq explore` that need a simulation. Each performs an ordinary command on the text of
- * the page, and reads its result folder as `crashq report` does. So the page shows the result of that command, and has
- * no path of its own to a verdict. */
+/* Answers those requests (tasks) of the web page of `crashq explore` that need a simulation; work.c calls them. Each
+ * runs an ordinary command on the page's scenario, and reads its result folder as `crashq report` does. So the page
+ * shows the result of that command, and computes no verdict of its own. */
 #include "commands/lab/explore/internal.h"
 
 #include <fcntl.h>

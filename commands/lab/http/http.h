@@ -1,5 +1,6 @@
-/* An HTTP port: of a simulated node, or of `crashq explore`. The port of a dead process refuses connections, and that
- * of a silent node leaves requests unanswered. GLib's default main context drives it, or the caller does. */
+/* Serves HTTP on one port, for `crashq explore` or for the management API and the metrics of a simulated broker node.
+ * The port of a dead process refuses connections, and that of a silent node leaves requests unanswered. GLib's default
+ * main context drives it, or the caller does. */
 #ifndef CRASHQ_LAB_HTTP_H
 #define CRASHQ_LAB_HTTP_H
 

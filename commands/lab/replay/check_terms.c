@@ -1,5 +1,6 @@
-/* Helpers that the model checker (`crashq check`) shares with `crashq replay`. They derive the guarantees (properties)
- * that a scenario demands, such as durability for `lost: 0`, and name counterexamples (traces) and their actions. */
+/* Derives the guarantees (properties) that a scenario demands, such as durability for `lost: 0`, and names
+ * counterexamples (traces) and their actions. The model checker (`crashq check`) and `crashq replay` share this
+ * file. */
 #include "commands/lab/replay/replay.h"
 
 #include "analysis/measures/expect.h"

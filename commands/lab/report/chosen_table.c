@@ -1,4 +1,5 @@
-/* The table of `crashq report --measure`: a row for each variant or combination, and a column for each measure. */
+/* Builds the table of the measures that the user chooses with `crashq report --measure`. It has a row for each compared
+ * configuration and a column for each measure, and replaces all of the report but its conclusion. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

@@ -1,5 +1,5 @@
-/* Helpers of `crashq report`. A result stores no events, so the report simulates a stored run again (retells it) for
- * its event tables, its diagrams and its animation (the film). */
+/* Declares the helpers of `crashq report`. A simulated result stores no events, so the report simulates a stored run
+ * again (retells it) for its event tables, its diagrams and its animation (the film). A tape records such events. */
 #ifndef CRASHQ_LAB_REPORT_H
 #define CRASHQ_LAB_REPORT_H
 

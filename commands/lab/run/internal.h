@@ -1,4 +1,5 @@
-/* Private functions of `crashq run` and `crashq compare`, including their sweeps. */
+/* Declares the private steps of `crashq run` and `crashq compare`: run a parameter sweep, verify determinism, build
+ * result.json, and print (tell) and store the result. */
 #ifndef CRASHQ_RUN_INTERNAL_H
 #define CRASHQ_RUN_INTERNAL_H
 

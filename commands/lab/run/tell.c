@@ -1,4 +1,5 @@
-/* Shows the result of `crashq run` or `crashq compare`, and stores it. */
+/* Prints (tells) the result of `crashq run` or `crashq compare` as a terminal report or as JSON, and stores its files.
+ * A study is a comparison of configurations or a parameter sweep. */
 #include "commands/lab/run/internal.h"
 
 #include "analysis/report/report.h"

@@ -1,6 +1,6 @@
-/* The templates (themes) of the random scenarios that `crashq hunt --swarm` gives to the model checker. Each node,
- * client and message multiplies the states, so they are small. Their faults come from the bounds under `check`, which
- * allow only some kinds each: the search then reaches schedules with several faults. */
+/* Defines the templates (themes) of the random scenarios that `crashq hunt --swarm` gives to the model checker. Each
+ * node, client and message multiplies the states, so the scenarios are small. Their faults come from the bounds under
+ * `check`, which allow only some kinds each: the checker then reaches executions with several faults. */
 #include "commands/lab/search/drawing.h"
 
 const struct theme_range check_ranges[] = {

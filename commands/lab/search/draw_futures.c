@@ -1,5 +1,6 @@
-/* Chooses the moments at which `crashq hunt --swarm` branches a run, and draws the faults of each continuation
- * (branches.h). */
+/* Chooses the moments at which `crashq hunt --swarm`, the random search for failures, saves a run to try extra faults
+ * from there. It generates (draws) the faults of each such attempt (a future), and builds the ordinary scenario that
+ * repeats one. `struct branches` has all futures of a run; branches.c simulates them. */
 #include <string.h>
 
 #include "commands/lab/search/branches.h"

@@ -1,6 +1,6 @@
-/* Templates for the random Kafka-style scenarios of `crashq hunt --swarm`. Each row gives the possible values of a
- * setting: "-|3*2" means the default or, three times as often, 2 (range.h). draw_themes.c has the weight and the faults
- * of each template. */
+/* Defines the templates (themes) for the random Kafka-style scenarios of `crashq hunt --swarm`. Each row gives the
+ * possible values of a setting: "-|3*2" means the default or, three times as often, 2 (range.h). draw_themes.c has the
+ * weight and the faults of each template. */
 #include "commands/lab/search/drawing.h"
 
 /* Kafka's rules together: in-sync sets fall below their minimum, crashed replicas return, and producers repeat. */

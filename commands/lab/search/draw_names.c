@@ -1,6 +1,6 @@
-/* The values of <node>, <queue>, <rate> and the other placeholders in the ranges from which `crashq hunt --swarm` draws
- * settings (range.h). They follow from the scenario so far. Its fixed keys are not checked yet, so a value of the wrong
- * type counts as missing. */
+/* Expands <node>, <queue>, <rate> and the other placeholders in the patterns (range.h) from which `crashq hunt --swarm`
+ * picks random settings. It also reads settings of the partly generated scenario (the drawing) for the other draw_*.c.
+ * The keys that the user has fixed are not checked yet, so a value of the wrong type counts as missing. */
 #include <string.h>
 
 #include "commands/lab/search/drawing.h"

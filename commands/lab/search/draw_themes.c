@@ -1,6 +1,7 @@
-/* Themes: templates for the random scenarios of `crashq hunt --swarm`. Some situations need five or six settings at
- * once, which independent draws seldom give. So most of the scenarios have a theme: it replaces a few ranges, and
- * begins the faults with its own storms. All other keys keep the ranges of the table. */
+/* Defines the templates (themes) for the random scenarios of `crashq hunt --swarm`, and picks one. Some situations need
+ * five or six settings at once, which independent random choices seldom give. So most scenarios have a theme: it
+ * replaces the possible values (ranges) of a few keys, and begins the faults with its own repeated ones (storms). All
+ * other keys keep the ranges of the table of keys. */
 #include "commands/lab/search/drawing.h"
 
 /* Hundreds of elections over slow links and disks. Nodes return before the frames to them have arrived. */

@@ -1,5 +1,5 @@
-/* The state of one attempt to generate (draw) a random scenario for `crashq hunt --swarm`. A theme is a template for
- * such scenarios, and a storm is a repeated fault. Private to commands/lab/search.
+/* Defines the state of one attempt to generate (draw) a random scenario for `crashq hunt --swarm`. A theme is a
+ * template for such scenarios, and a storm is a repeated fault. Private to commands/lab/search.
  *
  * Each decision has a path, the digest of the names that lead to it, and its own random numbers. So one decision can be
  * made anew while all others stay. */

@@ -1,6 +1,6 @@
-/* A hunt searches seeds for failures, and groups them by cause. Its seeds run one scenario, or with --swarm each draws
- * its own. If the run of such a seed holds, it can branch (branches.h), and every `check_every`th seed also draws a
- * check (small_check.c).
+/* Defines the state of `crashq hunt`, which runs many random seeds and groups their failures by cause. All seeds run
+ * one scenario, or with --swarm each generates (draws) its own. If such a run passes, it can be retried with extra
+ * faults (branches.h), and every `check_every`th seed also gives a small scenario to the model checker (small_check.c).
  *
  * Only the number of seeds and the first seed of each cause are kept, so memory does not grow with the number of runs.
  * Seeds count in their order, so a hunt that ends after N seeds has the counts of one with --runs N. */

@@ -1,5 +1,6 @@
-/* Writes and reads the files of `crashq hunt`, which searches random seeds for failures. result.json has the whole
- * state, so a hunt can continue from it. A group counts the seeds that failed for the same cause. */
+/* Keeps the findings of `crashq hunt`, which searches random seeds for failures, decides its verdict, and writes and
+ * reads its files. result.json has the whole state, so a hunt can continue from it. A group counts the seeds that
+ * failed for the same cause. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* Private functions of `crashq hunt`, which searches for failing runs, and `crashq shrink`, which reduces them. */
+/* Declares the private functions of `crashq hunt`, which searches for failing runs, and `crashq shrink`, which reduces
+ * them. A candidate is a smaller scenario that may still fail. A small check is a short run of the model checker. */
 #ifndef CRASHQ_SEARCH_INTERNAL_H
 #define CRASHQ_SEARCH_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* The language in which the table of keys says what the swarm draws, such as "3*-|never|exponential(<1..50>ms)":
+/* Picks (draws) a random value of a setting for `crashq hunt --swarm`; `dice` is a stream of random numbers. The table
+ * of scenario keys gives the possible values as a pattern (range), such as "3*-|never|exponential(<1..50>ms)":
  *
  *     a|b       one of these alternatives
  *     3*a       this alternative has the weight 3 instead of 1

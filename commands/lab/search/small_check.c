@@ -1,4 +1,5 @@
-/* Runs the model checker on a small random scenario of `crashq hunt --swarm`, up to a number of states. */
+/* Runs the model checker on a small random scenario of `crashq hunt --swarm`, up to a number of states. If it finds a
+ * counterexample (trace), small_check_reduce() shrinks the scenario and stores the result. */
 #include "commands/lab/search/internal.h"
 
 #include "analysis/result/result.h"

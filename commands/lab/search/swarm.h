@@ -1,5 +1,5 @@
-/* Draws whole scenarios: cluster, queues, routes, clients and faults. Each scenario uses only some features, and those
- * heavily ("Swarm Testing", Groce et al. 2012).
+/* Generates (draws) whole random scenarios for `crashq hunt --swarm`: cluster, queues, routes, clients and faults. Each
+ * scenario uses only some features, and those heavily ("Swarm Testing", Groce et al. 2012).
  *
  * The table of keys gives the ranges (range.h). The loader alone decides what is valid: a value that it refuses is
  * drawn again. So a new key takes part without code in this folder. */

@@ -1,4 +1,5 @@
-/* crashq tune: finds the best values of `vary` that meet `expect` (commands/lab/tune/tune.h), and writes the result. */
+/* crashq tune: finds the best combination of the settings that a scenario lists under `vary`, among those that meet its
+ * assertions under `expect`. This file handles the options and writes the result; tune.c runs the candidates. */
 #include "analysis/report/report.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/tune/tune.h"

@@ -1,5 +1,5 @@
-/* The state of a run shortly before its first fault. Repetitions without some of the faults continue from it. Private
- * to this folder. */
+/* Simulates a run, and saves a snapshot (its beginning) shortly before the first fault. proof.c resumes from it without
+ * some of the faults, to find the cause of a loss or an outage. Private to this folder. */
 #ifndef CRASHQ_EXPERIMENT_BEGINNING_H
 #define CRASHQ_EXPERIMENT_BEGINNING_H
 
