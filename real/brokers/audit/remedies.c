@@ -1,5 +1,5 @@
-/* The table of configuration changes (remedies) that `crashq audit` tries, such as more replicas. With a profile, a
- * row applies only if the real broker has such a setting. */
+/* Defines the configuration changes (remedies) that `crashq audit` tries, such as more replicas, as rows of a table.
+ * With a profile, a row applies only if the real broker has such a setting. */
 #include "real/brokers/audit/remedies.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
-/* Applies the remedies of `crashq audit` to the definitions of a broker. Only one policy applies to a queue, and a
- * queue skips a policy that has one key which its type lacks. So a changed type can change all settings of a queue. The
- * rewrite therefore has three steps:
+/* Edits a broker's exported definitions so that they have the changes (remedies) that `crashq audit` proposes. Only one
+ * policy applies to a queue, and a queue skips a policy that has one key which its type lacks. So a changed type can
+ * change all settings of a queue. The rewrite therefore has three steps:
  *
  *   1. It changes the declaration of each queue, and computes the policy that the queue should have.
  *   2. It removes keys from a policy if all its queues want that.

@@ -1,5 +1,5 @@
-/* The shell script that applies the changes proposed by `crashq audit`. commands.sh lists the steps, and steps.bash
- * has their functions, from the folder steps/. */
+/* Writes the shell script that applies the changes proposed by `crashq audit`. commands.sh lists the steps, and
+ * steps.bash has their functions, from the folder steps/. */
 #ifndef CRASHQ_AUDIT_SCRIPT_H
 #define CRASHQ_AUDIT_SCRIPT_H
 

@@ -1,7 +1,8 @@
-/* Searches for the changes of the configuration (remedies) that `crashq audit` proposes. A goal is a harmful figure of
- * a kind in a failure. Some goals need several changes, such as a durable queue and persistent messages. So a round
- * first adds all remedies that could help. It then leaves out one after the other, the largest change first, and keeps
- * a remedy for each kind that has a goal which gets worse without it.
+/* Searches for the configuration changes (remedies) that `crashq audit` proposes as its plan. A kind is a group of
+ * equal queues. A figure is one result of a kind in a simulated failure, such as lost messages, and a goal is a harmful
+ * figure that the plan should improve. Some goals need several changes, such as a durable queue and persistent
+ * messages. So a round first adds all remedies that could help. It then leaves out one after the other, the largest
+ * change first, and keeps a remedy for each kind that has a goal which gets worse without it.
  *
  * These comparisons are probes: each repeats only the case that gave the figure of its goal. A probe can miss a case
  * that has become the worst one, and a remedy can bring a new risk. So a round ends with the whole table of its plan,

@@ -1,4 +1,5 @@
-/* A setup of `crashq audit`: a loaded scenario, and the proposed changes (remedies) that were applied to it. */
+/* Loads a scenario for `crashq audit`, and applies proposed configuration changes (remedies) to it. The scenario with
+ * its changes is a setup. */
 #ifndef CRASHQ_AUDIT_SETUP_H
 #define CRASHQ_AUDIT_SETUP_H
 

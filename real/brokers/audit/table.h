@@ -1,5 +1,6 @@
-/* The result table of `crashq audit`: all standard failures against one scenario. Equal queues form a kind, and only
- * one of them (the model) is simulated. A queue is always named by its position in the whole scenario. */
+/* Builds the result table of `crashq audit` by simulating all standard failures against one scenario. Equal queues form
+ * a kind, and only one of them (the model) is simulated. A queue is always named by its position in the whole
+ * scenario. */
 #ifndef CRASHQ_AUDIT_TABLE_H
 #define CRASHQ_AUDIT_TABLE_H
 

@@ -1,4 +1,5 @@
-/* Runs one scenario of `crashq audit`, and collects the metrics that Prometheus would have scraped. */
+/* Simulates one scenario of `crashq audit`, and collects the metrics that Prometheus would have scraped (a watched
+ * run). notices.c tests the user's alert rules on them. */
 #include "real/brokers/audit/internal.h"
 
 #include "models/base/check.h"

@@ -1,4 +1,5 @@
-/* The brokers of an import: which one the files describe, its profile and its nodes. */
+/* Lists the brokers that `crashq import` knows, and chooses the number of nodes and the profile of an imported
+ * scenario. A profile holds the simulator's settings for one version of a broker. */
 #include "real/brokers/import/internal.h"
 
 #include <string.h>

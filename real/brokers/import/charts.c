@@ -1,5 +1,6 @@
-/* Which chart reads a file of values. Helm ignores a key that a chart lacks, and versions of one chart have different
- * keys, so a key counts only if each chart that fits the values reads it.
+/* Identifies the Helm chart of a values file for `crashq import`, and drops the keys that this chart ignores. Helm
+ * ignores a key that a chart lacks, and versions of one chart have different keys, so a key counts only if each chart
+ * that fits the values reads it.
  *
  * The keys are those of the templates and the notes on upgrades in Bitnami's charts of Kafka 32.4.4 and RabbitMQ
  * 16.0.16, and of NATS's charts 0.19.17 and 2.14.2. */

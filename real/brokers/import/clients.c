@@ -1,4 +1,5 @@
-/* The clients of an imported scenario. Most files describe no traffic, so most clients are examples.
+/* Adds producers and consumers to the scenario that `crashq import` builds from a broker's files. Most files describe
+ * no traffic, so most clients are examples.
  *
  * Each binding gets a producer whose key matches it, queues that receive no message then get a producer of their own,
  * and each queue with messages gets a consumer, as long as the scenario has room for clients. To find the queues

@@ -1,4 +1,4 @@
-/* Reads rabbitmq.conf, which has a `key = value` on each line, into a mapping of texts. */
+/* Parses the `key = value` lines of rabbitmq.conf into a mapping, for `crashq import`. config.c interprets them. */
 #include "real/brokers/import/internal.h"
 
 #include <string.h>

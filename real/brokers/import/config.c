@@ -1,4 +1,4 @@
-/* Applies the settings of rabbitmq.conf to an import.
+/* Translates the settings of rabbitmq.conf into those of the scenario that `crashq import` builds.
  *
  * Names and types of the settings are those of rabbit.schema in RabbitMQ 4.2.5. A setting is in one of three classes:
  * it has a row, it cannot change an answer, or a note lists it as not simulated. Notes show no values, because some are

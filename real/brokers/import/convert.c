@@ -1,4 +1,6 @@
-/* The steps of an import: it recognises and reads the files, chooses the profile, and writes the scenario. */
+/* Converts the configuration files of a broker into a scenario, for `crashq import`, `audit` and `serve`. It recognises
+ * and reads the files, chooses the simulator's settings for that broker version (the profile), and builds the
+ * scenario. */
 #include "real/brokers/import/import.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-/* A file of an import, decoded and parsed once, so that each format can look at it. Also the functions with which
- * readers walk through trees of any shape. */
+/* Parses an input file of `crashq import` once (a document), so that the readers of all formats can inspect it. Also
+ * declares the functions with which they look up values in the parsed tree. */
 #ifndef CRASHQ_IMPORT_DOCUMENT_H
 #define CRASHQ_IMPORT_DOCUMENT_H
 

@@ -1,4 +1,4 @@
-/* Converts the exchanges and bindings in exported RabbitMQ definitions into those of a scenario. */
+/* Converts the exchanges and bindings in exported RabbitMQ definitions into scenario entries, for `crashq import`. */
 #include <string.h>
 
 #include "real/brokers/import/import.h"

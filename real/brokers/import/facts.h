@@ -1,4 +1,4 @@
-/* The functions with which a reader adds the facts of a file to an import.
+/* Lets the file readers of `crashq import` record facts about a broker, such as its version or number of nodes.
  *
  * Files hold passwords, in any place. So a message can name a key, a queue or a file, but it quotes no line, and no
  * value of a key that the reader does not know. */

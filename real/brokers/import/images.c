@@ -1,4 +1,5 @@
-/* The broker and the version in the name of a container image, such as docker.io/library/rabbitmq:3.13-management. */
+/* Derives the broker, its version and its data volume from the name of a container image, such as
+ * rabbitmq:3.13-management. `crashq import` needs this for Compose, Helm and Kubernetes files. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

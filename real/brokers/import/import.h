@@ -1,4 +1,5 @@
-/* Reads the files of a broker as a scenario. */
+/* Declares the importer, which converts the configuration files of a real broker into a scenario for the simulator.
+ * `crashq import`, `audit` and `serve` use it. Begin with convert.c. */
 #ifndef CRASHQ_BROKERS_IMPORT_H
 #define CRASHQ_BROKERS_IMPORT_H
 

@@ -1,5 +1,5 @@
-/* The input files of the commands that import. A function that returns NULL has printed the problem, and has set the
- * exit status. */
+/* Loads the broker files named on the command line of `crashq import`, `audit` and `serve`, and passes them to
+ * convert.c to get a scenario. A function that returns NULL has printed the problem, and has set the exit status. */
 #include "real/brokers/import/import.h"
 
 #include "sim/scenario/load.h"

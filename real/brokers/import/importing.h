@@ -1,4 +1,5 @@
-/* State and functions that the files of an import share. Private to real/brokers/import. */
+/* Declares the state (struct import) and the shared helpers with which `crashq import` turns the configuration files of
+ * a broker into a scenario. Private to real/brokers/import. */
 #ifndef CRASHQ_IMPORT_IMPORTING_H
 #define CRASHQ_IMPORT_IMPORTING_H
 

@@ -1,7 +1,7 @@
-/* Reads JSON into a tree that knows the place of each value in its file. json-c parses the text, but keeps no places
- * and silently drops the first of two equal keys. A survey before it therefore lists where each key and value begins,
- * and finds duplicates. json-c keeps the order of the text, so a walk through its result meets these places one after
- * the other. */
+/* Parses JSON into a tree that keeps the position (place) of each value, so that the messages of `crashq import` can
+ * point into the file. json-c parses the text, but keeps no places and silently drops the first of two equal keys. A
+ * survey before it therefore lists where each key and value begins, and finds duplicates. json-c keeps the order of the
+ * text, so a walk through its result meets these places one after the other. */
 #include "real/brokers/import/import.h"
 
 #include <json.h>

@@ -1,8 +1,9 @@
-/* The settings of Kafka's nodes. A process reads only the settings of its roles, and an image passes on only the
- * variables with its prefix, so a setting in the wrong place has no effect.
+/* Merges the settings of Kafka's brokers and controllers for `crashq import`, also from container variables. A process
+ * reads only the settings of its roles, and an image passes on only the variables with its prefix, so a setting in the
+ * wrong place has no effect.
  *
  * The settings of the import are those of the brokers. Its deployment keeps `controller-settings`, until
- * kafka_settings_join() takes from them what the controllers decide. */
+ * kafka_settings_join() takes the values that the controllers decide. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

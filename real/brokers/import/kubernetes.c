@@ -1,4 +1,5 @@
-/* The resources of Kubernetes in a file: its documents, and the items of the lists that `kubectl get` prints. */
+/* Finds the Kubernetes resources in an input file of `crashq import`, also in the lists that `kubectl get` prints. It
+ * passes the resources of one cluster to their readers in read_operator.c and read_strimzi.c. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

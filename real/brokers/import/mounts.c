@@ -1,5 +1,6 @@
-/* The mounts of a service of Compose: the settings that the import needs, and whether the messages outlive the
- * container. Of several mounts above a directory, the deepest one has its files. */
+/* Checks the mounts of a Docker Compose service for `crashq import`. It warns about mounted configuration files that
+ * were not imported, and about messages that would not outlive the container. Of several mounts above a directory, the
+ * deepest one has its files. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

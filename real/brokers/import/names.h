@@ -1,4 +1,5 @@
-/* Gives each queue, or each exchange, of a broker its name in a scenario. Different names stay different. */
+/* Maps the names of a broker's queues or exchanges to valid scenario names, for `crashq import`. Different names stay
+ * different. */
 #ifndef CRASHQ_IMPORT_NAMES_H
 #define CRASHQ_IMPORT_NAMES_H
 

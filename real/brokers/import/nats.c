@@ -1,5 +1,5 @@
-/* The description of a NATS cluster: `streams`, a list of the configurations of its streams, and `consumers`, a list of
- * those of their consumers with their `stream_name`.
+/* Converts the collected description of a NATS cluster into a scenario, for `crashq import`. In that description,
+ * `streams` lists the stream configurations, and `consumers` the consumer configurations with their `stream_name`.
  *
  * A stream becomes a queue with one durable consumer, as in the profile. Fields and defaults are those of StreamConfig
  * and ConsumerConfig in nats-server 2.10 (stream.go, consumer.go): a limit of 0 or -1 is no limit. */

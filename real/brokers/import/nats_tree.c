@@ -1,5 +1,5 @@
-/* Reads the syntax of a NATS server's configuration into a tree, as conf/lex.go and conf/parse.go of nats-server 2.14.5
- * do. It is a superset of JSON: keys need neither quotes nor a colon, and a new line also ends a value.
+/* Parses a NATS server's configuration into a tree for `crashq import`, as conf/lex.go and conf/parse.go of nats-server
+ * 2.14.5 do. The syntax is a superset of JSON: keys need neither quotes nor a colon, and a new line also ends a value.
  *
  * A key that is set again loses its first value, even a whole block. `$NAME` is the value of that key in an enclosing
  * block, and otherwise a variable of the server's environment, which stays in the tree as it is. An included file is

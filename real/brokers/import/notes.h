@@ -1,4 +1,4 @@
-/* Notes that share their reason, such as the same setting of 500 queues, become one note. */
+/* Groups the warnings (notes) of `crashq import` by their reason, so the same setting in 500 queues gives one note. */
 #ifndef CRASHQ_IMPORT_NOTES_H
 #define CRASHQ_IMPORT_NOTES_H
 

@@ -1,4 +1,5 @@
-/* Finds the policy of a queue or an exchange: the matching one of its virtual host with the highest priority. */
+/* Reads RabbitMQ's policies for `crashq import`, and finds the policy that applies to a queue or an exchange: the match
+ * with the highest priority in its virtual host. It also warns about unused policies. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

@@ -1,5 +1,5 @@
-/* Converts the queues in exported RabbitMQ definitions into those of a scenario, with their type, replicas and
- * limits. */
+/* Converts the queues in exported RabbitMQ definitions into scenario queues with their type, replicas and limits, for
+ * `crashq import`. */
 #include "models/base/check.h"
 #include "models/base/limits.h"
 #include "real/brokers/import/internal.h"

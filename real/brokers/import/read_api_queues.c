@@ -1,4 +1,4 @@
-/* Reads GET /api/queues of the management API: the list, a page of it, or one queue.
+/* Reads a saved reply to RabbitMQ's GET /api/queues for `crashq import`: the list, a page of it, or one queue.
  *
  * A queue that no other file declares becomes an entry of the definitions. The answer has the values of its policies,
  * but not their patterns, so these values become a policy whose pattern lists its queues. Members, consumers and rates

@@ -1,6 +1,6 @@
-/* Reads a file of Docker Compose: the services with the image of a broker are its nodes. The file names their version,
- * and the variables of Kafka's images are its settings. A variable of Compose has its default, ${NAME:-DEFAULT}; crashq
- * does not look at its own environment, so such a default is a guess. */
+/* Reads a Docker Compose file for `crashq import`: each service with the image of a broker becomes a node. The file
+ * names their version, and the variables of Kafka's images are its settings. A variable of Compose has its default,
+ * ${NAME:-DEFAULT}; crashq does not look at its own environment, so such a default is a guess. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"

@@ -1,5 +1,5 @@
-/* Reads the definitions that RabbitMQ exports (`rabbitmqctl export_definitions`, GET /api/definitions). See
- * https://www.rabbitmq.com/docs/definitions for their format. */
+/* Reads RabbitMQ's exported definitions (`rabbitmqctl export_definitions`, GET /api/definitions) for `crashq import`.
+ * See https://www.rabbitmq.com/docs/definitions for their format. */
 #include "real/brokers/import/internal.h"
 
 /* Many files in YAML have `users` or `policies`, so there only the topology counts. */

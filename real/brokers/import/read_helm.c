@@ -1,5 +1,6 @@
-/* Reads the values of a Helm chart: Bitnami's charts of RabbitMQ and Kafka, NATS's own chart, and charts with the usual
- * keys `image` and `replicaCount`. In the values of a larger chart, they lie under the name of the broker.
+/* Reads the values of a Helm chart for `crashq import`. It knows Bitnami's charts of RabbitMQ and Kafka, NATS's own
+ * chart, and charts with the usual keys `image` and `replicaCount`. In the values of a larger chart, they lie under the
+ * name of the broker.
  *
  * Values do not name their chart, and leave out its defaults. So each default that the import assumes has a note. A
  * chart that is none of the known ones can give any key any meaning: its values are a guess, and they are refused if

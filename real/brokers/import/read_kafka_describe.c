@@ -1,5 +1,5 @@
-/* Reads the output of `kafka-topics.sh --describe` (TopicCommand.java, in 3.8.0). A topic has one line, and then a line
- * for each partition:
+/* Reads the output of `kafka-topics.sh --describe` (TopicCommand.java, in 3.8.0) for `crashq import`. A topic has one
+ * line, and then a line for each partition:
  *
  *     Topic: parcels  TopicId: ...  PartitionCount: 2  ReplicationFactor: 3  Configs: min.insync.replicas=2
  *         Topic: parcels  Partition: 0  Leader: 1  Replicas: 1,2,3  Isr: 1,2,3

@@ -1,5 +1,5 @@
-/* Reads the server.properties of a Kafka node, in the syntax of java.util.Properties. Several files with different ids
- * are several nodes. */
+/* Reads the server.properties of a Kafka node for `crashq import`, in the syntax of java.util.Properties. Several files
+ * with different ids are several nodes. */
 #include <string.h>
 
 #include "models/base/limits.h"

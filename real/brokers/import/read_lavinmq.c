@@ -1,5 +1,5 @@
-/* Reads the definitions that LavinMQ exports. They have the sections of RabbitMQ's, and `lavinmq_version`
- * (LavinMQ 2.9.1, definitions.cr). queues.c knows how its queues differ. */
+/* Reads the definitions that the broker LavinMQ exports, for `crashq import`. They have the sections of RabbitMQ's, and
+ * `lavinmq_version` (LavinMQ 2.9.1, definitions.cr). queues.c knows how its queues differ. */
 #include "real/brokers/import/internal.h"
 
 /* GET /api/overview names the version, too. */

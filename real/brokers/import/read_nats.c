@@ -1,5 +1,6 @@
-/* Reads the JSON of JetStream's streams and consumers: a configuration, the output of `nats stream info --json` and
- * `nats consumer info --json`, the backup.json of a stream, lists of these, and /jsz with `config=true`. */
+/* Reads the JSON of NATS JetStream's streams and consumers for `crashq import`. It accepts a configuration, the output
+ * of `nats stream info --json` and `nats consumer info --json`, the backup.json of a stream, lists of these, and /jsz
+ * with `config=true`. */
 #include "real/brokers/import/internal.h"
 
 #define LISTS "streams|consumers|account_details|stream_detail|consumer_detail"

@@ -1,5 +1,5 @@
-/* Reads the configuration of a NATS server. Keys, their other names and their defaults are those of server/opts.go in
- * nats-server 2.14.5. Each file that no other one includes is a server.
+/* Reads the configuration file of a NATS server for `crashq import`. Keys, their other names and their defaults are
+ * those of server/opts.go in nats-server 2.14.5. Each file that no other one includes is a server.
  *
  * The settings of the import get `jetstream`, `store_dir`, `max_file`, `max_mem`, and `sync`: the nanoseconds until an
  * fsync, or 0 for one before each confirm. nats.c applies them. */

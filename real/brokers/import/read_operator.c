@@ -1,5 +1,6 @@
-/* Reads the resources of RabbitMQ's two operators for Kubernetes. Fields and defaults are those of the cluster operator
- * 2.22 (api/v1beta1, internal/resource/configmap.go) and of the messaging topology operator 1.20 (api/v1beta1). */
+/* Reads the resources of RabbitMQ's two Kubernetes operators for `crashq import`. Fields and defaults are those of the
+ * cluster operator 2.22 (api/v1beta1, internal/resource/configmap.go) and of the messaging topology operator 1.20
+ * (api/v1beta1). */
 #include "models/base/limits.h"
 #include "real/brokers/import/internal.h"
 

@@ -1,4 +1,4 @@
-/* Reads rabbitmq.conf. config.c applies its settings when the version is known. */
+/* Recognises and reads rabbitmq.conf for `crashq import`. config.c applies its settings when the version is known. */
 #include "real/brokers/import/importing.h"
 #include "real/brokers/import/internal.h"
 

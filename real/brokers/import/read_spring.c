@@ -1,5 +1,5 @@
-/* Reads application.yml and application.properties as Spring Boot 4.1.1 does, up to the value of each property.
- * spring.c says what the properties mean.
+/* Reads application.yml and application.properties for `crashq import`, and resolves each property as Spring Boot 4.1.1
+ * does. spring.c applies the properties to the clients.
  *
  * Each document of a file is a layer of properties, which can belong to some profiles only. The deployment keeps the
  * list `spring` of all layers, each with its `file`, the `profile` in the name of that file, and its `properties`. A

@@ -1,4 +1,5 @@
-/* Reads the resources of Strimzi, Kafka's operator for Kubernetes: KafkaTopic, Kafka and KafkaNodePool. */
+/* Reads the resources of Strimzi, Kafka's Kubernetes operator, for `crashq import`: KafkaTopic, Kafka and
+ * KafkaNodePool. */
 #include "real/brokers/import/internal.h"
 
 static const char *cluster_of(const struct tree_node *resource, G_GNUC_UNUSED const char **space)

@@ -1,5 +1,5 @@
-/* Offers RabbitMQ's rules for policies and arguments to code that judges or changes definitions. A rulebook is an
- * import that has only its policies, and whose notes are never read. */
+/* Tells `crashq audit` which RabbitMQ policy and settings apply to a queue, so that it can check and rewrite exported
+ * definitions. A rulebook is a struct import that has only the policies, and whose warnings are never read. */
 #include "real/brokers/import/import.h"
 
 #include "real/brokers/import/internal.h"

@@ -1,4 +1,5 @@
-/* Writes the rules of a queue into the scenario. settings.c calls each function with the value that counts. */
+/* Writes the rules of a RabbitMQ queue, such as its TTL, length limit and dead-lettering, into the scenario that
+ * `crashq import` builds. settings.c calls each function with the value that counts. */
 #include <string.h>
 
 #include "models/base/units.h"

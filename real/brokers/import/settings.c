@@ -1,4 +1,4 @@
-/* The settings of a queue, from its arguments, its policy and its operator policy, with the precedence of RabbitMQ.
+/* Resolves the settings of a RabbitMQ queue from its arguments, policy and operator policy, for `crashq import`.
  *
  * One row for each setting of a queue. To import a rule that crashq has learnt, give its row a `write`.
  *

@@ -1,5 +1,6 @@
-/* Gives the clients of an import the settings of a Spring application. Names and units are those of KafkaProperties and
- * RabbitProperties in Spring Boot 4.1.1, and defaults those of Spring Kafka and Spring AMQP 4.1.1.
+/* Applies the settings of a Spring application to the producers and consumers that `crashq import` creates. Names and
+ * units are those of KafkaProperties and RabbitProperties in Spring Boot 4.1.1, and defaults those of Spring Kafka and
+ * Spring AMQP 4.1.1.
  *
  * The files do not say which queues the application uses, so all clients get its settings. A property that has been
  * read leaves `rest`, so each other one gets a note. */

@@ -1,5 +1,6 @@
-/* A real broker. To add one, write a file that defines a struct live_broker, and list it in broker.c. The broker of a
- * recipe (recipe.h) has only nodes: no queues, no clients and no settings.
+/* Defines the adapter interface through which `crashq live` starts and uses a real broker, such as RabbitMQ. To add
+ * one, write a file that defines a struct live_broker, and list it in broker.c. The broker of a recipe (recipe.h) has
+ * only nodes: no queues, no clients and no settings.
  *
  * The clients are those of the simulator (models/client). A session translates their frames into calls of the
  * broker's client library, and its answers back into frames. A broker with client_run() has its own clients

@@ -1,4 +1,5 @@
-/* The process of a producer or consumer: steps models/client by the real clock, over sessions with real nodes. */
+/* Runs one producer or consumer of `crashq live` as a process. It drives the simulator's client state machine
+ * (models/client) by the clock, over connections (sessions) to real broker nodes. */
 #include "real/brokers/live/internal.h"
 
 #include <poll.h>

@@ -1,5 +1,5 @@
-/* The processes of a run on a real broker: one member for each node and each client. They have the same numbers as
- * in the simulator (struct world_shape). */
+/* Starts, watches and stops the processes of a run on a real broker (`crashq live`). Each node and each client is a
+ * member of the cluster, with the same number as in the simulator (struct world_shape). */
 #ifndef CRASHQ_LIVE_CLUSTER_H
 #define CRASHQ_LIVE_CLUSTER_H
 

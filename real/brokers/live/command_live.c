@@ -1,4 +1,5 @@
-/* crashq live: runs a scenario on a real broker, and prints the prediction beside the measurement. */
+/* Implements `crashq live`, which runs a scenario on a real broker, and prints the simulator's prediction beside the
+ * measured results. */
 #include "analysis/measures/timeline.h"
 #include "analysis/report/report.h"
 #include "analysis/result/result.h"

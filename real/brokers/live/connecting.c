@@ -1,5 +1,5 @@
-/* A connection attempt in a thread of its own. The client libraries connect synchronously, and a client with several
- * connections must not wait for one silent node. */
+/* Connects a client of `crashq live` (client.c) to a real broker node in a background thread. The client libraries
+ * connect synchronously, and a client with several connections must not wait for one silent node. */
 #include "real/brokers/live/internal.h"
 
 #include <stdatomic.h>

@@ -1,5 +1,6 @@
-/* The fault `corrupt` on a real node. A record is a message whose body is in one of the node's files. As in the
- * simulator, a running node works from its memory, so the damage appears when it next starts. */
+/* Corrupts the data files of a real broker node, for the fault `corrupt` of `crashq live`. A record is a message whose
+ * body is in one of the node's files. As in the simulator, a running node works from its memory, so the damage appears
+ * when it next starts. */
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
-/* The measures that a simulated node reports, and that the clients of a real broker can only infer. Each gets a value
- * if the history proves it, and has none otherwise. */
+/* Infers from the clients' event log the measures that a simulated node reports, but a real broker does not. judge.c
+ * adds them to the results of `crashq live`. A measure gets a value only if the log proves it. */
 #include "real/brokers/live/internal.h"
 
 #include <math.h>

@@ -1,7 +1,7 @@
-/* Checks the properties of a run on a real broker, from the history of its clients. The oracle of the simulator needs
- * reports from inside the nodes, so it cannot judge a real broker. These rules need only the clients. Liveness holds if
- * everything was done when the run ended. Otherwise it stays untested, because the scenario does not say how long a
- * real broker may take. */
+/* Computes the measures and the trace of a run on a real broker (`crashq live`), and checks its properties, such as
+ * durability, from the clients' event log. The simulator's checker (the oracle) cannot do this, because it needs
+ * reports from inside the nodes. These rules need only the clients. Liveness holds if everything was done when the run
+ * ended. Otherwise it stays untested, because the scenario does not say how long a real broker may take. */
 #include "real/brokers/live/internal.h"
 
 #include "analysis/measures/latency_bins.h"

@@ -1,4 +1,5 @@
-/* The parts of a scenario that a live run on Kafka refuses or does not apply. */
+/* Defines the adapter (live_kafka) through which `crashq live` runs a real Kafka, from the functions in kafka_*.c. It
+ * also lists the parts of a scenario that such a run refuses or does not apply. */
 #include "real/brokers/live/internal.h"
 
 #include <signal.h>

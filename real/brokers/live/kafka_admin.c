@@ -1,5 +1,5 @@
-/* Creates the topics, asks for their state, and reads them at the end. Each function ends the threads of the library
- * before it returns, because this process forks the clients. */
+/* Creates the topics on a real Kafka for `crashq live`, asks for their state, and reads them at the end of a run. Each
+ * function ends the threads of the library before it returns, because this process forks the clients. */
 #include "models/base/check.h"
 #include "real/brokers/live/internal.h"
 

@@ -1,5 +1,6 @@
-/* The process of a producer or consumer of Kafka. It connects before the load begins, so that a group is complete when
- * the first message comes. The library does not tell its attempts and connections, so the log has none. */
+/* Runs one Kafka producer or consumer of `crashq live` as a process, with librdkafka. It connects before the load
+ * begins, so that a group is complete when the first message comes. The library does not tell its attempts and
+ * connections, so the log has none. */
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>

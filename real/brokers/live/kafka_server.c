@@ -1,4 +1,5 @@
-/* The processes of Kafka. They are started without the scripts of the distribution, from the jars in its libs/. */
+/* Finds the installed Kafka, and configures and starts its nodes for `crashq live`. They are started without the
+ * scripts of the distribution, from the jars in its libs/. */
 #include "real/brokers/live/internal.h"
 
 #define CONTROLLER_PORT 9093 /* of a node that is also a broker */

@@ -1,4 +1,4 @@
-/* From the keys of a scenario to the settings of librdkafka. */
+/* Translates the client settings of a scenario for librdkafka, and creates its client handles for `crashq live`. */
 #include "real/brokers/live/internal.h"
 
 #define PROBLEM_BYTES 400

@@ -1,6 +1,7 @@
-/* The network inside a sandbox. Each node and each client is a host: a network namespace with one address, on a
- * bridge. The bridge drops and delays packets, so a sender sees no error. The namespace of the bridge, the hub,
- * reaches all hosts in spite of faults. It has no route to anything else.
+/* Builds the private network of a run on a real broker (`crashq live`), and injects network faults. Each node and each
+ * client is a host: a network namespace with one address, on a bridge. The bridge drops and delays packets, so a sender
+ * sees no error. The namespace of the bridge, the hub, reaches all hosts in spite of faults. It has no route to
+ * anything else.
  *
  * In virtual time, all hosts share one loopback device, and the supervisor does the work of the bridge (hosts.h). */
 #ifndef CRASHQ_LIVE_LAN_H

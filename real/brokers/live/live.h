@@ -1,4 +1,5 @@
-/* Runs a scenario on a real broker, and compares the measurement with the prediction. Begin with live.c. */
+/* Declares the functions with which `crashq live` runs a scenario on a real broker, and compares the measured results
+ * with the simulator's prediction. Begin with live.c. */
 #ifndef CRASHQ_BROKERS_LIVE_H
 #define CRASHQ_BROKERS_LIVE_H
 

@@ -1,4 +1,5 @@
-/* The result.json of real runs: that of a simulation, with the promises of the real broker and the member `live`. */
+/* Builds the result.json of `crashq live`. It has the format of a simulation's result, with the properties that the
+ * real broker promises. Its extra member `live` compares the measurement with the simulator's prediction. */
 #include <json.h>
 
 #include "analysis/result/result.h"

@@ -1,5 +1,6 @@
-/* Several variants of a scenario as one result. Each variant has a directory, as in a comparison. The result.json above
- * them repeats their results in the list `live_variants`, so that it suffices for the table and the figure. */
+/* Loads the variants of a scenario for `crashq live`, and prints and writes their results side by side. Each variant
+ * has a directory, as in a comparison. The result.json above them repeats their results in the list `live_variants`, so
+ * that it suffices for the table and the figure. */
 #include "real/brokers/live/live.h"
 
 #include <json.h>

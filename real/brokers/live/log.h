@@ -1,4 +1,5 @@
-/* The history of a real run, in memory that all its processes share.
+/* Declares the event log of a run on a real broker (`crashq live`). All processes of the run append to it in shared
+ * memory, and judge.c computes the results from it.
  *
  * A client logs an action before it performs it, and an input after it has arrived. So causes precede their effects
  * in the log, and a killed client has done nothing that the log lacks. */

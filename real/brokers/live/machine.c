@@ -1,5 +1,5 @@
-/* Measures the processor time, the network latency and the fsync time of the machine of a real run. Only in a sandbox,
- * unless a function reads a log. */
+/* Measures the processor time, network latency and fsync time of this machine, so that `crashq live` can simulate the
+ * same conditions. Call these functions inside the sandbox of a run, except the one that reads a log. */
 #include "real/brokers/live/internal.h"
 
 #include <fcntl.h>

@@ -1,6 +1,7 @@
-/* NATS JetStream, through libnats. Queue number 1 is the stream q1 in files, with one durable push consumer that the
- * scenario's consumers share. A publish is a request to the stream: its answer is the confirm, and an error or "no
- * responders" is a rejection. The library neither reconnects nor reads by itself, because the client does both. */
+/* Defines the adapter through which `crashq live` uses a real NATS JetStream, with libnats. Queue number 1 is the
+ * stream q1 in files, with one durable push consumer that the scenario's consumers share. A publish is a request to the
+ * stream: its answer is the confirm, and an error or "no responders" is a rejection. The library neither reconnects nor
+ * reads by itself, because the client does both. */
 #include <signal.h>
 
 #include <json.h>

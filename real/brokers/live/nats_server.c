@@ -1,4 +1,4 @@
-/* The processes of NATS, and their configuration. */
+/* Finds the installed nats-server, checks the scenario's settings for it, and starts its nodes for `crashq live`. */
 #include "real/brokers/live/internal.h"
 
 #include "sim/scenario/profile.h"

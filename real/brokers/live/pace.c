@@ -1,5 +1,5 @@
-/* When the messages of a real producer are due, and how long a real consumer works. A seed gives the times that it
- * gives in the simulator. */
+/* Draws the publish times of producers and the processing times of consumers (their pace) for `crashq live`. The same
+ * seed gives the same times as in the simulator. */
 #include "real/brokers/live/internal.h"
 
 #include "models/base/intmath.h"

@@ -1,4 +1,5 @@
-/* The simulator's prediction beside the measurement of real runs.
+/* Simulates the scenario that `crashq live` has measured on a real broker, and compares this prediction with the
+ * measurement.
  *
  * A measurement is the text of measured.json: the broker, the machine, and a few measures of each queue in each run.
  * So a fresh and a stored measurement take the same way to their comparison. */

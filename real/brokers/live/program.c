@@ -1,4 +1,5 @@
-/* Finds and starts other programs. A child lives in the network namespace that its parent is in at that moment. */
+/* Finds and starts external programs for `crashq live`, such as a broker's server and tools. A child lives in the
+ * network namespace that its parent is in at that moment. */
 #include "real/brokers/live/internal.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
-/* RabbitMQ 3.10 and 4.2, through librabbitmq. A queue without replication is a classic queue, and a passive one has
- * mirrors. An active queue is a classic queue on each of several nodes that form no cluster. */
+/* Defines the adapter through which `crashq live` uses a real RabbitMQ 3.10 or 4.2, with librabbitmq. A queue without
+ * replication is a classic queue, and a passive one has mirrors. An active queue is a classic queue on each of several
+ * nodes that form no cluster. */
 #include <netinet/tcp.h>
 #include <signal.h>
 #include <sys/time.h>

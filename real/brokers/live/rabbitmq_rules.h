@@ -1,4 +1,5 @@
-/* The rules of queues as RabbitMQ's arguments, and the history of a dead letter from its headers.
+/* Declares a scenario's queues and bindings on a real RabbitMQ for `crashq live`, with rules such as a TTL as AMQP
+ * arguments. Also reads the history of a dead letter from its headers.
  *
  * Clients cannot tell an expired message from a lost one. So each queue with a witness (live_is_witnessed()) sends its
  * dead letters to an exchange of its own, which feeds the queue WITNESS and the scenario's dead-letter exchange. */

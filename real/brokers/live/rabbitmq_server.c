@@ -1,5 +1,5 @@
-/* The nodes of RabbitMQ: their processes and settings, and the questions that AMQP cannot ask. These go to erl_call,
- * which answers in milliseconds; rabbitmqctl takes seconds. */
+/* Finds, configures and starts real RabbitMQ nodes for `crashq live`. It also reads and changes state that AMQP cannot
+ * reach, such as leaders and alarms. That uses erl_call, which answers in milliseconds; rabbitmqctl takes seconds. */
 #include "real/brokers/live/internal.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* Finds the queues that no client saw return after a fault.
+/* Finds the queues of a real broker that no client saw recover after a fault, so that `crashq live` reports them.
  *
  * An outage ends with the last message that waited, so its measure says nothing about a queue that stays down. The
  * simulator looks into the nodes. A real run has only the last message of each producer as its proof. */

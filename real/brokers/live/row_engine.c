@@ -1,7 +1,8 @@
-/* The real brokers in virtual time, as an engine for `run`, `compare`, `hunt`, `shrink` and `replay`.
+/* Lets `crashq run`, `compare`, `hunt`, `shrink` and `replay` use a real broker in virtual time in place of the
+ * simulator. They call it through a table of functions (struct real_engine).
  *
- * The judge is that of `live`. This file adds what a run that repeats can have: a fingerprint, a verdict on a cluster
- * that never recovers, and a time for each failure, from which a reduction begins. */
+ * judge.c checks each run, as for `crashq live`. Because these runs are repeatable, this file adds a fingerprint, a
+ * verdict on a cluster that never recovers, and a time for each failure, from which a reduction begins. */
 #include "real/brokers/live/internal.h"
 
 #include "models/base/digest.h"

@@ -1,4 +1,5 @@
-/* Runs a function as process 1 of new user, network, PID, mount, UTS and IPC namespaces.
+/* Isolates a run on a real broker (`crashq live`) from the host: it runs a function as process 1 of new user, network,
+ * PID, mount, UTS and IPC namespaces.
  *
  * The network has no device of the host, so nothing inside reaches anything outside. When process 1 ends, the kernel
  * kills all others. A keeper between crashq and process 1 ends it and deletes the files, also if crashq was killed.

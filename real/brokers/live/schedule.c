@@ -1,4 +1,5 @@
-/* Applies the faults of a scenario to real processes and links. A seed gives the times that it gives in the simulator.
+/* Applies the faults of a scenario to real processes and network links, for `crashq live`. The same seed gives the same
+ * fault times as in the simulator.
  *
  * The schedule keeps a list of hits: a fault and one of its targets. After each change it derives the state of all
  * lanes and processes from this list, so faults can overlap in any way. */

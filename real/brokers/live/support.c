@@ -1,5 +1,5 @@
-/* Lists the settings of a scenario that a run on a real broker refuses or ignores, such as a simulated CPU speed.
- * Both functions return an array that owns its texts. */
+/* Lists the settings of a scenario that a run on a real broker (`crashq live`) refuses (obstacles) or ignores (notes),
+ * such as a simulated CPU speed. Each list is an array that owns its texts. */
 
 #include "real/brokers/live/internal.h"
 #include "sim/run/faults/kinds.h"

@@ -1,4 +1,5 @@
-/* The state of each message in each of its queues, as far as the clients have seen it. */
+/* Tracks the state of each message in each queue (the tally), as the clients of `crashq live` have seen it. live.c uses
+ * it to tell when a run has drained, and judge.c to find lost and duplicated messages. */
 #include "real/brokers/live/internal.h"
 
 struct tally *tally_new(const struct world_shape *shape)

@@ -1,6 +1,6 @@
-/* The events for which a fault can wait (`when`), in virtual time. A real node reports none. So they are the events of
- * the clients, the crashes and starts that the driver causes, the fsyncs that the supervisor sees, and new leaders,
- * which watchers find by asking. */
+/* Detects the events that trigger a fault (its key `when`) on a real broker in virtual time, for schedule.c. A real
+ * node reports none. So they are the events of the clients, the crashes and starts that the driver causes, the fsyncs
+ * that the supervisor sees, and new leaders, which watchers find by asking. */
 #include "real/brokers/live/internal.h"
 
 #include <fcntl.h>

@@ -1,5 +1,6 @@
-/* The messages that a real broker removes by a rule. A further queue, the witness, gets a copy of each one. It has the
- * number behind the scenario's queues, and is read at the end of a run. */
+/* Helps `crashq live` tell lost messages from messages that a real broker removes by a rule, such as a TTL. An extra
+ * queue, the witness, gets a copy of each removed message (a dead letter). It has the number behind the scenario's
+ * queues, and is read at the end of a run. */
 #ifndef CRASHQ_LIVE_WITNESS_H
 #define CRASHQ_LIVE_WITNESS_H
 

@@ -1,4 +1,5 @@
-/* The user's rules of Prometheus, from rule files and from resources of the kind PrometheusRule.
+/* Loads the user's Prometheus rules for `crashq alerts` and `audit`, from rule files and PrometheusRule resources. An
+ * obstacle is a reason why crashq cannot test a rule.
  *
  * A rule that reads a series which crashq lacks would look silent, or with absent() would fire. So each rule whose
  * result says nothing about a real cluster has an obstacle. */

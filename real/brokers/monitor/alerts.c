@@ -1,7 +1,7 @@
-/* Evaluates the user's Prometheus alert rules on the metrics of a run, with promtool. promtool prints the result of a
- * query only if a test expects another one. So the tests here expect nothing. A query for each scrape returns the
- * alerts that begin to fire, and one more query proves that the tests ran. One query for the whole run would exceed
- * promtool's limit of 10,000 samples.
+/* Evaluates the user's Prometheus alert rules on the metrics of a run with promtool, for `crashq alerts` and `audit`.
+ * promtool prints the result of a query only if a test expects another one. So the tests here expect nothing. A query
+ * for each scrape returns the alerts that begin to fire, and one more query proves that the tests ran. One query for
+ * the whole run would exceed promtool's limit of 10,000 samples.
  *
  * promtool gets a file of crashq's own. It has one group, so that the order of the rules is fixed, and a label tells
  * the position of each alert. */

@@ -1,4 +1,4 @@
-/* crashq alerts: when would Prometheus have raised an alert in a stored run? */
+/* Implements `crashq alerts`, which reports when the user's Prometheus alert rules would have fired in a stored run. */
 #include <math.h>
 
 #include "analysis/report/report.h"

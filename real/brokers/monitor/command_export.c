@@ -1,4 +1,4 @@
-/* crashq export: the metrics of a stored run, for Prometheus. */
+/* Implements `crashq export`, which writes the metrics of a stored run as OpenMetrics text for Prometheus. */
 #include <stdlib.h>
 
 #include "analysis/figure/figure.h"

@@ -1,5 +1,5 @@
-/* crashq probe: a plugin for Nagios, and the values of Zabbix's keys. As a plugin, it prints one line to standard
- * output, and its exit status is an enum probe_status. */
+/* Implements `crashq probe`, which fetches the metrics of running nodes, and reports a value to Nagios or Zabbix. As a
+ * plugin, it prints one line to standard output, and its exit status is an enum probe_status. */
 #include <math.h>
 
 #include "analysis/result/json.h"

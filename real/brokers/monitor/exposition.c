@@ -1,4 +1,5 @@
-/* Reads the text format in which Prometheus scrapes metrics. */
+/* Parses Prometheus's text exposition format into samples (struct exposed), such as the pages that `crashq probe`
+ * fetches. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <stdbool.h>

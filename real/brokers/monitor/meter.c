@@ -1,5 +1,6 @@
-/* The counters of each node of a run. A node reports only things that it can know itself: the frames of its own
- * clients, and the queues that it serves. Its counters begin at 0 after a restart. */
+/* Computes the Prometheus metrics of each simulated node, for `crashq serve`, `export`, `alerts` and `audit`. The meter
+ * listens to the simulator and keeps the counters. A node reports only things that it can know itself: the frames of
+ * its own clients, and the queues that it serves. Its counters begin at 0 after a restart. */
 
 #include "models/base/units.h"
 #include "models/contract/declaration.h"

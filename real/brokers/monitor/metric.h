@@ -1,4 +1,5 @@
-/* The metrics of a node, and their text format. A metric that RabbitMQ has keeps its name and labels there. */
+/* Declares the Prometheus metrics of a simulated node, and writes their text format for `crashq serve` and `export`. A
+ * metric that RabbitMQ has keeps its name and labels there. */
 #ifndef CRASHQ_MONITOR_METRIC_H
 #define CRASHQ_MONITOR_METRIC_H
 

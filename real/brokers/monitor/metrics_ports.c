@@ -1,5 +1,6 @@
-/* An HTTP port with /metrics for each node. The port of a dead process refuses connections, and that of a silent node
- * leaves requests unanswered. GLib's default main context drives the ports. */
+/* Serves /metrics to Prometheus on one HTTP port for each simulated node of `crashq serve`. The port of a dead process
+ * refuses connections, and that of a silent node leaves requests unanswered. GLib's default main context drives the
+ * ports. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <errno.h>

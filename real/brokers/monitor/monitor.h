@@ -1,4 +1,5 @@
-/* Monitoring: the metrics of simulated nodes for Prometheus, and a probe for Nagios and Zabbix. */
+/* Declares the monitoring functions: Prometheus metrics of simulated nodes (`crashq serve`, `export`), tests of alert
+ * rules (`crashq alerts`, `audit`), and checks for Nagios and Zabbix (`crashq probe`). */
 #ifndef CRASHQ_BROKERS_MONITOR_H
 #define CRASHQ_BROKERS_MONITOR_H
 

@@ -1,5 +1,5 @@
-/* Finds out which series a query of Prometheus reads, and how far back. It only scans the words of the query: promtool
- * checks the grammar. */
+/* Finds the series that a PromQL query reads, and how far back, so that alert_rules.c can tell whether crashq can test
+ * an alert rule. It only scans the words of the query: promtool checks the grammar. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
-/* Fetches the metrics of several nodes at the same time. It uses no proxy, and follows no redirect. */
+/* Fetches the Prometheus metrics of several nodes concurrently over HTTP, for `crashq probe`. It uses no proxy, and
+ * follows no redirect. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <event2/buffer.h>

@@ -1,4 +1,5 @@
-/* Repeats a stored run, and scrapes its nodes on the way. */
+/* Replays a stored run for `crashq export` and `alerts`. It samples (scrapes) the metrics of the simulated nodes at
+ * intervals, and records when each fault began. */
 #include "real/brokers/monitor/internal.h"
 
 #include "analysis/result/result.h"

@@ -1,4 +1,5 @@
-/* The time series that a Prometheus would have collected from the nodes of a run, with the labels job and instance. */
+/* Collects the time series that Prometheus would have scraped from simulated nodes, with the labels job and instance.
+ * It writes them as OpenMetrics for `crashq export`, or as promtool's input for tests of alert rules. */
 #include "real/brokers/monitor/monitor.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* A threshold of a Nagios plugin: 10 (alerts outside 0 to 10), 10:, ~:10, 10:20, or @10:20 (alerts inside). */
+/* Parses and tests the Nagios thresholds of `crashq probe`: 10 (alerts outside 0 to 10), 10:, ~:10, 10:20, or @10:20
+ * (alerts inside). */
 #include "real/brokers/monitor/monitor.h"
 
 #include <glib.h>

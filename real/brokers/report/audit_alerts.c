@@ -1,4 +1,4 @@
-/* The part of an audit that tells which failures the user's alert rules report. */
+/* Writes the part of the `crashq audit` report that tells which failures the user's Prometheus alert rules detect. */
 #include "real/brokers/report/audit_sheet.h"
 
 enum { RULES_SHOWN_MAX = 8 };

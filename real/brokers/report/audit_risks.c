@@ -1,5 +1,6 @@
-/* The single risks of an audit. An audit of crashq 0.4.0 has no plan, but a remedy for each risk. Many risks have the
- * same remedy, so the report tells them in groups. */
+/* Writes the part of the `crashq audit` report that lists the individual risks. A remedy is a proposed configuration
+ * change, and the plan combines such changes. An audit of crashq 0.4.0 has no plan, but a remedy for each risk. Many
+ * risks have the same remedy, so the report tells them in groups. */
 
 #include "real/brokers/report/audit_sheet.h"
 

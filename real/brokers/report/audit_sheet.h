@@ -1,6 +1,6 @@
-/* The results of `crashq audit` as a table (the sheet) for its report. A row is a group of equal queues (a kind),
- * and a figure is one value, such as lost messages. Results of crashq 0.4.0 have no kinds, findings or plan, so
- * there each queue is a row. */
+/* Reads the results of `crashq audit` into a table (the sheet), and declares the parts of the report that use it. A row
+ * is a group of equal queues (a kind), and a figure is one value, such as lost messages. Results of crashq 0.4.0 have
+ * no kinds, findings or plan, so there each queue is a row. */
 #ifndef CRASHQ_AUDIT_SHEET_H
 #define CRASHQ_AUDIT_SHEET_H
 

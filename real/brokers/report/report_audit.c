@@ -1,5 +1,6 @@
-/* The report of `crashq audit`. Its conclusion has this order: the limits of all answers, such as an unknown version;
- * the gate; the mistakes in the files; the risks, the worst first; the plan. */
+/* Builds the report of `crashq audit` from its result.json. Its conclusion has this order: the limits of all answers,
+ * such as an unknown version; the pass/fail check (the gate); the mistakes in the files; the risks, the worst first;
+ * the proposed configuration changes (the plan). */
 #include <math.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* The prediction of the simulator beside the measurement of a real broker: the member `live` of a result. */
+/* Builds the report of `crashq live` from the member `live` of a result. It shows the simulator's prediction beside the
+ * measurement of a real broker, for one scenario or several variants. */
 
 #include <json-c/json.h>
 

@@ -1,4 +1,5 @@
-/* Checks the permissions of the user of an AMQP connection, for each command. A change of them takes effect at once. */
+/* Checks that a client's user may access a queue or an exchange, for each command to the AMQP server of `crashq serve`.
+ * Changed permissions take effect at once. */
 #include "real/programs/amqp/internal.h"
 
 static bool access_check(struct channel *channel, enum right right, const char *kind, const char *name)

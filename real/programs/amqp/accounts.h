@@ -1,5 +1,6 @@
-/* The users of the cluster and their permissions, as in RabbitMQ's internal database. A password is kept only as a
- * salted hash. Virtual hosts appear here by their names; the directory has their queues and exchanges. */
+/* Stores the users and permissions of the AMQP server of `crashq serve`, like RabbitMQ's internal database. A password
+ * is kept only as a salted hash. Virtual hosts appear here by their names; the directory has their queues and
+ * exchanges. */
 #ifndef CRASHQ_AMQP_ACCOUNTS_H
 #define CRASHQ_AMQP_ACCOUNTS_H
 

@@ -1,4 +1,5 @@
-/* The public interface of the AMQP 0-9-1 server (the gateway), through which real clients use the simulated cluster. */
+/* Gives `crashq serve` the interface of the AMQP 0-9-1 server (the gateway), through which real clients use the
+ * simulated cluster. Also declares the functions that generate the message bodies of simulated producers. */
 #ifndef CRASHQ_PROGRAMS_AMQP_H
 #define CRASHQ_PROGRAMS_AMQP_H
 

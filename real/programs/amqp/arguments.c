@@ -1,4 +1,5 @@
-/* The arguments of queue.declare. Each one takes effect, is refused, or is reported to the user. */
+/* Applies the arguments of queue.declare, such as x-message-ttl, in the AMQP server of `crashq serve`, and compares
+ * them when a queue is declared again. Each argument takes effect, is refused, or is reported to the user. */
 #include <inttypes.h>
 #include <string.h>
 

@@ -1,5 +1,6 @@
-/* The bodies of a simulated producer, from the file that its key `bodies` names: one on each line. Lines with only
- * spaces are skipped. A result does not need the file, because the simulation knows only the `size` of a message. */
+/* Generates the message bodies that real clients of `crashq serve` receive from a simulated producer. The templates
+ * come from the producer's key `body`, or from the file that `bodies` names, one on each line. Lines with only spaces
+ * are skipped. A result does not need the file, because the simulation knows only the `size` of a message. */
 #include "real/programs/amqp/amqp.h"
 
 #include <errno.h>

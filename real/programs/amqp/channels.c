@@ -1,4 +1,5 @@
-/* Channels: their life, their commands in order, and their requests to the node. */
+/* Opens and closes the channels of the AMQP server of `crashq serve`, and dispatches their commands in order. A channel
+ * sends frames to its simulated node (tell), can wait for a reply (ask), and handles the node's frames (hear). */
 #include "real/programs/amqp/internal.h"
 
 #define UPDATE_SECRET_METHOD 0x000A0046U

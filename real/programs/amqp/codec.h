@@ -1,5 +1,5 @@
-/* Frames, methods and properties as bytes (AMQP 0-9-1, 4.2), through the codec of librabbitmq. That codec follows
- * nested tables to any depth, so it gets only bytes that were checked here. */
+/* Encodes and decodes frames (packets), methods and properties (AMQP 0-9-1, 4.2) for `crashq serve`, with the codec of
+ * librabbitmq. That codec follows nested tables to any depth, so it gets only bytes that were checked here. */
 #ifndef CRASHQ_AMQP_CODEC_H
 #define CRASHQ_AMQP_CODEC_H
 

@@ -1,4 +1,5 @@
-/* Consumers, basic.get and basic.qos. Direct reply-to is a consumer of a queue that lives as long as it does. */
+/* Handles basic.consume, cancel, get and qos in the AMQP server of `crashq serve`, and passes deliveries to the client.
+ * Direct reply-to uses a temporary queue that ends with its consumer. */
 
 #include "real/programs/amqp/internal.h"
 

@@ -1,5 +1,6 @@
-/* The address and the headers of a dead letter, as in rabbit_dead_letter.erl and mc.erl of RabbitMQ 4.2.5. The node
- * decides when a message dies, and whether it waits for the targets. */
+/* Computes the routing and the headers of a dead-lettered message in the AMQP server of `crashq serve`, as
+ * rabbit_dead_letter.erl and mc.erl of RabbitMQ 4.2.5 do. The node decides when a message dies, and whether it waits
+ * for the targets. */
 #include "real/programs/amqp/internal.h"
 
 #define TRAIL_OF_QUEUE 0x8000

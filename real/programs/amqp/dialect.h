@@ -1,4 +1,5 @@
-/* The behaviour that depends on the scenario: its heartbeat, and the version of RabbitMQ that its profile names. */
+/* Declares the limits and error codes (the dialect) with which `crashq serve` imitates RabbitMQ. They depend on the
+ * scenario: its heartbeat, and the RabbitMQ version that its profile names. */
 #ifndef CRASHQ_AMQP_DIALECT_H
 #define CRASHQ_AMQP_DIALECT_H
 

@@ -1,5 +1,6 @@
-/* The virtual hosts, queues, exchanges and bindings of the cluster by their names. Each change is declared to the
- * nodes, which do the routing. The nodes know no virtual hosts: equal names in two of them have different numbers. */
+/* Keeps the virtual hosts, queues, exchanges and bindings of the AMQP server of `crashq serve` by name (the directory).
+ * Each change is declared to the nodes, which do the routing. The nodes know no virtual hosts: equal names in two of
+ * them have different numbers. */
 #ifndef CRASHQ_AMQP_DIRECTORY_H
 #define CRASHQ_AMQP_DIRECTORY_H
 

@@ -1,4 +1,5 @@
-/* The methods of the AMQP class `exchange`, and the bindings of queues. */
+/* Handles exchange.declare and delete, and the binding and unbinding of exchanges and queues, in the AMQP server of
+ * `crashq serve`. */
 #include "real/programs/amqp/internal.h"
 
 #define ALTERNATE "alternate-exchange"

@@ -1,4 +1,4 @@
-/* Reads and builds AMQP field tables, such as queue arguments and message headers. */
+/* Reads and builds AMQP field tables, such as queue arguments and message headers, for `crashq serve`. */
 #include "real/programs/amqp/fields.h"
 
 #include <inttypes.h>

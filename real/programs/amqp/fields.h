@@ -1,4 +1,5 @@
-/* The fields of tables: arguments and headers. New texts and tables lie in the pool. */
+/* Reads and builds AMQP field tables, such as queue arguments and message headers, for `crashq serve`. New texts and
+ * tables are allocated in the caller's pool. */
 #ifndef CRASHQ_AMQP_FIELDS_H
 #define CRASHQ_AMQP_FIELDS_H
 

@@ -1,4 +1,5 @@
-/* The class `connection`: protocol header, login, limits and close. The channel of its methods is channel 0. */
+/* Opens and closes client connections in the AMQP server of `crashq serve`: protocol header, login, negotiation of
+ * limits, and close. These methods, the AMQP class `connection`, use channel 0. */
 #include <string.h>
 
 #include "real/programs/amqp/internal.h"

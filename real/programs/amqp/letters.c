@@ -1,5 +1,5 @@
-/* Converts messages between their two forms: an identity and an address for the simulated nodes, and a payload for AMQP
- * clients. */
+/* Passes messages (letters) between the real clients and the simulated nodes of `crashq serve`. A node gets only an
+ * identity and routing data (the address); an AMQP client gets the body and properties (the payload). */
 #include <inttypes.h>
 #include <string.h>
 

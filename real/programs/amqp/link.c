@@ -1,5 +1,5 @@
-/* A link is the AMQP connection of one real client. This file handles its packets, the frames of its node, its timers
- * and its end. */
+/* Runs the connection of one real client (a link) in the AMQP server of `crashq serve`. It handles the client's AMQP
+ * frames (packets), the frames of the simulated node, the timers and the disconnect. */
 
 #include "real/programs/amqp/internal.h"
 

@@ -1,4 +1,5 @@
-/* The bodies and properties of messages. Nodes carry only their identities.
+/* Stores the bodies and properties of messages (payloads) for the AMQP server of `crashq serve`. The simulated nodes
+ * carry only message identities.
  *
  * A payload is busy while a node has its message, also one that is down, or while its publisher waits for a confirm.
  * Otherwise it is idle, but may still be needed: its message can be on a wire, or return after a power loss. So idle

@@ -1,4 +1,5 @@
-/* basic.publish with its content, returns, confirms and connection.blocked. */
+/* Handles basic.publish and its content in the AMQP server of `crashq serve`, and sends returns, confirms and
+ * connection.blocked to the publisher. */
 #include <inttypes.h>
 #include <string.h>
 

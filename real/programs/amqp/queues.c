@@ -1,4 +1,5 @@
-/* The methods of the AMQP class `queue` without bindings, and queues that delete themselves. */
+/* Handles queue.declare, purge and delete in the AMQP server of `crashq serve`. It also removes exclusive, auto-delete
+ * and expired queues: they are first marked (doomed), and later deleted (buried). */
 #include "real/programs/amqp/internal.h"
 
 const char *queues_name(struct channel *channel, amqp_bytes_t name)

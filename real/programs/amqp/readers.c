@@ -1,5 +1,6 @@
-/* The consumers of an AMQP connection. One that was cancelled stays until its last delivery is answered, because the
- * order of a multiple answer depends on its tag, and a new consumer with this tag continues it. */
+/* Tracks the consumers (readers) of each client connection in the AMQP server of `crashq serve`. One that was cancelled
+ * stays until its last delivery is answered, because the order of a multiple answer depends on its tag, and a new
+ * consumer with this tag continues it. */
 #include "real/programs/amqp/internal.h"
 
 struct reader *reader_numbered(const struct channel *channel, int number)

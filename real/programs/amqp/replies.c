@@ -1,4 +1,5 @@
-/* Methods and errors for the client, and notes for the user. Errors have the codes and texts of RabbitMQ 4.2. */
+/* Sends replies and errors to the clients of the AMQP server of `crashq serve`, and warnings (notes) to its user.
+ * Errors have the codes and texts of RabbitMQ 4.2. */
 #include "real/programs/amqp/internal.h"
 
 #include <inttypes.h>

@@ -1,4 +1,5 @@
-/* The scenario as real clients see it: its definitions, and the messages of its producers. */
+/* Makes a scenario visible to the real clients of `crashq serve`: it declares the scenario's queues, exchanges and
+ * bindings in the AMQP server (the gateway), and routes and fills the messages of simulated producers. */
 #include <inttypes.h>
 
 #include "real/programs/amqp/amqp.h"

@@ -1,6 +1,6 @@
-/* Transactions: the methods of the AMQP class `tx`. As in RabbitMQ, a publish finds its queues at once. A commit sends
- * the publishes and acknowledgements of its channel, and succeeds when all these queues have confirmed. It is not
- * atomic. */
+/* Handles transactions (tx.select, commit and rollback) in the AMQP server of `crashq serve`. As in RabbitMQ, a publish
+ * finds its queues at once. A commit sends the publishes and acknowledgements of its channel, and succeeds when all
+ * these queues have confirmed. It is not atomic. */
 #include <string.h>
 
 #include "real/programs/amqp/internal.h"

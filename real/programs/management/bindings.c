@@ -1,5 +1,5 @@
-/* The bindings in the management API. Their `properties_key` is the escaped routing key, with a digest of the arguments
- * behind a tilde. */
+/* Lists, creates and deletes bindings in the RabbitMQ management API of `crashq serve`. Their `properties_key` is the
+ * escaped routing key, with a digest of the arguments behind a tilde. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

@@ -1,4 +1,5 @@
-/* One request on its way through the API. Private to real/programs/management. */
+/* Declares the state of one HTTP request (a call) to the RabbitMQ management API of `crashq serve`, and the handlers
+ * and helpers that answer it. Private to real/programs/management. */
 #ifndef CRASHQ_MANAGEMENT_CALL_H
 #define CRASHQ_MANAGEMENT_CALL_H
 

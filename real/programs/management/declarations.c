@@ -1,4 +1,5 @@
-/* Queues and exchanges in the management API. The counts of a queue are those of its leader at this moment. */
+/* Lists, declares and deletes queues and exchanges, and purges queues, in the RabbitMQ management API of
+ * `crashq serve`. The counts of a queue are those of its leader at this moment. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

@@ -1,4 +1,5 @@
-/* Users and permissions in JSON: an entry of a file of definitions, or the body of a request. */
+/* Adds a user or a permission to the accounts of `crashq serve` from a JSON object (an entry). The entry comes from
+ * exported RabbitMQ definitions, or from the body of a management API request. */
 #include "real/programs/management/management.h"
 
 enum { TAGS_MAX = 32 };

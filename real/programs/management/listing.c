@@ -1,4 +1,5 @@
-/* Sorts the lists of the management API, and applies the query parameters for pages, names and columns. */
+/* Sorts the lists that the RabbitMQ management API of `crashq serve` returns, and applies the query parameters for
+ * pages, names and columns. */
 #include <string.h>
 
 #include "real/programs/management/call.h"

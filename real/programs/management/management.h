@@ -1,4 +1,5 @@
-/* The part of RabbitMQ's management API that tests and health checks use. */
+/* Lets `crashq serve` answer the part of RabbitMQ's HTTP management API that tests and health checks use, and load
+ * exported definitions. */
 #ifndef CRASHQ_PROGRAMS_MANAGEMENT_H
 #define CRASHQ_PROGRAMS_MANAGEMENT_H
 

@@ -1,4 +1,5 @@
-/* Users, permissions and virtual hosts in the management API. No reply has the hash of a password. */
+/* Lists, creates and deletes users, permissions and virtual hosts in the RabbitMQ management API of `crashq serve`. No
+ * reply has the hash of a password. */
 #include "real/programs/management/call.h"
 
 /* ---- users ---- */

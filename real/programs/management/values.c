@@ -1,4 +1,5 @@
-/* Conversions between JSON and the tables of AMQP. */
+/* Builds JSON values, and converts between JSON and AMQP field tables, for the RabbitMQ management API of
+ * `crashq serve`. */
 #include <math.h>
 #include <string.h>
 

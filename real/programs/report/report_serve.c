@@ -1,4 +1,5 @@
-/* The verdict on the real program of `crashq serve`: the member `program` of a result. */
+/* Adds the failures and notes about the user's program to the report of a `crashq serve` run (report_run.c). They come
+ * from the member `program` of the result. */
 #include "analysis/report/sections.h"
 
 void program_failures_add(const struct subject *subject)

@@ -1,4 +1,5 @@
-/* The report of `crashq test`: the conclusion, a table of the standard failures, and each finding with its story. */
+/* Builds the report of `crashq test`: the conclusion, a table of the standard failures, and each problem found in the
+ * user's program (a finding) with the events that led to it (its story). */
 #include <math.h>
 
 #include "analysis/report/sections.h"

@@ -1,5 +1,5 @@
-/* The certificate with which the nodes speak TLS: the user's, or one that a generated authority has signed. Generated
- * keys stay in memory. */
+/* Sets up the TLS certificate of `crashq serve`: it loads the user's, or generates one and an authority that signs it.
+ * Generated keys stay in memory. */
 #include "real/programs/serve/serve.h"
 
 #include <errno.h>

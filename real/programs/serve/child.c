@@ -1,5 +1,5 @@
-/* The command that `crashq serve` runs, with all processes that it starts. A keeper (keeper.c) is their parent,
- * or in virtual time the supervisor. */
+/* Starts, signals, restarts and ends the user's command (the child) and its descendants for `crashq serve`. Their
+ * parent is a helper process (keeper.c), or in virtual time the supervisor that controls their clock. */
 #include "real/programs/serve/internal.h"
 
 #include <errno.h>

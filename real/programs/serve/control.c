@@ -1,6 +1,7 @@
-/* The way of `crashq fault` to `crashq serve`: a Unix socket in Linux's abstract namespace, which is named after the
- * user and the first AMQP port. Such a socket has no permissions, so each side asks the kernel for the other's user.
- * A request is one packet with a text. The answer is one packet with an exit status as its first byte, and a line. */
+/* Carries the requests of `crashq fault` to a running `crashq serve`, over a Unix socket in Linux's abstract namespace
+ * that is named after the user and the first AMQP port. Such a socket has no permissions, so each side asks the kernel
+ * for the other's user. A request is one packet with a text. The answer is one packet with an exit status as its first
+ * byte, and a line. */
 #include "real/programs/serve/serve.h"
 
 #include <errno.h>

@@ -1,4 +1,5 @@
-/* The files of a RabbitMQ or LavinMQ broker, from which `crashq serve` starts. */
+/* Imports the files of a RabbitMQ or LavinMQ broker when `crashq serve` starts, and adds their queues, exchanges and
+ * bindings (the definitions) to the scenario. */
 #include "real/programs/serve/serve.h"
 
 #include "sim/scenario/text_file.h"

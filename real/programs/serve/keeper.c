@@ -1,4 +1,4 @@
-/* The keeper: the process between `crashq serve` and its command.
+/* Runs the user's command for `crashq serve` under a helper process (the keeper), so that no process is left behind.
  *
  * It starts the command and adopts the command's orphans (PR_SET_CHILD_SUBREAPER). So its descendants are exactly the
  * processes of the program, whichever group or session they have joined, and it signals no others. When its socket

@@ -1,5 +1,5 @@
-/* The users and virtual hosts with which `crashq serve` starts: from its options, from the variables of RabbitMQ's
- * container image, and from definitions. */
+/* Creates the initial users and virtual hosts of `crashq serve` from its options, from the variables of RabbitMQ's
+ * container image, and from exported definitions. */
 #include "real/programs/serve/serve.h"
 
 #include <string.h>

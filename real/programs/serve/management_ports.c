@@ -1,4 +1,5 @@
-/* The HTTP ports of the management API. Faults reach them as they reach the AMQP ports of their nodes. */
+/* Serves the RabbitMQ management API on an HTTP port for each node of `crashq serve`. A node's faults affect this port
+ * as they affect its AMQP port. */
 #include "real/programs/serve/internal.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
-/* Tells the processes of a program apart. The kernel names the inode of the client's socket, and /proc the process that
- * has it open. Only descendants of crashq are examined. */
+/* Finds the client process (the peer) behind a TCP connection, so that sockets.c can tell the processes of the program
+ * under test apart. The kernel names the inode of the client's socket, and /proc the process that has it open. Only
+ * descendants of crashq are examined. */
 #include "real/programs/serve/internal.h"
 
 #include <glib.h>

@@ -1,4 +1,5 @@
-/* The AMQP port of a node on one address. It treats new connections as the machine of that node would. */
+/* Listens on the AMQP port of one simulated node of `crashq serve`, on one address. It accepts, refuses or ignores new
+ * connections, as the machine of that node would in its present state. */
 #include "real/programs/serve/internal.h"
 
 #include <arpa/inet.h>

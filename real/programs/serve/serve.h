@@ -1,4 +1,5 @@
-/* `crashq serve`: the simulated cluster at the pace of the real clock, behind real sockets. */
+/* Declares the parts of `crashq serve`, which runs the simulated cluster in real time behind real sockets, so that the
+ * user's programs can connect to it. `crashq test` uses them too. */
 #ifndef CRASHQ_PROGRAMS_SERVE_H
 #define CRASHQ_PROGRAMS_SERVE_H
 

@@ -1,6 +1,7 @@
-/* The loop of `crashq serve`. Each turn advances the simulator to the real time, serves the sockets, and then waits in
- * GLib's main context for a socket or the next event. A simulator that is too slow advances in slices, so that clients
- * are still served; its time then runs slower than the clock. In virtual time, the supervisor is the clock. */
+/* Checks the server options of `crashq serve`, and runs its main loop. Each turn advances the simulator to the real
+ * time, serves the sockets, and then waits in GLib's main context for a socket or the next event. A simulator that is
+ * too slow advances in slices, so that clients are still served; its time then runs slower than the clock. In virtual
+ * time, the supervisor is the clock. */
 
 #include <errno.h>
 #include <glib-unix.h>

@@ -1,4 +1,5 @@
-/* The kinds of ports that each node of `crashq serve` can have, and the options that ask for them. */
+/* Lists the services that a node of `crashq serve` can offer, such as AMQP and the management API, and parses and
+ * checks their port options. */
 #include "real/programs/serve/serve.h"
 
 const struct service_row service_rows[SERVICES] = {

@@ -1,5 +1,5 @@
-/* One run with real clients, from the options to the result. After the run, crashq repeats it from the recorded inputs
- * with oracle and measures, as `crashq run` would, and prints and writes that result. */
+/* Performs one run of `crashq serve` with real clients, from the options to the result. It then replays the recorded
+ * inputs to check properties and compute measures, as `crashq run` would, and prints and writes that result. */
 #include "real/programs/serve/serve.h"
 
 #include <errno.h>

@@ -1,4 +1,5 @@
-/* Several commands in one: `A --and B`. A shell starts them together, and ends with the last one. */
+/* Checks, joins and names the user's commands in `A --and B`, for `crashq serve` and `test`. One shell starts them
+ * together, and ends with the last one. */
 #include "real/programs/serve/serve.h"
 
 #include "sim/scenario/text_file.h"
