@@ -1,5 +1,5 @@
-/* Hints for the paths that each event takes. The program is too large for the compiler to find them: it spends its
- * budget for inlining elsewhere. */
+/* Defines macros that force or forbid inlining on the hot paths of the simulator. The program is too large for the
+ * compiler to find these paths: it spends its budget for inlining elsewhere. */
 #ifndef CRASHQ_BASE_INLINING_H
 #define CRASHQ_BASE_INLINING_H
 

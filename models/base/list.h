@@ -1,4 +1,6 @@
-/* A FIFO list of objects in an arena. The first member of each object is the reference of the next one. */
+/* Implements an intrusive, singly linked FIFO list for the simulated brokers, clients and network. Its objects lie in
+ * an arena, a block of memory with offsets instead of pointers. The first member of each object refers to the next
+ * one. */
 #ifndef CRASHQ_BASE_LIST_H
 #define CRASHQ_BASE_LIST_H
 

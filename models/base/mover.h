@@ -1,4 +1,5 @@
-/* Copies a block object by object, like a copying garbage collector (Cheney 1970). The copy has no free memory, and its
+/* Copies the memory block (arena) of a simulated broker node so that the model checker can compare states as bytes. The
+ * mover works object by object, like a copying garbage collector (Cheney 1970). The copy has no free memory, and its
  * objects lie in the order of their first visit. So a fixed order of visits gives a canonical form.
  *
  * A copy begins with the references of the original. The caller passes each of them to this module exactly once. */

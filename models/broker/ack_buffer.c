@@ -1,4 +1,5 @@
-/* Acknowledgements that are still in the memory of the process. If the process dies, their messages return.
+/* Simulates a broker that buffers the acknowledgements of consumers in memory before it writes them to disk. If its
+ * process dies meanwhile, the acknowledged messages are delivered again.
  *
  * A classic queue of RabbitMQ writes them together with the next confirmed message, when it has collected many, or when
  * it is idle (next_state/1 in rabbit_amqqueue_process.erl). Version 2 also deletes a file as soon as all its messages

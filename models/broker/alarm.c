@@ -1,5 +1,5 @@
-/* Alarms: a node that is short of memory or disk stops the publishers of all nodes that are connected to it. Consumers
- * go on, so the backlog can shrink.
+/* Simulates RabbitMQ's resource alarms: a node that is short of memory or disk stops the publishers of all nodes that
+ * are connected to it. Consumers go on, so the backlog can shrink.
  *
  * A connection is blocked by its first publish during the alarm. RabbitMQ 4.2 stops reading from the socket before the
  * body of that message (publish_received/1 in rabbit_reader.erl). Here, this publish and those behind it are parked,

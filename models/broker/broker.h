@@ -1,4 +1,5 @@
-/* The broker core: exchanges, queues, confirms, dispatch, acknowledgements, a log, recovery and replication.
+/* Declares the entry points through which a host, the simulator or the model checker, runs one simulated broker node.
+ * The node has exchanges, queues, confirms, dispatch, acknowledgements, a log, recovery and replication.
  * models/broker/README.md lists its behaviours and the clauses of AMQP that they follow.
  *
  * Life cycle: broker_init() on a zeroed block, then one step for each input, beginning with INPUT_BOOT. After a crash,

@@ -1,4 +1,5 @@
-/* The clocks and timers for the rules of queues, such as TTLs, in milliseconds. Private to this folder. */
+/* Reads the clocks of a simulated broker node in milliseconds, and arms its timers for deadlines such as TTLs. A bell
+ * is one timer for the earliest of many deadlines, and a step is the handling of one input. Private to this folder. */
 #ifndef CRASHQ_BROKER_CLOCK_H
 #define CRASHQ_BROKER_CLOCK_H
 

@@ -1,4 +1,6 @@
-/* Declarations, and publishes that the node routes by their key. Private to this folder. */
+/* Lets a running simulated node create and delete queues, exchanges and bindings, and route publishes by their key. The
+ * topology is its table of exchanges and bindings, and an address has the exchange and the key of a publish. Private to
+ * this folder. */
 #ifndef CRASHQ_BROKER_DECLARE_H
 #define CRASHQ_BROKER_DECLARE_H
 

@@ -1,5 +1,6 @@
-/* The entries of struct exchanges. The bindings of an exchange form a trie over the words of their keys. Each leaf has
- * a binding, unless it is the root. */
+/* Defines the memory layout of struct exchanges, the table by which exchange.c routes messages through AMQP exchanges.
+ * The bindings of an exchange form a trie over the words of their keys. Each leaf has a binding, unless it is the
+ * root. */
 #ifndef CRASHQ_BROKER_EXCHANGE_BLOCK_H
 #define CRASHQ_BROKER_EXCHANGE_BLOCK_H
 

@@ -1,5 +1,6 @@
-/* Adds, removes and copies exchanges and bindings. A fanout exchange keeps the keys too, because two bindings with
- * different keys are removed one by one. */
+/* Adds, removes and copies the AMQP exchanges and bindings in the routing table of the simulated broker. The bindings
+ * of an exchange form a trie (exchange_block.h), which exchange.c searches for each message. A fanout exchange keeps
+ * the keys too, because two bindings with different keys are removed one by one. */
 #include <stddef.h>
 
 #include "models/broker/exchange_block.h"

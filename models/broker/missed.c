@@ -1,4 +1,5 @@
-/* Deliveries that a node has missed while it had no connection to the leader.
+/* Simulates a source of duplicates in RabbitMQ: a node that reconnects to the leader of a quorum queue sends its
+ * consumers the outdated deliveries that it missed while it was cut off.
  *
  * In a quorum queue of RabbitMQ, the replica on the node of a consumer sends its deliveries, when it applies their
  * entries (DELIVERY_SEND_MSG_OPTS in rabbit_fifo.hrl, 4.2.5). A replica that catches up therefore sends deliveries that

@@ -1,4 +1,5 @@
-/* The prefetch of a whole channel (AMQP basic.qos with `global`, as RabbitMQ reads it).
+/* Enforces the prefetch limit of a whole channel in the simulated broker: the number of unacknowledged messages that
+ * its consumers may hold together (AMQP basic.qos with `global`, as RabbitMQ reads it).
  *
  * The queues of its consumers can have different leaders, so only the node of the client can count. It pauses the
  * consumers at the limit, and withholds the messages that were already on their way. Messages of basic.get and

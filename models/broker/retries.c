@@ -1,4 +1,5 @@
-/* The publishes of a producer that repeats them after an error, as those of Kafka do.
+/* Decides how the leader of a queue answers a Kafka-style producer, which retries publishes after errors. In these
+ * cases, the leader answers a publish without enqueuing it:
  *
  *   too few replicas are in sync      a retriable error (NOT_ENOUGH_REPLICAS), unless its confirm waits for none
  *   idempotent, and its predecessor   a retriable error (OUT_OF_ORDER_SEQUENCE_NUMBER)

@@ -1,4 +1,6 @@
-/* A client can connect to any node, but only the leader of a queue changes that queue. So the client's node opens a
+/* Forwards the requests of clients from a simulated broker node to the leader of their queue.
+ *
+ * A client can connect to any node, but only the leader of a queue changes that queue. So the client's node opens a
  * session with the leader: it sends requests, and the leader performs them in their order and sends replies.
  * session_messages.h defines both. Every queue is used this way, whatever its mode of replication. If the node is the
  * leader itself, a request or reply is a function call. This header declares the end at the client's node, and leader.h

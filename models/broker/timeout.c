@@ -1,5 +1,6 @@
-/* The consumer timeout. As in RabbitMQ 4.2 (evaluate_consumer_timeout/1 in rabbit_channel.erl), the node of the client
- * watches the oldest delivery of each channel, so a change of the leader does not prolong it.
+/* Enforces the consumer timeout in the simulated broker: it takes back deliveries that stay unacknowledged for too
+ * long. As in RabbitMQ 4.2 (evaluate_consumer_timeout/1 in rabbit_channel.erl), the node of the client watches the
+ * oldest delivery of each channel, so a change of the leader does not prolong it.
  *
  * One timer serves all channels, and an answer leaves it alone. So consumers that answer in time cost one look at the
  * channels per timeout. */

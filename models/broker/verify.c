@@ -1,4 +1,5 @@
-/* Counts the objects of a node again, and compares them with its counters.
+/* Checks a simulated broker node for wrong counters and memory leaks, by recounting its channels, subscriptions and
+ * other objects. With the setting `cluster.verify`, sim/run/verify.c calls it periodically to find bugs in the model.
  *
  * A wrong counter or a leaked object breaks no property in a short run. In a long one, the node refuses work although
  * it has room, or stops a producer for ever. */

@@ -1,6 +1,6 @@
-/* The order in which a client tries nodes.
+/* Chooses the broker node that a simulated client tries next when it connects or reconnects (client_connect.c).
  *
- * It goes through its addresses in rounds. A node that does not lead the queue redirects the client, with a hint if it
+ * The client tries its addresses in rounds. A node that does not lead the queue redirects the client, with a hint if it
  * knows the leader. The client follows the hint, also to a node that is not among its addresses, unless it had already
  * tried both nodes in this round: nodes that are cut off from the majority may name each other for ever. So the client
  * tries the leader after each back-off, and still asks every node. */

@@ -1,4 +1,5 @@
-/* Publishes that the application has made, but that are still on its machine.
+/* Simulates the send buffers of a producer, its batch and its socket, to decide which unsent messages a broken
+ * connection loses.
  *
  * A batch collects messages until it is full or has lingered long enough. A socket takes messages while the node reads
  * none, because it is silent or slows the publisher down. The application cannot tell either from a message that has

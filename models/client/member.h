@@ -1,4 +1,5 @@
-/* A consumer of a topic: a member of a group (models/contract/topics.h). Private to this folder.
+/* Declares the state and the functions of a simulated Kafka consumer: a member of a consumer group
+ * (models/contract/topics.h). A share is its state for one partition. Private to this folder.
  *
  * It has two threads, like KafkaConsumer. The application polls, processes the records of that poll, and polls again.
  * Only between two polls does it commit, give partitions up, take new ones, or join. The other thread fetches in

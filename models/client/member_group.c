@@ -1,5 +1,6 @@
-/* A member talks to its coordinator: it joins, sends heartbeats and commits (AbstractCoordinator.java and
- * ConsumerCoordinator.java, in Kafka 4.1.0).
+/* Simulates how a Kafka consumer (member) joins its group, sends heartbeats and commits offsets. It talks to the
+ * coordinator, the broker that manages the group (AbstractCoordinator.java and ConsumerCoordinator.java, in Kafka
+ * 4.1.0).
  *
  * A heartbeat also asks a node whether it is the coordinator. Until one has answered, the member sends nothing else.
  * A commit that the coordinator has not answered goes to the next one. */

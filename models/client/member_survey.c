@@ -1,5 +1,6 @@
-/* The main thread of librdkafka 2.0.2: it keeps the metadata, searches the coordinator, and watches the session
- * (rdkafka_cgrp.c, rdkafka_topic.c).
+/* Simulates the main thread of a Kafka consumer (member) with librdkafka 2.0.2: it refreshes the metadata, looks for
+ * the group coordinator, and watches the session (rdkafka_cgrp.c, rdkafka_topic.c). The survey is the state of this
+ * work.
  *
  * The member ends its session itself when no heartbeat has succeeded for a session timeout. It then gives up its
  * partitions, and joins with a new id. So it waits until the coordinator has removed its old id, and a new coordinator

@@ -1,4 +1,5 @@
-/* The inputs, outputs and observations of disks that fail. A model gets them only if its facts ask for them (model.h).
+/* Specifies how a simulated broker node learns of disk errors and corruption, and how it must react and report them. A
+ * broker model gets these faults only if its capability flags (facts, in model.h) ask for them.
  *
  * Damage. A torn write and a damaged last record have the same bytes, but only the torn one may be cut off: the node
  * may have promised the other to a peer or a client (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based

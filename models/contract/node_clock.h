@@ -1,5 +1,6 @@
-/* The two clocks of a node, as functions of the true time. The simulator changes them, and the host and the oracle read
- * them. A model sees only the readings in its inputs.
+/* Computes the monotonic clock and the wall clock of a simulated node from the true time, so that faults can skew them.
+ * The simulator changes these clocks; the code that runs the node and the test oracle read them. A model sees only the
+ * readings in its inputs.
  *
  * The monotonic clock never jumps, but it can run too fast or too slowly. The wall clock runs at the same rate, and can
  * also be set. All zero: both show the true time. */

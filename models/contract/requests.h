@@ -1,4 +1,5 @@
-/* The requests of a client that get an answer. Only the broker accepts them, through any node if the queue forwards.
+/* Specifies the frames for the synchronous AMQP requests of a client, such as basic.get and queue.purge, and the errors
+ * that close a channel. Only models/broker accepts them, through any node if the queue forwards requests to its leader.
  *
  * Each one names its `channel` and gets exactly one FRAME_DONE, with the kind of the request in `hint`, unless the
  * channel ends first. Requests about a queue follow the earlier publishes and acknowledgements of their node.

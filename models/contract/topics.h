@@ -1,5 +1,6 @@
-/* Logs and consumer groups, as in Kafka. Only the broker has them. "Log" also means the disk of a node, so the code
- * calls a queue of `kind: log` a topic.
+/* Defines the frames and settings that simulated brokers and consumers share for Kafka-style logs and consumer groups.
+ * Among the broker models, only models/broker supports them. "Log" also means the disk of a node, so the code calls a
+ * queue of `kind: log` a topic.
  *
  * Each partition of a topic is a queue of its own, and so is each group: its leader is the coordinator, and its entries
  * are the commits and the members. A consumer of a topic is a member. It has a connection to each node that it needs.

@@ -1,4 +1,5 @@
-/* The memory of the invariant checker, and the functions of its files. Private to this folder.
+/* Declares the state and the shared functions of the invariant checker, which tests the outputs of simulated nodes
+ * against protocol rules such as "a node stores its vote before it sends it". Private to this folder.
  *
  *   invariants.c  the step, and the boot of a node
  *   ballots.c     terms, votes, views and elections

@@ -1,4 +1,5 @@
-/* Checks that a leader relies only on the acknowledgements that have arrived, and on its own disk.
+/* Checks that the leader of a queue confirms and commits messages only when they are safe, according to its own disk
+ * and to the acknowledgements that have arrived from its followers.
  *
  * The invariant checker follows a publish from its frame to its confirm, if the node keeps its roles meanwhile. A
  * message can enter more than once, and its first copy is the first to be safe. So a confirm is compared with that

@@ -1,5 +1,6 @@
-/* The table of invariants: the facts that must be true when a node or a member of a consumer group emits something.
- * docs/reference/properties.md names a mutant for each rule. */
+/* Lists the protocol rules that the invariant checker tests on the outputs of simulated nodes and Kafka consumers, and
+ * records the details of a broken rule (a mismatch) for the report. docs/reference/properties.md names a mutant, a
+ * deliberate bug, for each rule. */
 #include "models/invariants/internal.h"
 
 #define ROW(rule, property, ...) [RULE_##rule] = {PROPERTY_##property, __VA_ARGS__}

@@ -1,5 +1,6 @@
-/* Checks the property `alarm`: a node has an alarm exactly while its messages exceed a limit or a fault forces one, and
- * the nodes that reach it know. Such a node accepts no publish until the alarm is over.
+/* Checks the property `alarm`, for RabbitMQ's memory and disk alarms. A node must have an alarm exactly while its
+ * messages exceed a limit or a fault forces one, and the nodes that reach it must learn of the alarm. Such a node
+ * accepts no publish until the alarm is over.
  *
  * While a node knows of an alarm, producers may wait. */
 #include "models/oracle/rules.h"

@@ -1,7 +1,7 @@
 /* The audit is the group of correctness checks that need the history of each connection, delivery and replica. Only
  * simulated runs have it, because this history would multiply the states of the model checker. Private to this folder.
  *
- *   audit.c         what the host reports about the connections of nodes (enum wire_event), terms and votes
+ *   audit.c         the reports of the host on the connections of nodes (enum wire_event), terms and votes
  *   redeliveries.c  each further delivery of a message has a permitted cause
  *   publishes.c     each publish enters its queue once and in order
  *   contents.c      replicas with the same last operation hold the same messages

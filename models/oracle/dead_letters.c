@@ -1,6 +1,7 @@
-/* Checks the property `dead-letter`: a dead letter enters only the queues of its route, and all of them while the
- * cluster is calm. A queue that passes its messages on at least once removes one only when each target has it. The dead
- * letter then counts as confirmed there, so `durability` protects the message at each moment.
+/* Checks the property `dead-letter`. A dead letter is a message that a queue passes on, for example after it has
+ * expired. It must enter only the queues of its route, and all of them while no fault disturbs the cluster. A queue
+ * that passes its messages on at least once removes one only when each target has it. The dead letter then counts as
+ * confirmed there, so `durability` protects the message at each moment.
  *
  * The shadow queues judge that each death leads to a dead letter, and `enqueued-once` that it enters once. */
 #include "models/oracle/rules.h"

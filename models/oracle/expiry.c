@@ -1,6 +1,6 @@
-/* Checks the property `ttl`: a message expires only when it is old enough and the next to be delivered. It then does,
- * and no consumer gets it. The judge keeps the age itself, so it notices a node that resets it at a requeue, a failover
- * or a restart.
+/* Checks the property `ttl`: a message must expire exactly when it is old enough and the next to be delivered, and no
+ * consumer may get it then. The test oracle keeps the age itself, so it notices a node that resets the age at a
+ * requeue, a failover or a restart.
  *
  * The age is the present reading of the leader's wall clock, minus the reading when the message entered. */
 #include "models/oracle/shadow_queue.h"

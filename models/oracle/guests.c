@@ -1,6 +1,6 @@
-/* Judges the observations of a guest: the real program that `crashq serve` connects to the simulated cluster. A guest
- * is a producer of each queue that it publishes to, and a consumer without a connection. A real program may stop
- * reading or answering at any time, so its world has no liveness. */
+/* Applies the test oracle's safety checks, such as durability, to the events of a guest: the real program that
+ * `crashq serve` connects to the simulated cluster. A guest counts as a producer of each queue that it publishes to,
+ * and as a consumer without a connection. It may stop reading or answering at any time, so liveness is not checked. */
 #include "models/oracle/rules.h"
 
 static void guest_attempted(struct judgement *judgement)

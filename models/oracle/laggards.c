@@ -2,7 +2,7 @@
  * waited the whole lag time-out for an acknowledgement. It looks every half of that time, so after one and a half of
  * it, the follower must leave the in-sync set.
  *
- * The judge keeps one unacknowledged operation of each follower. The oldest one was made between `caught_ns` and
+ * The check keeps one unacknowledged operation of each follower. The oldest one was made between `caught_ns` and
  * `owed_ns`, and each judgement takes the time that favours the leader. All times are those of the leader's clock. */
 #include "models/oracle/timing.h"
 

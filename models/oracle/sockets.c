@@ -1,5 +1,5 @@
-/* Checks the property `socket-timeout`, for a producer with `acks: 0`. It leaves a leader whose socket stays full, a
- * request time-out after its last publish. */
+/* Checks the property `socket-timeout`, for a Kafka producer with `acks: 0`. If its socket to the leader stays full,
+ * the producer must disconnect one request time-out after its last publish, neither earlier nor later. */
 #include "models/oracle/timing.h"
 
 void sockets_observed(struct judgement *judgement)

@@ -1,9 +1,9 @@
 /* Checks that a queue divides its messages among its consumers as its dispatch policy says, for example round-robin. A
  * failure violates the property `delivered`.
  *
- * The judge sees deliveries and answers at the leader's connections. The leader decides earlier than a delivery leaves,
+ * The check sees deliveries and answers at the leader's connections. The leader decides earlier than a delivery leaves,
  * for example before a commit, and it may act on an answer later than that arrives. So at the time of a decision, the
- * load of a consumer was at least what it is now. When the leader reports as many unacknowledged messages as the judge
+ * load of a consumer was at least what it is now. When the leader reports as many unacknowledged messages as the check
  * counts, nothing waits in between. The answers until then are certain, and give the highest possible load.
  *
  * The judge compares the chosen consumer with one rival that certainly had room, so a delivery costs the same for any

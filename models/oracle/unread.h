@@ -1,4 +1,5 @@
-/* The progress of consumer groups, for a search that ends its runs early. */
+/* Asks the test oracle whether a Kafka consumer group still has records to process. sim/world/settled.c uses the answer
+ * to decide whether a run has work left, or may end early. */
 #ifndef CRASHQ_ORACLE_UNREAD_H
 #define CRASHQ_ORACLE_UNREAD_H
 

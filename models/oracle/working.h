@@ -1,4 +1,5 @@
-/* Tests whether a set of working nodes can elect the leader of a queue, serve the queue, and confirm publishes. */
+/* Tests whether a set of working nodes can elect the leader of a queue, serve the queue, and confirm publishes. The
+ * test oracle's liveness checks use it to demand progress only while progress is possible. */
 #ifndef CRASHQ_ORACLE_WORKING_H
 #define CRASHQ_ORACLE_WORKING_H
 

@@ -1,4 +1,4 @@
-/* Dispatch: the consumer that gets the next message.
+/* Chooses the consumer that gets the next message of a simulated queue, by the queue's dispatch policy.
  *
  * A consumer is a taker while it is not paused and holds fewer unacknowledged messages than its prefetch (AMQP 0-9-1
  * basic.qos, 1.8.3.1). dispatch_refresh() decides this after every event that can change it.

@@ -1,4 +1,5 @@
-/* The private structs and functions of the state machine of a queue (queue.h). Private to this folder. */
+/* Declares the structs and functions that the files of a queue's state machine (queue.h) share to track messages and to
+ * choose consumers. An entry is one message in one queue. Private to this folder. */
 #ifndef CRASHQ_QUEUE_INTERNAL_H
 #define CRASHQ_QUEUE_INTERNAL_H
 

@@ -1,5 +1,6 @@
-/* The memory that the queues of a node share. A message is stored once, as a content. Each queue that has the message
- * has an entry, which refers to the content. The last reference frees it. */
+/* Allocates the reference-counted messages of a simulated broker node, from a memory pool that all its queues share. A
+ * message is stored once, as a content. Each queue that has the message has an entry, which refers to the content. The
+ * last reference frees it. */
 #ifndef CRASHQ_QUEUE_POOL_H
 #define CRASHQ_QUEUE_POOL_H
 

@@ -1,4 +1,5 @@
-/* A queue as a state machine: queue_apply() takes a command and returns its effect. The queue has no connection, log or
+/* Models one message queue of the simulated broker as a state machine: queue_apply() takes a command, such as an
+ * enqueue or an acknowledgement, and returns the resulting change, its effect. The queue has no connection, log or
  * clock. Its caller stores and replicates the effects, and decides when clients may see them.
  *
  * An effect changes at most one message, so each command needs a bounded number of records and frames. Longer work is a

@@ -1,4 +1,5 @@
-/* The expiry of a message travels in the message, so logs and replicas keep it without knowing it.
+/* Packs the TTL or expiry time of a message (its stamp) into struct message, and unpacks it. The simulated broker uses
+ * this so that logs and replicas keep the expiry without a field for it.
  *
  * A stamp has 36 bits, and takes the place of `body`, which follows from the other members, and of the four highest
  * flags. On the way to a queue it is the TTL in ms. In a queue it is the wall time of the expiry, modulo 2^36 ms. */

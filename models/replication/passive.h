@@ -1,4 +1,5 @@
-/* Passive replication (PacificA, Lin et al. 2008). Private to this folder.
+/* Declares the state and the functions of primary-backup (passive) replication in the simulated broker, and explains
+ * its protocol (PacificA, Lin et al. 2008). Private to this folder.
  *
  * The leader numbers each change of the queue as an operation, and sends the operations to its followers in order. It
  * confirms a publish when the followers of its in-sync set have acknowledged the operation (or as `confirm-after`

@@ -1,6 +1,7 @@
-/* A node of a passive queue whose log was damaged.
+/* Recovers a node of a primary-backup (passive) queue after its log on disk was corrupted, and reports when confirmed
+ * messages may be lost. A view names the leader and its in-sync set, and a history is a replica's sequence of changes.
  *
- * It has discarded the log, so it behaves like a node that lost its disk (passive_view.c): it does not vote until it
+ * The node discards the log, and behaves like a node that lost its disk (passive_view.c): it does not vote until it
  * knows the terms of all nodes, and it cannot be elected without a history. It also asks for no copy before that,
  * because a deposed leader could give it a history without the newest confirmed messages.
  *

@@ -1,4 +1,6 @@
-/* Semi-synchronous replication with a time-out, after the idea of MySQL's rpl_semi_sync_source_timeout.
+/* Lets the leader of a primary-backup queue fall back to asynchronous replication while its followers are too slow,
+ * like MySQL's rpl_semi_sync_source_timeout. The risk, the confirmed messages that the followers lack, has three
+ * states:
  *
  *   NONE     confirms wait for followers    -> GROWS    one has waited for the time-out
  *   GROWS    they wait only for the disk    -> SHRINKS  the followers lag by less than half of the time-out

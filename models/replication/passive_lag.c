@@ -1,4 +1,7 @@
-/* A follower leaves the in-sync set if it lacks an operation that its leader had `lag_ns` ago, although it may still be
+/* Removes slow followers from the in-sync set of a primary-backup (passive) queue. An operation is one replicated
+ * change.
+ *
+ * A follower leaves the in-sync set if it lacks an operation that its leader had `lag_ns` ago, although it may still be
  * connected (replica.lag.time.max.ms; Partition.scala: maybeShrinkIsr, in Kafka 4.1.0).
  *
  * Like Kafka, a leader checks this every half of that time, so a follower that stands still leaves after 1 to 1.5 times

@@ -1,4 +1,5 @@
-/* The connections to other nodes (models/node/peers.h), and the messages that wait for them.
+/* Sends the protocol messages of primary-backup (passive) replication to the other nodes (peers), and reacts when a
+ * peer connects, disconnects or is suspected to have failed (models/node/peers.h).
  *
  * Messages between nodes are not queued. A node only notes which kinds it must send (enum notice) and which operation
  * is next, and composes each message from its present state when the connection has room. So a slow connection costs no

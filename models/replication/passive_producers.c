@@ -1,4 +1,6 @@
-/* Each replica knows the last message of each producer that has entered the queue, also when that message has left. So
+/* Detects the duplicate publishes of Kafka's idempotent producers in a primary-backup (passive) queue.
+ *
+ * Each replica knows the last message of each producer that has entered the queue, also when that message has left. So
  * any leader recognises a message that an idempotent producer sends again (ProducerStateManager.java, in Kafka 4.1.0).
  *
  * One number is enough, because the messages of such a producer enter in their order: each publish names the unanswered

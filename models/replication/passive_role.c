@@ -1,4 +1,5 @@
-/* The role of this node in a passive queue.
+/* Switches a node between follower, candidate and leader of a primary-backup (passive) queue, and reports its role to
+ * the broker and the correctness checks. A view names the leader and its in-sync set.
  *
  *   role        state       meaning
  *   NONE        follower    The node keeps no messages of the queue, but it votes and records views.

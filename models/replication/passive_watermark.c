@@ -1,6 +1,7 @@
-/* The high watermark of Kafka: consumers get only the messages that all awaited followers have. With fencing it stands
- * still while too few replicas are in sync, so that an eligible replica has all that a consumer got (Partition.scala:
- * maybeIncrementLeaderHW, in 3.8.0 and 4.1.0).
+/* Maintains Kafka's high watermark in a primary-backup queue: consumers get only the messages that all awaited
+ * followers have. With Kafka's controller (passive_fencing.c), the watermark stands still while too few replicas are in
+ * sync, so that an eligible replica has all that a consumer got (Partition.scala: maybeIncrementLeaderHW, in 3.8.0 and
+ * 4.1.0).
  *
  * A follower hears the watermark with each operation, and begins with it when it is elected. So a new leader with too
  * few replicas withholds the messages that the old one was still waiting for. After a boot, it withholds none. */

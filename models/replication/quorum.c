@@ -1,4 +1,5 @@
-/* The host of a quorum queue's Raft group: it passes events to models/raft, and reports its role to the broker.
+/* Implements the replication mode (mode.h) of quorum queues, which use Raft: it passes the events of a simulated node
+ * to models/raft, and reports the node's role to the broker.
  *
  * A new leader serves when its first entry is committed, because only then does it know all that its predecessors have
  * committed. A leader that has lost the connections to a majority pauses, and continues when they return. It steps down

@@ -1,4 +1,5 @@
-/* A quorum queue is a Raft group (models/raft). Private to this folder.
+/* Declares the state and the functions with which the simulated broker replicates a quorum queue through Raft
+ * (models/raft). Private to this folder.
  *
  * The leader applies a command to its queue, and appends the effect to Raft's log as an entry (union quorum_entry). The
  * replicated state consists of the messages, their delivery counts, the node whose consumer holds each message, the

@@ -1,5 +1,6 @@
-/* A follower that needs entries which the leader has forgotten gets a copy of the snapshot. The copy contains the
- * committed state, as a difference to the state of the follower. messages.h describes the members of these messages:
+/* Sends and receives the Raft snapshot (copy) of a quorum queue, for a follower that needs entries which the leader has
+ * discarded. A place is the sequence number of a message. The copy contains the committed state, as a difference to the
+ * state of the follower. messages.h describes the members of these messages:
  *
  *   leader -> follower   COPY_OFFER      the leader's log starts behind this entry
  *   follower -> leader   COPY_REQUEST    the follower has undone its uncommitted entries, and knows these places

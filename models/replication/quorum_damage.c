@@ -1,6 +1,7 @@
-/* A replica of a quorum queue whose log was damaged.
+/* Recovers a replica of a quorum (Raft) queue after its log on disk was corrupted, and reports when committed messages
+ * may be lost.
  *
- * It has discarded the log, so it takes the roll call of a node that lost its disk (models/raft/roll_call.c): it
+ * The replica discards the log, and takes the roll call of a node that lost its disk (models/raft/roll_call.c): it
  * neither votes nor counts for a commit until it knows the terms of all nodes, and then receives the entries again.
  *
  * A majority had each committed entry. So the roll call is sure to find one that still has it, unless a majority of the

@@ -1,4 +1,5 @@
-/* A quorum queue in the log of its node: checkpoints and recovery. quorum.h describes the records. */
+/* Writes the Raft records and checkpoints of a quorum queue to the write-ahead log of its simulated node, and rebuilds
+ * the queue from them after a restart. quorum.h describes the records. */
 #include "models/replication/quorum_roster.h"
 
 #define HEAD_RECORDS 3 /* VOTE, SENDERS, START */

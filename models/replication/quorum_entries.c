@@ -1,4 +1,5 @@
-/* The entries of a quorum queue are proposed, performed, committed and undone.
+/* Proposes the changes of a quorum queue as Raft log entries, and applies (performs), writes and commits these entries
+ * on each replica. A replica applies an entry before its commit, so it undoes those that a new leader replaces.
  *
  * No client waits for the removal of a message, and a lost one only causes a redelivery. So removals share the fsync of
  * a later entry. Every `stride`th one gets its own, so that they do not fill Raft's log, and so does one that a

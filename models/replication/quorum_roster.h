@@ -1,6 +1,6 @@
-/* The consumers of a quorum queue as replicated state. Only a queue with a single active consumer has a roster: in the
- * others, the order of consumers follows from their names, which a change of the leader keeps. Private to this folder;
- * all functions need quorum.has_roster.
+/* Declares the roster: the replicated list of a quorum queue's consumers, which keeps their order across a failover.
+ * Only a queue with a single active consumer has a roster: in the others, the order of consumers follows from their
+ * names, which a change of the leader keeps. Private to this folder; all functions need quorum.has_roster.
  *
  * The roster maps the name of each consumer to its rank: its priority, and the index of the entry that subscribed it.
  * It changes when a SUBSCRIBE or CANCEL is committed, so it needs no undo. Each sets one name, and ignores its old

@@ -1,5 +1,6 @@
-/* The log: a record for each message that enters a durable queue, a record when it has left, one for each delivery that
- * failed and counts, and a start that follows the waiting messages.
+/* Appends to, replays and compacts the write-ahead log from which a simulated broker node recovers after a crash. The
+ * log has a record for each message that enters a durable queue, one when it has left (its settlement), and one for
+ * each delivery that failed and counts. A pin marks the oldest record that the replication of a queue still needs.
  *
  * Records before the oldest waiting message are not needed any more: neither those of messages that are gone, nor their
  * settlements, because a settlement always follows the record of its message. The start moves in batches (slack_bytes),

@@ -1,4 +1,5 @@
-/* The log of a node, which all its queues share (log.c), and its fsyncs (fsync.c).
+/* Declares the write-ahead log (log.c) and the fsyncs (fsync.c) with which a simulated broker node keeps its messages
+ * across a crash. All queues of the node share one log.
  *
  * The records of a message (struct record) are
  *

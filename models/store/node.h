@@ -1,5 +1,5 @@
-/* The lowest layer of a broker node, which replication and the broker build on: its memory, queues and log, the other
- * nodes, the sets of queues with work, and the running step.
+/* Defines the state of a simulated broker node: its memory, queues and log, its peers, and the sets of queues with
+ * pending work. A step is the handling of one input. models/replication and models/broker build on this lowest layer.
  *
  * A lower layer never calls a higher one. It adds the queue to a set of work, and the step passes each set to its
  * layer. So a step looks only at queues that have work. */

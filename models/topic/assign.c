@@ -1,5 +1,6 @@
-/* The partitions of each member, as the assignors of Kafka's clients divide one topic. Members are in the order of
- * their ids. Each one gets the same number of partitions, and some get one more.
+/* Divides the partitions of a topic among the consumers (members) of a group, as the assignors of Kafka's clients do.
+ * group.c calls it at the end of a rebalance, whose result is a generation. Members are in the order of their ids. Each
+ * one gets the same number of partitions, and some get one more.
  *
  * With `cooperative-sticky`, a member keeps the partitions that it reads, up to its share. The others stay without an
  * owner for one generation: their member gives them up and joins again (CooperativeStickyAssignor.java, in 4.1.0). */

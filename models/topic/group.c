@@ -1,4 +1,6 @@
-/* A consumer group with the classic protocol of Kafka 4.1.0 (GroupMetadataManager.java, ClassicGroup.java).
+/* Tracks the consumers (members), rebalances and committed offsets of a consumer group for its simulated coordinator,
+ * with the classic protocol of Kafka 4.1.0 (GroupMetadataManager.java, ClassicGroup.java). A generation is the result
+ * of a rebalance, and a chore is the next change that the coordinator must replicate.
  *
  * A member that joins, leaves or falls silent begins a rebalance. The rebalance ends when all members have joined, and
  * removes those that have not joined within the longest poll timeout. A session does not depend on a connection, so a

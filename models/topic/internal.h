@@ -1,4 +1,6 @@
-/* The functions that the state machines of partitions and consumer groups share (topic.h). Private to this folder. */
+/* Declares the functions that the state machines of Kafka partitions and consumer groups share (topic.h). A note is a
+ * replicated metadata entry, and a chore asks the leader to add a note or to remove an entry. Private to this
+ * folder. */
 #ifndef CRASHQ_TOPIC_INTERNAL_H
 #define CRASHQ_TOPIC_INTERNAL_H
 

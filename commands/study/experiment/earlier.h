@@ -1,5 +1,7 @@
-/* Recognises the finished `run` or `compare` of another release. Its stamp cannot serve: the first releases wrote none,
- * and each new key changes the digest of a scenario. So this program loads the scenarios that the result has stored. */
+/* Tests whether a directory holds the result of the same `run` or `compare` from another release of crashq, so that
+ * --resume may replace it (resume.c). It loads and compares the scenarios stored in that result. The stamp that usually
+ * identifies a result cannot serve: the first releases wrote none, and each new key changes the digest of a
+ * scenario. */
 #ifndef CRASHQ_EXPERIMENT_EARLIER_H
 #define CRASHQ_EXPERIMENT_EARLIER_H
 

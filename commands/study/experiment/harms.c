@@ -1,5 +1,6 @@
-/* Lists the faults, losses and outages of a run for the proof of their causes (proof.h), and measures how much of each
- * harm a repetition has. */
+/* Lists the injected faults (occurrences) of a run and its bad effects (harms), such as losses and outages. proof.c
+ * finds the cause of a harm by repeating the run without some faults; this file measures how much of the harm
+ * remains. */
 #include <math.h>
 
 #include "analysis/measures/timeline.h"

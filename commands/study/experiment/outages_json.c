@@ -1,4 +1,5 @@
-/* The outages and faults of an experiment in result.json, with the cause of each outage. */
+/* Writes the outages and the injected faults of an experiment into result.json, with the cause of each outage. An
+ * experiment is all runs of one scenario, and a span is a period in which a fault was active. */
 #include <math.h>
 #include <string.h>
 

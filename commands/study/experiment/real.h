@@ -1,7 +1,7 @@
-/* Runs of a scenario that names a real broker. They give the same struct run_result as the simulator's, so all code
- * that judges, stores and reports runs serves both engines.
+/* Lets commands such as `run` and `compare` execute a scenario on a real broker instead of the simulator. Both engines
+ * return a struct run_result, so the same code evaluates, stores and reports their runs.
  *
- * real/brokers provides the row `real_engine`. A build without that folder refuses such a scenario. */
+ * real/brokers provides the function table `real_engine`. A build without that folder refuses such a scenario. */
 #ifndef CRASHQ_EXPERIMENT_REAL_H
 #define CRASHQ_EXPERIMENT_REAL_H
 

@@ -1,6 +1,6 @@
-/* One run on a real broker.
+/* Executes one run of a scenario on a real broker instead of the simulator, and shows its progress.
  *
- * The simulator is so fast that stories, hunts and reductions repeat a run whenever they need its details. A real run
+ * The simulator is so fast that reports, `hunt` and `shrink` repeat a run whenever they need its details. A real run
  * costs seconds to minutes. So the process keeps the outcomes of a few runs, and a repetition only judges one again. */
 #include "commands/study/experiment/real.h"
 

@@ -1,4 +1,5 @@
-/* The `summary` in the result.json of a run, which covers all its seeds (analysis/result/summary.c). */
+/* Writes the `summary` member of result.json, which covers the runs of a scenario with all seeds.
+ * analysis/result/summary.c reads it for the report. */
 #include <math.h>
 
 #include "analysis/result/json.h"

@@ -1,4 +1,5 @@
-/* Finds the timeout that made the longest outage of a run long.
+/* Finds the timeout setting that prolonged the longest outage of a run. The search for the causes of outages (proof.c)
+ * and `crashq audit` use it to name the setting that a user could shorten.
  *
  * The suspects are the timeouts of the cluster, of the queue and of its clients, as the scenario has them after all
  * defaults. One whose wait is about as long as the outage comes first. A suspect is named only if a repetition in which

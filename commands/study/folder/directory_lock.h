@@ -1,4 +1,4 @@
-/* One process at a time writes into a result directory.
+/* Locks a result directory, so that two crashq commands cannot write into it at the same time.
  *
  * The lock is a record lock on a file in the directory, so the system releases it however the process ends. Comparisons
  * and hunts have results in subdirectories: a lock therefore also excludes writers of the parent and of the children.

@@ -1,4 +1,5 @@
-/* The folder into which a command writes: its name, its lock, and its journal of finished seeds. */
+/* Names, locks, writes and deletes the directory in which a command stores its result. Also declares the journal of
+ * finished runs in that directory, from which --resume continues an interrupted command. */
 #ifndef CRASHQ_STUDY_FOLDER_H
 #define CRASHQ_STUDY_FOLDER_H
 

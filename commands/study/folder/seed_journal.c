@@ -1,5 +1,6 @@
-/* The journal of finished seeds, from which --resume continues an interrupted command. Only the positions of the
- * records stay in memory. */
+/* Writes and reads the journal file from which --resume continues an interrupted command. Each record holds the result
+ * of one finished run and its random seed; folder.h has the format. Only the positions of the records stay in
+ * memory. */
 #include "commands/study/folder/folder.h"
 
 #include <errno.h>

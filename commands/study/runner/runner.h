@@ -1,4 +1,5 @@
-/* The runner performs the tasks of a command on all cores.
+/* Performs the tasks of a command, usually one simulation each, in a thread pool: the runner. A work is a batch of
+ * tasks, and a record is the result of one task. The engine_* functions drive the simulator within a task.
  *
  * A command describes its tasks as a work. Each task leaves a record: the runner takes it from the journal or from a
  * shard if it can, and otherwise performs the task and adds its record to the journal. The command accepts the records

@@ -1,4 +1,5 @@
-/* A shard is a directory with a part of the runs of a study (study.c):
+/* Reads, serialises and compares the descriptions of shards, so that `crashq merge` joins only matching ones. A study
+ * is all runs of one command (study.c), and a shard is a directory with the part that one `--shard I/N` has performed:
  *
  *     shard.json      the study, and the number of this shard; the members of struct shard
  *     scenario.yaml   the scenario with every --set and --vary, beside copies of its recordings

@@ -1,4 +1,5 @@
-/* --on slurm: runs the shards of a study as a job array.
+/* Implements `--on slurm`: submits the runs of one command (a study) to the Slurm batch system as a job array, and
+ * waits for it. Each task of the array performs one part of the runs, a shard.
  *
  * The result directory gets a folder with a copy of the scenario, the script, and for each task its log and its shard.
  * Slurm only tells whether a task has ended; the shard tells whether it succeeded. So no accounting database is needed.

@@ -1,4 +1,6 @@
-/* A study is all runs of one `run`, `compare`, `hunt` or `test`: seed by seed, and for each seed its parts, such as
+/* Divides the runs of a command among machines for `--shard I/N`, and writes the directory of each part (shard).
+ *
+ * A study is all runs of one `run`, `compare`, `hunt` or `test`: seed by seed, and for each seed its parts, such as
  * variants. Shard i of N has the i-th of N equal stretches of this list, so each shard has its share of the slow
  * variants.
  *

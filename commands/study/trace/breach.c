@@ -1,4 +1,5 @@
-/* Repeats a run or a counterexample for the events that explain a broken property (analysis/story/explanation.c). */
+/* Collects the events that explain a violated correctness property (a breach), and draws them as a sequence diagram for
+ * reports. It replays the run, or the model checker's counterexample, through analysis/story/explanation.c. */
 #include "commands/study/trace/trace.h"
 
 /* A dead letter concerns two queues, and a log has groups. */

@@ -1,4 +1,5 @@
-/* Stories in the report of a run: tables of the events that led to a failure. */
+/* Adds stories to the report of a run: tables of the events that led to a failure, or that concern one message. It
+ * replays the run to get these events. For a real broker, it also quotes the log lines of the nodes. */
 #include "commands/study/trace/trace.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Repeats a run or a counterexample, to tell its events. */
+/* Loads and replays a stored run, or a counterexample of the model checker, so that `crashq trace` and reports can show
+ * its events. A breach is a violated correctness property, and a story is a table of events in a report. */
 #ifndef CRASHQ_STUDY_TRACE_H
 #define CRASHQ_STUDY_TRACE_H
 

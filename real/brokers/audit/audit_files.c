@@ -1,4 +1,5 @@
-/* The directory of an audit: result.json, a scenario for each case, and the folder of the plan. */
+/* Writes the result directory of `crashq audit`: result.json, a scenario file for each simulated failure case, and the
+ * folder with the proposed configuration changes (the plan). */
 #include "analysis/result/result.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/folder.h"

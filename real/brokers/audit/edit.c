@@ -1,4 +1,5 @@
-/* Builds parts of a scenario from YAML. */
+/* Edits the YAML tree of a scenario: parses a value from formatted text, creates a mapping, or removes keys.
+ * `crashq audit` uses these helpers to put its traffic and faults into the scenarios that it simulates. */
 #include "real/brokers/audit/audit.h"
 
 #include <string.h>

@@ -1,4 +1,6 @@
-/* Writes definitions for review: JSON with one entry on each line, and the diff of two such texts. */
+/* Formats RabbitMQ's definitions (queues, exchanges and policies) as JSON with one entry on each line and masked
+ * secrets, and computes the unified diff of two such texts. `crashq audit` shows its proposed changes this way
+ * (plan_files.c). */
 #include "real/brokers/audit/internal.h"
 
 #include <string.h>

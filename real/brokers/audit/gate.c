@@ -1,4 +1,6 @@
-/* Turns the risks of an audit into an exit status, for CI. A gate passes only if the audit could have failed it. */
+/* Implements --fail-on and --baseline of `crashq audit`: a CI gate that turns the risks found, such as lost messages,
+ * into an exit status. The baseline is an earlier result, whose risks are accepted unless they have grown. The gate
+ * passes only if the audit could have failed it. */
 #include "real/brokers/audit/internal.h"
 
 #include <math.h>

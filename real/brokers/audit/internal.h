@@ -1,4 +1,6 @@
-/* Private functions of `crashq audit`, which simulates standard failures against the configuration of a broker. */
+/* Declares the private parts of `crashq audit`, which simulates standard failures against the configuration of a
+ * broker. They set the traffic, find configuration errors (mistakes), test alert rules (notices), choose and export
+ * fixes (remedies), and decide the exit status for CI (the gate). */
 #ifndef CRASHQ_AUDIT_INTERNAL_H
 #define CRASHQ_AUDIT_INTERNAL_H
 

@@ -1,5 +1,7 @@
-/* The load of an audit. It must be dense enough to meet each failure, and light enough that outages show the failure
- * and not the capacity of the consumers. All other settings of the clients stay. */
+/* Rewrites the producers and consumers of a scenario to give `crashq audit` a light, steady workload. This load must be
+ * dense enough to meet each failure, and light enough that outages show the failure and not the capacity of the
+ * consumers. It also removes the scenario's own faults and expectations, and `reject` and `double-ack` of consumers. If
+ * the audit simulates only some of the queues, the memory and disk limits shrink in proportion. */
 #include "real/brokers/audit/internal.h"
 
 #include <math.h>

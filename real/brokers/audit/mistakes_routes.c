@@ -1,4 +1,5 @@
-/* Dead letters that reach no queue or go round in circles, and bindings that cannot match.
+/* Finds routing errors in a broker's definitions, for `crashq audit`: bindings that cannot match, and dead letters
+ * (such as expired or rejected messages) that reach no queue or go round in circles.
  *
  * A dead letter keeps the key with which its message entered the queue, unless the queue replaces it. Definitions do
  * not name these keys, but the bindings of the queue bound them: by one key, by a pattern, or not at all. A dead end is
