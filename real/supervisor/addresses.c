@@ -1,5 +1,5 @@
-/* Helpers for socket addresses and socket options. The supervisor uses them to emulate a network between traced
- * processes. */
+/* Builds and inspects socket addresses, sets socket options and local routes, and connects or resets sockets. The
+ * supervisor uses these helpers to emulate a network between traced processes. */
 #include "real/supervisor/addresses.h"
 
 #include <arpa/inet.h>

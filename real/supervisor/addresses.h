@@ -1,4 +1,5 @@
-/* Addresses of sockets, and their options. */
+/* Declares helpers for socket addresses, options, connects and local routes. The supervisor, which runs real programs
+ * under ptrace, uses them to emulate a network between their processes. */
 #ifndef CRASHQ_SUPERVISOR_ADDRESSES_H
 #define CRASHQ_SUPERVISOR_ADDRESSES_H
 

@@ -1,6 +1,6 @@
-/* The contents of a file on the disk of a host. The real file is the page cache: programs read and write it as usual.
- * Before each change, the tracer saves the old bytes, and it keeps them until the change has reached the disk. So the
- * cost follows the changed bytes.
+/* Declares the undo log of a file that a traced program writes. A simulated power loss (disks.c) uses it to take back
+ * unsynced writes. The real file is the page cache: programs read and write it as usual. Before each change, the tracer
+ * saves the old bytes, and it keeps them until the change has reached the disk. So the cost follows the changed bytes.
  *
  * Stores through a shared mapping make no system call. A mapped file therefore has an image of its pages with data,
  * and a comparison finds the changes. Holes cost nothing. */

@@ -1,4 +1,5 @@
-/* The disks of hosts. A disk is a directory, and behaves in a power loss as ext4 does with its default options.
+/* Simulates the disk of a machine (host) of traced processes, so that a test can cut the power of a real broker. A disk
+ * is a directory, and behaves in a power loss as ext4 does with its default options.
  *
  * A state that Linux cannot produce would be a false alarm against a program. So the model follows these rules:
  *

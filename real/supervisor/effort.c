@@ -1,8 +1,10 @@
-/* Limits the processor time that a program can use while the virtual clock stands still. Computation takes no virtual
- * time, so a program that never pauses would hold the clock for ever: a loop that connects again at once, or a signal
- * handler that returns to its fault. The tracer therefore keeps an account. Processor time adds to the debt, and
- * virtual time pays it. Beyond a limit, the program gets no turn until the clock catches up. A tree that is alone has
- * no account: a boot is much work in little virtual time, and its busy loops nap instead. */
+/* Limits the processor time (effort) that a traced program can use while the virtual clock stands still. Computation
+ * takes no virtual time, so a program that never pauses would hold the clock for ever: a loop that connects again at
+ * once, or a signal handler that returns to its fault.
+ *
+ * The scheduler (schedule.c) therefore keeps an account. Processor time adds to the debt, and virtual time pays it.
+ * Beyond a limit, the program gets no turn until the clock catches up. With the option `alone` (supervisor.h) there is
+ * no account: the boot of a broker is much work in little virtual time, and its busy loops nap instead. */
 #include "real/supervisor/handlers.h"
 
 #define SAMPLE_US (10 * G_TIME_SPAN_MILLISECOND)

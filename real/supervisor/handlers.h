@@ -1,4 +1,6 @@
-/* The functions behind the table of system calls in calls.c. Each finds its arguments in `thread->call`. */
+/* Declares the handlers with which the tracer (the ptrace process) emulates system calls in virtual time, and their
+ * helpers. The table in calls.c selects a handler, which finds its arguments in `thread->call`. An obeyer executes a
+ * request (order) to control a simulated machine (hosts.h). */
 #ifndef CRASHQ_SUPERVISOR_HANDLERS_H
 #define CRASHQ_SUPERVISOR_HANDLERS_H
 

@@ -1,5 +1,6 @@
-/* Functions that control simulated machines (hosts), for example to pause one or cut its power. The first traced
- * process (the driver) calls them. Each request (order) is a special prctl() that the tracer intercepts. */
+/* Lets a test of a real broker control simulated machines (hosts), for example to pause one or cut its power. The first
+ * traced process (the driver) calls these functions. Each request (order) is a special prctl() that the tracer
+ * intercepts. */
 #include "real/supervisor/hosts.h"
 
 #include <netinet/in.h>

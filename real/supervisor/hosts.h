@@ -1,8 +1,9 @@
-/* Hosts: the machines of a supervised process tree. A host has processes, an address, a disk and a clock.
+/* Lets a test of a real broker divide traced processes into simulated machines (hosts), and inject faults such as a
+ * power loss into them. A host has processes, an address, a disk and a clock.
  *
- * The command is the driver. It belongs to the hub, which no fault strikes. It starts the processes of the hosts, and
- * controls them with the functions below. Each of them is an order: a system call that only the tracer answers
- * (orders.c). So they work only inside the tree, and an order takes effect before any other thread runs. */
+ * The first traced process is the driver. It belongs to the hub, a host that no fault strikes. It starts the processes
+ * of the hosts, and controls them with the functions below. Each call is an order: a system call that only the tracer
+ * answers (orders.c). So they work only in traced processes, and an order takes effect before any other thread runs. */
 #ifndef CRASHQ_SUPERVISOR_HOSTS_H
 #define CRASHQ_SUPERVISOR_HOSTS_H
 

@@ -1,7 +1,8 @@
-/* Isolation of a run, without privileges. The calling process moves into a network with only a loopback device, so its
- * ports and those of the command meet no others. The command also gets its own process ids, System V objects and
- * /dev/shm. If the machine permits overlays, its changes directly in /tmp are private, too. Regular files that the
- * caller has open at isolation_fork() always stay shared. Runs in parallel need a process each. */
+/* Isolates a program or broker under test (the command) in unprivileged Linux namespaces, for a run in virtual time.
+ * The calling process moves into a network with only a loopback device, so its ports and those of the command meet no
+ * others. The command also gets its own process ids, System V objects and /dev/shm. If the machine permits overlays,
+ * its changes directly in /tmp are private, too. Regular files that the caller has open at isolation_fork() always stay
+ * shared. Runs in parallel need a process each. */
 #ifndef CRASHQ_SUPERVISOR_ISOLATION_H
 #define CRASHQ_SUPERVISOR_ISOLATION_H
 

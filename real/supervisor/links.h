@@ -1,6 +1,7 @@
-/* The network between the hosts of hosts.h. All of them share one namespace with only a loopback device, but each
- * behaves as if it had its own: the tracer puts its address in place of the wildcard and of localhost. A connection
- * within a host is the kernel's. One between two hosts is a wire (wire.h), and connections.c makes its handshake.
+/* Emulates the network between simulated machines (hosts.h), so that a test can delay or cut the traffic of a real
+ * broker. All hosts share one namespace with only a loopback device, but each behaves as if it had its own: the tracer
+ * puts its address in place of the wildcard and of localhost. A connection within a host is the kernel's. One between
+ * two hosts is a wire (wire.h), and connections.c makes its handshake.
  *
  * `tree->links` is NULL until the first order, and always in a network that crashq does not own. */
 #ifndef CRASHQ_SUPERVISOR_LINKS_H

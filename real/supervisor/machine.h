@@ -1,4 +1,5 @@
-/* The registers and the memory of a stopped thread. Only x86-64 is supported. */
+/* Reads and writes the registers and memory of a thread that ptrace has stopped, so that the tracer can emulate its
+ * system calls. Only x86-64 is supported. */
 #ifndef CRASHQ_SUPERVISOR_MACHINE_H
 #define CRASHQ_SUPERVISOR_MACHINE_H
 

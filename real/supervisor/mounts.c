@@ -1,4 +1,5 @@
-/* A run gets an empty /dev/shm, and overlays: the command reads the files below them, and its changes go to memory that
+/* Mounts the private file systems of the program under test (the command), when isolation.c creates its namespaces. A
+ * run gets an empty /dev/shm, and overlays: the command reads the files below them, and its changes go to memory that
  * ends with the run. Paths that must stay shared are opened before, and bound to their old place afterwards. */
 #include "real/supervisor/mounts.h"
 

@@ -1,4 +1,5 @@
-/* The file systems of an isolated run. */
+/* Mounts a private /dev/shm and overlays for the program under test, so that its temporary files end with the run.
+ * isolation.c calls it in the new namespaces. */
 #ifndef CRASHQ_SUPERVISOR_MOUNTS_H
 #define CRASHQ_SUPERVISOR_MOUNTS_H
 

@@ -1,6 +1,8 @@
-/* The processors and the memory that the program sees. It really shares one core with the tracer and the caller
- * (supervisor.c). Runtimes start a thread or a process for each processor, so their number must not depend on the
- * machine. */
+/* Shows a traced program two processors and repeatable figures for memory and load, so that its runs repeat. It
+ * emulates the system calls for CPU affinity, and replaces files of /proc and /sys.
+ *
+ * The program really shares one core with crashq (supervisor.c). Runtimes start a thread or a process for each
+ * processor, so their number must not depend on the machine. */
 #include <errno.h>
 #include <string.h>
 #include <sys/mount.h>

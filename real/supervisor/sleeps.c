@@ -1,5 +1,6 @@
-/* Calls in which a thread sleeps in the kernel. If the tracer cannot know when such a sleep ends in virtual time, the
- * clock has the real pace meanwhile. */
+/* Handles the blocking system calls that the tracer (the ptrace process) leaves to the kernel, such as waits for file
+ * locks, semaphores and message queues. If the tracer cannot know when such a sleep ends in virtual time, the virtual
+ * clock runs at real speed meanwhile. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>

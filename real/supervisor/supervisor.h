@@ -1,4 +1,5 @@
-/* Runs a command and all its descendants with a virtual clock.
+/* Runs a command and all its descendants under ptrace with a virtual clock. Tests of real programs and real brokers use
+ * it to skip idle time and to make their runs repeatable.
  *
  * The caller serves the sockets that the program talks to, on GLib's default main context. Caller and program take
  * turns. Only one thread of the program runs at a time, and a seed decides their order and all random bytes.

@@ -1,6 +1,7 @@
-/* The tracer: the process that controls the program's threads. It answers each order of the caller with a report, and
- * does nothing between orders. The descriptors for which threads wait are in an epoll set that the caller shares, so
- * the caller can see without an order that the program has nothing to do. */
+/* Defines the messages between supervisor.c (the caller) and the tracer, the process that runs a program under ptrace
+ * in virtual time. The tracer answers each request (order) with a report, and does nothing between orders. The
+ * descriptors for which threads wait are in an epoll set that the caller shares, so the caller can see without an order
+ * that the program has nothing to do. */
 #ifndef CRASHQ_SUPERVISOR_TRACER_H
 #define CRASHQ_SUPERVISOR_TRACER_H
 

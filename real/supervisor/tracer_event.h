@@ -1,5 +1,6 @@
-/* Events of traced processes, such as fork, output and exit. The tracer (the ptrace process) collects them while the
- * program runs, and then sends them to its parent. Process ids are those of the tracer's PID namespace. */
+/* Defines the events by which crashq follows traced processes, such as fork, output and exit. The tracer (the ptrace
+ * process) collects them while the program runs, and then sends them to its parent. Process ids are those of the
+ * tracer's PID namespace. */
 #ifndef CRASHQ_SUPERVISOR_TRACER_EVENT_H
 #define CRASHQ_SUPERVISOR_TRACER_EVENT_H
 

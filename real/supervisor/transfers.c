@@ -1,4 +1,6 @@
-/* Handles the traced system calls that read or write one descriptor. */
+/* Handles the system calls with which a traced program reads or writes a descriptor (transfers), such as read(), send()
+ * and splice(). It makes their waits and socket timeouts follow virtual time. The table in calls.c selects the
+ * handler. */
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/socket.h>

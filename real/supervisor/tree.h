@@ -1,4 +1,5 @@
-/* The tracer's view of the program's process tree.
+/* Declares the central state of the tracer, the process that runs a program under ptrace in virtual time: the program's
+ * processes and threads (the tree), and the reason for which each thread waits.
  *
  * A seccomp filter stops a thread at each system call that reads the clock, draws random bytes or can wait (calls.c).
  * The thread waits in one of two ways:

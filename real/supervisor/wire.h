@@ -1,4 +1,5 @@
-/* A wire: a TCP connection between two hosts, with packets and timers in virtual time.
+/* Emulates a TCP connection (a wire) between two simulated machines, with packets and timers in virtual time. links.c
+ * uses it to delay or drop the traffic of real programs. A lane is one direction between two machines.
  *
  *   program ── kernel ── end ═══ packets on the lanes ═══ end ── kernel ── program
  *

@@ -1,6 +1,6 @@
-/* Loads the first steps of transitions into the processor's cache before they are applied. A transition is a chain of
- * look-ups, and each of them misses the cache. The prefetch follows the chains of several transitions side by side, so
- * that their misses overlap. It changes nothing, so no result depends on it. */
+/* Speeds up the model checker: it loads the table entries for its next transitions into the processor's cache. A
+ * transition is a chain of look-ups, and each of them misses the cache. The prefetch follows the chains of several
+ * transitions side by side, so that their misses overlap. It changes nothing, so no result depends on it. */
 #ifndef CRASHQ_CHECK_CACHE_PREFETCH_H
 #define CRASHQ_CHECK_CACHE_PREFETCH_H
 

@@ -1,5 +1,5 @@
-/* A hash set of ids, in which all threads look up and add at the same time. An id stands for an object of the caller,
- * who provides its hash and compares it. Ids are never removed.
+/* Declares a concurrent hash set of ids, with which the threads of the model checker store equal objects only once. An
+ * id stands for an object of the caller, who provides its hash and compares it. Ids are never removed.
  *
  * A thread completes its object before it adds the id, and a thread that finds the id sees the whole object. If two
  * threads add equal objects, both get the id that came first. Only the growth of the table takes a lock. */

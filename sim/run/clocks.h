@@ -1,5 +1,5 @@
-/* The clocks of the nodes (models/contract/node_clock.h) under the faults `clock-jump` and `clock-drift`. Private to
- * this folder.
+/* Converts between the simulator's true time and the clock of a node (models/contract/node_clock.h), which the faults
+ * `clock-jump` and `clock-drift` make wrong. Private to this folder.
  *
  * The event queue holds true times. Timers and failure detectors count in the monotonic time of their node, so their
  * events move when its rate changes. Clients, disks and TCP always have the true time. */

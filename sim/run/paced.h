@@ -1,6 +1,5 @@
-/* The interface through which `crashq serve` advances the simulator at the pace of a clock, and receives frames for a
- * real client program. That program is the guest (sim/world/guest.h), a wire is one of its simulated connections, and
- * the host is the caller.
+/* Lets `crashq serve` advance the simulator at the pace of a clock, and receive frames for a real client program. That
+ * program is the guest (sim/world/guest.h), a wire is one of its simulated connections, and the host is the caller.
  *
  * The host appends an input to those of the guest, and calls simulator_run() up to its time. So a repetition takes the
  * same way through the code as the original. */

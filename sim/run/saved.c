@@ -1,5 +1,9 @@
-/* Saves a run, and puts it back into the same simulator. Nothing moves then, so all pointers between the pieces of the
- * state stay valid, and the pieces are copied as bytes. Only the items of vectors lie elsewhere afterwards.
+/* Saves and restores snapshots of a simulation, so that `crashq hunt --swarm` and the search for the cause of a loss
+ * can try other faults without starting again. It also selects the faults and the length with which a run goes on (a
+ * branch).
+ *
+ * A snapshot returns to the same simulator. So all pointers between the pieces of the state stay valid, and the pieces
+ * are copied as bytes. Only the items of vectors lie elsewhere afterwards.
  *
  * run_pass() lists the pieces once for all directions. A new member of a listed struct needs no change here, unless it
  * owns memory. */

@@ -1,4 +1,5 @@
-/* One pass over the state of a run, which measures, saves or restores it (saved.c). Private to this folder. */
+/* Lets each module of the simulator include its memory in a snapshot (saved.c). A pass is one traversal of that memory,
+ * which measures, saves or restores it. Private to this folder. */
 #ifndef CRASHQ_SAVED_H
 #define CRASHQ_SAVED_H
 

@@ -1,4 +1,5 @@
-/* How long Linux's TCP needs to repair lost packets, in one direction of a connection.
+/* Computes how long Linux's TCP needs to repair lost packets, in one direction of a connection. The simulator uses it
+ * to delay the frames on a lossy link.
  *
  * Fast retransmit (RACK, RFC 8985; net/ipv4/tcp_recovery.c): a packet is sent again when a later one was acknowledged,
  * and it has been out for a round trip and a quarter.

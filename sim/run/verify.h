@@ -1,4 +1,5 @@
-/* The key `cluster.verify`: tests that are too slow for an ordinary run. They change no event. Private to this folder.
+/* Declares the self-checks that the setting `cluster.verify` adds to a simulation, which are too slow for ordinary
+ * runs. They change no event. Private to this folder.
  *
  * The invariant checker judges the steps of nodes and members, and its rules break properties (models/invariants). No
  * property covers the other tests, so a failed one ends the run like any other CHECK:

@@ -1,5 +1,5 @@
-/* The state of the failure detectors of a run: a watcher for each detector at each end of each connection. Private to
- * this folder. */
+/* Stores and updates the failure detectors with which simulated nodes and clients notice a silent peer. A watcher is
+ * the state of one detector at one end of a connection. Private to this folder. */
 #ifndef CRASHQ_WATCHERS_H
 #define CRASHQ_WATCHERS_H
 

@@ -1,4 +1,5 @@
-/* Wires: the simulated connections of a real program (sim/world/guest.h), as the rest of the simulator sees them. */
+/* Declares the functions through which the simulator carries the traffic of the real client program of `crashq serve`
+ * (the guest, sim/world/guest.h), and applies faults to it. A wire is one simulated connection of this program. */
 #ifndef CRASHQ_RUN_WIRES_H
 #define CRASHQ_RUN_WIRES_H
 

@@ -1,5 +1,6 @@
-/* Performs the inputs of the real program of `crashq serve` on its simulated connections (wires). Another release may
- * simulate them differently, so each one is harmless in any state of its wire. */
+/* Applies the actions (inputs) of the real client program of `crashq serve`, such as a connect or a publish, to its
+ * simulated connections (wires). Another release of crashq may replay recorded inputs differently, so each input is
+ * harmless in any state of its wire. */
 #include <string.h>
 
 #include "models/contract/declaration.h"

@@ -1,4 +1,5 @@
-/* The state of the wires: the simulated connections of the real program of `crashq serve`. Private to wires*.c. */
+/* Declares the state and helpers with which the simulator carries the traffic of the real client program of
+ * `crashq serve` (the guest). A wire is one simulated connection of this program. Private to wires*.c. */
 #ifndef CRASHQ_RUN_WIRES_STATE_H
 #define CRASHQ_RUN_WIRES_STATE_H
 

@@ -1,4 +1,5 @@
-/* Finds the few bindings of an exchange that can match a routing key, without a look at all the others.
+/* Indexes the bindings of a scenario's exchanges, so that routes.c finds the few that can match a routing key without
+ * scanning all of them.
  *
  * Each binding is filed under one label, which every matching key leads to:
  *

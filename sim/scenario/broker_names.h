@@ -1,4 +1,5 @@
-/* The values of broker.name and --broker: a broker that crashq knows, a shipped recipe, or the file of a recipe. */
+/* Classifies the name of a real broker in `broker.name` or --broker. It is a built-in broker, a shipped recipe, or the
+ * path of a recipe: a YAML file that tells `crashq test` how to run another broker. */
 #ifndef CRASHQ_SCENARIO_BROKER_NAMES_H
 #define CRASHQ_SCENARIO_BROKER_NAMES_H
 

@@ -1,7 +1,7 @@
 /* Computes the routes of all dead letters when a scenario is loaded. A dead letter is a message that a queue passes on,
  * for example because it expired or was rejected.
  *
- * A search from the queues of each producer through all dead-letter exchanges.
+ * It searches from the queues of each producer through all dead-letter exchanges.
  *
  * The way of a dead letter depends on its trail: its key, its headers, and the queues in which it has died since
  * a consumer last rejected it. As in RabbitMQ, it skips those queues, so only a consumer keeps a cycle going. */

@@ -1,4 +1,5 @@
-/* The description of a kind of event. sim/world/event.h lists the kinds. */
+/* Defines a row of the table of event kinds (sim/world/event.h): the name of an event, its text in a trace, and whether
+ * it can trigger a fault. The scenario loader and `crashq list events` read these rows. */
 #ifndef CRASHQ_SCENARIO_EVENT_ROW_H
 #define CRASHQ_SCENARIO_EVENT_ROW_H
 

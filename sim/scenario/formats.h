@@ -1,5 +1,5 @@
-/* Scenarios of other releases: the spellings of older ones are translated, and a newer format is refused. No other
- * part of the loader knows an old spelling. docs/guides/upgrading.md lists them. */
+/* Lets the loader read scenario files of other releases: it translates older spellings, and refuses a newer format. No
+ * other part of the loader knows an old spelling. docs/guides/upgrading.md lists them. */
 #ifndef CRASHQ_SCENARIO_FORMATS_H
 #define CRASHQ_SCENARIO_FORMATS_H
 

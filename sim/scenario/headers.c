@@ -1,4 +1,5 @@
-/* The headers of messages, and the arguments with which a binding of a headers exchange asks for them. */
+/* Loads the AMQP headers of messages and the arguments of bindings from a scenario. It also tests whether they match,
+ * so that routes.c can route messages through a headers exchange. */
 #include <string.h>
 
 #include "sim/scenario/loading.h"

@@ -1,5 +1,6 @@
-/* Predicates that tell which features of Kafka's replication a scenario uses, such as in-sync replica sets, or fencing:
- * the exclusion of a silent broker by the controllers. Each depends on several settings. */
+/* Tells the loader, the simulator and the reports which features of Kafka's replication a scenario uses, such as
+ * in-sync replica sets, or fencing: the exclusion of a silent broker by the controllers. Each predicate depends on
+ * several settings. */
 #ifndef CRASHQ_SCENARIO_IN_SYNC_H
 #define CRASHQ_SCENARIO_IN_SYNC_H
 

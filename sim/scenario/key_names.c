@@ -1,4 +1,5 @@
-/* Finds keys by their names, and suggests the nearest name for an unknown one. */
+/* Looks up the definition of a scenario's YAML key by its name and its section (place). For a misspelt key in a file or
+ * in --set, it suggests the nearest valid name. */
 #include <string.h>
 
 #include <glib.h>

@@ -1,4 +1,5 @@
-/* Loads the keys `connect` and `heartbeat-timeout` of a group of clients. */
+/* Loads how a scenario's producers or consumers reach the cluster (their access): the nodes or the load balancer in the
+ * key `connect`, and their `heartbeat-timeout`. */
 #include <string.h>
 
 #include "sim/scenario/loading.h"

@@ -1,5 +1,6 @@
-/* Loads the section `broker`: the real broker that runs the scenario. The loader starts no program, so it does not look
- * into the folder. */
+/* Loads the section `broker` of a scenario, which selects a real broker in place of the simulator: its name, its
+ * installation folder and extra lines of configuration. The loader starts no program, so it does not inspect that
+ * folder. */
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"

@@ -1,4 +1,5 @@
-/* Limits of a scenario that an import must respect, too. docs/reference/limits.md lists the main ones. */
+/* Defines size limits of a scenario. The loader enforces them, and `crashq import` respects them when it converts the
+ * configuration of a real broker. docs/reference/limits.md lists the main ones. */
 #ifndef CRASHQ_SCENARIO_LOAD_LIMITS_H
 #define CRASHQ_SCENARIO_LOAD_LIMITS_H
 

@@ -1,5 +1,5 @@
-/* Finds the longest timeout in a scenario. It recognises timeouts by the names of their YAML keys, so a new one counts
- * without a change here. */
+/* Finds the longest timeout in a scenario, so that a report can suggest a longer run if one has ended too early. It
+ * recognises timeouts by the names of their YAML keys, so a new one counts without a change here. */
 #include "models/base/units.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tree.h"

@@ -1,4 +1,5 @@
-/* Points in time as logs and databases write them. Results are nanoseconds since 1970. */
+/* Parses timestamps, as ISO 8601 dates or Unix times, for the CSV files that a scenario reads (column.c). Results are
+ * nanoseconds since 1970. */
 #ifndef CRASHQ_SCENARIO_MOMENT_H
 #define CRASHQ_SCENARIO_MOMENT_H
 

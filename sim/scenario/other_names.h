@@ -1,6 +1,7 @@
-/* Words that users of RabbitMQ, Kafka and NATS write, and what a scenario needs instead. They only improve errors, so
- * paths, variants and results share one spelling of each setting. Case, and the difference between '-', '_'
- * and '.', do not matter. A lookup returns the advice, such as "write 'replicas'", or NULL. */
+/* Suggests crashq's term when a scenario has an unknown word from RabbitMQ, Kafka or NATS. Such words only improve
+ * error messages and are not aliases, so paths, variants and results share one spelling of each setting. Case, and the
+ * difference between '-', '_' and '.', do not matter. A lookup returns the advice, such as "write 'replicas'", or
+ * NULL. */
 #ifndef CRASHQ_SCENARIO_OTHER_NAMES_H
 #define CRASHQ_SCENARIO_OTHER_NAMES_H
 

@@ -1,4 +1,5 @@
-/* Repairs text that was copied from a web page, a chat or a word processor. Every line keeps its number. */
+/* Repairs a scenario or configuration that was copied from a web page, a chat or a word processor, so that the loader
+ * and `crashq import` can parse it. Every line keeps its number. */
 #ifndef CRASHQ_SCENARIO_PASTED_H
 #define CRASHQ_SCENARIO_PASTED_H
 

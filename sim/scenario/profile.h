@@ -1,4 +1,5 @@
-/* Profiles: the defaults of real brokers (`profile:`) and client libraries (`client:`), as values of ordinary keys.
+/* Declares profiles: tables with the default settings of real brokers (`profile:`) and client libraries (`client:`).
+ * load_profile.c fills them into a scenario as values of ordinary keys.
  *
  * Stored scenarios name the revision of these tables, so a released row never changes. To correct one, raise
  * PROFILE_REVISION, end the old row with `until`, and add a row with `since`. */

@@ -1,6 +1,6 @@
-/* The default settings of real client libraries, which a scenario selects with a line such as `client: pika`. Each row
- * has a key, its value, and its origin in the library's source. The rows assume an application that reconnects and
- * sends unconfirmed messages again. The heartbeat timeout is in the profile of the broker, which proposes it. */
+/* Lists the default settings of real client libraries, which a scenario selects with a line such as `client: pika`.
+ * Each row has a key, its value, and its origin in the library's source. The rows assume an application that reconnects
+ * and sends unconfirmed messages again. The heartbeat timeout is in the profile of the broker, which proposes it. */
 #include <stddef.h>
 
 #include "sim/scenario/profile.h"

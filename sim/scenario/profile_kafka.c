@@ -1,5 +1,5 @@
-/* The settings that make the simulated broker behave like Kafka with KRaft (`profile: kafka`). Each row has a scenario
- * key, its value, and its origin. The sources are those of 3.8.0 and 4.1.0; a row of KAFKA_4 cites 4.1.0 only.
+/* Lists the settings that make the simulated broker behave like Kafka with KRaft (`profile: kafka`). Each row has a
+ * scenario key, its value, and its origin. The sources are those of 3.8.0 and 4.1.0; a row of KAFKA_4 cites 4.1.0 only.
  *
  * The controller ignores closed connections. It fences a broker 9 s after its last heartbeat, and only then replaces
  * it as a leader and removes it from the in-sync sets. */

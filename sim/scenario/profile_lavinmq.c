@@ -1,6 +1,6 @@
-/* The settings that make the simulated broker behave like LavinMQ (`profile: lavinmq`). Each row has a scenario key,
- * its value, and its origin; a gap is a behaviour that crashq does not simulate. A cluster replicates all queues. Its
- * leader holds a lease of etcd for 10 s, and renews it after a third. */
+/* Lists the settings that make the simulated broker behave like LavinMQ (`profile: lavinmq`). Each row has a scenario
+ * key, its value, and its origin; a gap is a behaviour that crashq does not simulate. A cluster replicates all queues.
+ * Its leader holds a lease of etcd for 10 s, and renews it after a third. */
 #include "sim/scenario/profile.h"
 
 #define LEASE "etcd.cr: lease_grant; etcd/lease.cr: keepalive_loop"

@@ -1,5 +1,5 @@
-/* The settings that make the simulated broker behave like RabbitMQ (such as `profile: rabbitmq-4.2`). Each row has a
- * scenario key, its value, and its origin. A row without a version was read in each of these:
+/* Lists the settings that make the simulated broker behave like RabbitMQ (such as `profile: rabbitmq-4.2`). Each row
+ * has a scenario key, its value, and its origin. A row without a version was read in each of these:
  *
  *   RabbitMQ  3.10.8  3.13.7  4.2.5   4.3.5
  *   ra        2.2.0   2.13.5  2.17.2  3.1.10

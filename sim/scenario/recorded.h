@@ -1,6 +1,6 @@
-/* The table of experiments on real brokers (recordings), and the test of how far they cover a scenario. A case is one
- * queue with its clients, cluster and faults (facts.h). A doubt arises where a similar recording differs from crashq's
- * prediction.
+/* Declares the table of experiments on real brokers (recordings), and tests how far they cover a scenario, so that a
+ * report can say how reliable its prediction is. A case is one queue with its clients, cluster and faults (facts.h). A
+ * doubt arises where a similar recording differs from crashq's prediction.
  *
  * `make fidelity` derives the table from scenarios/data/recorded. No rule here names a broker, a fault or a value. */
 #ifndef CRASHQ_SCENARIO_RECORDED_H

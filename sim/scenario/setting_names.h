@@ -1,4 +1,5 @@
-/* The names that real brokers have for crashq's keys. The manual lists them on the page of each broker. */
+/* Translates a scenario's keys into the settings of real brokers, so that a report can tell an operator which setting
+ * to change, or that the broker would refuse a value. The manual lists the names on the page of each broker. */
 #ifndef CRASHQ_SCENARIO_SETTING_NAMES_H
 #define CRASHQ_SCENARIO_SETTING_NAMES_H
 

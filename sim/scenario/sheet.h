@@ -1,4 +1,5 @@
-/* Cells and numbers of CSV, as spreadsheets of different countries save them. */
+/* Parses the cells and numbers of CSV files, with a decimal point or a decimal comma. column.c uses it to read the
+ * measured times that a scenario refers to. */
 #ifndef CRASHQ_SCENARIO_SHEET_H
 #define CRASHQ_SCENARIO_SHEET_H
 

@@ -1,4 +1,5 @@
-/* Reads single texts from a scenario that a result has stored, also if this release could not load it. */
+/* Reads single values from a scenario's YAML without validating it. Reports and charts use it for the scenario in a
+ * result folder, which may come from another release. */
 #ifndef CRASHQ_SCENARIO_STORED_TREE_H
 #define CRASHQ_SCENARIO_STORED_TREE_H
 

@@ -1,5 +1,6 @@
-/* The words that a scenario can use for faults, measures, harms, events and models. The folders that implement them
- * lie above this one, so the caller provides their tables. */
+/* Declares the tables in which the scenario loader looks up the names of faults, measures, harms, events and broker
+ * implementations (models). Higher layers implement these, so the program fills the tables before it loads a
+ * scenario. */
 #ifndef CRASHQ_SCENARIO_TABLES_H
 #define CRASHQ_SCENARIO_TABLES_H
 

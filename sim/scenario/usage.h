@@ -1,4 +1,5 @@
-/* How a valid scenario uses its queues, exchanges and nodes. One pass finds this for all notes of load_unused.c. */
+/* Finds out in one pass how a valid scenario uses its queues, exchanges and nodes. load_unused.c then warns about the
+ * settings that have no effect. */
 #ifndef CRASHQ_SCENARIO_USAGE_H
 #define CRASHQ_SCENARIO_USAGE_H
 

@@ -1,4 +1,4 @@
-/* The versions that crashq writes into its files. */
+/* Defines the version numbers of crashq and of its file format, which it writes into scenarios and results. */
 #ifndef CRASHQ_SCENARIO_VERSION_H
 #define CRASHQ_SCENARIO_VERSION_H
 

@@ -1,6 +1,6 @@
-/* A cascade is the chain of steps that one action causes among the parts of the simulated system (part.h). For example,
- * a connection delivers a frame, the node handles it, and its disk appends a record. Private to this folder. Functions
- * that return a bool return false when a part has reached a limit. */
+/* Declares the functions that propagate one action through the parts of the simulated system (part.h). The resulting
+ * chain of steps is a cascade. For example, a connection delivers a frame, the node handles it, and its disk appends a
+ * record. Private to this folder. Functions that return a bool return false when a part has reached a limit. */
 #ifndef CRASHQ_WORLD_CASCADE_H
 #define CRASHQ_WORLD_CASCADE_H
 

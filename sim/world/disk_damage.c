@@ -1,4 +1,5 @@
-/* Damage of the synced part of a log: a flipped bit, a block of zeros, or a lost end.
+/* Simulates corruption in the synced part of a node's log, for the fault `corrupt`: a flipped bit, a block of zeros, or
+ * a lost end. It also tracks when the node discovers the damage.
  *
  * A running node works from its memory, and reads its log only when it starts. So damage stays hidden until the next
  * crash, and is gone if the node trims that part of its log before. Of several hidden damages, the one that the log

@@ -1,4 +1,5 @@
-/* The guest: the real program that `crashq serve` tests, as a part of a scenario.
+/* Represents the real client program that `crashq serve` tests (the guest) inside a simulation, so that its run can be
+ * recorded and replayed. An actor is a simulated node or client, and the shape is the configuration of a simulation.
  *
  * All its connections belong to one actor, which is the last producer and also consumes. This actor decides nothing.
  * Its behaviour is a list of inputs with their times (guest_input.h). While the program runs, the list grows just ahead

@@ -1,4 +1,4 @@
-/* The recorded actions (inputs) of a real client program (the guest), and their form in memory and in the file
+/* Defines the recorded actions (inputs) of a real client program (the guest), and their form in memory and in the file
  * inputs.bin. They let crashq repeat a run without the program. A wire is one of its connections.
  *
  * An input is a row of unsigned LEB128 numbers: its kind; the time since the previous input, in nanoseconds; a bit for

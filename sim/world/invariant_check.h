@@ -1,5 +1,6 @@
-/* Shows the steps of a run to the invariant checker (models/invariants), with the true state of the disks. The
- * invariant checker is no part of the world, because a check cannot store its history. */
+/* Passes each step of a simulation, with the true state of the disks, to the checker of protocol rules
+ * (models/invariants), for the setting `cluster.verify`. That checker stays outside the simulated state (the world),
+ * because the model checker cannot store its history. */
 #ifndef CRASHQ_WORLD_INVARIANT_CHECK_H
 #define CRASHQ_WORLD_INVARIANT_CHECK_H
 

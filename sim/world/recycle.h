@@ -1,5 +1,5 @@
-/* Reuses the memory of a finished world for the next run. Each part of a new world costs page faults, which are a large
- * share of a short run. */
+/* Lets the simulator reuse the memory of a finished simulation (a world) for the next run. Each part of a new world
+ * costs page faults, which are a large share of a short run. */
 #ifndef CRASHQ_WORLD_RECYCLE_H
 #define CRASHQ_WORLD_RECYCLE_H
 

@@ -1,4 +1,5 @@
-/* Tests whether a world has done all its work without a violation. */
+/* Tests whether the simulated system (the world) has finished all its work without violating a guarantee, so that the
+ * simulator can end a run early. */
 #ifndef CRASHQ_WORLD_SETTLED_H
 #define CRASHQ_WORLD_SETTLED_H
 

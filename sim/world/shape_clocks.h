@@ -1,5 +1,6 @@
-/* The effects of the faults `clock-drift` of a scenario on its promises. Safety needs no clock, so they concern only
- * false suspicions, consumer timeouts and the time of a recovery. */
+/* Computes the allowances that the correctness checks make for a scenario's `clock-drift` faults. Safety needs no
+ * clock, so they concern only false suspicions, consumer timeouts and the time of a recovery. The shape is the fixed
+ * configuration that is derived from the scenario. */
 #ifndef CRASHQ_WORLD_SHAPE_CLOCKS_H
 #define CRASHQ_WORLD_SHAPE_CLOCKS_H
 

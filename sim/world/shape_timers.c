@@ -1,4 +1,6 @@
-/* The names of timers, and which of them are time-outs. */
+/* Names the timers of simulated nodes and clients (actors) for traces. It also tells the simulator and the model
+ * checker which timers are time-outs, such as an election timer, rather than ordinary delays. The shape is the fixed
+ * configuration that is derived from the scenario. */
 #include <stddef.h>
 
 #include "sim/world/shape.h"

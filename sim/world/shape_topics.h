@@ -1,5 +1,5 @@
-/* Derives the configuration and the promises of partitions and consumer groups from a scenario
- * (sim/scenario/logs.h). */
+/* Derives the configuration of simulated Kafka partitions and consumer groups from a scenario (sim/scenario/logs.h),
+ * and the guarantees (promises) that the test oracle demands of them. */
 #ifndef CRASHQ_SHAPE_TOPICS_H
 #define CRASHQ_SHAPE_TOPICS_H
 

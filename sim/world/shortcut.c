@@ -1,7 +1,7 @@
-/* The fast path on which the simulator applies an action. Nearly every action of a run is one step of an actor, whose
- * outputs end in a connection, a disk or the monitor. The shortcut hands such outputs to their parts directly, without
- * lists of inputs. All other outputs take the general way. The world and the effects are the same as after the general
- * cascade, byte for byte (test_shortcut.c). */
+/* Speeds up the simulator with a fast path (the shortcut) for the most common action: one step of a node or client
+ * whose outputs end in a connection, a disk or the test oracle (the monitor). It hands such outputs over directly,
+ * without lists of inputs. All other outputs take the general path (cascade.h). Both paths give the same state and
+ * effects, byte for byte (test_shortcut.c). */
 #include "models/base/inlining.h"
 #include "sim/world/cascade.h"
 #include "sim/world/wire.h"

@@ -1,4 +1,5 @@
-/* What the failure detectors between nodes can do in a world.
+/* Tells the simulator and the model checker how a node's failure detector reacts to a silent peer, and how long it
+ * takes. The possible actions are:
  *
  *   SUSPECT, TRUST   the node is told, and the connection stays open. They alternate at each end, however many
  *                    detectors watch the peer. A suspicion also ends with its end of the connection.

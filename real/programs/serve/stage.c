@@ -1,8 +1,10 @@
-/* The stage holds the running simulator of `crashq serve`, and converts the commands of real clients into its inputs
- * (sim/world/guest_input.h). An input gets the time of the last stage_advance(), and takes effect in the next one.
+/* Runs the simulated cluster of `crashq serve`, and converts the commands of real clients into inputs of the simulator
+ * (sim/world/guest_input.h). The stage is the struct that holds this simulator. An input gets the time of the last
+ * stage_advance(), and takes effect in the next one.
  *
  * The cluster has one table of exchanges and bindings. A message is routed when its client publishes it, so that the
- * measures know its queues even if it never reaches a node. The stage has no oracle; the repetition of the run has. */
+ * measures know its queues even if it never reaches a node. The broker's guarantees are not checked here, but when the
+ * recorded run is replayed. */
 #include "real/programs/serve/serve.h"
 
 #include "analysis/result/result.h"

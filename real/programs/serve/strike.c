@@ -1,5 +1,5 @@
-/* Tells the user the faults of a running cluster, performs those of the program's processes, and takes the requests of
- * `crashq fault`. */
+/* Handles the faults (strikes) of a running `crashq serve`. It prints a line for each fault, signals and restarts the
+ * program under test if a fault targets it, and injects the faults that a user requests with `crashq fault`. */
 #include "real/programs/serve/internal.h"
 
 #include <signal.h>

@@ -1,4 +1,5 @@
-/* TLS between a socket and its link. It only converts bytes, so that a silent node can also withhold the handshake. */
+/* Encrypts and decrypts the TLS connections of `crashq serve`, between a socket (sockets.c) and its AMQP connection
+ * (link). It works only on memory buffers, so that an unresponsive node can also withhold the handshake. */
 #include "real/programs/serve/internal.h"
 
 #include <openssl/err.h>

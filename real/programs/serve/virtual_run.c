@@ -1,4 +1,6 @@
-/* `crashq serve --virtual-time`: the isolation of a run, its limits, and the second run that tests a failure.
+/* Sets up a run of `crashq serve --virtual-time`: it checks the options, isolates the program under test, and gives it
+ * a virtual clock. It notes each reason for a fallback to real time (a limit). After a failure, a second run tests
+ * whether the result repeats.
  *
  * The second run is a copy of this process, which is made before the first run and waits until it is needed. So both
  * begin with the same scenario, users and date. */

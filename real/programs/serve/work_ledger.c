@@ -1,6 +1,6 @@
-/* Reads the ledger: a work log in which the program under test reports its jobs with the lines `want ID`, `refused
- * ID`, `done ID` and `once ID`. The patterns of program.ledger make such lines of its output. Each goes to a sink,
- * with a number in place of its id. */
+/* Parses the work log (ledger) of the program under test, so that `crashq serve` and `crashq test` can find lost and
+ * repeated jobs. Its lines are `want ID`, `refused ID`, `done ID` and `once ID`. The patterns of program.ledger derive
+ * such lines from the program's output. Each line goes to a callback (sink), with a number in place of its id. */
 #include "real/programs/serve/serve.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
-/* Runs one plan (a set of faults) of `crashq test`, and reduces it if it fails. The resulting record is all that a
- * result, --resume and a shard know of the plan.
+/* Runs one set of faults (a plan) for `crashq test`, and shrinks a failing plan to the simplest one that still fails.
+ * It returns a JSON summary (a record), the only data about the plan that the report, --resume and shards use. An
+ * answer is the JSON result of a single run.
  *
  * A record is the answer of a run (real/programs/test_run/test_run.h) without story and files, and with these members:
  *

@@ -1,5 +1,7 @@
-/* All runs of `crashq test`. Run i has the seed `seed + i`: the standard failures come first, and the search follows.
- * A record depends only on its number, so --jobs, --resume and shards do not change a result. */
+/* Schedules all runs of one `crashq test` command (a campaign), and merges the results of its shards. It first observes
+ * the program without faults, then tries the standard failures (failures.c), and then searches with random faults. Run
+ * i has the seed `seed + i`. Its JSON summary (record) depends only on i, so --jobs, --resume and shards do not change
+ * a result. */
 
 #include <json-c/json.h>
 

@@ -1,4 +1,6 @@
-/* crashq test: runs an unchanged program in virtual time under the standard failures, and searches for more. */
+/* Defines the options, help text and entry point of the command `crashq test`. The command runs a user's unchanged
+ * program in virtual time, first under a fixed list of failures, such as a killed broker node, then under random
+ * ones. */
 #include "commands/study/folder/folder.h"
 #include "commands/study/shards/shards.h"
 #include "models/base/units.h"

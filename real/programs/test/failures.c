@@ -1,5 +1,5 @@
-/* The table of the standard failures of `crashq test`, such as a killed node. Each row that applies to the program
- * under test becomes a plan: the faults of one run. */
+/* Lists the standard failures that `crashq test` tries first, such as a killed broker node. Each row that applies to
+ * the program under test becomes a plan: the faults of one run. */
 #include "real/programs/test/internal.h"
 
 #include "models/base/units.h"

@@ -1,4 +1,6 @@
-/* Private functions of `crashq test`, which runs a real program under the failures of its broker. */
+/* Declares the types and functions shared by the files of `crashq test`, which runs a real program under failures of
+ * its broker. Traits are the program's behaviour without faults, a plan is the set of faults for one run, and the rig
+ * is the setup that all runs share. An answer is the JSON result of a run, and a record is that of a plan. */
 #ifndef CRASHQ_TEST_INTERNAL_H
 #define CRASHQ_TEST_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* Adds the queues, exchanges, bindings and messages that the program of `crashq test` needs to its scenario. */
+/* Adds missing queues, exchanges, bindings and messages to the scenario of `crashq test`, so that the program under
+ * test can work without manual setup. traits.c calls it after a run without faults has shown these needs. */
 #include "real/programs/test/internal.h"
 
 #include "real/brokers/audit/audit.h"

@@ -1,5 +1,5 @@
-/* A plan describes the faults of one run of `crashq test`. This file simplifies a plan, and turns it into a
- * scenario. */
+/* Converts a plan, the set of faults for one run of `crashq test`, into a scenario. It also proposes simpler versions
+ * of a plan, with which attempt.c shrinks a failing run. */
 #include "real/programs/test/internal.h"
 
 #include "models/base/units.h"

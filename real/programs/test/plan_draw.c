@@ -1,5 +1,6 @@
-/* Draws random sets of faults (plans) for the search of `crashq test`. The first fault strikes at a moment of the
- * program's work, and later ones during its recovery. The seed also orders the threads of the program.
+/* Generates the random sets of faults (plans) that `crashq test` tries after its fixed list of standard failures. The
+ * first fault strikes at a moment of the program's work, and later ones during its recovery. The seed also orders the
+ * threads of the program.
  *
  * A program that crashq has ended gets no further fault, because it may refuse to start without its broker. */
 #include "real/programs/test/internal.h"

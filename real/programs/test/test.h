@@ -1,5 +1,7 @@
-/* `crashq test`: a real program under every failure. It learns the program (traits.c), makes a plan for each run
- * (plan.c), judges and reduces it (attempt.c), and sums up all runs (campaign.c, test_result.c). */
+/* Declares the entry points of `crashq test`, which runs a user's program under failures of its broker. The rig is the
+ * setup that all runs share, and a campaign is the whole series of runs. The command observes the program without
+ * faults (traits.c), chooses faults for each run (failures.c, plan_draw.c), runs and shrinks them (attempt.c), and sums
+ * up all runs (campaign.c, test_result.c). */
 #ifndef CRASHQ_PROGRAMS_TEST_H
 #define CRASHQ_PROGRAMS_TEST_H
 

@@ -1,4 +1,5 @@
-/* The result of `crashq test`, from its records (attempt.c). docs/reference/results.md describes its files. */
+/* Prints the final report of `crashq test` and writes its result folder. It groups the JSON summaries of the runs
+ * (records, see attempt.c) into findings. docs/reference/results.md describes the files. */
 #include "real/programs/test/internal.h"
 
 #include <math.h>

@@ -1,8 +1,9 @@
-/* Learns the behaviour (traits) of the program of `crashq test`, from runs without faults.
+/* Observes the program under test in runs without faults, so that `crashq test` knows when to inject faults. The traits
+ * are the measured facts, such as its event rate, its heartbeat and the moments at which it works.
  *
  * Each such run shows things that the program lacks: queues, exchanges, bindings for its messages, and messages for its
- * consumers. They are added to the scenario of the rig, until a run needs nothing more. That run gives the moments at
- * which faults can strike. */
+ * consumers. They are added to the setup that all runs share (the rig), until a run needs nothing more. That run gives
+ * the moments at which faults can strike. */
 #include "real/programs/test/internal.h"
 
 #include "models/base/units.h"

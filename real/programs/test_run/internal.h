@@ -1,5 +1,5 @@
-/* Private functions of the child process that performs one run of `crashq test`. It runs the user's program under
- * faults, and returns a JSON result (the answer, see test_run.h) to its parent. */
+/* Declares the private functions of the child process that performs one run of `crashq test`. The child runs the user's
+ * program under faults, and returns a JSON result (the answer, see test_run.h) to its parent. */
 #ifndef CRASHQ_TEST_RUN_INTERNAL_H
 #define CRASHQ_TEST_RUN_INTERNAL_H
 

@@ -1,4 +1,5 @@
-/* The story of a run, in a few lines: its faults, the program as the broker saw it, and the program's own output.
+/* Builds the short timeline (story) that `crashq test` prints with a finding. It merges the faults of one run, the
+ * program's actions as the broker saw them, and the program's own output.
  *
  * Messages are only counted, and stack frames and debug lines are left out. A line that repeats an earlier one, apart
  * from its numbers, is counted there until the next fault. The member `story` of the JSON is a list of {time, source,

@@ -1,4 +1,5 @@
-/* `crashq trial`: one run of `crashq test`, in a process of its own because it enters namespaces. */
+/* Defines the interface between `crashq test` and the hidden command `crashq trial`, which performs one run and returns
+ * a JSON result (the answer). Each run needs its own process, because it enters Linux namespaces. */
 #ifndef CRASHQ_PROGRAMS_TEST_RUN_H
 #define CRASHQ_PROGRAMS_TEST_RUN_H
 

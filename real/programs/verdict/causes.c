@@ -1,5 +1,5 @@
-/* The report texts for each mistake (cause) that crashq can find in the program under test, such as a missing
- * reconnect. They include the advice (remedy) and the settings of client libraries. */
+/* Holds the texts that `crashq test` and `crashq serve` print for each mistake (cause) of the program under test, such
+ * as a missing reconnect. They include the advice (remedy) and the settings of client libraries. */
 #include "real/programs/verdict/causes.h"
 
 #include <glib.h>

@@ -1,6 +1,6 @@
-/* The root causes that `crashq test` and `crashq serve` can report for the program under test. A symptom is the
- * visible harm, such as a consumer that never returns. Its cause is the mistake behind it, such as a missing
- * reconnect. The cause selects the advice (remedy) in the report. */
+/* Lists the root causes that `crashq test` and `crashq serve` can report for the program under test. A symptom is the
+ * visible harm, such as a consumer that never returns. Its cause is the mistake behind it, such as a missing reconnect.
+ * The cause selects the advice (remedy) in the report. */
 #ifndef CRASHQ_VERDICT_CAUSES_H
 #define CRASHQ_VERDICT_CAUSES_H
 

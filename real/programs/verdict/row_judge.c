@@ -1,5 +1,5 @@
-/* Defines `guest_judge`, the table of functions through which the commands of the simulator get the verdict on a real
- * program. */
+/* Exports the checks of verdict.h as a table of callbacks, `guest_judge`. Commands that replay a recorded run use it to
+ * decide whether the real client program in that run (the guest) coped with the faults. */
 #include "real/programs/verdict/verdict.h"
 
 static struct guest_verdict verdict_reach(struct program_verdict *verdict, bool complete)

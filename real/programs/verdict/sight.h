@@ -1,4 +1,5 @@
-/* The state with which sight*.c judge the program of `crashq test --broker` from observations (sighting.h):
+/* Declares the state shared by the files that decide whether a program passes `crashq test --broker`. They work from
+ * observations (sightings, see sighting.h) of its connections and its work log:
  *
  *   sight.c           reads the sightings into faults, connections and work
  *   sight_progress.c  whether each process is back and at work, and why not

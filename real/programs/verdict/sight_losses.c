@@ -1,5 +1,6 @@
-/* Finds lost jobs in the program's own work log: a line `want ID` without a line `done ID`. Judges work that the
- * program of `crashq test --broker` wanted but never did, without a view of the protocol.
+/* Finds the jobs that a program lost during `crashq test --broker`, and decides whether the sender, the consumer or the
+ * broker is to blame. It does not decode the protocol: it looks in the program's own work log (the ledger) for work
+ * with a line `want ID` but no line `done ID`.
  *
  * Such work is lost if the consumer has passed it: it has done later work. Otherwise it waits, and the consumer has
  * stopped or is behind. The faults tell who has lost it. A broker whose nodes have all kept running loses nothing, so

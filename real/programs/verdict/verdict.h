@@ -1,6 +1,8 @@
-/* The verdict on a real program (sim/world/guest.h): how it dealt with the faults of its broker.
+/* Declares the checks with which `crashq test` and `crashq serve` decide whether a real client program coped with the
+ * faults of its broker. Their result is the verdict. A symptom is a kind of harm, such as a lost message, and the
+ * ledger is the program's own work log.
  *
- * It is a function of the scenario and the history of the run alone, so each repetition gives the same verdict. A
+ * The verdict depends only on the scenario and the history of the run, so each repetition gives the same one. A
  * finding fails the program, is untested because the run ended too soon, or has held and is only a note.
  * docs/real/verdict.md has the rules. */
 #ifndef CRASHQ_PROGRAMS_VERDICT_H

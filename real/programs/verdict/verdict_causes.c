@@ -1,5 +1,6 @@
-/* Finds the cause (causes.h) of the first case of each finding about a real program, from the connections that crashq's
- * own broker has seen. */
+/* Diagnoses the mistake (cause, see causes.h) behind each kind of harm (symptom) in the program under test, so that the
+ * report can advise a fix. It examines the first case of each symptom, with the connections that the simulated broker
+ * has seen. */
 #include "real/programs/verdict/verdict_state.h"
 
 #define CODE_RESOURCE_LOCKED 405

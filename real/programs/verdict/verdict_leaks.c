@@ -1,4 +1,5 @@
-/* Judges whether the connections or the subscriptions of a process multiply with its recoveries.
+/* Detects whether the program under test leaks connections or subscriptions each time it recovers from a lost
+ * connection. It is one of the checks of `crashq test` and `crashq serve`.
  *
  * They are counted before each loss, and at the end. A leak grows with every recovery, and in one burst with it. A pool
  * grows at other times too, or stops growing, or publishes on its connections. A connection that is lost or silent does

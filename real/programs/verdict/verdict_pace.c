@@ -1,6 +1,7 @@
-/* Judges whether consumers work as fast after the faults as they did before.
+/* Checks for `crashq test` and `crashq serve` whether the consumers of the program under test regain their throughput
+ * (pace) after the faults.
  *
- * The pace before the first fault is a lower bound of what they can do. Afterwards, their pace shows their limit only
+ * The pace before the first fault is a lower bound of their capacity. Afterwards, their pace shows their limit only
  * while messages wait. Jobs differ in length, so the work counts as slower only if even its best stretch is. */
 #include "real/programs/verdict/verdict_state.h"
 #include "sim/run/faults/kinds.h"

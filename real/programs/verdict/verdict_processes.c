@@ -1,5 +1,6 @@
-/* Judges the end of each process, with any broker. A process has died if it has ended with an error that no signal has
- * asked for, and nothing has started it again. */
+/* Detects crashed processes of the program under test, for the result (verdict) of `crashq test` and `crashq serve`,
+ * with a simulated or a real broker. A process has died if it has ended with an error that no signal has asked for, and
+ * nothing has started it again. */
 #include "real/programs/verdict/verdict_state.h"
 
 const struct served_process *process_record(const struct program_verdict *verdict, uint32_t process)

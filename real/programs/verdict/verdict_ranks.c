@@ -1,8 +1,9 @@
-/* Ranks the findings about a real program (symptoms), and decides which of them only follow from another one.
+/* Sorts the findings (symptoms) about the program under test by severity, and decides which of them only follow from
+ * another one. Reports can then name the root mistake first.
  *
  * One mistake has several effects: a process that dies also stops consuming, and leaves a message unconfirmed. A
- * failure follows from a graver one of the same process and the same side. A setting that loses messages is a mistake
- * of its own in any run. */
+ * failure follows from a graver one of the same process and the same side, publishing or consuming. With the simulated
+ * broker, a setting that loses messages is always a mistake of its own. */
 #include "real/programs/verdict/verdict_state.h"
 
 enum side { CONSUMING = 1, PUBLISHING = 2, BOTH = CONSUMING | PUBLISHING, OWN = 4 };

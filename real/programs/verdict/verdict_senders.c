@@ -1,4 +1,5 @@
-/* Judges whether publishers, and pollers with basic.get, go on after a fault.
+/* Checks for `crashq test` and `crashq serve` whether the program under test resumes publishing, or polling with
+ * basic.get, after a fault. A sender is a publisher or such a poller.
  *
  * A `stretch` is the activity of one connection at one queue, and a `habit` is all stretches of one process at that
  * queue. A sender may stop at any time because it has finished. It has stalled only if it stopped with the fault: it

@@ -1,4 +1,6 @@
-/* Judges whether a process keeps its settings when it replaces a connection or a channel.
+/* Checks for `crashq test` and `crashq serve` whether a process of the program under test keeps its settings, such as
+ * prefetch or persistence, when it replaces a connection or a channel. A habit is its use of one setting for one
+ * address or queue.
  *
  * It has dropped a setting if it always used that setting for an address or a queue until a fault, and never does
  * afterwards. A process that mixes both ways chooses between them, and is not judged. */

@@ -1,5 +1,5 @@
-/* The shared state of the checks that decide whether the program under test coped with broker faults (the verdict).
- * A symptom is a harm that they find, and the ledger is the program's own work log:
+/* Declares the state (struct follow) shared by the checks that decide whether the program under test coped with broker
+ * faults (the verdict). A symptom is a harm that they find, and the ledger is the program's own work log:
  *
  *   verdict.c           the inputs, and the end
  *   verdict_messages.c  publishes and deliveries: which messages are lost, and why

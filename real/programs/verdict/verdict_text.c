@@ -1,7 +1,8 @@
-/* Puts the findings about a real program (symptoms) into words and numbers.
+/* Decides which findings (symptoms) fail the program under test, and writes them as sentences, measures and JSON for
+ * the reports of `crashq test` and `crashq serve`. The ledger is the program's own work log.
  *
- * Apart from those of the ledger and of its end, a symptom fails the program only if a fault has struck. An expectation
- * about a symptom replaces this judgement. */
+ * Most symptoms fail the program only if a fault has struck; symptom_weight() has the exceptions. If the scenario has
+ * an expectation about a symptom, that expectation decides instead. */
 #include <math.h>
 #include <string.h>
 

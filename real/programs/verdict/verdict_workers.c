@@ -1,4 +1,5 @@
-/* Judges whether consumers that have returned get their messages and acknowledge them again.
+/* Checks for `crashq test` and `crashq serve` whether the consumers (workers) of the program under test receive and
+ * acknowledge messages again, once they have resubscribed after a fault.
  *
  * A consumer may hold a delivery for a long job, or until its batch is full. So its own earlier behaviour is the
  * measure: how long it took to answer, and how many deliveries it held before it did. */

@@ -1,4 +1,5 @@
-/* The deliveries of NATS (trackPending, getNextMsg and checkPending in consumer.go, 2.9.10 and 2.15.3).
+/* Simulates when NATS JetStream redelivers an unacknowledged message, and how it limits pending deliveries. It follows
+ * trackPending, getNextMsg and checkPending in consumer.go, 2.9.10 and 2.15.3.
  *
  * `lost-prefetch: pending`: a delivery belongs to no connection. It is pending from the moment when it is sent until
  * its acknowledgement arrives or its consumer timeout (ack_wait) is over, whether or not it has reached a consumer. It

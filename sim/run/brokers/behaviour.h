@@ -1,8 +1,8 @@
-/* The interface of behaviours: plug-ins of the simulator that imitate the timing of a real broker or client, such as
- * Kafka's session timeout. Each is a file of this folder, with a struct (row) of callbacks (hooks). The scheduler
- * includes only this header, and calls only the rows that are active in the scenario.
+/* Defines the interface of behaviours: plug-ins of the simulator that imitate the timing of a real broker or client,
+ * such as Kafka's session timeout. Each is a file of this folder, with a struct (row) of callbacks (hooks). The
+ * scheduler includes only this header, and calls only the rows that are active in the scenario.
  *
- * A check has no time, so it uses none of them. */
+ * The model checker has no clock, so it uses none of them. */
 #ifndef CRASHQ_BEHAVIOUR_H
 #define CRASHQ_BEHAVIOUR_H
 

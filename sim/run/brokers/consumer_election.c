@@ -1,4 +1,5 @@
-/* `election.consumers: separate`: the state of a queue's consumers has a Raft group of its own, as in NATS
+/* Simulates the election of a consumer's leader in NATS JetStream, which delays deliveries after a fault. With
+ * `election.consumers: separate`, the state of a queue's consumers has a Raft group of its own
  * (processClusterCreateConsumer in jetstream_cluster.go, 2.9.10 and 2.15.3). It has the same nodes and timeouts as the
  * queue, but its elections end at other times, and often with another leader.
  *

@@ -1,8 +1,9 @@
-/* One of Kafka's controllers is active. If it crashes, pauses or loses its majority, the others elect a successor,
- * which begins all open sessions anew (ClusterControlManager.java: activate, in Kafka 4.1.0). So a broker that was also
- * the active controller is fenced a failover and a whole session after its death.
+/* Simulates the failover of Kafka's controller, which delays the exclusion (fencing) of dead brokers in sessions.c. One
+ * of Kafka's controllers is active. If it crashes, pauses or loses its majority, the others elect a successor, which
+ * begins all open sessions anew (ClusterControlManager.java: activate, in Kafka 4.1.0). So a broker that was also the
+ * active controller is fenced a failover and a whole session after its death.
  *
- * The seed chooses the active controller. The row `sessions` tells this one of faults, crashes and boots. */
+ * The seed chooses the active controller. sessions.c tells this file of faults, crashes and boots. */
 #include "models/base/bits.h"
 #include "sim/run/brokers/kafka.h"
 #include "sim/world/suspicion.h"

@@ -1,4 +1,5 @@
-/* Two events that move the election timer of a follower in a quorum queue, as in NATS (raft.go, 2.9.10 and 2.15.3).
+/* Simulates two cases in which NATS moves the Raft election timer of a follower, so that the elections of a quorum
+ * queue have the timing of that broker (raft.go, 2.9.10 and 2.15.3).
  *
  * `election.on-refusal`: the timer begins anew when the node refuses a candidate whose log is behind
  * (processVoteRequest).

@@ -1,5 +1,5 @@
-/* The state and functions shared by the files that simulate Kafka's timing: the active controller, and the heartbeat
- * sessions by which it excludes (fences) silent brokers. Private to this folder. */
+/* Declares the state and functions shared by the files that simulate Kafka's timing: the active controller, and the
+ * heartbeat sessions by which it excludes (fences) silent brokers. Private to this folder. */
 #ifndef CRASHQ_RUN_KAFKA_H
 #define CRASHQ_RUN_KAFKA_H
 

@@ -1,4 +1,6 @@
-/* A channel of RabbitMQ begins to use a quorum queue with a call to the leader that its node knows: enqueue/4 and
+/* Simulates how a new RabbitMQ channel hangs while the leader of its quorum queue is unresponsive.
+ *
+ * A channel of RabbitMQ begins to use a quorum queue with a call to the leader that its node knows: enqueue/4 and
  * checkout/4 in rabbit_fifo_client.erl, 4.2.5. It does nothing else meanwhile, so it misses the election of another
  * leader. A client that connects while the leader is silent therefore waits until one of these things happens:
  *
@@ -7,8 +9,8 @@
  *   entry that is never committed, and never answers. The order of two connections is a matter of chance.
  * - The connection between the two nodes ends, or the call times out.
  *
- * The broker's core follows each leader at once, so the host holds the client's frames back. A check needs none of
- * this, because it delivers each frame at any time. */
+ * The broker's core follows each leader at once, so the simulator holds the client's frames back. The model checker
+ * needs none of this, because it delivers each frame at any time. */
 #include "sim/run/simulator_state.h"
 #include "sim/world/client_setup.h"
 

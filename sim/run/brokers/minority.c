@@ -1,6 +1,7 @@
-/* The pause_minority of RabbitMQ 3 (handle_dead_node/2 in rabbit_node_monitor.erl, 3.13.7). When the connection to a
- * node ends, the node counts the others that it is connected to, or that answer a ping. Without a majority, it stops
- * the broker in good order. Its Erlang machine keeps running, answers pings, and counts again each second. */
+/* Simulates how a RabbitMQ 3 node stops itself on the minority side of a network partition: the mode pause_minority
+ * (handle_dead_node/2 in rabbit_node_monitor.erl, 3.13.7). When the connection to a node ends, the node counts the
+ * others that it is connected to, or that answer a ping. Without a majority, it stops the broker in good order. Its
+ * Erlang machine keeps running, answers pings, and counts again each second. */
 #include "models/base/bits.h"
 #include "sim/run/faults.h"
 

@@ -1,4 +1,6 @@
-/* `ring: true`: RabbitMQ's mirrors form a ring in a random order (gm.erl, join_group), and each operation of the leader
+/* Simulates how a broken link between two mirrors stalls the confirms of a mirrored RabbitMQ queue.
+ *
+ * `ring: true`: RabbitMQ's mirrors form a ring in a random order (gm.erl, join_group), and each operation of the leader
  * passes from one to the next. A channel also sends each publish to all mirrors itself, and a mirror confirms it when
  * it has both copies (rabbit_mirror_queue_slave.erl, maybe_enqueue_message). So a cut link between two mirrors can stop
  * all confirms, although the leader reaches both.

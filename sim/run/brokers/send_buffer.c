@@ -1,4 +1,6 @@
-/* A producer of Kafka with `acks: 0` gets no answers, so it notices a silent leader only when its socket is full. Its
+/* Simulates the socket buffer of a Kafka producer, to find when the producer gives up on an unresponsive leader.
+ *
+ * A producer of Kafka with `acks: 0` gets no answers, so it notices a silent leader only when its socket is full. Its
  * next request then waits in the client, and times out like any other (rdkafka_broker.c: rd_kafka_broker_timeout_scan,
  * in librdkafka 2.0.2). The socket fills while TCP gets no acknowledgements. The machine of a paused node still sends
  * them, until its own buffer is full, too. */

@@ -1,4 +1,7 @@
-/* The active controller fences a broker that has sent no heartbeat for a session timeout. A closed connection does not
+/* Simulates the heartbeat sessions of Kafka's brokers. They decide when a failed broker is excluded from the cluster
+ * (fenced), and when it can return.
+ *
+ * The active controller fences a broker that has sent no heartbeat for a session timeout. A closed connection does not
  * end a session. The controller checks the sessions periodically, and admits a fenced broker at its next heartbeat. The
  * simulated controllers get these decisions as INPUT_SESSIONS. The source files named below are those of Kafka 4.1.0.
  *
@@ -15,7 +18,7 @@
  * A broker that stops is fenced at once. If it led a partition, it learns only at its next heartbeat that it may go
  * (BrokerHeartbeatManager.java: calculateNextBrokerState).
  *
- * A check needs none of this: there a connection stands for a session, and can end at any time. */
+ * The model checker needs none of this: there a connection stands for a session, and can end at any time. */
 #include "sim/run/brokers/kafka.h"
 #include "sim/run/tcp.h"
 #include "sim/world/suspicion.h"

@@ -1,4 +1,5 @@
-/* alarm: a node is short of memory, even without a backlog. A restart frees the memory. */
+/* Defines the scenario fault `alarm`: a simulated node raises a memory alarm, even without a backlog, and so blocks the
+ * publishers (sim/run/alarms.c). A restart frees the memory. */
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator_state.h"
 #include "sim/scenario/keys.h"

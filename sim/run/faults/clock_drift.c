@@ -1,5 +1,5 @@
-/* clock-drift: both clocks of a node run too fast or too slowly (sim/run/clocks.c). Heartbeats then seem late, either
- * to this node or to its peers. */
+/* Defines the scenario fault `clock-drift`: the wall clock and the monotonic clock of a simulated node run too fast or
+ * too slowly (sim/run/clocks.c). Heartbeats then seem late, either to this node or to its peers. */
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 

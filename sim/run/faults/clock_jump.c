@@ -1,5 +1,6 @@
-/* clock-jump: the wall clock of a node is set to a wrong time, and set back when the fault ends (sim/run/clocks.c).
- * Timers and failure detectors use the monotonic clock, so the fault takes no promise away. */
+/* Defines the scenario fault `clock-jump`: the wall clock of a simulated node is set to a wrong time, and set back when
+ * the fault ends (sim/run/clocks.c). Timers and failure detectors use the monotonic clock, so all guarantees of the
+ * broker must still hold. */
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 

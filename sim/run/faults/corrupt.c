@@ -1,4 +1,5 @@
-/* corrupt: the disk damages a synced record of a running or stopped node (sim/world/disk_damage.c). */
+/* Defines the scenario fault `corrupt`: the simulated disk damages a synced log record of a running or stopped node.
+ * This file chooses the record and the kind of damage, and sim/world/disk_damage.c applies it. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"

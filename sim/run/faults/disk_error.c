@@ -1,6 +1,6 @@
-/* disk-error: the writes or the fsyncs of a node fail. The node stops at the first failure, and starts again when the
- * disk works. Its connections close as after a kill, and its disk is as after a power loss, because the operating
- * system drops the data that it could not write. An idle node notices nothing. */
+/* Defines the scenario fault `disk-error`: the writes or the fsyncs of a simulated node fail. The node stops at the
+ * first failure, and starts again when the disk works. Its connections close as after a kill, and its disk is as after
+ * a power loss, because the operating system drops the data that it could not write. An idle node notices nothing. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"

@@ -1,4 +1,5 @@
-/* full-disk: other files leave less free space than the limit. The node can still write its log. */
+/* Defines the scenario fault `full-disk`: the free space of a simulated node falls below its limit, so a disk alarm
+ * blocks the publishers (sim/run/alarms.c). The node can still write its log. */
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator_state.h"
 #include "sim/scenario/keys.h"

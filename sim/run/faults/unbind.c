@@ -1,6 +1,7 @@
-/* unbind: the messages of the real program reach no queue, as when the owner of a queue deletes it and declares it
- * again. Only a publisher that chooses the flag `mandatory` has said that it copes with this, so the fault spares the
- * others. The host of the program routes its messages, so the simulator has nothing to do. */
+/* Defines the scenario fault `unbind`: the messages of the real program under test reach no queue, as when the owner of
+ * a queue deletes it and declares it again. Only a publisher that chooses the flag `mandatory` has said that it copes
+ * with this, so the fault spares the others. `crashq serve` routes these messages itself, so the callbacks here are
+ * empty. */
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 
