@@ -1,13 +1,14 @@
-/* The plan of `crashq audit`: its proposed changes (remedies), applied together to the user's own input.
+/* Builds the plan of `crashq audit`: an ordered list of steps, each with one change of the broker (a remedy), and the
+ * files that apply them. The audit then simulates its failures again with all steps, to show the harm that remains.
  *
- * If the input describes RabbitMQ or LavinMQ, the plan changes its definitions and imports them again. So its table
- * shows the effect of the changed file, and not that of the intended settings. */
+ * For RabbitMQ or LavinMQ, the plan changes the user's definitions and imports them again. So the simulation shows the
+ * effect of the file that the user gets. */
 #ifndef CRASHQ_AUDIT_PLAN_H
 #define CRASHQ_AUDIT_PLAN_H
 
 #include "real/brokers/audit/auditing.h"
 
-/* The figure that suffers most if the plan lacks one remedy. */
+/* The benefit of one remedy: the harm that grows most if the plan lacks it. */
 struct gain {
     struct audit_row row;
     enum harm harm;

@@ -109,7 +109,7 @@ bool live_is_promised(const struct world_shape *shape, const bool *unpromised, u
 /* By queue: it had too many damaged disks to promise durability. The caller frees it. */
 bool *exposure_find(const struct world_shape *shape, const struct live_log *log);
 
-/* ---- kafka.c: unsupported settings ----
+/* ---- kafka.c: the adapter, and the settings that it refuses ----
  * Kafka with KRaft, through librdkafka. Queue number 1 is the topic q1, and its consumers are the group q1. Node
  * number 1 has the node.id 1.
  *
