@@ -88,12 +88,12 @@ ALL_LDFLAGS  := $(LDFLAGS_$(MODE)) $(call exact,$(LDFLAGS))
 # All clones share one cache, in which the key of an object is the content of its sources and its flags.
 export CRASHQ_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/crashq
 ifeq ($(origin CCACHE),undefined)
-CCACHE := $(shell command -v ccache)
+CCACHE := $(shell ccache=$$(command -v ccache) && mkdir -p "$(CRASHQ_CACHE)" 2>/dev/null && [ -w "$(CRASHQ_CACHE)" ] && echo $$ccache)
 endif
 export CCACHE_DIR ?= $(CRASHQ_CACHE)/objects
 export CCACHE_DEPEND := 1
 export CCACHE_NOHASHDIR := 1
-export CCACHE_SLOPPINESS := pch_defines,time_macros,include_file_mtime,include_file_ctime
+export CCACHE_SLOPPINESS := pch_defines,time_macros,include_file_ctime
 
 COMMIT := $(if $(wildcard .git),$(shell git rev-parse --short=7 HEAD 2>/dev/null))
 # Follows $(MAKE): all cores, unless the caller gave -j.
@@ -175,7 +175,8 @@ $(HOSTED_OBJ) $(filter-out $(PURE:%=$(BUILD)/tests/%/%),$(TEST_OBJ)): private FI
 $(HOSTED_OBJ) $(TEST_OBJ): | $(PRECOMPILED)
 $(PRECOMPILED): LEVEL = $*
 $(PRECOMPILED): $(BUILD)/pch/%.h.gch:
-	@mkdir -p $(@D); echo '#include <glib.h>' >$(@:.gch=); $(COMPILE) $(PKG_CFLAGS) -c $(@:.gch=) -o $@
+	@mkdir -p $(@D); echo '#include <glib.h>' >$(@:.gch=); touch -d 2000-01-01 $(@:.gch=) # ccache distrusts a new file
+	@$(COMPILE) $(PKG_CFLAGS) -c $(@:.gch=) -o $@
 endif
 
 $(BUILD)/%.o: %.c
