@@ -11,6 +11,7 @@ static void block_free(void *data)
         g_ptr_array_unref(block->table.cells);
         g_string_free(block->table.aligns, TRUE);
         g_array_unref(block->table.marked);
+        g_clear_pointer(&block->table.scorecards, g_array_unref);
         if (block->table.tones != NULL)
             g_string_free(block->table.tones, TRUE);
         if (block->table.diagram != NULL) {

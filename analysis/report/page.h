@@ -45,6 +45,7 @@ struct page_table {
     GString *tones;
     /* SVG of the same events, for wide and narrow screens. HTML shows it, and folds the table. NULL or empty: none */
     GString *diagram, *narrow_diagram;
+    GArray *scorecards; /* struct scorecard_column: the values behind the cells. NULL: it is no scorecard */
 };
 
 enum statement_role {

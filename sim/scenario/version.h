@@ -6,6 +6,6 @@
 #define CRASHQ_VERSION "0.6.0"
 
 /* Of scenarios, reproducers and result folders, in their field `schema`. Formats 1 and 2 both wrote `schema: 1`. */
-#define CRASHQ_FORMAT 3
+#define CRASHQ_FORMAT 4
 
 #endif

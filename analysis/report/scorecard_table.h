@@ -1,0 +1,21 @@
+/* Adds scorecards to a report, as tables with the same rows in the same order. */
+#ifndef CRASHQ_REPORT_SCORECARD_TABLE_H
+#define CRASHQ_REPORT_SCORECARD_TABLE_H
+
+#include "analysis/report/page.h"
+#include "analysis/result/scorecard.h"
+
+struct scorecard_column {
+    char *name;
+    struct scorecard card;
+};
+
+/* An empty list of struct scorecard_column, which owns the names. */
+GArray *scorecard_columns_new(void);
+void scorecard_column_add(GArray *columns, const char *name, struct json_object *entry);
+/* Adds a column for each configuration, or the short form for a single one. The block keeps a reference to the list. */
+struct page_block *scorecard_add(struct report *report, GArray *columns);
+/* Whether a table of these columns has the row. */
+bool scorecard_shows(const GArray *columns, enum score_id row);
+
+#endif

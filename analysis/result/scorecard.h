@@ -1,0 +1,39 @@
+/* The scorecard of one configuration: loss, availability, latency and cost over its runs. It is the member `scorecard`
+ * of a run, a replay, a variant and a point of a sweep. A tuning has one beside each member `harm`. */
+#ifndef CRASHQ_SCORECARD_H
+#define CRASHQ_SCORECARD_H
+
+#include "analysis/statistics/statistics.h"
+#include "analysis/text/score_rows.h"
+
+struct json;
+struct json_object;
+
+struct score {
+    struct interval value; /* the mean, or the median of percentiles. The centre NAN: not measured */
+    double hits;           /* runs with a value above 0 */
+    double worst;          /* of a single run */
+};
+
+struct scorecard {
+    double runs;
+    struct score scores[SCORE_ROWS];
+};
+
+/* From the runs that have measured the row. */
+struct score score_of_runs(enum score_id row, const double *values, const struct value_range *ranges, size_t count);
+void scorecard_json(struct json *json, const struct scorecard *card);
+/* `entry` has the member `scorecard`. Without it, no row is measured. */
+struct scorecard scorecard_read(struct json_object *entry);
+
+/* The caller frees these texts. They have two significant digits, but whole counts are exact, and a share below 1 never
+ * becomes 100 %. */
+
+/* "3.9 s", "0.22 ms", "99.95 %", "261" */
+char *rounded_words(enum measure_unit unit, double value);
+/* For a sentence: "3.9 s", "at least 10 s", "not measured". */
+char *score_words(const struct scorecard *card, enum score_id row);
+/* For a table: also "3.9 ± 0.6 s", and "none" for an outage. */
+char *score_cell(const struct scorecard *card, enum score_id row);
+
+#endif

@@ -1,0 +1,49 @@
+/* Lists the rows of the scorecard, which is the answer of every command that shows runs. Each row is one measure. */
+#ifndef CRASHQ_SCORE_ROWS_H
+#define CRASHQ_SCORE_ROWS_H
+
+#include "sim/scenario/measure.h"
+
+enum score_id { /* in the order in which they are shown */
+                SCORE_LOST,
+                SCORE_LOST_BY_RULE, /* a part of SCORE_LOST */
+                SCORE_DROPPED,
+                SCORE_DUPLICATED,
+                SCORE_FAILED,
+                SCORE_UNFINISHED,
+                SCORE_PUBLISH_AVAILABILITY,
+                SCORE_DELIVERY_AVAILABILITY,
+                SCORE_PUBLISH_OUTAGE,
+                SCORE_DELIVERY_OUTAGE,
+                SCORE_CONFIRM_MEDIAN,
+                SCORE_CONFIRM_P99,
+                SCORE_END_TO_END_MEDIAN,
+                SCORE_END_TO_END_P99,
+                SCORE_THROUGHPUT,
+                SCORE_FRAMES,
+                SCORE_OFFERED,
+                SCORE_MESSAGES,
+                SCORE_ROWS,
+};
+
+enum score_shown {
+    SHOWN_ALWAYS,
+    SHOWN_IF_ANY,
+    SHOWN_IN_COMPARISONS,
+    SHOWN_AS_WHOLE, /* only as the whole of which another row is a part: "261 of 992" */
+};
+
+struct score_row {
+    const char *key;  /* in the member `scorecard` of result.json */
+    const char *name; /* for people */
+    const char *path; /* of its measure */
+    enum measure_unit unit;
+    enum score_shown shown;
+    bool more_is_better;
+};
+extern const struct score_row score_rows[SCORE_ROWS];
+
+/* NULL: the measure is in no row. */
+const struct score_row *score_row_at(const char *path);
+
+#endif
