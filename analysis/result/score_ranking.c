@@ -1,0 +1,218 @@
+/* Ranks the differences between scorecards. Rows have different units, so a difference counts by its ratio. A trifle is
+ * added to both values first: otherwise an outage of 50 ms against none would outweigh any latency.
+ *
+ * The ranking only decides what is told first. It never chooses a configuration. */
+#include "analysis/result/score_ranking.h"
+
+#include <math.h>
+
+#define LEAST_RATIO 1.05 /* runs with little chance in them have intervals so narrow that anything separates them */
+#define LARGE_SECONDS 1.0
+#define LARGE_SHARE 0.01 /* of the messages */
+#define LARGE_GAP 0.5
+
+static const struct {
+    double weight, trifle; /* the weight 0: the row is never told */
+    enum score_id topic;   /* only one row of a topic is told */
+} scales[SCORE_ROWS] = {
+    [SCORE_LOST] = {4, 1, SCORE_LOST},
+    [SCORE_DROPPED] = {1.5, 5, SCORE_DROPPED},
+    [SCORE_DUPLICATED] = {1.25, 5, SCORE_DUPLICATED},
+    [SCORE_FAILED] = {1.5, 5, SCORE_FAILED},
+    [SCORE_UNFINISHED] = {1, 10, SCORE_UNFINISHED},
+    [SCORE_PUBLISH_AVAILABILITY] = {1, 0.02, SCORE_PUBLISH_OUTAGE},
+    [SCORE_DELIVERY_AVAILABILITY] = {1, 0.02, SCORE_DELIVERY_OUTAGE},
+    [SCORE_PUBLISH_OUTAGE] = {2, 0.25, SCORE_PUBLISH_OUTAGE},
+    [SCORE_DELIVERY_OUTAGE] = {2, 0.25, SCORE_DELIVERY_OUTAGE},
+    [SCORE_CONFIRM_MEDIAN] = {1, 0.0002, SCORE_CONFIRM_MEDIAN},
+    [SCORE_CONFIRM_P99] = {0.7, 0.002, SCORE_CONFIRM_MEDIAN},
+    [SCORE_END_TO_END_MEDIAN] = {0.9, 0.001, SCORE_END_TO_END_MEDIAN},
+    [SCORE_END_TO_END_P99] = {0.8, 0.005, SCORE_END_TO_END_MEDIAN},
+    [SCORE_THROUGHPUT] = {6, 0.1, SCORE_THROUGHPUT},
+    [SCORE_FRAMES] = {0.5, 0.1, SCORE_FRAMES},
+};
+
+static double centre(const struct scorecard *card, enum score_id row)
+{
+    return card->scores[row].value.centre;
+}
+
+/* Few runs give wide intervals or none. Then most runs of `upper` must have the harm, and far more of it than any run
+ * of `lower`. One run with a loss proves that it can happen. */
+static bool is_above(const struct scorecard *upper, const struct scorecard *lower, enum score_id row)
+{
+    const struct score *high = &upper->scores[row], *low = &lower->scores[row];
+    double least = range_low(high->value.centre, high->value.range);
+    double most = range_high(low->value.centre, low->value.range);
+    if (high->value.low > low->value.high || (row == SCORE_LOST && most == 0))
+        return least > most;
+    if (score_rows[row].more_is_better)
+        return isnan(low->value.high) && least > 1.25 * most;
+    return 2 * high->hits > upper->runs && least > (isnan(low->value.high) ? 1.25 : 2) * fmax(most, low->worst);
+}
+
+double score_gap(const struct scorecard *own, const struct scorecard *other, enum score_id row)
+{
+    const struct scorecard *upper = score_rows[row].more_is_better ? other : own, *lower = upper == own ? other : own;
+    bool share = score_rows[row].unit == MEASURE_SHARE; /* shares differ by what they lack */
+    double high = share ? 1 - centre(lower, row) : centre(upper, row);
+    double low = share ? 1 - centre(upper, row) : centre(lower, row);
+    if (scales[row].weight == 0 || !(low >= 0 && high > LEAST_RATIO * low) || !is_above(upper, lower, row))
+        return 0;
+    return scales[row].weight * log((high + scales[row].trifle) / (low + scales[row].trifle));
+}
+
+struct ranking {
+    const struct scorecard *cards;
+    size_t count, found;
+    struct score_finding *findings;
+    bool told[SCORE_ROWS]; /* by topic */
+};
+
+/* A lower bound is never the best value, unless all are bounds. */
+static struct score_finding extremes_of(const struct ranking *ranking, enum score_id row)
+{
+    struct score_finding finding = {.row = row};
+    double worst = -INFINITY, best = INFINITY;
+    for (size_t i = 0; i < ranking->count; i++) {
+        struct interval value = ranking->cards[i].scores[row].value;
+        double low = range_low(value.centre, value.range), high = range_high(value.centre, value.range);
+        double at_least = score_rows[row].more_is_better ? -high : low;
+        double at_most = score_rows[row].more_is_better ? -low : high;
+        finding.worse = at_least > worst ? i : finding.worse;
+        finding.better = at_most < best ? i : finding.better;
+        worst = fmax(worst, at_least);
+        best = fmin(best, at_most);
+    }
+    return finding;
+}
+
+/* Whether the difference only repeats another row: the p99 of messages that waited for the end of an outage, the
+ * latency of lost messages, or messages that the other card has not left unfinished because it lost them. */
+static bool is_echo(const struct scorecard *worse, const struct scorecard *better, enum score_id row)
+{
+    bool confirm = row == SCORE_CONFIRM_P99;
+    if (row == SCORE_UNFINISHED)
+        return centre(worse, row) - centre(better, row) <=
+               1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));
+    if (!confirm && row != SCORE_END_TO_END_P99)
+        return false;
+    for (enum score_id outage = SCORE_PUBLISH_OUTAGE; outage <= SCORE_DELIVERY_OUTAGE; outage++)
+        if ((!confirm || outage == SCORE_PUBLISH_OUTAGE) && score_gap(worse, better, outage) > 0 &&
+            2 * centre(worse, outage) > centre(worse, row))
+            return true;
+    return !confirm && worse->scores[row].value.range.censored != 0 && score_gap(worse, better, SCORE_LOST) > 0;
+}
+
+/* Of the cards from `first` to before `end`, the one that is farthest behind in a row. */
+static struct score_finding widest_in(const struct ranking *ranking, enum score_id row, size_t first, size_t end)
+{
+    struct score_finding finding = extremes_of(ranking, row);
+    const struct scorecard *best = &ranking->cards[finding.better];
+    for (size_t i = first; i < end; i++) {
+        double gap = is_echo(&ranking->cards[i], best, row) ? 0 : score_gap(&ranking->cards[i], best, row);
+        finding.worse = gap > finding.gap ? i : finding.worse;
+        finding.gap = fmax(finding.gap, gap);
+    }
+    return finding;
+}
+
+static struct score_finding widest_untold(const struct ranking *ranking, size_t first, size_t end)
+{
+    struct score_finding widest = {0};
+    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
+        struct score_finding finding = widest_in(ranking, row, first, end);
+        if (!ranking->told[scales[row].topic] && finding.gap > widest.gap)
+            widest = finding;
+    }
+    return widest;
+}
+
+static void finding_add(struct ranking *ranking, struct score_finding finding)
+{
+    const struct scorecard *worse = &ranking->cards[finding.worse], *better = &ranking->cards[finding.better];
+    finding.both_outages = finding.row == SCORE_PUBLISH_OUTAGE || finding.row == SCORE_DELIVERY_OUTAGE;
+    for (enum score_id row = SCORE_PUBLISH_OUTAGE; row <= SCORE_DELIVERY_OUTAGE; row++)
+        finding.both_outages &=
+            finding.gap > 0 && !ranking->told[row] && 2 * score_gap(worse, better, row) > finding.gap;
+    if (finding.both_outages) {
+        finding.row = SCORE_PUBLISH_OUTAGE;
+        ranking->told[SCORE_DELIVERY_OUTAGE] = true;
+    }
+    ranking->told[scales[finding.row].topic] = true;
+    ranking->findings[ranking->found++] = finding;
+}
+
+/* The card that is least behind in the first finding, and among equals in the next one. */
+static size_t card_ahead(const struct ranking *ranking)
+{
+    size_t ahead = ranking->findings[ranking->found - 1].better;
+    for (size_t i = 0; i < ranking->count; i++) {
+        double lead = 0;
+        for (size_t at = 0; at < ranking->found && lead == 0; at++)
+            lead = score_gap(&ranking->cards[ahead], &ranking->cards[i], ranking->findings[at].row) -
+                   score_gap(&ranking->cards[i], &ranking->cards[ahead], ranking->findings[at].row);
+        ahead = lead > 0 ? i : ahead;
+    }
+    return ahead;
+}
+
+static void drawback_add(struct ranking *ranking)
+{
+    size_t ahead = card_ahead(ranking);
+    struct score_finding *last = &ranking->findings[ranking->found - 1];
+    last->drawback = score_gap(&ranking->cards[ahead], &ranking->cards[last->better], last->row) > 0;
+    struct score_finding drawback = widest_untold(ranking, ahead, ahead + 1);
+    drawback.drawback = true;
+    if (!last->drawback && drawback.gap > 0)
+        finding_add(ranking, drawback);
+}
+
+/* SCORE_ROWS: there is none. */
+static enum score_id shared_harm(const struct ranking *ranking)
+{
+    static const enum score_id harms[] = {SCORE_FAILED,     SCORE_DROPPED,         SCORE_PUBLISH_OUTAGE,
+                                          SCORE_UNFINISHED, SCORE_DELIVERY_OUTAGE, SCORE_DUPLICATED};
+    for (size_t at = 0; at < sizeof harms / sizeof *harms; at++) {
+        bool large = !ranking->told[harms[at]], time = score_rows[harms[at]].unit == MEASURE_SECONDS;
+        for (const struct scorecard *card = ranking->cards; card < ranking->cards + ranking->count; card++)
+            large &=
+                centre(card, harms[at]) >= (time ? LARGE_SECONDS : fmax(1, LARGE_SHARE * centre(card, SCORE_MESSAGES)));
+        if (large)
+            return harms[at];
+    }
+    return SCORE_ROWS;
+}
+
+size_t score_findings(const struct scorecard *cards, size_t count, struct score_finding ret[SCORE_FINDINGS_MAX])
+{
+    struct ranking ranking = {.cards = cards, .count = count, .findings = ret};
+    if (count == 0)
+        return 0;
+    struct score_finding loss = widest_in(&ranking, SCORE_LOST, 0, count);
+    if (centre(&cards[loss.worse], SCORE_LOST) > 0)
+        finding_add(&ranking, loss);
+    struct score_finding largest = widest_untold(&ranking, 0, count);
+    if (largest.gap > 0) {
+        finding_add(&ranking, largest);
+        drawback_add(&ranking);
+    }
+    struct score_finding second = widest_untold(&ranking, 0, count);
+    if (ranking.found + (shared_harm(&ranking) != SCORE_ROWS) < 3 && second.gap > fmax(LARGE_GAP, largest.gap / 3))
+        finding_add(&ranking, second);
+    if (shared_harm(&ranking) != SCORE_ROWS)
+        finding_add(&ranking, extremes_of(&ranking, shared_harm(&ranking)));
+    return ranking.found;
+}
+
+size_t scores_ranked(const struct scorecard *cards, size_t count, enum score_id ret_rows[SCORE_ROWS])
+{
+    struct score_finding findings[SCORE_FINDINGS_MAX];
+    size_t rows = 0;
+    for (size_t i = 0, found = score_findings(cards, count, findings); i < found; i++) {
+        ret_rows[rows++] = findings[i].row;
+        if (findings[i].both_outages)
+            ret_rows[rows++] = SCORE_DELIVERY_OUTAGE;
+    }
+    return rows;
+}

@@ -1,0 +1,26 @@
+/* Picks the rows of several scorecards that are worth telling. The sentences of a comparison name them, and its default
+ * figure draws them. */
+#ifndef CRASHQ_SCORE_RANKING_H
+#define CRASHQ_SCORE_RANKING_H
+
+#include "analysis/result/scorecard.h"
+
+/* How far `own` is behind `other` in a row, on a scale that all rows share. 0: the runs do not show that it is. */
+double score_gap(const struct scorecard *own, const struct scorecard *other, enum score_id row);
+
+struct score_finding {
+    enum score_id row;
+    size_t worse, better; /* indexes of cards */
+    double gap;           /* 0: a harm that the cards share, of which these two have the most and the least */
+    bool both_outages;    /* the row is the outage of publishing, and that of delivery differs in the same way */
+    bool drawback;        /* of the card that the earlier findings favour */
+};
+enum { SCORE_FINDINGS_MAX = 4 };
+
+/* A loss, the largest difference, the drawback of the card that is ahead in these, and a large harm of all cards.
+ * Returns their number, which can be 0. */
+size_t score_findings(const struct scorecard *cards, size_t count, struct score_finding ret[SCORE_FINDINGS_MAX]);
+/* The rows of these findings, the most important first. */
+size_t scores_ranked(const struct scorecard *cards, size_t count, enum score_id ret_rows[SCORE_ROWS]);
+
+#endif
