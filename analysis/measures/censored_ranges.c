@@ -21,6 +21,12 @@ static struct value_range outage_range(const struct measured_run *run, double va
     return at_least(run->traffic->censoring->outage[run->subject], value);
 }
 
+/* It covers only the load phase, so the end of the run cuts it short only by messages that were not yet sent. */
+static struct value_range uptime_range(const struct measured_run *run, double value)
+{
+    return between(run->traffic->censoring->outage[run->subject] & CENSORED_BY_PAUSE, value, 0, value);
+}
+
 /* The outage that is cut short counts already, unless it had not begun. */
 static struct value_range outage_count_range(const struct measured_run *run, double value)
 {
@@ -400,6 +406,7 @@ range_getter *censoring_range_getter(const char *pattern)
                 {"outage.*.waiting", waiting_range},
                 {"outage.dead_letter_wait", letter_range},
                 {"availability.*.max_outage", failed_period_range},
+                {"availability.*.uptime", uptime_range},
                 {"availability.*.mttr", mttr_range},
                 {"availability.*.mttf", mttf_range},
                 {"availability.*.max_gap", gap_range},
@@ -419,6 +426,7 @@ range_getter *censoring_range_getter(const char *pattern)
                 {"messages.stuck", hang_range},
                 {"messages.missing", unsent_range},
                 {"messages.unanswered", unsent_range},
+                {"messages.pending", unsent_range},
                 {"throughput.offered", unsent_range},
                 {"queues.*.length_max", length_range},
                 {"queues.*.unacked_max", unacked_range},

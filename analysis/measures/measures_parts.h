@@ -31,7 +31,13 @@ double measured_two_primaries(const struct measured_run *run);
 double measured_failover_elected(const struct measured_run *run);
 double measured_failover_time(const struct measured_run *run);
 
+/* open_messages.c */
+double measured_lost(const struct measured_run *run);
+double measured_not_lost(const struct measured_run *run);
+double measured_failed(const struct measured_run *run);
+
 /* outages.c */
+double measured_uptime(const struct measured_run *run);
 double measured_outage_length(const struct measured_run *run);
 double measured_outage_count(const struct measured_run *run);
 double measured_outage_time(const struct measured_run *run);

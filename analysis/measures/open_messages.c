@@ -2,11 +2,13 @@
  * reads the ledger, which has the state of each message of a producer. */
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/letters.h"
+#include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
 #include "analysis/measures/topics.h"
 #include "models/base/after_disconnect.h"
 #include "sim/scenario/in_sync.h"
+#include "sim/world/models.h"
 
 struct open_messages {
     struct recorder *recorder;
@@ -86,6 +88,38 @@ void consumer_interrupted(struct recorder *recorder, int64_t now_ns, const struc
         consumer->attached = 0;
 }
 
+static void open_count(const struct open_messages *open, uint64_t *count, enum witness_kind kind, uint64_t sequence,
+                       const struct ledger_entry *entry)
+{
+    struct message message = {.producer = (uint16_t)open->producer, .sequence = sequence};
+    traffic_witness(open->traffic, kind, entry->intended_ns, &message);
+    if (count != NULL)
+        ++*count;
+}
+
+/* The rows of the scorecard. An accepted message that was not processed is pending, dropped or lost. */
+static void open_score(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry,
+                       enum letter_fate end, bool processed)
+{
+    struct message_counts *counts = &open->traffic->counts;
+    bool rejected = (entry->flags & LEDGER_REJECTED) != 0, delivered = (entry->flags & LEDGER_DELIVERED) != 0;
+    bool failed = (entry->flags & LEDGER_ACKNOWLEDGED) == 0 && (rejected || (entry->flags & LEDGER_NO_CONFIRM) == 0);
+    if (failed)
+        open_count(open, rejected ? NULL : &counts->never_answered, WITNESS_FAILED, sequence, entry);
+    if (processed || (failed && !delivered))
+        return;
+    if (end == LETTER_KEPT) {
+        if (!models[open->recorder->scenario->model].facts.keeps_messages)
+            open_count(open, &counts->pending, WITNESS_PENDING, sequence, entry);
+    } else if (end == LETTER_REMOVED && entry->flags >> LEDGER_CAUSE_SHIFT == REMOVED_REJECTED) {
+        open_count(open, &counts->dropped, WITNESS_DROPPED, sequence, entry);
+    } else {
+        open_count(open, &counts->lost_total, WITNESS_LOST_TOTAL, sequence, entry);
+        if (end == LETTER_REMOVED)
+            open_count(open, &counts->lost_by_rule, WITNESS_LOST_BY_RULE, sequence, entry);
+    }
+}
+
 static void open_message(void *context, uint64_t sequence, struct ledger_entry *entry)
 {
     struct open_messages *open = context;
@@ -114,6 +148,8 @@ static void open_message(void *context, uint64_t sequence, struct ledger_entry *
                            : held || in_progress ? OPEN_GOES_ON
                                                  : OPEN_GONE);
     outages_message_open(open->recorder, open->record, sequence, entry, held, &open->series);
+    bool processed = (entry->flags & LEDGER_COMPLETED) != 0 || (delivered && !held && !unprocessed);
+    open_score(open, sequence, entry, in_progress ? LETTER_KEPT : end, processed);
     counts->kept += kept;
     counts->kept_unconfirmed += kept_unconfirmed;
     counts->abandoned += abandoned;
@@ -276,4 +312,19 @@ void recorder_supersede(struct recorder *recorder, const struct message *message
     record->traffic->counts.attempted--;
     record->traffic->counts.asked -= (entry->flags & LEDGER_NO_CONFIRM) == 0;
     record->traffic->counts.rejected -= (entry->flags & LEDGER_REJECTED) != 0;
+}
+
+double measured_lost(const struct measured_run *run)
+{
+    return (double)(run->name == 0 ? run->traffic->counts.lost_total : run->traffic->counts.lost_by_rule);
+}
+
+double measured_not_lost(const struct measured_run *run)
+{
+    return (double)(run->name == 0 ? run->traffic->counts.dropped : run->traffic->counts.pending);
+}
+
+double measured_failed(const struct measured_run *run)
+{
+    return (double)(run->traffic->counts.rejected + run->traffic->counts.never_answered);
 }

@@ -380,12 +380,18 @@ static gint longer_first(gconstpointer a, gconstpointer b)
 }
 
 /* Counts the outages of the list, and then keeps the longest ones. */
-static void report_count(struct outage_report *report, guint listed_max)
+static int64_t load_end_ns(const struct recorder *recorder)
+{
+    return MIN(recorder->scenario->duration_ns, recorder->waits_end_ns > 0 ? recorder->waits_end_ns : recorder->end_ns);
+}
+
+static void report_count(const struct recorder *recorder, struct outage_report *report, guint listed_max)
 {
     report->count = report->list->len;
     for (guint i = 0; i < report->list->len; i++) {
         const struct outage *outage = &g_array_index(report->list, struct outage, i);
         report->total_ns += outage->end_ns - outage->start_ns;
+        report->in_load_ns += MAX(0, MIN(outage->end_ns, load_end_ns(recorder)) - outage->start_ns);
         report->longest_ns = MAX(report->longest_ns, outage->end_ns - outage->start_ns);
     }
     if (report->list->len <= listed_max)
@@ -430,7 +436,7 @@ static void side_judge(const struct recorder *recorder, struct outage_report *al
                                &g_array_index(report->list, struct outage, i));
         g_array_append_vals(all->list, report->list->data, report->list->len);
         report->waiting_ns = waiting_ns(report->list, traffic->serving.aside[side], waits);
-        report_count(report, listed_max);
+        report_count(recorder, report, listed_max);
         all->measured |= report->measured;
         all->delayed += report->delayed;
         all->longest_delay_ns = MAX(all->longest_delay_ns, report->longest_delay_ns);
@@ -438,7 +444,7 @@ static void side_judge(const struct recorder *recorder, struct outage_report *al
     }
     all->waiting_ns = periods_unite(waits);
     periods_unite(all->list);
-    report_count(all, listed_max);
+    report_count(recorder, all, listed_max);
     all->longest_ns = longest_ns; /* no client waits for two outages that overlap in different queues */
 }
 
@@ -449,6 +455,13 @@ void outages_judge(const struct recorder *recorder, struct queue_traffic *all, g
 }
 
 /* ---- measures ---- */
+
+double measured_uptime(const struct measured_run *run)
+{
+    const struct outage_report *report = &run->traffic->outage[run->subject];
+    int64_t load_ns = load_end_ns(run->recorder) - run->recorder->scenario->warm_up_ns;
+    return report->measured ? ratio((double)MAX(0, load_ns - report->in_load_ns), (double)load_ns) : NAN;
+}
 
 double measured_outage_length(const struct measured_run *run)
 {

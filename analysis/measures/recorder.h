@@ -57,6 +57,11 @@ enum witness_kind {
     WITNESS_LETTER_LOST,
     WITNESS_UNROUTABLE,
     WITNESS_SKIPPED,
+    WITNESS_LOST_TOTAL,
+    WITNESS_LOST_BY_RULE,
+    WITNESS_DROPPED,
+    WITNESS_PENDING,
+    WITNESS_FAILED,
     WITNESS_SLOWEST, /* one for each latency_kind */
     WITNESSES = WITNESS_SLOWEST + LATENCY_KINDS
 };
@@ -71,6 +76,7 @@ struct message_counts { /* only members of type uint64_t: see traffic_merge() */
     uint64_t expired, discarded, dead_letters_kept, dead_letters_lost, unroutable; /* determined at the end */
     uint64_t in_progress;                                                          /* of the unprocessed ones */
     uint64_t kept_unconfirmed, abandoned;
+    uint64_t lost_total, lost_by_rule, dropped, pending, never_answered; /* for the scorecard */
     uint64_t withdrawn; /* removed for good before a delivery, so that they no longer wait */
     uint64_t active_changes, consumers_cancelled, fall_backs, can_fall_back;
     uint64_t retriable_errors;
@@ -126,6 +132,7 @@ struct outage_report {
     bool measured;
     uint64_t count, delayed;
     int64_t longest_ns, total_ns, longest_delay_ns, waiting_ns;
+    int64_t in_load_ns; /* the part of total_ns before the end of the load */
     GArray *list; /* struct outage: the longest ones, in ascending order */
 };
 

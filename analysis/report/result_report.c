@@ -8,6 +8,7 @@
 
 #include "analysis/report/report.h"
 #include "analysis/result/result.h"
+#include "analysis/result/scorecard.h"
 #include "models/base/check.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/stored_tree.h"
@@ -334,6 +335,8 @@ static void subject_write(struct subject *subject)
     if (kind->seeds && subject->directory != NULL &&
         (subject->results = results_read(directories, NULL, subject->status)) == NULL)
         return;
+    if (subject->results != NULL)
+        scorecards_migrate(subject->result, subject->results, 0);
     head_write(subject, kind);
     kind->write(subject);
     tail_write(subject);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "analysis/measures/comparison.h"
+#include "analysis/result/scorecard.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/say.h"
 #include "analysis/text/words.h"
@@ -40,7 +41,7 @@ void results_free(struct results *results)
 
 /* ---- runs.csv ---- */
 
-static void measure_add(struct result_variant *variant, const char *path, guint64 seed, double value)
+void result_value_add(struct result_variant *variant, const char *path, guint64 seed, double value)
 {
     GArray *list = g_hash_table_lookup(variant->measures, path);
     if (list == NULL) {
@@ -58,7 +59,7 @@ static const char *run_row(void *variant, const struct csv_row *row)
     if (!g_ascii_string_to_unsigned(row->texts[RUNS_SEED], 10, 0, G_MAXUINT64, &seed, NULL))
         return "has a seed that is not a whole number";
     if (variant != NULL && !isnan(row->numbers[RUNS_VALUE]))
-        measure_add(variant, row->texts[RUNS_MEASURE], seed, row->numbers[RUNS_VALUE]);
+        result_value_add(variant, row->texts[RUNS_MEASURE], seed, row->numbers[RUNS_VALUE]);
     return NULL;
 }
 
@@ -129,7 +130,7 @@ static struct result_variant *variant_new(struct results *results, const char *n
 static void run_measures(struct result_variant *variant, guint64 seed, const char *path, struct json_object *value)
 {
     if (!isnan(field_number(value, ""))) {
-        measure_add(variant, path, seed, field_number(value, ""));
+        result_value_add(variant, path, seed, field_number(value, ""));
         return;
     }
     for (guint i = 0; i < field_count(value, ""); i++) {
@@ -400,8 +401,12 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
     results->directories = g_ptr_array_new_with_free_func(g_free);
     results->formats = g_array_new(FALSE, FALSE, sizeof(guint64));
     *ret_status = EXIT_HELD;
-    for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++)
+    for (guint i = 0; i < directories->len && *ret_status == EXIT_HELD; i++) {
+        guint tree = results->trees->len, first = results->variants->len;
         *ret_status = result_read(results, directories->pdata[i]);
+        if (*ret_status == EXIT_HELD)
+            scorecards_migrate(results->trees->pdata[tree], results, first);
+    }
     if (*ret_status == EXIT_HELD)
         *ret_status = only_check(results);
     results_label(results);

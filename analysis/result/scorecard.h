@@ -8,6 +8,7 @@
 
 struct json;
 struct json_object;
+struct results;
 
 struct score {
     struct interval value; /* the mean, or the median of percentiles. The centre NAN: not measured */
@@ -23,8 +24,12 @@ struct scorecard {
 /* From the runs that have measured the row. */
 struct score score_of_runs(enum score_id row, const double *values, const struct value_range *ranges, size_t count);
 void scorecard_json(struct json *json, const struct scorecard *card);
+char *scorecard_text(const struct scorecard *card); /* an object with that member. The caller frees it */
 /* `entry` has the member `scorecard`. Without it, no row is measured. */
 struct scorecard scorecard_read(struct json_object *entry);
+/* scorecard_migration.c: derives the scorecards of a result of format 3 or lower, and their measures. Its variants are
+ * those of `results` from number `first` on. */
+void scorecards_migrate(struct json_object *result, const struct results *results, unsigned first);
 
 /* The caller frees these texts. They have two significant digits, but whole counts are exact, and a share below 1 never
  * becomes 100 %. */

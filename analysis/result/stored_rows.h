@@ -8,4 +8,8 @@
  * `by_name`, the rows name their variants. Returns the exit status; an error was printed. */
 int stored_rows_check(const char *directory, const GPtrArray *variants, guint first, bool by_name);
 
+/* results.c: adds a row of runs.csv. */
+struct result_variant;
+void result_value_add(struct result_variant *variant, const char *path, guint64 seed, double value);
+
 #endif

@@ -115,6 +115,7 @@ static void json_run(struct json *json, const struct experiment *experiment)
         json_string(json, "reason", result->failure);
         json_close(json, '}');
     }
+    experiment_scorecard_json(json, experiment);
     harm_json(json, experiment);
     if (result->program_verdict != NULL)
         guest_judge.json(json, result->program_verdict);

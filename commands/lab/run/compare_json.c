@@ -83,6 +83,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_close(json, '}');
         json_rarities(json, comparing, variant);
         json_failovers(json, comparing->runs[variant][0]);
+        experiment_scorecard_json(json, experiment);
         harm_json(json, experiment);
         failures_json(json, experiment);
         idle_json(json, experiment);

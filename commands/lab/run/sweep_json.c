@@ -43,6 +43,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     json_string(json, "failure", failure);
     if (status != EXIT_HELD)
         json_unsigned(json, "seed", seed);
+    experiment_scorecard_json(json, experiment);
     harm_json(json, experiment);
     idle_json(json, experiment);
     experiment_struck_json(json, experiment);

@@ -116,8 +116,10 @@ static void json_winner(struct json *json, const struct tune *tune)
     estimate_json(json, "difference", &difference);
     json_unsigned(json, "expectations", point->expectation_count);
     json_rivals(json, tune);
+    experiment_scorecard_json(json, tune->confirmed);
     harm_json(json, tune->confirmed);
     json_open(json, "present", '{');
+    experiment_scorecard_json(json, tune->before);
     harm_json(json, tune->before);
     json_close(json, '}');
     struct scenario named = tune_named(tune, point);

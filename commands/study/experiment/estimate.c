@@ -6,6 +6,7 @@
 
 #include "analysis/measures/comparison.h"
 #include "analysis/result/json.h"
+#include "analysis/result/scorecard.h"
 
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",
@@ -92,6 +93,25 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
     json_string(json, "method", "student"); /* of half_width */
     json_interval_range(json, interval);
     json_close(json, '}');
+}
+
+void experiment_scorecard_json(struct json *json, const struct experiment *experiment)
+{
+    guint runs = experiment->results->len;
+    struct scorecard card = {.runs = runs};
+    g_autofree double *values = g_new(double, runs + 1);
+    g_autofree struct value_range *ranges = g_new(struct value_range, runs + 1);
+    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
+        size_t count = 0;
+        for (guint i = 0; i < runs; i++) {
+            struct measure measure = measures_get(measures_of(experiment, i), score_rows[row].path);
+            values[count] = measure.value;
+            ranges[count] = measure.range;
+            count += isnan(measure.value) ? 0 : 1;
+        }
+        card.scores[row] = score_of_runs(row, values, ranges, count);
+    }
+    scorecard_json(json, &card);
 }
 
 /* ---- --precision ---- */

@@ -35,6 +35,7 @@ struct json; /* analysis/result/json.h, whose names collide with those of json-c
 char **estimate_paths(const GPtrArray *experiments, guint *ret_expected);
 struct interval estimate_interval(const struct experiment *experiment, const char *path);
 void estimate_json(struct json *json, const char *key, const struct interval *interval);
+void experiment_scorecard_json(struct json *json, const struct experiment *experiment);
 /* The intervals of one experiment with several runs. Nothing for a single run. */
 void estimate_json_all(struct json *json, const struct experiment *experiment);
 

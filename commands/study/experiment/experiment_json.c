@@ -215,6 +215,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     if (result->program_verdict != NULL)
         guest_judge.json(&json, result->program_verdict);
+    experiment_scorecard_json(&json, experiment);
     failures_json(&json, experiment);
     json_properties(&json, experiment, result);
     estimate_json_all(&json, experiment);

@@ -1,0 +1,99 @@
+/* Rounds the values of a scorecard for people: two significant digits, and no more than their interval supports. */
+#include "analysis/result/scorecard.h"
+
+#include <math.h>
+
+#include "analysis/text/numbers.h"
+#include "analysis/text/range_notation.h"
+
+struct rounding {
+    double factor;
+    const char *unit; /* with its space */
+    int decimals;
+};
+
+/* The decimals that show so many significant digits. */
+static int decimals_for(double number, int digits)
+{
+    double rounded_up = fabs(number) / (1 - 0.5 * pow(10, -digits)); /* 9.96 becomes 10 */
+    return rounded_up > 0 && isfinite(number) ? (int)fmin(fmax(digits - 1 - floor(log10(rounded_up)), 0), 9) : 0;
+}
+
+/* A share near 1 shows the first digit of the rest. */
+static struct rounding rounding_of(enum measure_unit unit, double value)
+{
+    if (unit == MEASURE_SHARE)
+        return (struct rounding){100, " %", MAX(decimals_for(100 * value, 2), decimals_for(100 - 100 * value, 1))};
+    if (unit == MEASURE_SECONDS && value != 0 && fabs(value) < 0.0995)
+        return (struct rounding){1e3, " ms", decimals_for(1e3 * value, 2)};
+    if (unit == MEASURE_SECONDS)
+        return (struct rounding){1, " s", decimals_for(value, 2)};
+    return (struct rounding){1, "", unit == MEASURE_COUNT && value == floor(value) ? 0 : decimals_for(value, 2)};
+}
+
+/* `direction` is round, floor or ceil. */
+static char *directed_words(enum measure_unit unit, double value, double (*direction)(double))
+{
+    struct rounding rounding = rounding_of(unit, value);
+    double scale = pow(10, rounding.decimals), steps = round(value * rounding.factor * scale * 1e6) / 1e6;
+    return g_strdup_printf("%.*f%s", rounding.decimals, direction(steps) / scale, rounding.unit);
+}
+
+char *rounded_words(enum measure_unit unit, double value)
+{
+    return isfinite(value) ? directed_words(unit, value, round) : g_strdup("not measured");
+}
+
+/* A narrow range vanishes in the rounding or in the interval. */
+static bool is_bound(struct interval value)
+{
+    double width = value.range.at_most - value.range.at_least;
+    return value.range.censored != 0 && !(width <= 0.01 * value.centre) && !(width < (value.high - value.low) / 2);
+}
+
+/* A single bound is rounded so that it stays true. */
+static char *bounds_words(enum measure_unit unit, struct value_range range)
+{
+    bool has_low = range.at_least > 0, has_high = range.at_most < (unit == MEASURE_SHARE ? 1 : INFINITY);
+    g_autofree char *low = directed_words(unit, range.at_least, has_high ? round : floor);
+    g_autofree char *high = directed_words(unit, range.at_most, has_low ? round : ceil);
+    if (has_low && has_high)
+        return g_str_equal(low, high) ? g_strdup(low) : g_strconcat(low, " to ", high, NULL);
+    return has_low    ? g_strconcat(RANGE_AT_LEAST " ", low, NULL)
+           : has_high ? g_strconcat(RANGE_AT_MOST " ", high, NULL)
+                      : g_strdup("unknown");
+}
+
+/* The interval is left out if it lies within the last digit. That of a median is not symmetric. */
+static char *estimate_words(enum measure_unit unit, struct interval value, bool with_interval)
+{
+    if (is_bound(value) && !isnan(value.centre))
+        return bounds_words(unit, value.range);
+    struct rounding rounding = rounding_of(unit, value.centre);
+    double centre = value.centre * rounding.factor, half = (value.high - value.low) / 2 * rounding.factor;
+    int decimals = unit == MEASURE_COUNT ? decimals_for(centre, 2) : rounding.decimals;
+    if (!isfinite(centre) || !isfinite(half) || half < pow(10, -decimals))
+        return rounded_words(unit, value.centre);
+    if (value.of_median && with_interval) {
+        double low = value.low * rounding.factor, high = value.high * rounding.factor;
+        return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit, decimals_for(low, 2), low,
+                               decimals_for(high, 2), high);
+    }
+    if (unit != MEASURE_SHARE && !value.of_median)
+        decimals = MIN(decimals, MAX(decimals_for(half, 1), decimals_for(centre, 1)));
+    return with_interval ? g_strdup_printf("%.*f ± %.*f%s", decimals, centre, decimals, half, rounding.unit)
+                         : g_strdup_printf("%.*f%s", decimals, centre, rounding.unit);
+}
+
+char *score_words(const struct scorecard *card, enum score_id row)
+{
+    return estimate_words(score_rows[row].unit, card->scores[row].value, false);
+}
+
+char *score_cell(const struct scorecard *card, enum score_id row)
+{
+    struct interval value = card->scores[row].value;
+    if ((row == SCORE_PUBLISH_OUTAGE || row == SCORE_DELIVERY_OUTAGE) && value.centre == 0 && !is_bound(value))
+        return g_strdup("none");
+    return estimate_words(score_rows[row].unit, value, true);
+}
