@@ -228,6 +228,7 @@ static void result_clear(void *result)
     g_free(((struct expectation_result *)result)->actual);
     g_free(((struct expectation_result *)result)->gap);
     g_free(((struct expectation_result *)result)->advice);
+    g_free(((struct expectation_result *)result)->measure);
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
@@ -238,6 +239,7 @@ GArray *expect_judge(const struct scenario *scenario, const struct measures *con
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         struct expectation_result result = {
             .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
+        result.measure = g_strdup(result.expectation->path);
         CHECK(result.expectation->list != EXPECT_VALUE || g_str_has_prefix(result.expectation->path, "program.") ||
               measures_get(runs[0], result.expectation->path).path != NULL);
         if (result.expectation->list == EXPECT_HARM)

@@ -13,7 +13,8 @@ struct expectation_result {
     struct value_range range; /* of `value` */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
     char *gap;                /* why its value does not decide it; NULL: no such reason */
-    char *advice;             /* for the gap, as from censored_advice(); NULL: none */
+    char *advice;             /* for the gap or the failure, as from censored_advice(); NULL: none */
+    char *measure;            /* the full path of the measure that decided */
 };
 
 /* `runs` and `seeds` have the same order. Each path must be one that recorder_measures() produces. Returns a GArray of

@@ -54,7 +54,7 @@ struct harm_name { /* a key of `expect.harm`; see analysis/text/severity.h */
 
 struct measure_short {
     const char *name, *path;  /* a short name and its path; with a dot at the end, the beginnings of several paths */
-    const char *line;         /* an addition to the path in `crashq list measures`, or NULL */
+    const char *line;         /* its meaning in `expect`, if that is wider than the path */
 };
 
 /* Ends with a row whose `name` is NULL. */
@@ -68,5 +68,7 @@ extern const struct measure_row measure_rows[];
 char *measure_find(const char *written, const struct measure_row **ret_row, char **ret_problem);
 /* The same, but with `windowed`, max-outage is availability.publish.max_outage, as with measures.deadline. */
 char *measure_find_as(const char *written, bool windowed, const struct measure_row **ret_row, char **ret_problem);
+/* Replaces the short name in a path, also behind `queues.NAME.`. NULL: it has none. The caller frees the text. */
+char *measure_spelled_out(const char *written, bool windowed);
 
 #endif

@@ -24,6 +24,14 @@ static void json_witness(struct json *json, const struct experiment *experiment,
     json_close(json, ']');
 }
 
+/* NAN: the condition is no comparison with one number. */
+static double limit_of(const struct scenario_expectation *expectation)
+{
+    bool is_range = expectation->condition == CONDITION_BETWEEN || expectation->condition == CONDITION_NEAR;
+    bool is_any = expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
+    return is_range || is_any || expectation->list == EXPECT_HARM ? NAN : expectation->low;
+}
+
 static void json_expectations(struct json *json, const struct experiment *experiment)
 {
     json_open(json, "expectations", '[');
@@ -32,15 +40,17 @@ static void json_expectations(struct json *json, const struct experiment *experi
             &g_array_index(experiment->expectations, struct expectation_result, i);
         json_open(json, NULL, '{');
         json_string(json, "text", result->expectation->text);
+        json_string(json, "measure", result->measure);
+        json_number(json, "limit", limit_of(result->expectation));
         json_bool(json, "held", result->verdict == OUTCOME_HELD);
         json_bool(json, "tested", result->verdict != OUTCOME_UNTESTED);
         json_number(json, "actual", result->value);
         json_range(json, "bounds", result->range);
         json_string(json, "got", result->actual);
-        if (result->gap != NULL) {
+        if (result->gap != NULL)
             json_string(json, "why", result->gap);
+        if (result->gap != NULL || result->advice != NULL)
             json_string(json, "advice", result->advice != NULL && *result->advice != '\0' ? result->advice + 2 : NULL);
-        }
         if (result->expectation->over == EXPECT_MEAN)
             json_number(json, "half_width", result->half_width);
         json_witness(json, experiment, result);
