@@ -226,7 +226,7 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     stuck_release(recorder, traffic, entry, &seen->message, now_ns);
     entry->flags |= LEDGER_COMPLETED;
     traffic->counts.consumed++;
-    timeline_consumed(recorder->timeline, now_ns);
+    timeline_consumed(recorder->timeline, now_ns, now_ns - entry->intended_ns);
     recorder_in_system(recorder, now_ns, -1);
     recorder->completion_sum_ns += now_ns - entry->intended_ns;
     bool ordered = !letter || seen->message.route == producer->queue;

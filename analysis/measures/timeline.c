@@ -16,7 +16,7 @@ struct timeline {
     uint64_t under_way;
     GArray *spans;     /* struct fault_span; end_ns is NS_NEVER while the fault is active */
     guint *latest;     /* by fault: 1 + its latest span; 0: it has none */
-    GArray *latencies; /* int64_t, of the open window */
+    GArray *confirms, *completions; /* int64_t: the latencies of the open window */
     GArray *rows;
 };
 
@@ -32,7 +32,8 @@ struct timeline *timeline_new(const struct scenario *scenario)
     timeline->row_ns = timeline->ends_ns = timeline_row_ns(scenario);
     timeline->spans = g_array_new(FALSE, FALSE, sizeof(struct fault_span));
     timeline->latest = g_new0(guint, scenario->fault_count + 1);
-    timeline->latencies = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    timeline->confirms = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    timeline->completions = g_array_new(FALSE, FALSE, sizeof(int64_t));
     timeline->rows = g_array_new(FALSE, FALSE, sizeof(struct timeline_row));
     return timeline;
 }
@@ -42,7 +43,8 @@ struct timeline *timeline_copy(const struct timeline *timeline, const struct sce
     struct timeline *copy = g_memdup2(timeline, sizeof *copy);
     copy->spans = g_array_copy(copy->spans);
     copy->latest = g_memdup2(copy->latest, (scenario->fault_count + 1) * sizeof *copy->latest);
-    copy->latencies = g_array_copy(copy->latencies);
+    copy->confirms = g_array_copy(copy->confirms);
+    copy->completions = g_array_copy(copy->completions);
     copy->rows = g_array_copy(copy->rows);
     return copy;
 }
@@ -53,7 +55,8 @@ void timeline_free(struct timeline *timeline)
         return;
     g_array_unref(timeline->spans);
     g_free(timeline->latest);
-    g_array_unref(timeline->latencies);
+    g_array_unref(timeline->confirms);
+    g_array_unref(timeline->completions);
     g_array_unref(timeline->rows);
     g_free(timeline);
 }
@@ -69,10 +72,13 @@ static int64_t latency_percentile(GArray *latencies, guint percent)
 
 static void timeline_close(struct timeline *timeline)
 {
-    timeline->open.confirm_p50_ns = latency_percentile(timeline->latencies, 50);
-    timeline->open.confirm_p99_ns = latency_percentile(timeline->latencies, 99);
+    timeline->open.confirm_p50_ns = latency_percentile(timeline->confirms, 50);
+    timeline->open.confirm_p99_ns = latency_percentile(timeline->confirms, 99);
+    timeline->open.completion_p50_ns = latency_percentile(timeline->completions, 50);
+    timeline->open.completion_p99_ns = latency_percentile(timeline->completions, 99);
     g_array_append_val(timeline->rows, timeline->open);
-    g_array_set_size(timeline->latencies, 0);
+    g_array_set_size(timeline->confirms, 0);
+    g_array_set_size(timeline->completions, 0);
     timeline->open = (struct timeline_row){.waiting = timeline->open.waiting, .faults = timeline->under_way};
     timeline->ends_ns += timeline->row_ns;
 }
@@ -93,13 +99,14 @@ void timeline_confirmed(struct timeline *timeline, int64_t now_ns, int64_t laten
 {
     timeline_advance(timeline, now_ns);
     timeline->open.confirmed++;
-    g_array_append_val(timeline->latencies, latency_ns);
+    g_array_append_val(timeline->confirms, latency_ns);
 }
 
-void timeline_consumed(struct timeline *timeline, int64_t now_ns)
+void timeline_consumed(struct timeline *timeline, int64_t now_ns, int64_t latency_ns)
 {
     timeline_advance(timeline, now_ns);
     timeline->open.consumed++;
+    g_array_append_val(timeline->completions, latency_ns);
 }
 
 void timeline_delivered(struct timeline *timeline, int64_t now_ns)
@@ -201,6 +208,12 @@ static void csv_seconds(GString *text, int64_t time_ns)
         csv_number(text, (double)time_ns / (double)NS_PER_S);
 }
 
+static void csv_mark(GString *text, const struct timeline_row *row, enum timeline_mark mark)
+{
+    csv_number(text, row->marks[mark]);
+    csv_seconds(text, row->marks[mark] > 0 ? row->first_mark_ns[mark] : -1);
+}
+
 /* The names of the active faults, separated by spaces. Names can contain spaces: faults.csv has one in a row. */
 static void csv_faults(GString *text, const struct scenario *scenario, uint64_t faults)
 {
@@ -244,12 +257,13 @@ void timeline_csv(GString *text, const char *variant, const struct scenario *sce
         csv_number(text, (double)row->waiting);
         csv_faults(text, scenario, row->faults);
         csv_number(text, row->delivered / row_s);
-        for (guint mark = 0; mark < TIMELINE_MARKS; mark++) {
-            csv_number(text, row->marks[mark]);
-            csv_seconds(text, row->marks[mark] > 0 ? row->first_mark_ns[mark] : -1);
-        }
+        for (enum timeline_mark mark = 0; mark <= MARK_ELECTION; mark++)
+            csv_mark(text, row, mark);
         for (guint side = 0; side < 2; side++)
             csv_outages(text, outages[side], i * row_ns, i + 1 < rows->len ? (i + 1) * row_ns : INT64_MAX);
+        csv_mark(text, row, MARK_LOST_TOTAL);
+        csv_seconds(text, row->completion_p50_ns);
+        csv_seconds(text, row->completion_p99_ns);
         g_string_append_c(text, '\n');
     }
 }

@@ -1,6 +1,6 @@
-/* The course of a run in windows: rates, latency of the messages confirmed in the window, queue length at its end,
- * active faults, and marks. An event belongs to the window in which it happened. Latencies are stored only for the open
- * window. */
+/* The course of a run in windows: rates, latencies of the messages confirmed or processed in the window, queue length
+ * at its end, active faults, and marks. An event belongs to the window in which it happened. Latencies are stored only
+ * for the open window. */
 #ifndef CRASHQ_TIMELINE_H
 #define CRASHQ_TIMELINE_H
 
@@ -9,7 +9,7 @@
 #include "sim/scenario/scenario.h"
 
 /* A lost or unprocessed message has the time at which it was due to be published. */
-enum timeline_mark { MARK_LOST, MARK_UNPROCESSED, MARK_REJECTED, MARK_ELECTION, TIMELINE_MARKS };
+enum timeline_mark { MARK_LOST, MARK_UNPROCESSED, MARK_REJECTED, MARK_ELECTION, MARK_LOST_TOTAL, TIMELINE_MARKS };
 
 struct timeline_row {
     uint32_t offered, confirmed, consumed, delivered;
@@ -18,6 +18,7 @@ struct timeline_row {
     uint64_t waiting;                       /* in all queues, at the end of the window */
     uint64_t faults;                        /* bit per fault, for the first 64 of the scenario */
     int64_t confirm_p50_ns, confirm_p99_ns; /* -1: nothing was confirmed */
+    int64_t completion_p50_ns, completion_p99_ns; /* -1: nothing was processed */
 };
 
 struct fault_target { /* an actor, or the link between two */
@@ -39,7 +40,7 @@ struct timeline *timeline_new(const struct scenario *scenario);
 void timeline_free(struct timeline *timeline);
 void timeline_offered(struct timeline *timeline, int64_t now_ns);
 void timeline_confirmed(struct timeline *timeline, int64_t now_ns, int64_t latency_ns);
-void timeline_consumed(struct timeline *timeline, int64_t now_ns);
+void timeline_consumed(struct timeline *timeline, int64_t now_ns, int64_t latency_ns);
 void timeline_delivered(struct timeline *timeline, int64_t now_ns);
 /* The time may lie in a window that is closed, because a loss is known only at the end of the run. */
 void timeline_mark(struct timeline *timeline, int64_t time_ns, enum timeline_mark mark);
@@ -60,7 +61,7 @@ int64_t timeline_row_ns(const struct scenario *scenario);
 #define TIMELINE_CSV_HEAD                                                                                              \
     "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length,faults,delivered,"                   \
     "lost,lost_at,unprocessed,unprocessed_at,rejected,rejected_at,elections,elections_at,"                            \
-    "publish_outages,delivery_outages\n"
+    "publish_outages,delivery_outages,lost_total,lost_total_at,completion_p50,completion_p99\n"
 #define FAULTS_CSV_HEAD "variant,fault,begin,end,targets\n"
 /* `outages` has each struct outage of publishing, and of delivery. An outage is in the row in which it begins. */
 void timeline_csv(GString *text, const char *variant, const struct scenario *scenario, const GArray *rows,

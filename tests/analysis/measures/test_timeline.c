@@ -43,13 +43,15 @@ static char *told(bool spans)
     timeline_target(timeline, 1, (struct fault_target){5, 5});
     timeline_fault(timeline, 1200 * NS_PER_MS, 0, true);
     timeline_target(timeline, 0, (struct fault_target){1, 1});
-    timeline_consumed(timeline, 1500 * NS_PER_MS);
+    timeline_consumed(timeline, 1500 * NS_PER_MS, 1400 * NS_PER_MS);
+    timeline_consumed(timeline, 1550 * NS_PER_MS, 20 * NS_PER_MS);
     timeline_fault(timeline, 1600 * NS_PER_MS, 1, false);
     timeline_delivered(timeline, 1700 * NS_PER_MS);
     timeline_mark(timeline, 1750 * NS_PER_MS, MARK_ELECTION);
     timeline_mark(timeline, 3250 * NS_PER_MS, MARK_REJECTED);
     timeline_mark(timeline, 90 * NS_PER_MS, MARK_LOST); /* in a window that is closed */
     timeline_mark(timeline, 80 * NS_PER_MS, MARK_LOST);
+    timeline_mark(timeline, 70 * NS_PER_MS, MARK_LOST_TOTAL);
     g_autoptr(GArray) publish = g_array_new(FALSE, FALSE, sizeof(struct outage));
     g_autoptr(GArray) delivery = g_array_new(FALSE, FALSE, sizeof(struct outage));
     struct outage outages[] = {{.start_ns = 1000 * NS_PER_MS, .end_ns = 1250 * NS_PER_MS},
@@ -71,10 +73,10 @@ static void each_thing_counts_in_the_window_in_which_it_happened(void **state)
 {
     (void)state;
     g_autofree char *text = told(false);
-    assert_string_equal(text, "v,0,100,100,0,0.05,0.099,7,hold,0,2,0.08,0,,0,,0,,,\n"
-                              "v,1,0,0,1,,,7,kill hold,1,0,,0,,0,,1,1.75,,1..1.25 1.5..3\n"
-                              "v,2,0,0,0,,,7,kill,0,0,,0,,0,,0,,,\n"
-                              "v,3,0,0,0,,,7,kill,0,0,,0,,1,3.25,0,,,\n");
+    assert_string_equal(text, "v,0,100,100,0,0.05,0.099,7,hold,0,2,0.08,0,,0,,0,,,,1,0.07,,\n"
+                              "v,1,0,0,2,,,7,kill hold,1,0,,0,,0,,1,1.75,,1..1.25 1.5..3,0,,0.02,1.4\n"
+                              "v,2,0,0,0,,,7,kill,0,0,,0,,0,,0,,,,0,,,\n"
+                              "v,3,0,0,0,,,7,kill,0,0,,0,,1,3.25,0,,,,0,,,\n");
 }
 
 static void a_fault_spans_from_its_beginning_to_its_end_or_the_runs(void **state)
