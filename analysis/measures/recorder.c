@@ -463,6 +463,9 @@ void recorder_sink(void *context, const struct history_event *event)
         disks_fault(recorder, event);
         service_fault(recorder, event);
         break;
+    case HISTORY_UNREAD:
+        stuck_unread(recorder, event);
+        break;
     case HISTORY_GAVE_UP:
         cluster_gave_up(recorder, event->time_ns, event);
         break;

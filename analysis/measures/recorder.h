@@ -260,6 +260,7 @@ struct recorder {
     uint64_t offered, confirmed_in_load, consumed_in_load; /* after the warm-up, within the load phase */
     uint64_t *completed_by;                                /* by client; 0 for producers */
     int64_t stuck_max_ns;
+    GHashTable *unread; /* stuck.c: the messages in the sockets of paused consumers; NULL: none so far */
     uint64_t in_system;
     int64_t in_system_since_ns;
     int128 in_system_integral;
@@ -356,6 +357,7 @@ struct holder {     /* a consumer that has received a message, and not processed
 bool holder_works_on(const struct recorder *recorder, struct holder holder);
 
 /* stuck.c */
+void stuck_unread(struct recorder *recorder, const struct history_event *event);
 void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
 /* The message no longer waits at this consumer, or at the one that its entry names. */
 void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,

@@ -201,5 +201,6 @@ void recorder_free(struct recorder *recorder)
     g_array_unref(recorder->lost);
     g_array_unref(recorder->failovers);
     g_clear_pointer(&recorder->down_periods, g_array_unref);
+    g_clear_pointer(&recorder->unread, g_hash_table_unref);
     g_free(recorder);
 }

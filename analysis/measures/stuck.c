@@ -1,6 +1,5 @@
-/* Measures stuck messages. A message is stuck if it waits for longer than the deadline at a consumer that hangs. It
- * counts as delivered, so no outage shows it. The wait ends when the consumer resumes, or when the broker takes the
- * message back. */
+/* Measures stuck messages. A message is stuck if it waits for longer than the deadline at a consumer that hangs, or in
+ * the socket of that consumer. The wait ends when the consumer resumes, or when the broker takes the message back. */
 #include "analysis/measures/outages.h"
 
 /* A slow consumer still works, and the broker notices a dead process or a reset at once. */
@@ -41,9 +40,49 @@ void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struc
     traffic_witness(traffic, WITNESS_STUCK, since_ns, message);
 }
 
+struct unread {
+    const struct queue_traffic *traffic;
+    struct message message;
+    struct holder holder;
+};
+
+static guint unread_hash(const void *unread)
+{
+    const struct message *message = &((const struct unread *)unread)->message;
+    return (guint)message->sequence * 31 + message->producer;
+}
+
+static gboolean unread_equal(const void *a, const void *b)
+{
+    const struct unread *one = a, *other = b;
+    return one->traffic == other->traffic && one->message.producer == other->message.producer &&
+           one->message.sequence == other->message.sequence;
+}
+
+/* The member of a group holds only the records that it has polled. */
+void stuck_unread(struct recorder *recorder, const struct history_event *event)
+{
+    const struct observation *seen = event->observation;
+    const struct producer_record *producer = recorder_record(recorder, &seen->message);
+    if (producer == NULL || producer->ledger == NULL || producer->traffic->counts.logs)
+        return;
+    if (recorder->unread == NULL)
+        recorder->unread = g_hash_table_new_full(unread_hash, unread_equal, g_free, NULL);
+    struct unread unread = {producer->traffic, seen->message, {seen->actor, event->time_ns}};
+    if (!g_hash_table_contains(recorder->unread, &unread))
+        g_hash_table_add(recorder->unread, g_memdup2(&unread, sizeof unread));
+}
+
 void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
                    const struct message *message, int64_t now_ns)
 {
     stuck_judge(recorder, traffic, entry, (struct holder){entry->consumer, entry->delivered_ns}, message, now_ns);
     entry->consumer = 0;
+    if (recorder->unread == NULL)
+        return;
+    const struct unread *unread = g_hash_table_lookup(recorder->unread, &(struct unread){traffic, .message = *message});
+    if (unread != NULL) {
+        stuck_judge(recorder, traffic, entry, unread->holder, message, now_ns);
+        g_hash_table_remove(recorder->unread, unread);
+    }
 }

@@ -281,8 +281,21 @@ static void pending_writable(struct simulator *sim, const struct pending *pendin
     event_queue_push(&sim->queue, sim->now_ns, &due);
 }
 
+/* A paused consumer cannot report the messages that wait in its socket. */
+NOT_INLINED
+static void unread_record(struct simulator *sim, const struct pending *pending)
+{
+    uint32_t actor = shape_actor_at(sim->shape, pending->connection, pending->end);
+    if (sim->host_slots[actor].pauses == 0 || shape_is_node(sim->shape, actor))
+        return;
+    struct observation seen = {.actor = (uint16_t)actor, .message = pending->frame->message};
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_UNREAD, .observation = &seen});
+}
+
 static void pending_frame(struct simulator *sim, const struct pending *pending)
 {
+    if (pending->frame->kind == FRAME_DELIVER)
+        unread_record(sim, pending);
     sim->totals.frames++;
     sim->totals.frame_bytes += network_frame_bytes(pending->frame);
     network_send(sim, pending->connection, pending->end, ACTION_DELIVER, pending->frame);

@@ -36,6 +36,7 @@ enum history_kind {
     /* A frame of the channel `actor` reaches the guest on the wire `value`. `fault` is 1 if the end of the wire does */
     HISTORY_GUEST_HEARD,
     HISTORY_CONTROLLED, /* told: an event of the active controller, which the host simulates */
+    HISTORY_UNREAD,     /* observation: its message was sent to its actor, a consumer that is paused */
 };
 enum history_phase { PHASE_WARM_UP, PHASE_LOAD, PHASE_DRAIN, PHASE_END };
 
