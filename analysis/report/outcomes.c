@@ -238,7 +238,7 @@ void expectations_add(const struct subject *subject)
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
         enum outcome_kind outcome = expectation_outcome(expectation);
-        const char *word = outcome_rows[outcome].expectation;
+        const char *word = outcome_rows[outcome].shown;
         g_autofree char *got = expectation_got(expectation), *limit = not_covered_words(subject->result, expectation);
         g_autofree char *message = g_strconcat(word, ", ", got, limit, NULL);
         report_case(subject->report, outcome, message, "expect %s", field_text(expectation, "text"));

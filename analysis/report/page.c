@@ -40,6 +40,7 @@ void report_free(void *report)
     struct report *own = report;
     g_free(own->title);
     g_free(own->origin);
+    g_free(own->stamp);
     g_free(own->runs);
     g_free(own->verdict);
     g_ptr_array_unref(own->blocks);
@@ -138,29 +139,57 @@ enum severity report_severity(const struct report *report)
     return worst;
 }
 
-bool report_permits_harm(const struct report *report)
+struct page_block *report_find(const struct report *report, const char *label)
 {
-    return verdict_outcome(report->verdict) == OUTCOME_HELD && report_severity(report) != SEVERITY_NONE;
-}
-
-bool report_holds_in_doubt(const struct report *report)
-{
-    return report->unmodelled && verdict_outcome(report->verdict) == OUTCOME_HELD;
-}
-
-char *report_badge(const struct report *report)
-{
-    bool vacuous = g_strcmp0(report->verdict, "vacuous") == 0;
-    if (!report_permits_harm(report) && !(vacuous && report_severity(report) != SEVERITY_NONE))
-        return g_strdup(report_holds_in_doubt(report) ? "held; " HELD_IN_DOUBT : report->verdict);
-    bool occurred[SEVERITY_LOST + 1] = {false};
     for (guint i = 0; i < report->blocks->len; i++)
-        occurred[((const struct page_block *)report->blocks->pdata[i])->severity] = true;
-    GString *badge = g_string_new(NULL);
-    for (enum severity severity = SEVERITY_LOST; severity > SEVERITY_NONE; severity--)
-        if (occurred[severity] || (report->severities >> severity & 1) != 0)
-            g_string_append_printf(badge, "%s%s", badge->len > 0 ? ", " : "harm: ", severity_words(severity));
-    return g_string_free(g_string_append(badge, vacuous ? "; vacuous" : ""), FALSE);
+        if (g_strcmp0(((const struct page_block *)report->blocks->pdata[i])->label, label) == 0)
+            return report->blocks->pdata[i];
+    return NULL;
+}
+
+bool block_is_reason(const struct page_block *block)
+{
+    return g_strcmp0(block->label, "verdict") == 0;
+}
+
+const struct outcome_row *report_verdict(const struct report *report)
+{
+    enum outcome_kind outcome = verdict_outcome(report->verdict);
+    if (report->verdict == NULL || (outcome == OUTCOME_HELD && report_find(report, "verdict") == NULL))
+        return NULL;
+    return &outcome_rows[outcome];
+}
+
+GPtrArray *report_reasons(const struct report *report)
+{
+    GPtrArray *reasons = g_ptr_array_new();
+    if (report_verdict(report) == NULL)
+        return reasons;
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        if (block_is_reason(block) && (!block->detail || report->verbose))
+            g_ptr_array_add(reasons, block->text);
+    }
+    if (reasons->len == 0)
+        g_ptr_array_add(reasons, (char *)"");
+    return reasons;
+}
+
+bool block_is_scorecard(const struct page_block *block)
+{
+    return block->kind == BLOCK_TABLE && block->table.scorecards != NULL && !block->detail && !block->page_only;
+}
+
+const GArray *report_scorecards(const struct report *report)
+{
+    const GArray *longest = NULL;
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        const GArray *columns = block->kind == BLOCK_TABLE ? block->table.scorecards : NULL;
+        if (columns != NULL && (longest == NULL || columns->len > longest->len))
+            longest = columns;
+    }
+    return longest;
 }
 
 struct page_block *report_last(const struct report *report)
@@ -172,7 +201,7 @@ void report_details_from(struct report *report, guint first)
 {
     for (guint i = first; i < report->blocks->len; i++) {
         struct page_block *block = report->blocks->pdata[i];
-        block->detail = block->detail || block->kind != BLOCK_ANSWER;
+        block->detail = block->detail || (block->kind != BLOCK_ANSWER && !block_is_reason(block));
     }
 }
 
@@ -192,27 +221,45 @@ void report_case(struct report *report, enum outcome_kind outcome, const char *m
     va_end(arguments);
 }
 
-char **report_conclusion(const struct report *report)
+char **report_statements(const struct report *report, bool details)
 {
     GPtrArray *statements = g_ptr_array_new();
     gint plain = 0;
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
-        if (block->kind == BLOCK_ANSWER)
+        if (block->kind == BLOCK_ANSWER && block->detail == details)
             g_ptr_array_insert(statements, block->label == NULL ? plain++ : -1, block_sentence(block));
     }
     g_ptr_array_add(statements, NULL);
     return (char **)g_ptr_array_free(statements, FALSE);
 }
 
+char **report_conclusion(const struct report *report)
+{
+    g_autoptr(GStrvBuilder) lines = g_strv_builder_new();
+    g_autoptr(GPtrArray) reasons = report_reasons(report);
+    for (guint i = 0; i < reasons->len; i++) {
+        const char *reason = reasons->pdata[i];
+        g_autofree char *line = g_strconcat(report_verdict(report)->shown, *reason != '\0' ? ": " : "", reason, NULL);
+        g_strv_builder_add(lines, line);
+    }
+    g_auto(GStrv) statements = report_statements(report, false), details = report_statements(report, true);
+    g_strv_builder_addv(lines, (const char **)statements);
+    g_strv_builder_addv(lines, (const char **)details);
+    return g_strv_builder_end(lines);
+}
+
 const char *report_headline(const struct report *report)
 {
+    const struct page_block *reason = report_find(report, "verdict");
+    if (reason != NULL)
+        return reason->text;
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_ANSWER && block->label == NULL && block->role != STATEMENT_DOUBT)
             return block->text;
     }
-    return report->verdict;
+    return "";
 }
 
 struct page_table *report_table(struct report *report, const char *caption, const char *columns)

@@ -59,7 +59,8 @@ enum statement_role {
 struct page_block {
     enum block_kind kind;
     char *text; /* of a table or figure: the caption */
-    /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines. */
+    /* A word such as "repeat", for a statement, text or code of one line. The terminal ends with these lines.
+     * A text with the label "verdict" is a reason for the verdict, and all formats begin with it. */
     const char *label;
     enum severity severity; /* of the harm that a statement tells */
     enum statement_role role;
@@ -79,7 +80,8 @@ struct page_block {
 };
 
 struct report {
-    char *title, *origin; /* the scenario; the kind of result and its writer */
+    char *title, *origin; /* the scenario; the kind of result, and its runs */
+    char *stamp;          /* continues the origin in pages and with --verbose: fingerprint and version */
     char *runs;           /* "8 runs of each variant", as in the origin; NULL: the result counts none */
     char *verdict;        /* "held", "violated", "vacuous" ... */
     GPtrArray *blocks;    /* struct page_block */
@@ -105,22 +107,28 @@ void report_conclude(struct report *report);
 /* Moves the leading statements before all others, and then those that tell harm, the worst first, and the notes. */
 void report_rank(struct report *report);
 enum severity report_severity(const struct report *report);
-/* Whether it held although harm occurred. Such a result has a colour of its own. */
-bool report_permits_harm(const struct report *report);
-/* Whether it held, but has met a rule of the real broker that crashq lacks. Such a result is not green. */
-bool report_holds_in_doubt(const struct report *report);
-#define HELD_IN_DOUBT "doubtful for the real broker"
-/* The verdict, or "harm: lost messages, an outage" if the report permits harm. The caller frees it. */
-char *report_badge(const struct report *report);
+/* NULL: the report shows no verdict, because it has none, or has held without giving a reason. */
+const struct outcome_row *report_verdict(const struct report *report);
+/* The reasons (char*) of that verdict, of which each gets a line. Without a reason, there is one empty text. */
+GPtrArray *report_reasons(const struct report *report);
+bool block_is_reason(const struct page_block *block);
+/* Whether it is a scorecard that belongs below the conclusion. */
+bool block_is_scorecard(const struct page_block *block);
+/* The longest list of struct scorecard_column in its tables. NULL: it has none. */
+const GArray *report_scorecards(const struct report *report);
+/* The first block with this label, or NULL. */
+struct page_block *report_find(const struct report *report, const char *label);
 struct page_block *report_last(const struct report *report);
 /* Makes details of the blocks from this index on, except for the statements of the conclusion. */
 void report_details_from(struct report *report, guint first);
 /* `format` gives the name. */
 void report_case(struct report *report, enum outcome_kind outcome, const char *message, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-/* The statements of the conclusion as sentences, those with a label last. The caller frees them. */
+/* The statements that are details, or the others, as sentences; those with a label last. The caller frees them. */
+char **report_statements(const struct report *report, bool details);
+/* The lines of the verdict, such as "FAIL: REASON", and then all statements. The caller frees them. */
 char **report_conclusion(const struct report *report);
-/* The first statement of the conclusion. */
+/* The first reason of the verdict, or else the first statement. */
 const char *report_headline(const struct report *report);
 
 /* `columns` is such as "k:time|t:event", or "". Writers leave out a table without rows, and the terminal leaves out a
@@ -148,7 +156,9 @@ bool page_html(GString *out, const GPtrArray *reports);
 bool page_markdown(GString *out, const GPtrArray *reports);
 bool page_latex(GString *out, const GPtrArray *reports);
 bool page_junit(GString *out, const GPtrArray *reports);
-/* Prints a report as page_text() writes it, and frees it. Title, origin and verdict can be NULL. */
+bool page_csv(GString *out, const GPtrArray *reports); /* each has report_scorecards() */
+/* Prints a report as page_text() writes it, and frees it. A terminal also gets colours and wrapped lines. Title, origin
+ * and verdict can be NULL. */
 void report_print(struct report *report);
 
 #endif

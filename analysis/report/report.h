@@ -101,6 +101,7 @@ struct page_format {
     bool stories;  /* it shows them, so the command must repeat runs */
     bool pictures; /* it shows figures and the player */
     bool labels;   /* its tables use the labels of the scenario */
+    bool scores;   /* it has only the scorecard */
 };
 
 extern const struct page_format page_formats[]; /* ends with a NULL name */

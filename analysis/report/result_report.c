@@ -137,7 +137,8 @@ void repeat_add(const struct subject *subject, GString *line)
                "In the folder of the result, with crashq %s:", field_text(subject->result, "crashq"));
     if (subject->directory != NULL || subject->wishes.repeat != NULL)
         report_labelled(report, BLOCK_CODE, "repeat", "%s",
-                        subject->wishes.repeat != NULL ? subject->wishes.repeat : line->str);
+                        subject->wishes.repeat != NULL ? subject->wishes.repeat : line->str)
+            ->detail = true;
     g_string_free(line, TRUE);
     if (subject->source != NULL && strlen(subject->source) <= SOURCE_BYTES_MAX) {
         g_autofree char *compact = tree_yaml_short(subject->tree);
@@ -149,10 +150,7 @@ void repeat_add(const struct subject *subject, GString *line)
 void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument)
 {
     const char *directory = subject->wishes.directory;
-    for (guint i = 0; i < subject->report->blocks->len; i++)
-        if (g_strcmp0(((const struct page_block *)subject->report->blocks->pdata[i])->label, "next") == 0)
-            return;
-    if (directory == NULL)
+    if (directory == NULL || report_find(subject->report, "next") != NULL)
         return;
     g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, inside, NULL);
     g_autoptr(GString) line = g_string_new("crashq ");
@@ -210,9 +208,6 @@ static void head_write(const struct subject *subject, const struct report_kind *
                        runs < asked ? "" : "early, ", runs, of);
         report_case(report, OUTCOME_UNTESTED, early->text, "all runs finished");
     }
-    const char *undecided = field_text(field_item(field(result, "program"), "undecided", 0), "");
-    if (field(result, "vacuous") != NULL && !g_str_has_prefix(undecided, field_text(result, "vacuous")))
-        report_statement(report, STATEMENT_CAVEAT, "Not fully tested: %s.", field_text(result, "vacuous"));
     if (field(result, "stopped") != NULL)
         report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && result_kind(result) != RESULT_LIVE)
@@ -305,16 +300,19 @@ static void tail_write(const struct subject *subject)
     revision_note_add(subject);
     ask_add(subject);
     next_command_add(subject, "report", "", "report.html");
-    origin_add(subject, "crashq %s", field_text(subject->result, "crashq"));
+    report->stamp = g_strconcat("crashq ", field_text(subject->result, "crashq"), NULL);
+    if (result_outcome(subject->result) == OUTCOME_UNTESTED && report_find(report, "verdict") == NULL)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s", field_text(subject->result, "vacuous"));
     report_case(report, verdict_outcome(report->verdict), report_headline(report), "verdict");
-    if (report_holds_in_doubt(report))
-        report_case(report, OUTCOME_SKIPPED, HELD_IN_DOUBT ", which has a rule that crashq lacks", "real broker");
+    if (report->unmodelled && result_outcome(subject->result) == OUTCOME_HELD)
+        report_case(report, OUTCOME_SKIPPED, "doubtful for the real broker, which has a rule that crashq lacks",
+                    "real broker");
     /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
     if (result_outcome(subject->result) == OUTCOME_HELD && judgements_first(report->cases, OUTCOME_FAILED) != NULL) {
         g_free(report->verdict);
         report->verdict = g_strdup(outcome_rows[OUTCOME_FAILED].verdict);
         report_labelled(report, BLOCK_TEXT, "verdict",
-                        "VIOLATED in a variant; the exit status is 0, because only 'expect' fails a comparison");
+                        "a variant broke a promise; the exit status is 0, because only 'expect' fails a comparison");
     }
     report_rank(report);
     if (!field_is(subject->result, "crashq", CRASHQ_VERSION))

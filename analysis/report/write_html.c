@@ -83,7 +83,7 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
                            folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
                            number);
-    markup_append(out, block->text);
+    markup_append(out, *block->text == '\0' && table->scorecards != NULL ? "Scorecard." : block->text);
     g_string_append_printf(
         out, "</%s>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
         caption, number);
@@ -206,31 +206,48 @@ static void block_write(struct html *html, const struct page_block *block)
 
 static void verdict_write(GString *out, const struct report *report)
 {
-    enum outcome_kind outcome = report_holds_in_doubt(report) ? OUTCOME_UNTESTED : verdict_outcome(report->verdict);
-    g_autofree char *badge = report_badge(report);
-    g_string_append_printf(out, "<span class=\"verdict %s\">",
-                           report_permits_harm(report) ? "permitted"
-                           : outcome == OUTCOME_HELD   ? "good"
-                           : outcome == OUTCOME_FAILED ? "bad"
-                                                       : "open");
-    element(out, "", badge, "</span> ");
+    const struct outcome_row *verdict = report_verdict(report);
+    if (verdict != NULL)
+        g_string_append_printf(out, "<span class=\"verdict %s\">%s</span> ", verdict->tone, verdict->shown);
 }
 
-static void conclusion_write(const struct html *html, const struct report *report)
+static void reasons_write(GString *out, const struct report *report)
+{
+    g_autoptr(GPtrArray) reasons = report_reasons(report);
+    for (guint i = 0; i < reasons->len; i++) {
+        verdict_write(g_string_append(out, "<p class=\"reason\">"), report);
+        element(out, "", reasons->pdata[i], "</p>\n");
+    }
+}
+
+static void statements_write(GString *out, const struct report *report, bool details)
+{
+    g_auto(GStrv) statements = report_statements(report, details);
+    if (*statements == NULL)
+        return;
+    g_string_append(out, details ? "<details><summary>Further remarks</summary><ul>\n" : "<ul>\n");
+    for (char **statement = statements; *statement != NULL; statement++)
+        element(out, "<li>", *statement, "</li>\n");
+    g_string_append(out, details ? "</ul></details>" : "</ul>");
+}
+
+static void conclusion_write(struct html *html, const struct report *report)
 {
     GString *out = html->out;
     g_string_append(out, "<section class=\"conclusion\">");
     heading(out, html->level + 1, "Conclusion");
-    g_string_append(out, "<ul>\n");
-    g_auto(GStrv) statements = report_conclusion(report);
-    for (char **statement = statements; *statement != NULL; statement++)
-        element(out, "<li>", *statement, "</li>\n");
-    g_string_append(out, "</ul>");
-    if (report_permits_harm(report))
-        g_string_append(out, "<p class=\"note\">The verdict is 'held', because this harm broke no promise of the "
-                             "configuration and no tested expectation.</p>");
-    g_string_append_printf(out, "</section>\n<nav class=\"sections\" aria-label=\"Sections of result %u\">",
-                           html->report);
+    statements_write(out, report, false);
+    statements_write(out, report, true);
+    g_string_append(out, "</section>\n");
+    for (guint i = 0; i < report->blocks->len; i++)
+        if (block_is_scorecard(report->blocks->pdata[i]))
+            table_write(html, report->blocks->pdata[i], false);
+}
+
+static void links_write(const struct html *html, const struct report *report)
+{
+    GString *out = html->out;
+    g_string_append_printf(out, "<nav class=\"sections\" aria-label=\"Sections of result %u\">", html->report);
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
         if (block->kind != BLOCK_SECTION)
@@ -278,14 +295,17 @@ static void report_write(struct html *html, const struct report *report)
     bool folded = false;
     g_string_append_printf(out, "<article id=\"r%u\">", ++html->report);
     heading(out, html->level, report->title);
-    g_string_append(out, "\n<p class=\"origin\">");
-    verdict_write(out, report);
-    element(out, "", report->origin, "</p>\n");
-    poster_write(html, report, html->report);
+    g_autofree char *origin = g_strjoin(" · ", report->origin, report->stamp, NULL);
+    element(out, "\n<p class=\"origin\">", origin, "</p>\n");
+    reasons_write(out, report);
     grids_write(html, report);
     conclusion_write(html, report);
+    poster_write(html, report, html->report);
+    links_write(html, report);
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
+        if (block_is_reason(block) || block_is_scorecard(block))
+            continue;
         if (is_grid(block) || (block->kind == BLOCK_NOTE && i > 0 && is_grid(report->blocks->pdata[i - 1])))
             continue;
         if (!is_heading(block)) {

@@ -1,5 +1,5 @@
 /* Renders a report (page.h) in GitHub's Markdown, so that `crashq report` can supply a comment for a pull request. The
- * conclusion is visible, and each section is folded. */
+ * verdict, the conclusion and the scorecard are visible, and each section is folded. */
 #include <string.h>
 
 #include "analysis/report/page.h"
@@ -47,7 +47,8 @@ static void table_write(GString *out, const struct page_block *block)
     guint rows = page_table_rows(table), shown = MIN(rows, ROWS_MAX + 1);
     if (rows < 2)
         return;
-    text_write(out, "", block->text, "\n\n");
+    if (*block->text != '\0')
+        text_write(out, "", block->text, "\n\n");
     row_write(out, table, 0);
     for (const char *align = table->aligns->str; *align != '\0'; align++)
         g_string_append(out, *align == 'n' ? "|--:" : "|---");
@@ -79,18 +80,42 @@ static void summary_write(GString *out, const char *text)
     g_string_append(out, "</summary>\n\n");
 }
 
+static void statements_write(GString *out, char **statements)
+{
+    for (char **statement = statements; *statement != NULL; statement++)
+        text_write(out, "- ", *statement, statement[1] != NULL ? "\n" : "\n\n");
+}
+
+static void answer_write(GString *out, const struct report *report)
+{
+    g_autoptr(GPtrArray) reasons = report_reasons(report);
+    g_auto(GStrv) statements = report_statements(report, false), details = report_statements(report, true);
+    for (guint i = 0; i < reasons->len; i++) {
+        g_string_append_printf(out, "**%s**", report_verdict(report)->shown);
+        text_write(out, " ", reasons->pdata[i], "\n\n");
+    }
+    statements_write(out, statements);
+    for (guint i = 0; i < report->blocks->len; i++)
+        if (block_is_scorecard(report->blocks->pdata[i]))
+            table_write(out, report->blocks->pdata[i]);
+    if (*details == NULL)
+        return;
+    summary_write(out, "Further remarks");
+    statements_write(out, details);
+    g_string_append(out, "</details>\n\n");
+}
+
 static void report_write(GString *out, const struct report *report)
 {
-    const char *end = "\n";
+    const char *end = "";
+    g_autofree char *origin = g_strjoin(" · ", report->origin, report->stamp, NULL);
     text_write(out, "## ", report->title, "\n\n");
-    g_autofree char *badge = report_badge(report);
-    text_write(out, "**", badge, report_permits_harm(report) ? "** (held, because it is permitted) · " : "** · ");
-    text_write(out, "", report->origin, "\n\n");
-    g_auto(GStrv) statements = report_conclusion(report);
-    for (char **statement = statements; *statement != NULL; statement++)
-        text_write(out, "- ", *statement, "\n");
+    text_write(out, "", origin, "\n\n");
+    answer_write(out, report);
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
+        if (block_is_reason(block) || block_is_scorecard(block))
+            continue;
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED) {
             g_string_append(out, end);
             summary_write(out, block->text);

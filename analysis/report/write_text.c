@@ -1,21 +1,27 @@
 /* Renders a report (page.h) as plain text. Commands print their results to the terminal with it, in this order:
  *
  *   title and origin
+ *   the verdict, a line for each reason
  *   the conclusion, a line for each statement
  *   texts, code and tables of the sections that are no details, or with --verbose of all
- *   the lines with a label:  verdict  held
- *                            repeat   crashq run ...
+ *   the lines with a label:  next     crashq trace ...
  *
- * A statement is never wrapped, so that grep finds it whole, and the terminal can wrap it at its own width.
+ * Only a terminal gets colours and wrapped prose, so grep finds each statement whole. Commands are never wrapped.
  */
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <unistd.h>
 
 #include "analysis/report/page.h"
 #include "sim/scenario/text_file.h"
 
-enum { LINE_WIDTH = 120, TABLE_WIDTH = 150, LABEL_WIDTH = 8, GAP = 2 };
+enum { TABLE_WIDTH = 100, VERBOSE_TABLE_WIDTH = 150, WRAPPED_WIDTH_MIN = 24, LABEL_WIDTH = 8, GAP = 2 };
+
+struct screen {
+    gsize columns; /* 0: it is no terminal */
+    bool colours;
+};
 
 static gsize text_width(const char *text)
 {
@@ -45,10 +51,37 @@ static void paragraph_begin(GString *out)
         g_string_append_c(out, '\n');
 }
 
-static void line_write(GString *out, const char *text)
+/* A number stays with the word after it, which is its unit. */
+static gsize word_length(const char *text)
+{
+    gsize length = strcspn(text, " ");
+    if (length > 0 && text[length] == ' ' && g_ascii_isdigit(text[0]) && g_ascii_isdigit(text[length - 1]))
+        length += 1 + strcspn(text + length + 1, " ");
+    return length;
+}
+
+/* Ends a line that has `indent` columns so far. Words beyond the screen continue below the start of the text. */
+static void wrapped_write(GString *out, const char *text, gsize indent, struct screen screen)
+{
+    bool wraps = screen.columns >= indent + WRAPPED_WIDTH_MIN;
+    for (gsize column = indent; *text != '\0'; text += *text == ' ') {
+        g_autofree char *word = g_strndup(text, word_length(text));
+        if (wraps && column > indent && column + text_width(word) > screen.columns) {
+            line_end(out);
+            spaces_write(out, indent);
+            column = indent;
+        }
+        g_string_append_printf(out, "%s ", word);
+        column += text_width(word) + 1;
+        text += strlen(word);
+    }
+    line_end(out);
+}
+
+static void line_write(GString *out, const char *text, gsize indent, struct screen screen)
 {
     g_autofree char *shown = text_escaped(text, "");
-    line_end(g_string_append(out, shown));
+    wrapped_write(out, shown, indent, screen);
 }
 
 static void code_write(GString *out, const char *text)
@@ -108,7 +141,7 @@ static void cell_write(GString *out, const struct column *column, guint row)
 /* A long list of names and numbers continues to the right, without its head. */
 static void folded_write(GString *out, const struct column *columns, guint rows, gsize room)
 {
-    gsize across = MAX(MIN(room, LINE_WIDTH) / (columns[0].width + columns[1].width + 3 * (gsize)GAP), 1);
+    gsize across = MAX(room / (columns[0].width + columns[1].width + 3 * (gsize)GAP), 1);
     for (guint row = 1; row < rows; row++) {
         cell_write(out, &columns[0], row);
         cell_write(out, &columns[1], row);
@@ -118,12 +151,33 @@ static void folded_write(GString *out, const struct column *columns, guint rows,
     }
 }
 
+/* A head without words is left out. */
+static guint first_row(const struct column *columns, guint count)
+{
+    for (guint i = 0; i < count; i++)
+        if (columns[i].cells[0][strspn(columns[i].cells[0], " ")] != '\0')
+            return 0;
+    return 1;
+}
+
+/* A text in the last column wraps. */
+static void prose_rows_write(GString *out, const struct column *columns, guint count, guint rows, struct screen screen)
+{
+    for (guint row = first_row(columns, count); row < rows; row++) {
+        gsize indent = columns[count - 1].gap;
+        for (guint i = 0; i + 1 < count; i++) {
+            cell_write(out, &columns[i], row);
+            indent += columns[i].gap + columns[i].width;
+        }
+        spaces_write(out, columns[count - 1].gap);
+        wrapped_write(out, columns[count - 1].cells[row], indent, screen);
+    }
+}
+
 /* Columns of numbers that do not fit follow below, again after the columns that name the rows. */
 static void columns_write(GString *out, const struct column *columns, guint count, guint rows, gsize room)
 {
-    guint keys = 0, top = 1;
-    for (guint i = 0; i < count; i++)
-        top = columns[i].cells[0][strspn(columns[i].cells[0], " ")] != '\0' ? 0 : top;
+    guint keys = 0, top = first_row(columns, count);
     gsize keys_width = 0;
     while (keys < count && columns[keys].align != 'n')
         keys_width += GAP + columns[keys++].width;
@@ -151,7 +205,7 @@ static bool column_has_text(const struct page_table *table, gsize index)
     return false;
 }
 
-static void table_write(GString *out, const struct page_block *block, gsize room)
+static void table_write(GString *out, const struct page_block *block, gsize room, struct screen screen)
 {
     const struct page_table *table = &block->table;
     guint rows = page_table_rows(table);
@@ -165,9 +219,11 @@ static void table_write(GString *out, const struct page_block *block, gsize room
     const struct column *columns = (const struct column *)(void *)list->data;
     paragraph_begin(out);
     if (*block->text != '\0')
-        line_write(out, block->text);
+        line_write(out, block->text, 0, screen);
     if (table->folds && list->len == 2)
         folded_write(out, columns, rows, room);
+    else if (list->len > 0 && columns[list->len - 1].align != 'n')
+        prose_rows_write(out, columns, list->len, rows, screen);
     else
         columns_write(out, columns, list->len, rows, room);
     if (table->omitted > 0)
@@ -177,52 +233,44 @@ static void table_write(GString *out, const struct page_block *block, gsize room
 
 /* ---- reports ---- */
 
-static void label_write(GString *out, const char *label, gsize width)
+static void title_write(GString *out, const struct report *report, struct screen screen)
 {
-    g_string_append_printf(out, "%-*s ", (int)width, label);
+    const char *const parts[] = {report->title, report->origin, report->verbose ? report->stamp : NULL};
+    g_autoptr(GString) line = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++)
+        if (parts[i] != NULL)
+            g_string_append_printf(line, "%s%s", line->len > 0 ? " · " : "", parts[i]);
+    if (line->len > 0)
+        line_write(out, line->str, 0, screen);
 }
 
-/* `words` begin with the verdict. */
-static void verdict_write(GString *out, const struct report *report, const char *words)
+static void verdict_write(GString *out, const struct report *report, struct screen screen)
 {
-    g_autofree char *badge = report_badge(report);
-    g_autoptr(GString) line = g_string_new(words);
-    if (report_permits_harm(report))
-        g_string_append_printf(line, "; permitted %s", badge);
-    if (report_holds_in_doubt(report))
-        g_string_append(line, "; " HELD_IN_DOUBT ", which has a rule that crashq lacks");
-    for (guint i = 0; i < report->blocks->len; i++) {
-        const struct page_block *block = report->blocks->pdata[i];
-        if (g_strcmp0(block->label, "but") == 0)
-            g_string_append_printf(line, "; but %s", block->text);
+    const struct outcome_row *verdict = report_verdict(report);
+    g_autoptr(GPtrArray) reasons = report_reasons(report);
+    for (guint i = 0; i < reasons->len; i++) {
+        if (screen.colours)
+            g_string_append_printf(out, "\033[1;%dm%s\033[0m", verdict->colour, verdict->shown);
+        else
+            g_string_append(out, verdict->shown);
+        spaces_write(out, GAP);
+        line_write(out, reasons->pdata[i], strlen(verdict->shown) + GAP, screen);
     }
-    line_write(out, line->str);
 }
 
-static void labelled_write(GString *out, const struct report *report, const GPtrArray *shown)
+static void labelled_write(GString *out, const GPtrArray *shown, struct screen screen)
 {
     gsize width = LABEL_WIDTH;
-    bool has_verdict = report->verdict == NULL;
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         width = MAX(width, block->label != NULL ? strlen(block->label) : 0);
-        has_verdict = has_verdict || g_strcmp0(block->label, "verdict") == 0;
-    }
-    if (!has_verdict) {
-        bool held = verdict_outcome(report->verdict) == OUTCOME_HELD;
-        g_autofree char *verdict = held ? g_strdup(report->verdict) : g_ascii_strup(report->verdict, -1);
-        label_write(out, "verdict", width);
-        verdict_write(out, report, verdict);
     }
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
-        if (block->label == NULL || g_str_equal(block->label, "but")) /* it continues the verdict */
+        if (block->label == NULL || block_is_reason(block))
             continue;
-        label_write(out, block->label, width);
-        if (g_str_equal(block->label, "verdict"))
-            verdict_write(out, report, block->text);
-        else
-            line_write(out, block->text);
+        g_string_append_printf(out, "%-*s ", (int)width, block->label);
+        line_write(out, block->text, width + 1, block->kind == BLOCK_CODE ? (struct screen){0} : screen);
     }
 }
 
@@ -237,7 +285,7 @@ static GPtrArray *blocks_shown(const struct report *report)
         bool left_out = block->page_only || (block->detail && !report->verbose);
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
             hidden = left_out || block->kind == BLOCK_FOLDED;
-        if (block->kind == BLOCK_ANSWER && block->label == NULL)
+        if (!left_out && block->kind == BLOCK_ANSWER && block->label == NULL)
             g_ptr_array_insert(shown, (gint)answers++, block);
         else if (!left_out && (!hidden || block->label != NULL))
             g_ptr_array_add(shown, block);
@@ -245,16 +293,15 @@ static GPtrArray *blocks_shown(const struct report *report)
     return shown;
 }
 
-/* `room` is the number of columns for a table. */
-static void report_write(GString *out, const struct report *report, gsize room)
+static void report_write(GString *out, const struct report *report, struct screen screen)
 {
+    gsize room = screen.columns > 0 ? screen.columns : report->verbose ? VERBOSE_TABLE_WIDTH : TABLE_WIDTH;
     g_autoptr(GPtrArray) shown = blocks_shown(report);
     bool begins = true; /* a paragraph */
     paragraph_begin(out);
-    if (report->title != NULL && !report->continues)
-        line_write(out, report->title);
-    if (report->origin != NULL && !report->continues)
-        line_write(out, report->origin);
+    if (!report->continues)
+        title_write(out, report, screen);
+    verdict_write(out, report, screen);
     for (guint i = 0; i < shown->len; i++) {
         const struct page_block *block = shown->pdata[i];
         if (block->label != NULL)
@@ -263,14 +310,14 @@ static void report_write(GString *out, const struct report *report, gsize room)
             paragraph_begin(out);
         begins = false;
         if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT)
-            line_write(out, block->text);
+            line_write(out, block->text, 0, screen);
         else if (block->kind == BLOCK_CODE)
             code_write(out, block->text);
         else if (block->kind == BLOCK_TABLE)
-            table_write(out, block, room);
+            table_write(out, block, room, screen);
     }
     paragraph_begin(out);
-    labelled_write(out, report, shown);
+    labelled_write(out, shown, screen);
     if (g_str_has_suffix(out->str, "\n\n"))
         g_string_truncate(out, out->len - 1);
 }
@@ -278,16 +325,24 @@ static void report_write(GString *out, const struct report *report, gsize room)
 bool page_text(GString *out, const GPtrArray *reports)
 {
     for (guint i = 0; i < reports->len; i++)
-        report_write(out, reports->pdata[i], TABLE_WIDTH);
+        report_write(out, reports->pdata[i], (struct screen){0});
     return true;
+}
+
+static struct screen screen_of_stdout(void)
+{
+    struct winsize size = {0};
+    const char *refusal = g_getenv("NO_COLOR");
+    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0)
+        return (struct screen){0};
+    bool plain = (refusal != NULL && *refusal != '\0') || g_strcmp0(g_getenv("TERM"), "dumb") == 0;
+    return (struct screen){.columns = size.ws_col, .colours = !plain};
 }
 
 void report_print(struct report *report)
 {
     g_autoptr(GString) text = g_string_new(NULL);
-    struct winsize terminal = {0};
-    bool measured = ioctl(fileno(stdout), TIOCGWINSZ, &terminal) == 0 && terminal.ws_col > 0;
-    report_write(text, report, measured ? terminal.ws_col : TABLE_WIDTH);
+    report_write(text, report, screen_of_stdout());
     printf("%s%s", report->continues ? "\n" : "", text->str);
     fflush(stdout);
     report_free(report);

@@ -5,19 +5,19 @@
 #include "models/base/check.h"
 
 const struct outcome_row outcome_rows[OUTCOME_KINDS] = {
-    {OUTCOME_SKIPPED, EXIT_VACUOUS, "vacuous", "untested", "skipped"},
-    {OUTCOME_HELD, EXIT_HELD, "held", "held", NULL},
-    {OUTCOME_UNTESTED, EXIT_VACUOUS, "vacuous", "untested", "error"},
-    {OUTCOME_FAILED, EXIT_VIOLATED, "violated", "failed", "failure"},
-    {OUTCOME_BUG, EXIT_INTERNAL, "bug", "failed", "error"},
+    {OUTCOME_SKIPPED, EXIT_VACUOUS, "vacuous", "UNSURE", "open", 33, "skipped"},
+    {OUTCOME_HELD, EXIT_HELD, "held", "PASS", "good", 32, NULL},
+    {OUTCOME_UNTESTED, EXIT_VACUOUS, "vacuous", "UNSURE", "open", 33, "error"},
+    {OUTCOME_FAILED, EXIT_VIOLATED, "violated", "FAIL", "bad", 31, "failure"},
+    {OUTCOME_BUG, EXIT_INTERNAL, "bug", "FAIL", "bad", 31, "error"},
 };
 
 const struct test_run_row test_run_rows[TEST_RUN_ROWS] = {
-    {OUTCOME_HELD, "held", "held", NULL},
+    {OUTCOME_HELD, "held", "PASS", NULL},
     {OUTCOME_SKIPPED, TEST_RUN_UNTOUCHED, "not reached", "the fault did not reach the program"},
     {OUTCOME_SKIPPED, TEST_RUN_ENDED_FIRST, "ended first", "the command ended before the fault did"},
-    {OUTCOME_UNTESTED, "undecided", "undecided", NULL},
-    {OUTCOME_FAILED, "failed", "failed", NULL},
+    {OUTCOME_UNTESTED, "undecided", "UNSURE", NULL},
+    {OUTCOME_FAILED, "failed", "FAIL", NULL},
 };
 
 static void judgement_clear(gpointer judgement)

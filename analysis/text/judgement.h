@@ -40,10 +40,12 @@ enum outcome_kind outcome_worst(enum outcome_kind a, enum outcome_kind b);
 
 struct outcome_row {
     enum outcome_kind outcome;
-    int status;              /* enum exit_status */
-    const char *verdict;     /* in result.json */
-    const char *expectation; /* in a report */
-    const char *junit;       /* the element in a test case; NULL: none */
+    int status;          /* enum exit_status */
+    const char *verdict; /* in result.json */
+    const char *shown;   /* to a person: PASS, FAIL or UNSURE */
+    const char *tone;    /* the class of its colour in a page */
+    int colour;          /* the SGR code of the same colour on a terminal */
+    const char *junit;   /* the element in a test case; NULL: none */
 };
 extern const struct outcome_row outcome_rows[OUTCOME_KINDS];
 

@@ -48,6 +48,14 @@ prints() {
 }
 lacks() { grep -qF -e "$2" "$1"; case $? in 0) fail "$1 says '$2'" ;; 2) fail "$1 cannot be read" ;; esac; }
 silent() { exists "$1"; [ ! -s "$1" ] || { fail "$1 is not empty:"; head -n 5 "$1"; }; }
+# verdict PASS|FAIL|UNSURE|none [TEXT]: ./stdout shows this verdict and no other, and one of its reasons contains the text
+verdict() {
+  local shown
+  grep -E '^(PASS|FAIL|UNSURE)(  |$)' stdout >"$aside/verdict"
+  shown=$(cut -d ' ' -f 1 "$aside/verdict" | sort -u)
+  [[ -s stdout && ${shown:-none} = "$1" ]] || { fail "the verdict is ${shown:-none}, not $1:"; head -n 5 stdout; }
+  [ $# = 1 ] || prints "$aside/verdict" "$2"
+}
 # never GREP_ARGUMENTS...: grep can read the files, and finds nothing
 never() { grep "$@"; [ $? = 1 ] || fail "'grep $*' found something, or cannot read a file"; }
 # same FILE FILE: both have the same content, which is not empty. A file can be a pipe.

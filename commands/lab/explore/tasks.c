@@ -187,20 +187,9 @@ static void statements_write(struct json *json, const struct report *report, boo
 
 static void conclusion_write(struct json *json, const struct report *report)
 {
-    g_auto(GStrv) statements = report_conclusion(report);
-    bool denied = false;
-    for (char **statement = statements; *statement != NULL; statement++)
-        denied |= denies_profile(*statement);
-    enum outcome_kind outcome = report_holds_in_doubt(report) ? OUTCOME_UNTESTED : verdict_outcome(report->verdict);
-    g_autofree char *verdict = report_badge(report);
-    g_autoptr(GString) badge = g_string_new(verdict);
-    g_string_replace(badge, "vacuous", "not fully tested", 1); /* the words with which its caveat begins */
-    json_string(json, "badge", g_string_append(badge, denied ? "; not for this broker" : "")->str);
-    json_string(json, "tone",
-                report_permits_harm(report)          ? "permitted"
-                : outcome == OUTCOME_HELD && !denied ? "good"
-                : outcome == OUTCOME_FAILED          ? "bad"
-                                                     : "open");
+    const struct outcome_row *verdict = report_verdict(report);
+    json_string(json, "badge", verdict != NULL ? verdict->shown : "");
+    json_string(json, "tone", verdict != NULL ? verdict->tone : "");
     statements_write(json, report, true);
     statements_write(json, report, false);
 }

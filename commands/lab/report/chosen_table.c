@@ -56,7 +56,8 @@ static void table_add(struct report *report, const char *directory, const struct
     struct drawing drawing = {.texts = figure_texts_new(), .measures = paths, .caption = caption};
     figure_texts_read(drawing.texts, directory);
     for (guint i = report->blocks->len; i-- > 0;)
-        if (((const struct page_block *)report->blocks->pdata[i])->kind != BLOCK_ANSWER)
+        if (((const struct page_block *)report->blocks->pdata[i])->kind != BLOCK_ANSWER &&
+            !block_is_reason(report->blocks->pdata[i]))
             g_ptr_array_remove_index(report->blocks, i);
     means_caption(&drawing, results);
     table_fill(report_table(report, caption->str, ""), &drawing, results);
