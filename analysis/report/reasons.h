@@ -1,0 +1,19 @@
+/* Says why an entry has its verdict, its outage, its losses and its duplicates. An entry is one configuration in
+ * result.json: a run, a replay, a variant, a point of a sweep or the winner of a tuning. Each text is a clause without
+ * a capital or a full stop, and the caller frees it. NULL: there is nothing that is sure. */
+#ifndef CRASHQ_REPORT_REASONS_H
+#define CRASHQ_REPORT_REASONS_H
+
+struct json_object;
+
+/* What follows PASS, FAIL or UNSURE: "lost: 261 messages, expected 0". NULL: it passed, and expects nothing. It reads
+ * the members of failures_json(), and `verdict` and `vacuous`. */
+char *verdict_reason(struct json_object *entry);
+/* The parts of the scorecard's longest outage of publishing, to follow a colon: "2.1 s until the failure was detected,
+ * 1.2 s for the election and 2.3 s until the producers resumed". */
+char *failover_parts_words(struct json_object *entry);
+/* These can follow "because": "the leader confirmed messages before a follower had them". */
+char *loss_reason_words(struct json_object *entry);
+char *duplicate_reason_words(struct json_object *entry);
+
+#endif
