@@ -76,6 +76,8 @@ struct measures *measures_compact(struct measures *measures, const struct measur
     compact->downtimes = g_steal_pointer(&measures->downtimes);
     compact->censoring = g_steal_pointer(&measures->censoring);
     compact->fault_spans = g_steal_pointer(&measures->fault_spans);
+    if (measures->failovers != NULL && measures->failovers->len > 0)
+        compact->failovers = g_steal_pointer(&measures->failovers);
     measures_free(measures);
     return compact;
 }

@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "analysis/report/internal.h"
+#include "analysis/report/reasons.h"
 
 static enum outcome_kind expectation_outcome(struct json_object *expectation)
 {
@@ -20,22 +21,11 @@ static char *expectation_measure(struct json_object *expectation)
     return g_strndup(text, strcspn(text, " :"));
 }
 
-/* Earlier releases stored only the number. An expectation about a list may count entries, so it gets no unit. */
-static char *actual_words(struct json_object *expectation)
-{
-    const struct measure_row *row = NULL;
-    g_autofree char *written = expectation_measure(expectation), *problem = NULL;
-    g_autofree char *path = measure_find(written, &row, &problem);
-    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
-    return value_words_precise(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
-}
-
 /* "got 15 (seed 1)" */
 static char *expectation_got(struct json_object *expectation)
 {
     const char *seed = field_text(expectation, "seed");
-    g_autofree char *got =
-        field(expectation, "got") != NULL ? g_strdup(field_text(expectation, "got")) : actual_words(expectation);
+    g_autofree char *got = expectation_value_words(expectation);
     return *seed != '\0' ? g_strdup_printf("got %s (seed %s)", got, seed) : g_strconcat("got ", got, NULL);
 }
 

@@ -16,4 +16,9 @@ char *failover_parts_words(struct json_object *entry);
 char *loss_reason_words(struct json_object *entry);
 char *duplicate_reason_words(struct json_object *entry);
 
+/* The value that an item of `expectations` got. */
+char *expectation_value_words(struct json_object *expectation);
+/* The object that has `harm` and `reasons`: the `summary` of a run, and otherwise the entry. */
+struct json_object *entry_summary(struct json_object *entry);
+
 #endif

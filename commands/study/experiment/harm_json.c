@@ -5,6 +5,7 @@
 #include "analysis/measures/expect_harm.h"
 #include "analysis/result/json.h"
 #include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/reasons_json.h"
 
 double run_harm(const struct scenario *scenario, const struct run_result *run, size_t kind)
 {
@@ -101,6 +102,7 @@ void harm_json(struct json *json, const struct experiment *experiment)
     guint runs = experiment->results->len;
     g_autofree double *values = g_new(double, runs + 1);
     g_autofree struct value_range *ranges = g_new(struct value_range, runs + 1);
+    reasons_json(json, experiment);
     json_open(json, "harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++) {
         guint count = 0, hits = 0;

@@ -8,6 +8,7 @@
 #include "analysis/result/result.h"
 #include "analysis/text/words.h"
 #include "commands/study/experiment/experiment.h"
+#include "commands/study/experiment/reasons_json.h"
 #include "sim/scenario/keys.h"
 
 struct found_outage {
@@ -53,6 +54,19 @@ char *span_text(const struct experiment *experiment, uint32_t fault, const struc
     if (scenario->when.given)
         g_string_append_printf(text, " %s", scenario->when.text);
     return g_string_free(g_string_append_c(text, ')'), FALSE);
+}
+
+void fault_members_json(struct json *json, const struct experiment *experiment, uint32_t fault,
+                        const struct fault_span *span)
+{
+    g_autofree char *text = span_text(experiment, fault, span);
+    g_autoptr(GString) targets = g_string_new(NULL);
+    json_string(json, "fault", text);
+    json_string(json, "action", experiment->scenario->faults[fault].kind->keys[0].name);
+    if (span == NULL)
+        return;
+    fault_targets_text(targets, experiment->scenario, span, ", ");
+    json_string(json, "targets", targets->str);
 }
 
 bool queue_has_consumers(const struct scenario *scenario, uint32_t queue)
@@ -230,9 +244,8 @@ void outages_json(struct json *json, const struct experiment *experiment)
 static void span_json(struct json *json, const char *key, const struct experiment *experiment,
                       const struct fault_span *span)
 {
-    g_autofree char *text = span_text(experiment, span->fault, span);
     json_open(json, key, '{');
-    json_string(json, "fault", text);
+    fault_members_json(json, experiment, span->fault, span);
     json_number(json, "start", in_seconds(span->begin_ns));
     json_number(json, "end", in_seconds(span->end_ns));
     json_close(json, '}');
@@ -271,9 +284,8 @@ static void cut_short_json(struct json *json, const struct experiment *experimen
         const struct fault_span *span = span_cut_short(experiment->scenario, run->measures->fault_spans, endless);
         if (span == NULL)
             continue;
-        g_autofree char *text = span_text(experiment, span->fault, span);
         json_open(json, key, '{');
-        json_string(json, "fault", text);
+        fault_members_json(json, experiment, span->fault, span);
         json_unsigned(json, "seed", run->seed);
         json_number(json, "length", in_seconds(span->end_ns - span->begin_ns));
         json_close(json, '}');

@@ -5,6 +5,7 @@
 #include "analysis/text/severity.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/experiment/proof.h"
+#include "commands/study/experiment/reasons_json.h"
 
 /* An occurrence with several spans is named without targets. */
 static void occurrence_json(struct json *json, const char *key, const struct experiment *experiment, guint index)
@@ -19,10 +20,9 @@ static void occurrence_json(struct json *json, const char *key, const struct exp
             span->end_ns <= occurrence->end_ns)
             only = count++ == 0 ? span : NULL;
     }
-    g_autofree char *text = span_text(experiment, occurrence->fault, only);
     json_open(json, key, '{');
     json_string(json, "name", experiment->scenario->faults[occurrence->fault].name);
-    json_string(json, "fault", text);
+    fault_members_json(json, experiment, occurrence->fault, only);
     json_number(json, "start", in_seconds(occurrence->begin_ns));
     json_close(json, '}');
 }

@@ -73,6 +73,17 @@ static void outages_put(GString *text, const struct outages *outages)
     }
 }
 
+static void failovers_put(GString *text, const GArray *failovers)
+{
+    word_put(text, failovers != NULL ? failovers->len : 0);
+    for (guint i = 0; failovers != NULL && i < failovers->len; i++) {
+        struct failover failover = g_array_index(failovers, struct failover, i);
+        string_put(text, failover.fault);
+        failover.fault = NULL;
+        bytes_put(text, &failover, sizeof failover);
+    }
+}
+
 static void censoring_put(GString *text, const GArray *censoring)
 {
     word_put(text, censoring != NULL ? censoring->len : 0);
@@ -100,6 +111,7 @@ static void measures_put(GString *text, const struct measures *measures, const s
     word_put(text, measures->outages->len);
     for (guint i = 0; i < measures->outages->len; i++)
         outages_put(text, &g_array_index(measures->outages, struct outages, i));
+    failovers_put(text, measures->failovers);
 }
 
 static void head_put(GString *text, const struct run_result *result)
@@ -230,6 +242,21 @@ static struct outages outages_take(struct reader *reader, const struct scenario 
     return outages;
 }
 
+/* NULL: there are none. */
+static GArray *failovers_take(struct reader *reader, const struct scenario *scenario)
+{
+    guint count = count_take(reader, sizeof(struct failover));
+    GArray *failovers = count > 0 ? g_array_new(FALSE, FALSE, sizeof(struct failover)) : NULL;
+    for (guint i = 0; i < count; i++) {
+        const char *fault = cause_take(reader, scenario);
+        struct failover failover;
+        bytes_take(reader, &failover, sizeof failover);
+        failover.fault = fault;
+        g_array_append_val(failovers, failover);
+    }
+    return failovers;
+}
+
 static guint names_count(const struct measure_names *names)
 {
     return measures_count(&(struct measures){.names = names, .values = &(double){0}});
@@ -274,6 +301,7 @@ static struct measures *measures_take(struct reader *reader, const struct experi
         struct outages outages = outages_take(reader, experiment->scenario);
         g_array_append_val(measures->outages, outages);
     }
+    measures->failovers = failovers_take(reader, experiment->scenario);
     return measures;
 }
 

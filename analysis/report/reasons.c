@@ -1,0 +1,141 @@
+/* Puts the expectations, the broken promises and the member `reasons` of an entry into words. */
+#include "analysis/report/reasons.h"
+
+#include <math.h>
+
+#include "analysis/result/result.h"
+#include "analysis/result/scorecard.h"
+#include "analysis/text/loss_gaps.h"
+#include "analysis/text/words.h"
+
+/* ---- the verdict ---- */
+
+static GString *clause_begin(GString *text)
+{
+    return g_string_append(text, text->len > 0 ? "; " : "");
+}
+
+static void seed_append(GString *text, struct json_object *entry, struct json_object *failure)
+{
+    if (fmax(field_number(entry, "runs"), field_number(entry, "struck.of_runs")) > 1 && field(failure, "seed") != NULL)
+        g_string_append_printf(text, " in seed %s", field_text(failure, "seed"));
+}
+
+/* Earlier releases stored only the number. An expectation about a list may count entries, so it gets no unit. */
+char *expectation_value_words(struct json_object *expectation)
+{
+    if (field(expectation, "got") != NULL)
+        return g_strdup(field_text(expectation, "got"));
+    const struct measure_row *row = NULL;
+    const char *text = field_text(expectation, "text");
+    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
+    g_autofree char *path = measure_find(written, &row, &problem);
+    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
+    return value_words_precise(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
+}
+
+/* The text of an expectation is its measure, as the user named it, and then its condition. */
+static void failed_append(GString *text, struct json_object *entry, struct json_object *expectation)
+{
+    const char *written = field_text(expectation, "text"), *condition = written + strcspn(written, " :");
+    g_autofree char *got = expectation_value_words(expectation);
+    g_string_append_printf(text, "%.*s: %s", (int)(condition - written), written, got);
+    if (strstr(field_text(expectation, "measure"), "messages.") != NULL && got[strspn(got, G_CSET_DIGITS)] == '\0')
+        g_string_append_printf(text, " message%s", plural_ending(field_number(expectation, "actual")));
+    seed_append(text, entry, expectation);
+    g_string_append_printf(text, ", expected %s", condition + strspn(condition, " :="));
+}
+
+static void failures_append(GString *text, struct json_object *entry)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "program.failures", i)) != NULL; i++)
+        g_string_append(clause_begin(text), field_text(item, ""));
+    for (guint i = 0; (item = field_item(entry, "broken", i)) != NULL; i++) {
+        if (!field_is(item, "violation", "true"))
+            continue;
+        g_string_append_printf(clause_begin(text), "the promised property %s broke", field_text(item, "property"));
+        seed_append(text, entry, item);
+    }
+    for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
+        if (field_is(item, "tested", "true") && !field_is(item, "held", "true"))
+            failed_append(clause_begin(text), entry, item);
+}
+
+static void doubts_append(GString *text, struct json_object *entry)
+{
+    const char *vacuous = field_text(entry, "vacuous");
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "program.undecided", i)) != NULL; i++)
+        g_string_append(clause_begin(text), field_text(item, ""));
+    if (strstr(text->str, vacuous) == NULL)
+        g_string_append(clause_begin(text), vacuous);
+}
+
+static void passes_append(GString *text, struct json_object *entry)
+{
+    struct json_object *item;
+    if (field_number(entry, "program.connections") > 0)
+        g_string_append(text, "the program coped");
+    for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
+        if (field_is(item, "held", "true"))
+            g_string_append(clause_begin(text), field_text(item, "text"));
+}
+
+char *verdict_reason(struct json_object *entry)
+{
+    GString *text = g_string_new(NULL);
+    if (result_outcome(entry) == OUTCOME_HELD)
+        passes_append(text, entry);
+    else if (result_outcome(entry) == OUTCOME_UNTESTED)
+        doubts_append(text, entry);
+    else
+        failures_append(text, entry);
+    return g_string_free(text, text->len == 0);
+}
+
+/* ---- harm ---- */
+
+struct json_object *entry_summary(struct json_object *entry)
+{
+    return field(entry, "summary") != NULL ? field(entry, "summary") : entry;
+}
+
+/* It rounds the ends of the parts to the last digit of their sum, so that the parts add up. */
+char *failover_parts_words(struct json_object *entry)
+{
+    static const char *const parts[][2] = {{"detection", "until the failure was detected"},
+                                           {"election", "for the election"},
+                                           {"resumption", "until the producers resumed"}};
+    struct json_object *failover = field(entry_summary(entry), "reasons.failover");
+    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+    double whole = 0, end = 0, told = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++)
+        whole += field_number(failover, parts[i][0]);
+    if (!(whole > 0))
+        return NULL;
+    double digit = pow(10, floor(log10(whole)) - 1);
+    struct unit_scale scale = unit_scale_of(MEASURE_SECONDS, whole);
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
+        end += field_number(failover, parts[i][0]);
+        double digits = round(end / digit) - told;
+        told += digits;
+        if (digits > 0)
+            g_ptr_array_add(words, g_strdup_printf("%g %s %s", digits * digit * scale.factor, scale.name, parts[i][1]));
+    }
+    return list_words(words);
+}
+
+char *loss_reason_words(struct json_object *entry)
+{
+    for (enum loss_gap gap = 0; gap < GAP_UNKNOWN; gap++)
+        if (field_is(entry_summary(entry), "reasons.loss", loss_gaps[gap].key))
+            return g_strdup(loss_gaps[gap].words);
+    return NULL;
+}
+
+char *duplicate_reason_words(struct json_object *entry)
+{
+    bool copies = field_is(entry_summary(entry), "reasons.duplicates", "no-dedupe");
+    return copies ? g_strdup("each replica delivers a copy, and the consumers have no 'dedupe'") : NULL;
+}

@@ -1,0 +1,320 @@
+/* Writes the member `reasons` of result.json: the parts of a failover, why messages were lost or duplicated, and the
+ * settings that prevent a loss. It repeats no run, so variants and points have it, too.
+ *
+ * A gap is a way in which a configuration can lose a message, given the faults that struck. It is the reason of a loss
+ * only if it is the sole gap that fits each lost message of each run. Remedies close all gaps, because a message that
+ * passes one can still fall into the next. */
+#include "commands/study/experiment/reasons_json.h"
+
+#include <math.h>
+
+#include "analysis/measures/timeline.h"
+#include "analysis/result/json.h"
+#include "analysis/text/loss_gaps.h"
+#include "commands/study/experiment/experiment.h"
+
+/* ---- the parts of a failover ---- */
+
+/* NULL: publishing had no outage. */
+static const struct outage *longest_outage(const struct scenario *scenario, const struct measures *measures,
+                                           uint32_t *ret_queue)
+{
+    const struct outage *longest = NULL;
+    for (uint32_t queue = 0; queue <= scenario->queue_count; queue++) {
+        const GArray *outages = measures_outages(measures, queue, false);
+        for (guint i = 0; i < outages->len; i++) {
+            const struct outage *outage = &g_array_index(outages, struct outage, i);
+            if (longest != NULL && outage->end_ns - outage->start_ns <= longest->end_ns - longest->start_ns)
+                continue;
+            longest = outage;
+            *ret_queue = queue;
+        }
+    }
+    return longest;
+}
+
+/* The last election within the outage. NULL: there is none, the elections have several faults, or the outage began well
+ * before the fault. The partitions of a log have numbers of their own. */
+static const struct failover *failover_within(const struct scenario *scenario, const GArray *failovers, uint32_t queue,
+                                              const struct outage *outage)
+{
+    const struct failover *last = NULL;
+    for (guint i = 0; failovers != NULL && i < failovers->len; i++) {
+        const struct failover *one = &g_array_index(failovers, struct failover, i);
+        if ((one->queue != queue && scenario->queue_count > 1) || one->elected_ns <= outage->start_ns ||
+            one->elected_ns > outage->end_ns)
+            continue;
+        if (last != NULL && last->at_ns != one->at_ns)
+            return NULL;
+        last = one;
+    }
+    return last != NULL && last->at_ns - outage->start_ns < (outage->end_ns - outage->start_ns) / 10 ? last : NULL;
+}
+
+static void failover_json(struct json *json, const struct experiment *experiment)
+{
+    double detection_s = 0, election_s = 0, resumption_s = 0, runs = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        uint32_t queue = 0;
+        const struct outage *outage = longest_outage(experiment->scenario, run->measures, &queue);
+        runs += !isnan(result_value(run, "outage.publish.longest"));
+        if (outage == NULL)
+            continue;
+        const struct failover *failover =
+            failover_within(experiment->scenario, run->measures->failovers, queue, outage);
+        if (failover == NULL || outage->censored != 0)
+            return;
+        int64_t detected_ns = MAX(failover->detected_ns, outage->start_ns);
+        detection_s += in_seconds(detected_ns - outage->start_ns);
+        election_s += in_seconds(failover->elected_ns - detected_ns);
+        resumption_s += in_seconds(outage->end_ns - failover->elected_ns);
+    }
+    if (detection_s + election_s == 0)
+        return;
+    json_open(json, "failover", '{');
+    json_number(json, "detection", detection_s / runs);
+    json_number(json, "election", election_s / runs);
+    json_number(json, "resumption", resumption_s / runs);
+    json_close(json, '}');
+}
+
+/* ---- one queue in one run ---- */
+
+struct queue_run {
+    const struct scenario *scenario;
+    const struct run_result *run;
+    uint32_t queue;
+};
+
+static double queue_value(const void *source, const char *measure)
+{
+    const struct queue_run *of = source;
+    g_autofree char *path = queue_measure_path(of->scenario, of->queue, measure);
+    return result_value(of->run, path);
+}
+
+static double queue_harm(const struct queue_run *of, const char *key)
+{
+    return fmax(0, harm_amount(harm_kind_named(key), queue_value, of));
+}
+
+struct clients { /* the numbers of groups */
+    uint32_t unconfirmed, transient, with_acks;
+    uint32_t auto_acking, acking, deduplicating;
+};
+
+static struct clients clients_of(const struct queue_run *of)
+{
+    struct clients clients = {0};
+    for (uint32_t i = 0; i < of->scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &of->scenario->producers[i];
+        if (!scenario_producer_enters(producer, of->queue))
+            continue;
+        clients.unconfirmed += !producer->confirms;
+        clients.transient += !producer->persistent;
+        clients.with_acks += producer->acks != ACKS_AUTO;
+    }
+    for (uint32_t i = 0; i < of->scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &of->scenario->consumers[i];
+        if (consumer->queue != of->queue)
+            continue;
+        clients.auto_acking += consumer->auto_ack;
+        clients.acking += !consumer->auto_ack;
+        clients.deduplicating += consumer->dedupe_window > 0;
+    }
+    return clients;
+}
+
+struct strikes {
+    uint32_t crashed, powerless, wiped, damaged; /* bit per replica */
+    uint32_t count;                              /* of the nodes and links that faults hit */
+};
+
+static struct strikes strikes_of(const struct queue_run *of)
+{
+    const GArray *spans = of->run->measures->fault_spans;
+    struct strikes strikes = {0};
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        const struct scenario_fault *fault = &of->scenario->faults[span->fault];
+        for (uint32_t at = 0; at < MIN(span->target_count, SPAN_TARGETS); at++) {
+            if (span->targets[at].actor >= of->scenario->node_count)
+                continue;
+            uint32_t replica = 1u << span->targets[at].actor & of->scenario->queues[of->queue].replicas;
+            strikes.count++;
+            strikes.crashed |= (fault_effects(fault) & FAULT_CRASHES) != 0 ? replica : 0;
+            strikes.powerless |= (fault_effects(fault) & FAULT_LOSES_POWER) != 0 ? replica : 0;
+            strikes.wiped |= fault->wipe ? replica : 0;
+            strikes.damaged |= fault->kind->disk != FAULT_SPARES_DISK ? replica : 0;
+        }
+    }
+    return strikes;
+}
+
+/* ---- gaps: sets have a bit for each enum loss_gap ---- */
+
+static unsigned gap_if(enum loss_gap gap, bool open)
+{
+    return (unsigned)open << gap;
+}
+
+/* A real broker can lose messages in ways that its scenario does not tell. */
+static bool nodes_are_simulated(const struct queue_run *of)
+{
+    return !scenario_is_real(of->scenario) && !isnan(result_value(of->run, "cost.fsyncs"));
+}
+
+/* Those through which the nodes lose a message that they have accepted. */
+static unsigned node_gaps(const struct queue_run *of)
+{
+    const struct scenario_queue *queue = &of->scenario->queues[of->queue];
+    struct strikes strikes = strikes_of(of);
+    const uint32_t erased_by[] = {
+        [GAP_TRANSIENT_QUEUE] = !queue->durable || queue->in_memory ? strikes.crashed : 0,
+        [GAP_TRANSIENT_MESSAGES] = clients_of(of).transient > 0 ? strikes.crashed : 0,
+        [GAP_NO_FSYNC] = queue->fsync == FSYNC_NEVER || queue->fsync == FSYNC_BACKGROUND ? strikes.powerless : 0,
+        [GAP_WIPED] = strikes.wiped};
+    unsigned gaps = 0, erased = 0;
+    for (enum loss_gap gap = 0; gap < G_N_ELEMENTS(erased_by); gap++) {
+        gaps |= gap_if(gap, erased_by[gap] == queue->replicas);
+        erased |= erased_by[gap];
+    }
+    bool elected = queue->replication == REPLICATION_PASSIVE && queue_value(of, "leader_changes") > 0;
+    bool early = elected && (queue->confirm_after == CONFIRM_AFTER_PRIMARY || queue->confirms_early);
+    bool split = elected && !early && !queue->quorum && of->scenario->partition_handling == PARTITION_IGNORE &&
+                 result_value(of->run, "two_primaries") > 0;
+    bool partly_erased = gaps == 0 && erased != 0 && !(early && strikes.count == 1);
+    bool other = partly_erased || strikes.damaged != 0 || queue->fall_back_ns > 0 || !nodes_are_simulated(of) ||
+                 queue_value(of, "messages.skipped") > 0 || queue->rules.dead_letters;
+    return gaps | gap_if(GAP_EARLY_CONFIRM, early) | gap_if(GAP_TWO_LEADERS, split) |
+           gap_if(GAP_UNCLEAN, elected && queue->unclean) | gap_if(GAP_UNKNOWN, other) |
+           gap_if(GAP_DROPS, queue->unavailable == UNAVAILABLE_DROP && strikes.count > 0);
+}
+
+static unsigned rule_gaps(const struct queue_run *of)
+{
+    const struct scenario_queue *queue = &of->scenario->queues[of->queue];
+    return gap_if(queue->is_log ? GAP_RETENTION : GAP_TTL, queue_value(of, "messages.removed.ttl") > 0) |
+           gap_if(queue->is_log ? GAP_RETENTION : GAP_LENGTH, queue_value(of, "messages.removed.max_length") > 0) |
+           gap_if(GAP_DELIVERY_LIMIT, queue_value(of, "messages.exhausted") > 0) |
+           gap_if(GAP_UNKNOWN, queue->rules.dead_letters);
+}
+
+static unsigned or_unknown(unsigned gaps)
+{
+    return gaps | gap_if(GAP_UNKNOWN, gaps == 0);
+}
+
+/* Those that fit the lost messages of the queue. */
+static unsigned fitting_gaps(const struct queue_run *of)
+{
+    double lost = queue_value(of, "messages.lost_total"), by_rule = queue_value(of, "messages.lost_by_rule");
+    if (by_rule > 0)
+        return or_unknown(rule_gaps(of)) | gap_if(GAP_UNKNOWN, by_rule < lost);
+    if (queue_harm(of, "dead_letters_lost") >= lost)
+        return gap_if(GAP_DEAD_LETTER, true);
+    struct clients clients = clients_of(of);
+    bool is_log = of->scenario->queues[of->queue].is_log, late = queue_harm(of, "lost_after_delivery") > 0;
+    bool only_auto = clients.auto_acking > 0 && ((clients.acking == 0 && !is_log) || strikes_of(of).count == 0);
+    unsigned gaps = gap_if(is_log ? GAP_EARLY_COMMIT : GAP_AUTO_ACK, late && clients.auto_acking > 0) |
+                    gap_if(GAP_NO_CONFIRMS, clients.unconfirmed > 0 && queue_harm(of, "undelivered") > 0);
+    if (queue_harm(of, "lost") > 0 || (late && !only_auto))
+        gaps |= or_unknown(node_gaps(of));
+    return or_unknown(gaps);
+}
+
+/* Those that remedies must close. They are known to suffice only in crashq's own broker, for a queue without rules
+ * that has one node, or of whose nodes one has crashed. */
+static unsigned open_gaps(const struct queue_run *of)
+{
+    const struct scenario_queue *queue = &of->scenario->queues[of->queue];
+    struct clients clients = clients_of(of);
+    struct strikes strikes = strikes_of(of);
+    bool one_crash = strikes.count == 1 && strikes.crashed != 0 && queue->replication == REPLICATION_PASSIVE;
+    bool simple = queue->replication == REPLICATION_NONE || strikes.count == 0 || one_crash;
+    bool special = of->scenario->profile != NULL || queue->is_log || scenario_queue_expires(queue) ||
+                   queue->delivery_limit > 0 || queue->syncs_for_confirms || queue->fsync_below_bytes > 0 ||
+                   clients.with_acks > 0;
+    return node_gaps(of) | gap_if(GAP_AUTO_ACK, clients.auto_acking > 0) |
+           gap_if(GAP_NO_CONFIRMS, clients.unconfirmed > 0 && strikes.count > 0) |
+           gap_if(GAP_UNKNOWN, !simple || special);
+}
+
+/* ---- all runs ---- */
+
+static bool has_unroutable_producer(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (scenario->producers[i].queue == SCENARIO_UNROUTABLE)
+            return true;
+    return false;
+}
+
+static void remedies_json(struct json *json, unsigned gaps)
+{
+    g_autoptr(GPtrArray) remedies = g_ptr_array_new();
+    for (enum loss_gap gap = 0; gap < LOSS_GAPS; gap++) {
+        if ((gaps >> gap & 1) == 0)
+            continue;
+        if (loss_gaps[gap].remedy == NULL)
+            return;
+        g_ptr_array_add(remedies, (gpointer)loss_gaps[gap].remedy);
+    }
+    if (remedies->len > 0)
+        json_texts(json, "remedies", remedies);
+}
+
+static void loss_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    unsigned fitting = 0, open = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        struct queue_run of = {scenario, experiment->results->pdata[i], 0};
+        double unexplained = result_value(of.run, "messages.lost_total");
+        if (unexplained > 0 && properties_any(run_violated(experiment, of.run)))
+            return;
+        for (; of.queue < scenario->queue_count && unexplained > 0; of.queue++) {
+            double lost = queue_value(&of, "messages.lost_total");
+            if (!(lost > 0))
+                continue;
+            unexplained -= lost;
+            fitting |= fitting_gaps(&of);
+            open |= open_gaps(&of);
+        }
+        if (unexplained > 0)
+            fitting |= gap_if(has_unroutable_producer(scenario) ? GAP_NO_ROUTE : GAP_UNKNOWN, true);
+    }
+    for (enum loss_gap gap = 0; gap < GAP_UNKNOWN; gap++)
+        if (fitting == gap_if(gap, true))
+            json_string(json, "loss", loss_gaps[gap].key);
+    remedies_json(json, fitting | open);
+}
+
+/* Whether there are duplicates, and all are in active queues whose consumers recognise none. */
+static bool duplicates_are_copies(const struct experiment *experiment)
+{
+    bool found = false;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        struct queue_run of = {experiment->scenario, experiment->results->pdata[i], 0};
+        for (; of.queue < of.scenario->queue_count && result_value(of.run, "messages.duplicated") > 0; of.queue++) {
+            if (!(queue_value(&of, "messages.duplicated") > 0))
+                continue;
+            if (of.scenario->queues[of.queue].replication != REPLICATION_ACTIVE || clients_of(&of).deduplicating > 0)
+                return false;
+            found = true;
+        }
+    }
+    return found;
+}
+
+void reasons_json(struct json *json, const struct experiment *experiment)
+{
+    json_open(json, "reasons", '{');
+    failover_json(json, experiment);
+    if (experiment->scenario->guest == NULL) /* a real program chooses its own settings */
+        loss_json(json, experiment);
+    if (duplicates_are_copies(experiment))
+        json_string(json, "duplicates", "no-dedupe");
+    json_close(json, '}');
+}

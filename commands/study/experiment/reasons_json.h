@@ -1,0 +1,17 @@
+/* Writes the members of result.json from which a report says why harm occurred. */
+#ifndef CRASHQ_STUDY_REASONS_JSON_H
+#define CRASHQ_STUDY_REASONS_JSON_H
+
+#include <stdint.h>
+
+struct experiment;
+struct fault_span;
+struct json;
+
+/* The member `reasons`, which covers all runs. */
+void reasons_json(struct json *json, const struct experiment *experiment);
+/* outages_json.c: the members `fault`, `action` and, unless the span is NULL, `targets`. */
+void fault_members_json(struct json *json, const struct experiment *experiment, uint32_t fault,
+                        const struct fault_span *span);
+
+#endif
