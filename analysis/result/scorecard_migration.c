@@ -176,8 +176,8 @@ static void harm_migrate(struct json_object *entry, double runs)
             open = open || field(harm, "bounds") != NULL;
             score->hits = fmax(score->hits, field_number(harm, "hits"));
         }
-        score->value =
-            score_of_runs(sums[i].row, &sum, &(struct value_range){open, sum, INFINITY}, isnan(sum) ? 0 : 1).value;
+        if (!isnan(sum))
+            score->value = score_of_runs(sums[i].row, &sum, &(struct value_range){open, sum, INFINITY}, 1).value;
     }
     scorecard_put(entry, &card);
 }
