@@ -99,8 +99,7 @@ static void struck_say(struct report *report, struct json_object *entry, const c
                                counted);
     else if (rarest != NULL && any > 0 && any < runs)
         g_string_append_printf(text, ". Bounds do not count the other %.0f", runs - any);
-    if (!report->concluded || counted != runs) /* a note tells only a limit of the conclusion */
-        report_add(report, BLOCK_ANSWER, "%s.", text->str);
+    report_labelled(report, BLOCK_ANSWER, "note", "%s.", text->str)->detail = counted == runs;
 }
 
 /* Of several variants or points, the one with the fewest runs that count speaks for all. */
@@ -124,8 +123,9 @@ static void entries_say(struct report *report, struct json_object *entries, cons
                                                              : g_strdup_printf(" of the least tested %s", noun);
     struck_say(report, fewest, whose);
     if (without > 0)
-        report_add(report, BLOCK_ANSWER, "%u of %u %ss list%s no faults, so %s results say nothing about failures.",
-                   without, count, noun, without == 1 ? "s" : "", without == 1 ? "its" : "their");
+        report_labelled(report, BLOCK_ANSWER, "note",
+                        "%u of %u %ss list%s no faults, so %s results say nothing about failures.", without, count,
+                        noun, without == 1 ? "s" : "", without == 1 ? "its" : "their");
 }
 
 static void left_out_offer(struct json_object *entry, double *most, double *runs)

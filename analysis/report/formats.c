@@ -6,6 +6,7 @@ const struct page_format page_formats[] = {
     {"markdown", ".md", page_markdown, .stories = true},
     {"junit", ".xml", page_junit, .stories = false},
     {"latex", ".tex", page_latex, .stories = true, .labels = true},
+    {"csv", ".csv", page_csv, .scores = true},
     {"text", ".txt", page_text, .stories = true},
     {.name = NULL},
 };

@@ -180,6 +180,12 @@ bool block_is_scorecard(const struct page_block *block)
     return block->kind == BLOCK_TABLE && block->table.scorecards != NULL && !block->detail && !block->page_only;
 }
 
+const char *table_caption(const struct page_block *block)
+{
+    bool lacks = *block->text == '\0' && block->table.scorecards != NULL;
+    return lacks ? "Message loss, availability and latency." : block->text;
+}
+
 const GArray *report_scorecards(const struct report *report)
 {
     const GArray *longest = NULL;
@@ -283,6 +289,14 @@ void column_add(struct page_table *table, char align, const char *head)
 guint page_table_rows(const struct page_table *table)
 {
     return table->cells->len / (guint)MAX(table->aligns->len, 1);
+}
+
+bool table_has_head(const struct page_table *table)
+{
+    for (gsize i = 0; i < table->aligns->len; i++)
+        if (*(const char *)table->cells->pdata[i] != '\0')
+            return true;
+    return false;
 }
 
 void cell_take(struct page_table *table, char *text)

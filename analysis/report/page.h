@@ -114,6 +114,8 @@ GPtrArray *report_reasons(const struct report *report);
 bool block_is_reason(const struct page_block *block);
 /* Whether it is a scorecard that belongs below the conclusion. */
 bool block_is_scorecard(const struct page_block *block);
+/* For pages, in which a scorecard needs a caption too. */
+const char *table_caption(const struct page_block *block);
 /* The longest list of struct scorecard_column in its tables. NULL: it has none. */
 const GArray *report_scorecards(const struct report *report);
 /* The first block with this label, or NULL. */
@@ -143,6 +145,7 @@ void table_omit(struct page_table *table, double rows);
 void cell_tone(struct page_table *table, enum grid_tone tone);
 void row_mark(struct page_table *table, bool harmed); /* after its last cell */
 bool row_is_marked(const struct page_table *table, guint row);
+bool table_has_head(const struct page_table *table);   /* with any word in it */
 guint page_table_rows(const struct page_table *table); /* with the head */
 
 /* Appends a text for an element or an attribute of HTML or XML. */

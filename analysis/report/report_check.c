@@ -42,10 +42,25 @@ static struct json_object *trace_leading(struct json_object *result)
 
 /* ---- counterexamples ---- */
 
+/* " after a power loss": the gravest fault among the stored actions, or "". */
+static const char *fault_words(struct json_object *trace)
+{
+    static const char *const faults[][2] = {{" wiped( |$)", " after the loss of a disk"},
+                                            {" power( |$)", " after a power loss"},
+                                            {"^crash | cut [0-9]", " after a crash"},
+                                            {"^break ", " after a broken connection"}};
+    g_autoptr(GPtrArray) actions = field_texts(trace, "actions");
+    for (size_t i = 0; i < G_N_ELEMENTS(faults); i++)
+        for (guint at = 0; at < actions->len; at++)
+            if (g_regex_match_simple(faults[i][0], actions->pdata[at], G_REGEX_RAW, 0))
+                return faults[i][1];
+    return "";
+}
+
 static void found_add(const struct subject *subject, struct json_object *trace)
 {
     bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
-    const char *why = "";
+    const char *why = field(trace, "promised") != NULL ? ", although the configuration promises it" : "";
     if (!violation)
         why = unpromised ? ", which this configuration does not promise"
                          : " where this configuration does not promise it";
@@ -53,17 +68,18 @@ static void found_add(const struct subject *subject, struct json_object *trace)
         why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));
     if (harm.severity != SEVERITY_NONE)
-        report_harm(subject->report, harm.severity, "%s%s.", harm.sentence,
-                    violation ? "" : ", and this configuration permits it");
-    if (!trace_is_bug(trace))
-        report_labelled(subject->report, BLOCK_ANSWER, violation ? "VIOLATED" : "finding", "%s can break%s",
-                        field_text(trace, "property"), why);
-    else if (field(trace, "failed_check") == NULL)
-        report_labelled(subject->report, BLOCK_ANSWER, "BUG", "a check in the code fails");
+        report_harm(subject->report, harm.severity, "%s%s.", harm.sentence, fault_words(trace));
+    g_autofree char *place =
+        g_strdup_printf(" at %s:%s: '%s'", field_text(trace, "failed_check.file"),
+                        field_text(trace, "failed_check.line"), field_text(trace, "failed_check.fact"));
+    if (trace_is_bug(trace))
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "a check in the code fails%s",
+                        field(trace, "failed_check") != NULL ? place : "");
+    else if (violation)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s can break%s", field_text(trace, "property"), why);
     else
-        report_labelled(subject->report, BLOCK_ANSWER, "BUG", "a check in the code fails at %s:%s: '%s'",
-                        field_text(trace, "failed_check.file"), field_text(trace, "failed_check.line"),
-                        field_text(trace, "failed_check.fact"));
+        report_labelled(subject->report, BLOCK_ANSWER, "finding", "%s can break%s", field_text(trace, "property"), why)
+            ->detail = harm.severity != SEVERITY_NONE;
 }
 
 char *actions_words(const char *text)
@@ -303,7 +319,7 @@ static void outcome_add(const struct subject *subject, const char *outcome)
     struct json_object *property;
     for (guint i = 0; (property = field_item(subject->result, "properties", i)) != NULL; i++)
         if (g_str_equal(outcome, field_is(property, "broken", "true")  ? "broken"
-                                 : field_number(property, "steps") > 0 ? "held"
+                                 : field_number(property, "steps") > 0 ? "passed"
                                                                        : "untested"))
             g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", field_text(property, "name"));
     if (names->len > 0)
@@ -312,29 +328,20 @@ static void outcome_add(const struct subject *subject, const char *outcome)
 
 /* ---- the conclusion ---- */
 
-/* Returns the words of the verdict. `last` is the last trace, or NULL. */
-static const char *conclusion_add(const struct subject *subject, struct json_object *last)
+/* found_add() has given the reason of a failure. `last` is the last trace, or NULL. */
+static void conclusion_add(const struct subject *subject, struct json_object *last)
 {
     struct report *report = subject->report;
-    struct json_object *result = subject->result;
-    if (trace_is_bug(last)) {
+    enum outcome_kind outcome = result_outcome(subject->result);
+    bool complete = field_is(subject->result, "complete", "true");
+    const char *covered = complete ? "no promise breaks in any schedule within the bounds"
+                                   : "no promise breaks in the covered schedules; others are not ruled out";
+    if (trace_is_bug(last))
         report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
-        return "BUG in crashq";
-    }
-    if (result_outcome(result) == OUTCOME_FAILED) {
-        report_add(report, BLOCK_ANSWER, "The search found a violation: %s can break%s.", field_text(last, "property"),
-                   field(last, "expected") == NULL      ? ""
-                   : field_is(last, "expected", "true") ? ", although the scenario expects it to hold"
-                                                        : ", although the configuration promises it");
-        return "VIOLATED";
-    }
-    bool complete = field_is(result, "complete", "true"), held = result_outcome(result) == OUTCOME_HELD;
-    if (!held && !complete && field_count(result, "covered") == 0)
-        return "VACUOUS";
-    report_add(report, BLOCK_ANSWER, "No promised property breaks in %s.%s",
-               complete ? "any schedule within the bounds" : "the covered schedules. Others are not ruled out",
-               last != NULL ? " Other properties can break." : "");
-    return !held ? "VACUOUS" : complete ? "held; the search is complete" : "held in the covered schedules";
+    else if (outcome == OUTCOME_HELD)
+        pass_reason_add(report, covered);
+    else if (outcome == OUTCOME_UNTESTED && (complete || field_count(subject->result, "covered") > 0))
+        report_labelled(report, BLOCK_ANSWER, "note", "%s", covered);
 }
 
 /* The texts of a list in the result, as words; NULL: it is empty. */
@@ -351,16 +358,19 @@ static void left_out_add(const struct subject *subject)
     g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
     g_autofree char *expectations = listed_words(subject->result, "expectations_left_out", "'");
     bool decides = result_outcome(subject->result) == OUTCOME_UNTESTED;
+    bool failed = result_outcome(subject->result) >= OUTCOME_FAILED;
     if (faults != NULL)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "In place of %s, the check tries the kinds of faults in its bounds, at any moment. "
-                   "It kills no client, and each node that fails counts as one fault.",
-                   faults);
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "In place of %s, the check tries the kinds of faults in its bounds, at any moment. "
+                        "It kills no client, and each node that fails counts as one fault.",
+                        faults)
+            ->detail = failed;
     if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
         report_add(
             subject->report, BLOCK_ANSWER,
             "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
-            expectations);
+            expectations)
+            ->detail = failed;
     for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
         report_case(subject->report, decides ? OUTCOME_UNTESTED : OUTCOME_SKIPPED,
                     "untested, because a check tests only losses before a delivery", "expect %s",
@@ -378,22 +388,18 @@ void report_of_check(struct subject *subject)
         if (trace != trace_leading(result))
             report_details_from(report, first);
     }
-    const char *verdict = conclusion_add(subject, last);
+    conclusion_add(subject, last);
     left_out_add(subject);
     report_add(report, BLOCK_SECTION, "Coverage")->page_only = true;
     rounds_add(subject);
     load_add(subject);
     outcome_add(subject, "broken");
-    outcome_add(subject, "held");
+    outcome_add(subject, "passed");
     outcome_add(subject, "untested");
     report_labelled(
         report, BLOCK_TEXT, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
         field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
         ->detail = true;
-    g_autofree char *left_out =
-        result_outcome(result) < OUTCOME_FAILED ? listed_words(result, "expectations_left_out", "'") : NULL;
-    report_labelled(report, BLOCK_TEXT, "verdict", "%s%s%s", verdict, left_out != NULL ? "; not tested: " : "",
-                    left_out != NULL ? left_out : "");
     bounds_add(subject);
     property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);

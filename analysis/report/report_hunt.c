@@ -39,18 +39,31 @@ static void reduced_add(const struct subject *subject, const char *cause, guint 
     subject_close(&run);
 }
 
-static void answers_add(const struct subject *subject, double failed, double undecided, const GPtrArray *causes)
+static void reason_add(const struct subject *subject, double failed, double undecided, const GPtrArray *causes)
 {
     struct report *report = subject->report;
-    double runs = field_number(subject->result, "runs");
     g_autofree char *list = list_words(causes);
-    report_add(report, BLOCK_ANSWER, "%.0f of %.0f seeds failed, from seed %s on.", failed, runs,
-               field_text(subject->result, "seed"));
+    g_autofree char *count = g_strdup_printf("%.0f of %s seeds failed", failed, field_text(subject->result, "runs"));
+    if (failed > 0)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s: %s", count, list);
+    else if (result_outcome(subject->result) == OUTCOME_HELD)
+        pass_reason_add(report, count);
+    else
+        report_add(report, BLOCK_ANSWER, "%s.", count);
+    if (undecided > 0 && failed == 0 && field(subject->result, "vacuous") == NULL)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%.0f seed%s gave no verdict; the table tells why", undecided,
+                        plural_ending(undecided));
+    else if (undecided > 0)
+        report_add(report, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
+}
+
+static void answers_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    seeds_origin_add(subject, "seed");
     if (field(subject->result, "rounds") != NULL)
         origin_add(subject, "%s round%s of faults in each", field_text(subject->result, "rounds"),
                    plural_ending(field_number(subject->result, "rounds")));
-    if (causes->len > 0)
-        report_add(report, BLOCK_ANSWER, "The cause%s: %s.", plural_ending(causes->len), list);
     struct json_object *group;
     for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL && i < REDUCED_MAX; i++) {
         g_autofree char *mismatch = mismatch_words(group);
@@ -58,8 +71,6 @@ static void answers_add(const struct subject *subject, double failed, double und
             report_add(report, BLOCK_ANSWER, "Seed %s: %s. %s", field_text(group, "first"), field_text(group, "cause"),
                        mismatch);
     }
-    if (undecided > 0)
-        report_add(report, BLOCK_ANSWER, "%.0f seed%s gave no verdict.", undecided, plural_ending(undecided));
     double testing = field_number(subject->result, "runs_testing_all");
     if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject))
         report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
@@ -115,27 +126,22 @@ static void drawn_harms_add(const struct subject *subject)
     struct report *report = subject->report;
     struct json_object *risk = field(subject->result, "at_risk");
     const struct harm_kind *worst = NULL;
-    for (guint i = 0; i < report->blocks->len; i++) {
-        struct page_block *block = report->blocks->pdata[i];
-        block->leads = block->kind == BLOCK_ANSWER;
-    }
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
         if (!(harm_seeds(risk, kind) > 0))
             continue;
         if (worst == NULL)
             report_add(report, BLOCK_SECTION, "Harm with the drawn settings")->detail = true;
         worst = worst == NULL || kind->severity > worst->severity ? kind : worst;
-        report->severities |= 1U << kind->severity;
         report_add(report, BLOCK_TEXT, "%s in %.0f of %s seeds.", kind->sentence, harm_seeds(risk, kind),
                    field_text(risk, "runs"));
     }
     g_autofree char *harm = worst == NULL ? g_strdup(risk == NULL ? " This result does not record the harm." : "")
                                           : g_strdup_printf(" %s in %.0f of %s seeds.", worst->sentence,
                                                             harm_seeds(risk, worst), field_text(risk, "runs"));
-    report_harm(report, worst != NULL ? worst->severity : SEVERITY_NONE,
-                "A swarm also draws settings that permit harm, so only a broken promise or a failed expectation "
-                "fails a seed.%s",
-                harm);
+    report_add(report, BLOCK_ANSWER,
+               "A swarm also draws unsafe settings, so only a broken promise or a failed expectation "
+               "fails a seed.%s",
+               harm);
 }
 
 static void missed_add(const struct subject *subject, const GPtrArray *marks)
@@ -181,7 +187,7 @@ void report_of_hunt(struct subject *subject)
     if (field_count(subject->result, "causes") > 0)
         report_add(report, BLOCK_SECTION, "Causes");
     struct page_table *table =
-        report_table(report, "Seeds that did not hold, by their cause:", "n:seeds|n:first seed|t:cause");
+        report_table(report, "Seeds that did not pass, by their cause:", "n:seeds|n:first seed|t:cause");
     for (guint i = 0; (group = field_item(subject->result, "causes", i)) != NULL; i++) {
         const char *cause = field_text(group, "cause");
         bool fails = hunt_cause_outcome(cause) == OUTCOME_FAILED;
@@ -199,13 +205,14 @@ void report_of_hunt(struct subject *subject)
         if (fails && causes->len <= REDUCED_MAX)
             reduced_add(subject, cause, causes->len);
     }
-    answers_add(subject, failed, undecided, causes);
+    answers_add(subject);
     branches_add(subject);
     checks_add(subject);
     if (hunt_is_swarm(subject))
         drawn_harms_add(subject);
     else
         harms_add(subject);
+    reason_add(subject, failed, undecided, causes);
     if (failed == 0) /* it qualifies a verdict that held */
         later_losses_answer_add(subject);
     idle_answer_add(subject);

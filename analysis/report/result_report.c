@@ -10,6 +10,7 @@
 #include "analysis/result/result.h"
 #include "analysis/result/scorecard.h"
 #include "models/base/check.h"
+#include "sim/scenario/evidence.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/stored_tree.h"
 #include "sim/scenario/text_file.h"
@@ -169,6 +170,14 @@ void answers_copy(const struct subject *subject, const char *path, enum statemen
     }
 }
 
+void pass_reason_add(struct report *report, const char *reason)
+{
+    if (report_severity(report) >= SEVERITY_UNFINISHED)
+        report_labelled(report, BLOCK_ANSWER, "note", "%s", reason);
+    else
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s", reason);
+}
+
 void origin_add(const struct subject *subject, const char *format, ...)
 {
     va_list arguments;
@@ -200,7 +209,10 @@ static void head_write(const struct subject *subject, const struct report_kind *
         origin_add(subject, "%s", report->runs);
     }
     report->title = g_strdup(field_text(result, "scenario"));
-    report->verdict = g_strdup(field_text(result, "verdict"));
+    report->verdict = field_is(result, "verdict", LIVE_NOT_JUDGED) ? NULL : g_strdup(field_text(result, "verdict"));
+    report->stamp = g_strconcat("crashq ", field_text(result, "crashq"),
+                                runs == 1 && field(result, "fingerprint") != NULL ? " · fingerprint " : NULL,
+                                field_text(result, "fingerprint"), NULL);
     if (runs < asked || field_is(result, "unfinished", "true")) {
         g_autofree char *of = runs < asked ? g_strdup_printf(" of %.0f", asked) : g_strdup("");
         const struct page_block *early =
@@ -208,10 +220,9 @@ static void head_write(const struct subject *subject, const struct report_kind *
                        runs < asked ? "" : "early, ", runs, of);
         report_case(report, OUTCOME_UNTESTED, early->text, "all runs finished");
     }
-    if (field(result, "stopped") != NULL)
-        report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", field_text(result, "stopped"));
     if (field(result, "evidence") != NULL && result_kind(result) != RESULT_LIVE)
-        report_labelled(report, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"));
+        report_labelled(report, BLOCK_ANSWER, "evidence", "%s", field_text(result, "evidence"))->detail =
+            field_count(result, "doubts") > 0;
     answers_copy(subject, "doubts", STATEMENT_DOUBT, "");
     report->unmodelled = field_is(result, "unmodelled", "true");
     struct json_object *note;
@@ -291,18 +302,78 @@ static void ask_add(const struct subject *subject)
     report_labelled(subject->report, BLOCK_CODE, "real", "%s", line->str);
 }
 
-/* The stored verdict is a case of its own, so a failed result always fails in CI. Its message is the first statement
- * before their ranking, which names the failure. */
+static bool report_says(const struct report *report, const char *text)
+{
+    g_auto(GStrv) lines = report_conclusion(report);
+    g_autofree char *conclusion = g_strjoinv("\n", lines);
+    return strstr(conclusion, text) != NULL;
+}
+
+/* Tells why the runs have not decided, unless the builder has done so. */
+static void gaps_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
+    const char *vacuous = field_text(subject->result, "vacuous"), *stopped = field_text(subject->result, "stopped");
+    if (report_verdict(report) == &outcome_rows[OUTCOME_UNTESTED] && report_find(report, "verdict") == NULL)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s", *vacuous != '\0' ? vacuous : stopped);
+    if (!report_says(report, stopped))
+        report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", stopped);
+}
+
+/* Keeps the lines that can change a decision, and each of them once. */
+static void notes_prune(struct report *report)
+{
+    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < report->blocks->len;) {
+        struct page_block *block = report->blocks->pdata[i];
+        block->detail = block->detail || g_str_equal(block->text, EVIDENCE_NO_PROFILE);
+        if (block->kind == BLOCK_ANSWER && !block->detail && g_hash_table_contains(told, block->text)) {
+            g_ptr_array_remove_index(report->blocks, i);
+            continue;
+        }
+        if (block->kind == BLOCK_ANSWER && !block->detail)
+            g_hash_table_add(told, block->text);
+        i++;
+    }
+}
+
+/* One note names the doubtful figures, and the reasons become details. A doubt reads "Doubtful: FIGURE. REASON". */
+static void doubts_join(struct report *report)
+{
+    g_autoptr(GPtrArray) figures = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
+        const char *figure = block->text + (block->label == NULL ? strcspn(block->text, " ") : 0);
+        const char *end = block->role == STATEMENT_DOUBT ? strstr(figure, ". ") : NULL;
+        if (end == NULL)
+            continue;
+        g_autofree char *name = g_strchug(g_strndup(figure, (gsize)(end - figure)));
+        block->detail = true;
+        if (!g_ptr_array_find_with_equal_func(figures, name, g_str_equal, NULL))
+            g_ptr_array_add(figures, g_steal_pointer(&name));
+    }
+    if (figures->len == 0)
+        return;
+    g_ptr_array_add(figures, NULL);
+    g_autofree char *list = g_strjoinv("; ", (char **)figures->pdata);
+    report_labelled(report, BLOCK_ANSWER, "note", "the real broker may differ in: %s", list)->role = STATEMENT_CAVEAT;
+}
+
+/* The stored verdict is a case of its own, so a failed result always fails in CI. */
 static void tail_write(const struct subject *subject)
 {
     struct report *report = subject->report;
+    gaps_add(subject);
     struck_answer_add(subject);
     revision_note_add(subject);
+    if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
+        report_labelled(report, BLOCK_ANSWER, "note",
+                        "These are the numbers that crashq %s stored. crashq %s may measure others.",
+                        field_text(subject->result, "crashq"), CRASHQ_VERSION);
+    notes_prune(report);
+    doubts_join(report);
     ask_add(subject);
     next_command_add(subject, "report", "", "report.html");
-    report->stamp = g_strconcat("crashq ", field_text(subject->result, "crashq"), NULL);
-    if (result_outcome(subject->result) == OUTCOME_UNTESTED && report_find(report, "verdict") == NULL)
-        report_labelled(report, BLOCK_TEXT, "verdict", "%s", field_text(subject->result, "vacuous"));
     report_case(report, verdict_outcome(report->verdict), report_headline(report), "verdict");
     if (report->unmodelled && result_outcome(subject->result) == OUTCOME_HELD)
         report_case(report, OUTCOME_SKIPPED, "doubtful for the real broker, which has a rule that crashq lacks",
@@ -315,9 +386,6 @@ static void tail_write(const struct subject *subject)
                         "a variant broke a promise; the exit status is 0, because only 'expect' fails a comparison");
     }
     report_rank(report);
-    if (!field_is(subject->result, "crashq", CRASHQ_VERSION))
-        report_add(report, BLOCK_ANSWER, "These are the numbers that crashq %s stored. crashq %s may measure others.",
-                   field_text(subject->result, "crashq"), CRASHQ_VERSION);
 }
 
 static void subject_write(struct subject *subject)

@@ -61,7 +61,7 @@ struct subject {
     int *status;             /* of the whole report; see subject_fail() */
 };
 
-/* Continues the line below the title, such as with "seed 4". */
+/* Continues the line of the title, such as with "seed 4". */
 void origin_add(const struct subject *subject, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 /* Adds the seeds of all runs, of which the first one is at this path. */
@@ -97,6 +97,9 @@ void repeat_add(const struct subject *subject, GString *line);
 /* Adds the line "next  crashq COMMAND DIRECTORY/INSIDE ARGUMENT", unless the report has one or wishes.directory is
  * NULL. `inside` and `argument` can be "". Without this line, a report ends with the command for its report. */
 void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument);
+/* The reason why a search has held. After a statement about lost or undelivered messages, PASS would seem to deny it.
+ * The reason then becomes a note, and the report shows no verdict. */
+void pass_reason_add(struct report *report, const char *reason);
 /* Adds each text of a list in result.json as a statement of the conclusion. */
 void answers_copy(const struct subject *subject, const char *path, enum statement_role role, const char *before);
 

@@ -83,12 +83,13 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
                            folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
                            number);
-    markup_append(out, *block->text == '\0' && table->scorecards != NULL ? "Scorecard." : block->text);
+    markup_append(out, table_caption(block));
     g_string_append_printf(
         out, "</%s>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
         caption, number);
     for (guint row = 0; row < rows; row++) {
-        row_write(out, table, row);
+        if (row > 0 || table_has_head(table))
+            row_write(out, table, row);
         g_string_append(out, row == 0 ? "</thead><tbody>\n" : "");
     }
     g_string_append(out, folded ? "</tbody></table></div>\n" : "</tbody></table></div></div>\n");

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/page.h"
+#include "analysis/report/scorecard_table.h"
 #include "analysis/text/range_notation.h"
 #include "sim/scenario/text_file.h"
 
@@ -266,8 +266,10 @@ static void float_write(GString *out, const struct page_table *table, guint firs
     for (gsize column = 0; column < table->aligns->len; column++)
         g_string_append_printf(out, "p{\\dimexpr\\linewidth*%u/%u-2\\tabcolsep}", widths[column], sum + 1);
     g_string_append(out, "}\n\\toprule\n");
-    row_write(out, table, 0);
-    g_string_append(out, "\\midrule\n");
+    if (table_has_head(table)) {
+        row_write(out, table, 0);
+        g_string_append(out, "\\midrule\n");
+    }
     for (guint row = first; row < end; row++)
         row_write(out, table, row);
     g_string_append(out, "\\bottomrule\n\\end{tabular}\n");
@@ -279,10 +281,17 @@ static void float_write(GString *out, const struct page_table *table, guint firs
     g_string_append_printf(out, "\\end{%s}\n", environment);
 }
 
+static bool has_intervals(const GArray *scorecards)
+{
+    return scorecards != NULL && scorecards->len > 0 &&
+           g_array_index(scorecards, struct scorecard_column, 0).card.runs > 1;
+}
+
 static void report_write(GString *out, const struct report *report)
 {
     text_write(out, "\n% ", report->title, "\n");
-    text_write(out, "% ", report->origin, "\n");
+    g_autofree char *origin = g_strjoin(" · ", report->origin, report->stamp, NULL);
+    text_write(out, "% ", origin, "\n");
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
         const struct page_block *next = i + 1 < report->blocks->len ? report->blocks->pdata[i + 1] : NULL;
@@ -290,6 +299,9 @@ static void report_write(GString *out, const struct report *report)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
+        if (has_intervals(block->table.scorecards))
+            g_string_prepend(notes, "Means over the runs ± their 95 % confidence interval; for latencies, medians with "
+                                    "that interval in brackets. ");
         g_autofree char *study = study_words(report, block);
         g_autofree char *caption =
             g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);

@@ -70,10 +70,10 @@ static void place_print(enum key_place place)
 static void ending_print(void)
 {
     printf(".SH EXIT STATUS\n");
-    entry_print("0", "All expectations and promised properties held.");
-    entry_print("1", "An expectation or a promised property was violated.");
+    entry_print("0", "PASS: no expectation failed, and no promise broke.");
+    entry_print("1", "FAIL: an expectation failed, or a promise broke.");
     entry_print("2", "The command line or an input file is wrong; nothing was run.");
-    entry_print("3", "Vacuous: something was not tested. The output names it.");
+    entry_print("3", "UNSURE: something was not tested. The output says what would decide.");
     entry_print("4", "Input or output error.");
     entry_print("70", "Internal error.");
     entry_print("130", "Interrupted.");

@@ -313,8 +313,7 @@ char *evidence_text(const struct scenario *scenario)
 {
     if (scenario->model != MODEL_BROKER)
         return g_strdup("describes only this model");
-    return g_strdup(scenario->evidence ? scenario->evidence->line
-                                       : EVIDENCE_OWN_BROKER "; 'profile:' chooses a real one");
+    return g_strdup(scenario->evidence ? scenario->evidence->line : EVIDENCE_NO_PROFILE);
 }
 
 char *evidence_short_text(const struct scenario *scenario)

@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario.h"
 
 #define EVIDENCE_OWN_BROKER "describes only crashq's own broker"
+#define EVIDENCE_NO_PROFILE EVIDENCE_OWN_BROKER "; 'profile:' chooses a real one"
 /* Begins the stored line if the profile's broker lacks a setting. evidence_lack() follows. */
 #define EVIDENCE_PROFILE_DENIED EVIDENCE_OWN_BROKER ", because "
 

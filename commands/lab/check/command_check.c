@@ -54,8 +54,7 @@ static double checked_elapsed(const struct checked *checked)
 }
 
 /* The labels of the lines that a check with --verbose prints while it runs. */
-static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", "VIOLATED", "BUG",
-                                                                                      NULL};
+static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", NULL};
 
 static bool block_is_one_of(const struct page_block *block, const char *const *labels)
 {
@@ -90,9 +89,10 @@ static void check_covered(void *context, G_GNUC_UNUSED const struct check_round 
     news_print(context, round_labels);
 }
 
-static void check_found(void *context, G_GNUC_UNUSED const struct check_trace *trace)
+static void check_found(void *context, const struct check_trace *trace)
 {
-    news_print(context, trace_labels);
+    if (!trace->stops) /* otherwise the verdict follows at once */
+        news_print(context, trace_labels);
 }
 
 /* ---- results ---- */
@@ -145,6 +145,20 @@ gboolean checked_write(const struct checked *checked, const struct output_option
     return result_write(output, directory, files, count, recordings);
 }
 
+/* Whether a power loss took a message that crashq's own broker had confirmed before its fsync. With several nodes or
+ * queues, the cause can be another one. */
+static bool lacks_fsync(const struct checked *checked, const struct check_trace *trace)
+{
+    const struct scenario *scenario = checked->scenario;
+    if (trace->property != PROPERTY_DURABILITY || scenario->profile != NULL || checked->shape->node_count != 1 ||
+        scenario->queue_count != 1 || !scenario->queues[0].durable || fsync_before_confirm(scenario->queues[0].fsync))
+        return false;
+    for (uint32_t i = 0; i < trace->length; i++)
+        if (trace->actions[i].power)
+            return trace->actions[i].torn != TORN_WIPED;
+    return false;
+}
+
 /* Prints the report without the lines of news_print(). `directory` is NULL if it was not written. */
 static void check_print(const struct checked *checked, const char *json, const char *directory, bool verbose)
 {
@@ -155,11 +169,14 @@ static void check_print(const struct checked *checked, const char *json, const c
         command_add(replay, "", directory);
     struct report *report = report_of_json(
         json, (struct page_wishes){.verbose = verbose, .repeat = replays ? replay->str : NULL, .directory = directory});
-    report->continues = verbose && result->round_count + result->trace_count > 0;
+    report->continues = verbose && (result->round_count > 0 || (result->trace_count > 0 && !result->traces[0].stops));
     for (guint i = 0; verbose && i < report->blocks->len; i++) {
         struct page_block *block = report->blocks->pdata[i];
         block->page_only |= block_is_one_of(block, round_labels) || block_is_one_of(block, trace_labels);
     }
+    for (uint32_t i = 0; i < result->trace_count; i++)
+        if (lacks_fsync(checked, &result->traces[i]))
+            report_add(report, BLOCK_TEXT, "The queue confirms a message before it is on disk. Set 'fsync: each'.");
     report_labelled(report, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
                      (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
         ->detail = true;

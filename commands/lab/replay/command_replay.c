@@ -65,7 +65,7 @@ static int replay_main(const void *parsed)
 }
 
 static const char about[] =
-    "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same violation "
+    "Repeats the repro.yaml that 'crashq run' or 'crashq check' wrote, and reports whether the same failure "
     "occurs.\n"
     "RESULT is that file or its directory. Of a comparison, give the directory of one variant.\n"
     "A reproducer of another release is repeated with today's simulation. If its actions no longer apply, replay\n"
@@ -74,7 +74,7 @@ static const char about[] =
     "A result of a real broker boots that broker again. With --broker or --broker-dir, another broker or version\n"
     "runs the stored scenario and seed, and the exit status is its verdict.\n"
     "\n"
-    "The exit status is that of the original. If the outcome differs, it is 1 after a violation, and otherwise 3.";
+    "The exit status is that of the original. If the outcome differs, it is 1 after a failure, and otherwise 3.";
 
 #define OPTIONS struct replay_options
 static const struct option_row rows[] = {

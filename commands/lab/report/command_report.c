@@ -4,6 +4,7 @@
 #include "analysis/measures/censored_words.h"
 #include "analysis/report/report.h"
 #include "analysis/text/range_notation.h"
+#include "analysis/text/score_rows.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/report/report.h"
 
@@ -90,6 +91,9 @@ static char *cell_labelled(struct drawing *drawing, const GRegex *names, const s
     g_ptr_array_add(head, NULL);
     if (setting)
         return setting_words(drawing, (const char *const *)head->pdata, index);
+    for (const struct score_row *row = score_rows; table->scorecards != NULL && row < score_rows + SCORE_ROWS; row++)
+        if (g_str_equal(cell, row->name) && figure_label(drawing, row->path) != row->path)
+            return g_strdup(figure_label(drawing, row->path));
     char *phrase = figure_phrase(drawing, cell);
     if (names == NULL || !g_str_equal(phrase, cell))
         return phrase;
@@ -116,7 +120,7 @@ static char *caption_labelled(const struct drawing *drawing, const char *caption
 static bool table_has_bound(const struct page_table *table)
 {
     for (gsize i = table->aligns->len; i < table->cells->len; i++)
-        if (table->aligns->str[i % table->aligns->len] == 'n' &&
+        if ((table->aligns->str[i % table->aligns->len] == 'n' || table->scorecards != NULL) &&
             (strstr(table->cells->pdata[i], RANGE_AT_LEAST " ") != NULL ||
              strstr(table->cells->pdata[i], RANGE_AT_MOST " ") != NULL))
             return true;
@@ -182,7 +186,7 @@ static void tables_label(struct report *report, const char *directory)
         }
         g_ptr_array_unref(block->table.cells);
         block->table.cells = cells;
-        g_autofree char *plain = block->text, *caption = caption_labelled(&drawing, plain);
+        g_autofree char *plain = block->text, *caption = caption_labelled(&drawing, table_caption(block));
         block->text = g_strconcat(caption, warns ? " " : NULL, faults, NULL);
         if (table_has_bound(&block->table))
             bounds_note_add(report, i, bounds);
@@ -209,6 +213,12 @@ static int reports_read(GPtrArray *reports, const struct report_options *options
             return cli_interrupted() ? EXIT_INTERRUPTED : status;
         if (!whole && (status = report_keep_measures(report, directories->pdata[i], options->measure)) != EXIT_HELD)
             return status;
+        if (format->scores && report_scorecards(report) == NULL) {
+            cli_say(stderr,
+                    "crashq: %s has no scorecard for a CSV file. Runs, comparisons, sweeps and tunings have one\n",
+                    (const char *)directories->pdata[i]);
+            return EXIT_USAGE;
+        }
         if (format->labels)
             tables_label(report, directories->pdata[i]);
     }
@@ -224,11 +234,22 @@ static int report_write(const struct report_options *options)
     const struct page_format *format = format_choose(options->as == NULL && file == NULL ? "text" : options->as, file);
     if (format == NULL || (file != NULL && !output_is_usable(file)))
         return EXIT_USAGE;
+    if (format->scores && options->measure != NULL) {
+        cli_say(stderr, "crashq: a CSV report has the scorecard, so leave out --measure. runs.csv has all measures\n");
+        return EXIT_USAGE;
+    }
     g_autoptr(GPtrArray) reports = g_ptr_array_new_with_free_func(report_free);
     g_autoptr(GString) text = g_string_new(NULL);
     int status = reports_read(reports, options, format);
     if (status != EXIT_HELD)
         return status;
+    if (file == NULL && format->write == page_text) { /* perhaps for a terminal */
+        while (reports->len > 0) {
+            report_print(g_ptr_array_steal_index(reports, 0));
+            cli_print(reports->len > 0 ? "\n" : "");
+        }
+        return EXIT_HELD;
+    }
     if (!format->write(text, reports))
         return EXIT_IO;
     if (file == NULL)
@@ -261,15 +282,15 @@ static const char about[] =
     "outages with their causes, the story of the first lost message, tables, and the command that repeats it.\n"
     "\n"
     "HTML is one file that needs no network. For a run, it has a player that shows the cluster. Markdown is for\n"
-    "pull requests, LaTeX has the tables for a paper, and JUnit XML is for CI. For a PDF, print the HTML page. The\n"
-    "exit status is 0 if the report was written, whatever the verdicts are.";
+    "pull requests, LaTeX has the tables for a paper, CSV has the scorecard, and JUnit XML is for CI. For a PDF,\n"
+    "print the HTML page. The exit status is 0 if the report was written, whatever the verdicts are.";
 
 #define OPTIONS struct report_options
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
-    {"output", "FILE", "FILE.html, FILE.md, FILE.xml, FILE.tex or FILE.txt (default: standard output)", STRING(output),
-     .letter = 'o'},
-    {"as", "FORMAT", "such as html, markdown, junit, latex or text (default: by the name of the file, or text)",
+    {"output", "FILE", "FILE.html, FILE.md, FILE.xml, FILE.tex, FILE.csv or FILE.txt (default: standard output)",
+     STRING(output), .letter = 'o'},
+    {"as", "FORMAT", "html, markdown, junit, latex, csv or text (default: by the name of the file, or text)",
      STRING(as), .word_at = format_name_at},
     {"measure", "PATH,...", "write the conclusion and only one table, of these measures", STRING(measure)},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
@@ -278,7 +299,7 @@ static const struct option_row rows[] = {
 
 const struct command command_report = {
     .name = "report",
-    .line = "write results as one page, as Markdown, LaTeX or JUnit XML",
+    .line = "write results as one page, as Markdown, LaTeX, CSV or JUnit XML",
     .about = about,
     OPTION_TABLE(rows),
     .run = report_main,

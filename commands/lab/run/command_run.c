@@ -218,7 +218,7 @@ static const char about[] =
     "\n"
     "The results are written to out/NAME-SEED, and out/latest is a link to the newest ones: result.json,\n"
     "timeline.csv, faults.csv, repro.yaml for 'crashq replay', and runs.csv if there are several runs. With several\n"
-    "runs, repro.yaml repeats the first run that violated something, otherwise the first run. --runs and --set\n"
+    "runs, repro.yaml repeats the first run that failed, otherwise the first run. --runs and --set\n"
     "become part of the directory's name, as in out/NAME-1-runs-30-set-1f0c83d2.\n"
     "\n"
     "With --vary, or with 'vary:' in the scenario, it runs all combinations of the given values with the same seeds,\n"

@@ -14,6 +14,15 @@ static struct page_block *leading(struct page_block *block)
     return block;
 }
 
+/* A part of the audit gives a reason for the verdict if it has the same outcome. */
+static void judged_add(const struct subject *subject, enum outcome_kind outcome, const char *text)
+{
+    if (outcome == result_outcome(subject->result))
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", text);
+    else
+        leading(report_add(subject->report, BLOCK_ANSWER, "Besides, %s.", text));
+}
+
 /* The first texts of a list, with "; " between them. */
 static char *texts_words(struct json_object *list, guint most)
 {
@@ -78,11 +87,9 @@ static void limits_answers_add(const struct subject *subject)
                            "Parts of the files were guessed, not read or not simulated: %s.", unread));
     if (field_is(result, "imported.has_queues", "false"))
         leading(report_add(subject->report, BLOCK_ANSWER, "The files have no queue, so the audit tests an example."));
-    for (guint i = 0; i < shown; i++) {
-        g_autofree char *verdict = g_ascii_strup(field_text(field_item(result, "problem_verdicts", i), ""), -1);
-        leading(report_add(subject->report, BLOCK_ANSWER, "%s: %s.", *verdict != '\0' ? verdict : "Problem",
-                           field_text(field_item(result, "problems", i), "")));
-    }
+    for (guint i = 0; i < shown; i++)
+        judged_add(subject, verdict_outcome(field_text(field_item(result, "problem_verdicts", i), "")),
+                   field_text(field_item(result, "problems", i), ""));
     if (shown < problems)
         leading(report_add(subject->report, BLOCK_ANSWER, "%u more runs have a problem.", problems - shown));
 }
@@ -110,14 +117,14 @@ static void gate_answer_add(const struct subject *subject)
     g_autofree char *harms = texts_words(field(gate, "fail_on"), G_MAXUINT);
     g_autofree char *reasons = texts_words(field(gate, "undecided"), STATEMENTS_MAX);
     g_autoptr(GString) text = g_string_new(NULL);
-    g_string_printf(text, "The gate (%s) ", g_strdelimit(harms, ";", ','));
+    g_string_printf(text, "the gate (%s) ", g_strdelimit(harms, ";", ','));
     if (failed > 0)
-        g_string_append_printf(text, "FAILS on %u %srisk%s: ", failed, new, plural_ending(failed));
+        g_string_append_printf(text, "found %u %srisk%s: ", failed, new, plural_ending(failed));
     else if (*reasons != '\0')
-        g_string_append_printf(text, "CANNOT PASS, because %s", reasons);
+        g_string_append_printf(text, "cannot decide, because %s", reasons);
     else
         g_string_append_printf(
-            text, "passes: it found no %srisk%s", new,
+            text, "found no %srisk%s", new,
             field_is(subject->result, "imported.nodes_guessed", "true") ? " with the assumed number of nodes" : "");
     for (guint i = 0; i < shown && (failure = field_item(gate, "failed", i)) != NULL; i++) {
         g_autofree char *words = gate_failure_words(failure);
@@ -127,8 +134,8 @@ static void gate_answer_add(const struct subject *subject)
         g_string_append_printf(text, "; and %u more", failed - shown);
     if (field_number(gate, "known") > 0)
         g_string_append_printf(text, ". The baseline permits %s more", field_text(gate, "known"));
-    const struct page_block *block = leading(report_add(subject->report, BLOCK_ANSWER, "%s.", text->str));
-    report_case(subject->report, result_outcome(gate), block->text, "gate");
+    judged_add(subject, result_outcome(gate), text->str);
+    report_case(subject->report, result_outcome(gate), text->str, "gate");
 }
 
 /* ---- mistakes ---- */
@@ -299,7 +306,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     if (field_is(result, "plan_interrupted", "true"))
         report_add(subject->report, BLOCK_ANSWER, "%s.", note);
     if (field_count(result, "risks") > 0 && result_outcome(result) == OUTCOME_HELD && field(result, "gate") == NULL)
-        report_add(subject->report, BLOCK_ANSWER, "Risks change the verdict only with --fail-on or --baseline.");
+        report_add(subject->report, BLOCK_ANSWER, "Risks fail the audit only with --fail-on or --baseline.");
     evidence_add(subject, sheet);
 }
 
@@ -330,18 +337,7 @@ static void repetition_add(const struct subject *subject)
     report_add(subject->report, BLOCK_TEXT,
                "With the same files, and crashq %s:", field_text(subject->result, "crashq"));
     if (subject->directory != NULL)
-        report_labelled(subject->report, BLOCK_CODE, "repeat", "%s", options_append(subject, line)->str);
-}
-
-/* A bare "held" below a list of losses would seem to deny them. */
-static void verdict_add(const struct subject *subject)
-{
-    if (!field_is(subject->result, "verdict", "held"))
-        return;
-    report_labelled(subject->report, BLOCK_TEXT, "verdict", "held: %s",
-                    field(subject->result, "gate") != NULL
-                        ? "no risk fails the gate"
-                        : "no run broke a promise of the broker, and no gate was set");
+        report_labelled(subject->report, BLOCK_CODE, "repeat", "%s", options_append(subject, line)->str)->detail = true;
 }
 
 void report_of_audit(struct subject *subject)
@@ -362,7 +358,6 @@ void report_of_audit(struct subject *subject)
     notes_add(subject);
     audit_risks_add(subject);
     failures_add(subject);
-    verdict_add(subject);
     repetition_add(subject);
     sheet_clear(&sheet);
 }

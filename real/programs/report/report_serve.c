@@ -1,6 +1,15 @@
 /* Adds the failures and notes about the user's program to the report of a `crashq serve` run (report_run.c). They come
  * from the member `program` of the result. */
 #include "analysis/report/sections.h"
+#include "real/programs/report/undecided.h"
+
+void undecided_add(const struct subject *subject, const char *text)
+{
+    if (result_outcome(subject->result) == OUTCOME_UNTESTED)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", text);
+    else
+        report_labelled(subject->report, BLOCK_ANSWER, "note", "%s", text);
+}
 
 void program_failures_add(const struct subject *subject)
 {
@@ -8,11 +17,13 @@ void program_failures_add(const struct subject *subject)
     struct json_object *failure = field_item(program, "failures", 0), *undecided = field_item(program, "undecided", 0);
     if (program == NULL)
         return;
-    guint first = subject->report->blocks->len;
-    answers_copy(subject, "program.failures", STATEMENT_PLAIN, "The program FAILED: ");
-    if (failure != NULL && field(program, "first_lost") != NULL)
-        ((struct page_block *)subject->report->blocks->pdata[first])->severity = SEVERITY_LOST;
-    answers_copy(subject, "program.undecided", STATEMENT_PLAIN, "Undecided: ");
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(program, "failures", i)) != NULL; i++)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", field_text(item, ""));
+    for (guint i = 0; (item = field_item(program, "undecided", i)) != NULL; i++)
+        undecided_add(subject, field_text(item, ""));
+    if (result_outcome(subject->result) == OUTCOME_HELD && field_number(program, "connections") > 0)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "the run shows no mistake of the program");
     enum outcome_kind outcome = failure != NULL ? OUTCOME_FAILED : undecided != NULL ? OUTCOME_UNTESTED : OUTCOME_HELD;
     if (outcome != OUTCOME_HELD || field_number(program, "connections") > 0)
         report_case(subject->report, outcome, field_text(failure != NULL ? failure : undecided, ""),

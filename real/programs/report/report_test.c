@@ -5,6 +5,7 @@
 #include "analysis/report/sections.h"
 #include "analysis/text/say.h"
 #include "analysis/text/words.h"
+#include "real/programs/report/undecided.h"
 
 enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
 
@@ -21,15 +22,6 @@ static bool test_halted(struct json_object *test)
 }
 
 /* ---- the conclusion ---- */
-
-static enum severity finding_severity(struct json_object *finding)
-{
-    const char *key = field_text(finding, "key");
-    if (g_str_has_prefix(key, "lost_") || g_str_has_suffix(key, "_not_sent_again") ||
-        g_str_has_suffix(key, "_not_done") || g_str_has_prefix(key, "removed_"))
-        return SEVERITY_LOST;
-    return g_str_equal(key, "done_twice") ? SEVERITY_DUPLICATED : SEVERITY_STUCK;
-}
 
 static char *problem_sentence(struct json_object *problem)
 {
@@ -56,14 +48,12 @@ static void findings_answer(const struct subject *subject, struct json_object *t
 {
     struct json_object *finding;
     guint count = field_count(test, "findings");
-    enum severity severity = SEVERITY_NONE;
     for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
-        g_autofree char *number = count > 1 ? g_strdup_printf(" (finding %u)", i + 1) : g_strdup("");
-        severity = i == 0 ? finding_severity(finding) : severity; /* a report sorts by it, and these have their order */
-        report_harm(subject->report, severity, "The program FAILED%s%s: %s",
-                    field(finding, "faults") != NULL && field_count(finding, "faults") == 0 ? " without any fault" : "",
-                    number, sentence);
+        g_autofree char *number = count > 1 ? g_strdup_printf("finding %u: ", i + 1) : g_strdup("");
+        bool faultless = field(finding, "faults") != NULL && field_count(finding, "faults") == 0;
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s%s%s", number,
+                        faultless ? "without any fault, " : "", sentence);
         report_case(subject->report, OUTCOME_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
     }
     for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
@@ -72,9 +62,11 @@ static void findings_answer(const struct subject *subject, struct json_object *t
             report_add(subject->report, BLOCK_ANSWER, "In some of these runs, also: %s", sentence);
     }
     guess_answer(subject, test);
+    if (field(subject->result, "vacuous") != NULL)
+        undecided_add(subject, field_text(subject->result, "vacuous"));
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
-        report_add(subject->report, BLOCK_ANSWER, "Undecided: %s", sentence);
+        undecided_add(subject, sentence);
         report_case(subject->report, OUTCOME_UNTESTED, sentence, "undecided %u", i + 1);
     }
     if (result_outcome(subject->result) != OUTCOME_HELD)
@@ -87,9 +79,9 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     double searched = field_number(test, "search.held");
     g_autofree char *search =
         searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched) : g_strdup(". There was no search");
-    report_add(subject->report, BLOCK_ANSWER,
-               "The program coped with the faults in %.0f run%s of the standard failures%s.", standard,
-               plural_ending(standard), search);
+    report_labelled(subject->report, BLOCK_TEXT, "verdict",
+                    "the program coped with the faults in %.0f run%s of the standard failures%s", standard,
+                    plural_ending(standard), search);
 }
 
 /* Beside a finding, harm that the program cannot prevent must not take the first line. */
@@ -150,7 +142,7 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     if (field_is(test, "bodies_unused", "true"))
         report_statement(report, STATEMENT_NOTE, "Note: --bodies had no effect, because no consumer lacked messages.");
     if (test_halted(test))
-        report_add(report, BLOCK_ANSWER, "No failure was tried, because the run without faults must hold first.");
+        report_add(report, BLOCK_ANSWER, "No failure was tried, because the run without faults must pass first.");
     else if (*unfed != '\0')
         report_add(report, BLOCK_ANSWER, "Not tested: the work on messages from %s, because none arrived.", unfed);
     g_autofree char *only = list_text(test, "only");
@@ -193,8 +185,8 @@ static void setting_answer(const struct subject *subject, struct json_object *te
 static char *outcome_cell(struct json_object *row, bool numbered)
 {
     const struct test_run_row *kind = test_run_row_of(row);
-    if (kind->outcome == OUTCOME_FAILED)
-        return numbered ? g_strdup_printf("FAILED, finding %s", field_text(row, "finding")) : g_strdup("FAILED");
+    if (kind->outcome == OUTCOME_FAILED && numbered)
+        return g_strdup_printf("%s, finding %s", kind->shown, field_text(row, "finding"));
     if (kind->outcome != OUTCOME_HELD)
         return g_strdup(kind->shown);
     GString *text = g_string_new(kind->shown);
@@ -316,7 +308,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
 {
     struct report *report = subject->report;
     struct json_object *item;
-    const char *title = fails ? "Finding" : "Undecided";
+    const char *title = fails ? "Finding" : "Open question";
     double runs = field_number(finding, "runs");
     report_add(report, BLOCK_SECTION, "%s %u", title, number)->detail = number > FINDINGS_TOLD;
     report_add(report, BLOCK_TEXT, "%s %u, in %.0f run%s: %s.", title, number, runs, plural_ending(runs),
@@ -327,7 +319,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
         if (field_is(item, "follows", "true") && has_failed)
             report_add(report, BLOCK_TEXT, "As a result, %s.", field_text(item, "text"));
         else if (field(item, "follows") != NULL ? !fails : !field_is(finding, "key", "command_failed"))
-            report_add(report, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also undecided", sentence);
+            report_add(report, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also unsure", sentence);
     }
     faults_add(report, finding, fails);
     struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");

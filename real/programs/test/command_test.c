@@ -98,7 +98,7 @@ static const char about[] =
     "\n"
     "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
     "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
-    "something stays undecided.";
+    "the verdict is UNSURE.";
 
 #define OPTIONS struct test_options
 static const struct option_row rows[] = {

@@ -1,0 +1,60 @@
+/* Writes the scorecards of reports (page.h) as CSV, with a line for each row of each configuration. The numbers are not
+ * rounded for people. A value that the runs cut short has only its bounds, so no spreadsheet takes it for exact. */
+#include <math.h>
+
+#include "analysis/report/scorecard_table.h"
+#include "analysis/text/csv.h"
+#include "analysis/text/numbers.h"
+#include "sim/scenario/text_file.h"
+
+static void text_write(GString *out, const char *text)
+{
+    g_autofree char *printable = text_escaped(text, "");
+    csv_append(out, printable);
+    g_string_append_c(out, ',');
+}
+
+/* An unknown or infinite number leaves its field empty. */
+static void number_write(GString *out, double number)
+{
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
+    g_string_append_c(out, ',');
+    if (isfinite(number))
+        g_string_append(out, g_ascii_formatd(digits, sizeof digits, "%.10g", number));
+}
+
+static const char *unit_name(enum score_id row)
+{
+    if (score_rows[row].unit == MEASURE_NUMBER)
+        return row == SCORE_FRAMES ? "frames" : "messages/s";
+    return score_rows[row].unit == MEASURE_SECONDS ? "s" : score_rows[row].unit == MEASURE_SHARE ? "share" : "messages";
+}
+
+static void row_write(GString *out, const char *title, const struct scorecard_column *column, enum score_id row)
+{
+    struct interval value = interval_possible(score_rows[row].unit, column->card.scores[row].value);
+    bool exact = value.range.censored == 0;
+    text_write(out, title);
+    text_write(out, column->name != NULL ? column->name : "");
+    g_string_append_printf(out, "%s,%s,%s", score_rows[row].key, unit_name(row), value.of_median ? "median" : "mean");
+    number_write(out, column->card.runs);
+    number_write(out, exact ? value.centre : NAN);
+    number_write(out, value.low);
+    number_write(out, value.high);
+    number_write(out, exact ? NAN : value.range.at_least);
+    number_write(out, exact ? NAN : value.range.at_most);
+    g_string_append_c(out, '\n');
+}
+
+bool page_csv(GString *out, const GPtrArray *reports)
+{
+    g_string_append(out, "scenario,configuration,row,unit,statistic,runs,value,low,high,at_least,at_most\n");
+    for (guint i = 0; i < reports->len; i++) {
+        const struct report *report = reports->pdata[i];
+        const GArray *columns = report_scorecards(report);
+        for (guint column = 0; column < columns->len; column++)
+            for (enum score_id row = 0; row < SCORE_ROWS; row++)
+                row_write(out, report->title, &g_array_index(columns, struct scorecard_column, column), row);
+    }
+    return true;
+}
