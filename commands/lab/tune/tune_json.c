@@ -165,6 +165,8 @@ static void json_search(struct json *json, const struct tune *tune, char **concl
     json_unsigned(json, "runs_used", tune->runs_used);
     json_unsigned(json, "runs_of_sweep", (guint64)tune->race->count * tune->seeds);
     json_unsigned(json, "fresh_seed", tune->seed + tune->seeds);
+    if (tune->winner != NULL)
+        expectations_json(json, tune->confirmed);
     json_open(json, "conclusion", '[');
     for (guint i = 0; conclusion != NULL && conclusion[i] != NULL; i++)
         json_string(json, NULL, conclusion[i]);

@@ -66,6 +66,7 @@ struct json;
 char *report_json(const struct experiment *experiment, const struct run_result *result, gboolean wall);
 /* The members `expectations` and `broken`, which cover all runs. */
 void failures_json(struct json *json, const struct experiment *experiment);
+void expectations_json(struct json *json, const struct experiment *experiment); /* only that member */
 
 /* Writes runs.csv of all experiments: variant, one column for each varied path, seed, measure and value. */
 void result_runs_csv(FILE *to, const void *experiments);

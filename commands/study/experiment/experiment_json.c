@@ -32,7 +32,7 @@ static double limit_of(const struct scenario_expectation *expectation)
     return is_range || is_any || expectation->list == EXPECT_HARM ? NAN : expectation->low;
 }
 
-static void json_expectations(struct json *json, const struct experiment *experiment)
+void expectations_json(struct json *json, const struct experiment *experiment)
 {
     json_open(json, "expectations", '[');
     for (guint i = 0; i < experiment->expectations->len; i++) {
@@ -130,7 +130,7 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
 void failures_json(struct json *json, const struct experiment *experiment)
 {
     struct property_set violated = violated_properties(experiment), found = {0};
-    json_expectations(json, experiment);
+    expectations_json(json, experiment);
     json_open(json, "broken", '[');
     for (struct property_set left = violated; properties_any(left);) {
         enum property property = violated_first(experiment, left);
