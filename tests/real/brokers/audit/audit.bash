@@ -9,7 +9,7 @@ jq_prefix='def cell($q; $f): .cells[] | select(.queue == $q and .failure == $f);
   def remedy($q; $f; $h): .risks[] | select(.queue == $q and .failure == $f and .harm == $h).remedy;'
 ask() { jq -er "$jq_prefix $1" out/latest/result.json; }
 # first_line_has TEXT: the first statement of the conclusion in ./stdout
-first_line_has() { sed -n 4p stdout >first-line; prints first-line "$1"; }
+first_line_has() { sed -n '/^$/ { n; p; q }' stdout >first-line; prints first-line "$1"; }
 # slowly N: sets $slowly to options that give the first N example producers the lowest rate, which saves time
 slowly() {
   slowly=()

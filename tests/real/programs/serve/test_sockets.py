@@ -92,7 +92,7 @@ def test_the_programs_of_the_manual_get_their_verdicts(program, status):
     for line in set(shown.splitlines()) - {"..."}:
         assert without_numbers(line) in without_numbers(done.stdout + done.stderr)
     told = crashq("report", "out/latest", "--as=text").stdout
-    assert told.split("\nverdict")[0] in done.stdout
+    assert set(told.splitlines()) <= set(done.stdout.splitlines()) and told
     assert ("The story of message program.1/" in told) == (status == 1)
     result = stored("out/latest")
     assert result["program"]["lost_without_confirms"] == result["messages"]["missing"]
