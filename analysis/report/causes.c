@@ -1,7 +1,8 @@
-/* Writes the sentences of a report that name the fault behind a loss or an outage. A fault is a cause only if repeating
- * the run without it has proved that (`summary.proof` in result.json). Otherwise the text names the active fault, and
- * says that the cause was not proved. */
+/* Names the faults behind a harm, for sentences and tables. A fault is a cause only if repeating the run without it has
+ * proved that (`summary.proof` in result.json). */
 #include "analysis/report/report.h"
+#include "analysis/report/run_answers.h"
+#include "analysis/result/scorecard.h"
 #include "sim/scenario/setting_names.h"
 
 #include <math.h>
@@ -42,25 +43,84 @@ static char *amount_words(struct json_object *harm, const char *key)
                            : g_strdup_printf("%.0f message%s", amount, plural_ending(amount));
 }
 
-/* ---- proved ---- */
+/* ---- faults ---- */
 
-/* The only cause of an outage needs no time if both begin together. */
+static const struct {
+    const char *action, *before, *one, *several; /* the words around its targets; several NULL: as for one */
+} verbs[] = {
+    {"kill", "", "was killed", "were killed"},
+    {"power-off", "", "lost power", NULL},
+    {"stop", "", "was stopped", "were stopped"},
+    {"rolling-restart", "", "was restarted", "were restarted"},
+    {"pause", "", "froze", NULL},
+    {"stall", "", "stalled", NULL},
+    {"disconnect", "", "was disconnected", "were disconnected"},
+    {"isolate", "", "was cut off", "were cut off"},
+    {"cut", "", "was cut", "were cut"},
+    {"partition", "the partition ", "began", NULL},
+    {"degrade", "", "was degraded", "were degraded"},
+    {"slow-cpu", "", "slowed down", NULL},
+    {"slow-disk", "the disk of ", "slowed down", NULL},
+    {"full-disk", "the disk of ", "filled up", NULL},
+    {"disk-error", "the disk of ", "failed", NULL},
+    {"corrupt", "the disk of ", "was damaged", NULL},
+    {"clock-jump", "the clock of ", "jumped", NULL},
+    {"clock-drift", "the clock of ", "began to drift", NULL},
+    {"alarm", "", "raised a memory alarm", NULL},
+    {"overload", "the rate of ", "changed", NULL},
+};
+
+/* Earlier releases stored no action. */
+char *fault_words(struct json_object *fault)
+{
+    const char *targets = field_text(fault, "targets");
+    double start = field_number(fault, "start"), steps = start < 1 ? 1000 : 10;
+    g_autofree char *time = g_strdup_printf("at %.10g s", round(start * steps) / steps);
+    for (size_t i = 0; i < G_N_ELEMENTS(verbs) && *targets != '\0'; i++) {
+        bool several = strchr(targets, ',') != NULL && verbs[i].several != NULL;
+        if (field_is(fault, "action", verbs[i].action))
+            return g_strdup_printf("%s%s %s %s", verbs[i].before, targets, several ? verbs[i].several : verbs[i].one,
+                                   time);
+    }
+    return g_strdup_printf("the fault '%s' struck %s",
+                           field_text(fault, field(fault, "name") != NULL ? "name" : "fault"), time);
+}
+
+/* The words for each of the member `faults`. */
+static GPtrArray *faults_words(struct json_object *holder, bool with_stalls)
+{
+    GPtrArray *words = g_ptr_array_new_with_free_func(g_free);
+    struct json_object *fault;
+    for (guint i = 0; (fault = field_item(holder, "faults", i)) != NULL; i++)
+        if (with_stalls || !field_is(fault, "action", "stall"))
+            g_ptr_array_add(words, fault_words(fault));
+    return words;
+}
+
+static guint stalls_count(struct json_object *holder)
+{
+    guint count = 0;
+    for (guint i = 0; i < field_count(holder, "faults"); i++)
+        count += field_is(field_item(holder, "faults", i), "action", "stall");
+    return count;
+}
+
+static bool has_only_stalls(struct json_object *holder)
+{
+    return stalls_count(holder) == field_count(holder, "faults");
+}
+
+/* ---- all that the proof has found, for tables ---- */
+
 static void faults_append(GString *text, struct json_object *harm)
 {
-    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
-    guint count = field_count(harm, "faults");
-    for (guint i = 0; i < count; i++) {
-        struct json_object *fault = field_item(harm, "faults", i);
-        double start = field_number(fault, "start");
-        bool evident = count == 1 && is_outage(harm) && fabs(start - field_number(harm, "start")) < 1;
-        g_ptr_array_add(names, evident ? g_strdup(field_text(fault, "fault"))
-                                       : g_strdup_printf("%s at %.6g s", field_text(fault, "fault"), start));
-    }
+    g_autoptr(GPtrArray) names = faults_words(harm, true);
+    guint count = names->len;
     g_autofree char *list = list_words(names), *remaining = amount_words(harm, "remaining");
     bool needed = field_is(harm, "finding", "needed");
     g_string_append(text, list);
     if (count > 1)
-        g_string_append(text, needed                               ? " together"
+        g_string_append(text, needed                               ? ", each of which is needed"
                               : field_is(harm, "finding", "each")  ? ", each of which is enough"
                               : field_is(harm, "finding", "parts") ? ", whose effects add up"
                                                                    : ", each in combination with other faults");
@@ -72,8 +132,8 @@ static void faults_append(GString *text, struct json_object *harm)
                                harm_noun(harm), remaining);
     g_autofree char *milder = amount_words(harm, "milder");
     if (field(harm, "aggravating") != NULL)
-        g_string_append_printf(text, "; without %s at %.6g s, the %s is only %s", field_text(harm, "aggravating.fault"),
-                               field_number(harm, "aggravating.start"), harm_noun(harm), milder);
+        g_string_append_printf(text, "; without the fault '%s', the %s is only %s",
+                               field_text(harm, "aggravating.name"), harm_noun(harm), milder);
 }
 
 static void resources_append(GString *text, struct json_object *harm)
@@ -83,7 +143,7 @@ static void resources_append(GString *text, struct json_object *harm)
         const char *name = field_text(field_item(harm, "too_slow", i), "");
         g_ptr_array_add(names, g_strconcat("the ", g_str_equal(name, "cpu") ? "CPU" : name, NULL));
     }
-    g_autofree char *list = list_words(names), *busy = value_words(MEASURE_SHARE, field_number(harm, "busy"));
+    g_autofree char *list = list_words(names), *busy = rounded_words(MEASURE_SHARE, field_number(harm, "busy"));
     bool plural = names->len > 1 || field_is(field_item(harm, "too_slow", 0), "", "consumers");
     g_string_append_printf(text, "%s %s too slow%s", list, plural ? "are" : "is", names->len > 1 ? " together" : "");
     if (field(harm, "busy") != NULL)
@@ -116,31 +176,6 @@ static void proved_append(GString *text, struct json_object *harm, struct json_o
     if (field_count(harm, "too_slow") > 0)
         resources_append(g_string_append(text, "; "), harm);
 }
-
-/* `which` follows the word "Cause", as in " in seed 3". */
-static void proved_sentences_append(GString *text, struct json_object *harm, struct json_object *outage,
-                                    const char *which)
-{
-    if (!field_is(harm, "finding", "no-fault") || !(field_number(harm, "suspects") > 0)) {
-        g_string_append_printf(text, " Cause%s: ", which);
-        proved_append(text, harm, outage);
-        g_string_append_c(text, '.');
-        return;
-    }
-    g_autofree char *remaining = amount_words(harm, "remaining");
-    const char *noun = harm_noun(harm);
-    if (*which != '\0')
-        g_string_append_printf(text, " Cause%s: " NO_FAULT ".", which);
-    if (!remains_whole(harm))
-        g_string_append_printf(text, " Most of this %s (%s) also occurs without any fault", noun, remaining);
-    else
-        g_string_append_printf(text, " The same %s occurs without any fault", noun);
-    if (field_count(harm, "too_slow") > 0)
-        resources_append(g_string_append(text, ": "), harm);
-    g_string_append_c(text, '.');
-}
-
-/* ---- outages ---- */
 
 static struct json_object *harm_of_outage(struct json_object *result, struct json_object *outage)
 {
@@ -177,65 +212,78 @@ char *outage_cause_words(struct json_object *result, struct json_object *outage)
     return g_string_free(text, FALSE);
 }
 
-/* A wait begins with its message, so an outage can begin before its cause. A few milliseconds puzzle no reader. */
-static void early_start_append(GString *text, struct json_object *harm)
-{
-    const double noticeable_s = 0.025;
-    double struck = NAN;
-    for (guint i = 0; i < field_count(harm, "faults"); i++)
-        struck = fmin(struck, field_number(field_item(harm, "faults", i), "start"));
-    if (is_proved(harm) && field_number(harm, "remaining") == 0 && struck > field_number(harm, "start") + noticeable_s)
-        g_string_append_printf(
-            text, " It counts from the publish of a message that still waited at the fault (%.6g s).", struck);
-}
+/* ---- the main cause, for sentences ---- */
 
-void outage_cause_append(GString *text, struct json_object *result, struct json_object *outage)
-{
-    struct json_object *harm = harm_of_outage(result, outage);
-    const char *active = field_text(outage, "cause");
-    if (is_proved(harm))
-        proved_sentences_append(text, harm, outage, "");
-    else if (needs_no_proof(result, outage))
-        g_string_append_printf(text, " Cause: %s.", active);
-    else if (is_faultless(outage))
-        g_string_append_printf(text, " It began while no fault was active%s; the cause was not proved.",
-                               faultless_hint(outage));
-    else
-        g_string_append_printf(text, " It overlaps %s; the cause was not proved.", active);
-    early_start_append(text, harm);
-}
-
-/* ---- the run that the proof is about ---- */
-
-static struct json_object *largest_harm(struct json_object *result, const char *of, guint *ret_count)
+static struct json_object *largest_harm(struct json_object *result, const char *const *kinds)
 {
     struct json_object *harm, *largest = NULL;
-    *ret_count = 0;
     for (guint i = 0; (harm = field_item(result, HARMS, i)) != NULL; i++)
-        if (field_is(harm, "of", of) && (*ret_count)++ == 0)
+        if (g_strv_contains(kinds, field_text(harm, "of")) &&
+            !(field_number(harm, "amount") <= field_number(largest, "amount")))
             largest = harm;
     return largest;
 }
 
-void largest_cause_append(GString *text, struct json_object *result, const char *of)
+bool harm_was_ordered(struct json_object *result, const char *const *kinds)
 {
-    guint count;
-    struct json_object *harm = largest_harm(result, of, &count);
-    if (harm == NULL)
-        return;
-    g_autoptr(GString) which = g_string_new(NULL);
-    g_autofree char *amount = amount_words(harm, "amount");
-    if (is_loss(harm) && field_number(harm, "amount") < field_number(result, "messages.lost"))
-        g_string_printf(which, " of the largest loss (%s)", amount);
-    else if (is_outage(harm) && count > 1)
-        g_string_assign(which, " of the longest one");
-    if (summary_runs(result) > 1)
-        g_string_append_printf(which, " in seed %s", field_text(result, "summary.proof.seed"));
-    if (is_proved(harm))
-        proved_sentences_append(text, harm, NULL, which->str);
-    else
-        g_string_append_printf(text, " The cause%s was not proved.", which->str);
+    struct json_object *struck = field(result, "struck"), *harm = largest_harm(result, kinds);
+    return stalls_count(struck) > 0 && !has_only_stalls(struck) && has_only_stalls(harm) &&
+           !field_is(harm, "finding", "no-fault");
 }
+
+/* A stall beside other faults only builds the backlog that these hit. "": there is no cause to name. */
+static char *culprits_words(struct json_object *harm)
+{
+    if (field_count(harm, "too_slow") > 0) {
+        GString *text = g_string_new(NULL);
+        resources_append(text, harm);
+        return g_string_free(text, FALSE);
+    }
+    g_autoptr(GPtrArray) words = faults_words(
+        harm, has_only_stalls(harm) || (field(harm, "finding") != NULL && !field_is(harm, "finding", "needed")));
+    if (field(harm, "aggravating") != NULL && !field_is(harm, "aggravating.action", "stall"))
+        g_ptr_array_add(words, fault_words(field(harm, "aggravating")));
+    return names_words(words, 3);
+}
+
+static double amount_explained(struct json_object *harm)
+{
+    double remaining = field_number(harm, "remaining");
+    return field_is(harm, "finding", "no-fault") ? remaining : field_number(harm, "amount") - remaining;
+}
+
+/* Without a proof, the few faults of a single run are named, but not as causes. */
+static char *unproved_clause(struct json_object *result)
+{
+    struct json_object *run = field(result, "summary.first_run");
+    g_autofree char *faults = culprits_words(run);
+    bool few = field_number(run, "fault_count") - stalls_count(run) <= 2 && summary_runs(result) == 1;
+    return few && *faults != '\0' ? g_strconcat(" in a run in which ", faults, NULL) : g_strdup("");
+}
+
+char *cause_clause(struct json_object *result, const char *const *kinds, double whole)
+{
+    struct json_object *largest = largest_harm(result, kinds), *harm;
+    if (!is_proved(largest))
+        return unproved_clause(result);
+    g_autofree char *culprits = culprits_words(largest);
+    if (*culprits == '\0' && !(field_number(largest, "suspects") > 0))
+        return g_strdup("");
+    double share = isnan(whole) ? amount_explained(largest) / field_number(largest, "amount") : 0;
+    for (guint i = 0; !isnan(whole) && (harm = field_item(result, HARMS, i)) != NULL; i++) {
+        g_autofree char *own = culprits_words(harm);
+        if (is_proved(harm) && g_strv_contains(kinds, field_text(harm, "of")) && g_str_equal(own, culprits))
+            share += amount_explained(harm) / whole;
+    }
+    GString *text = g_string_new(summary_runs(result) > 1 || share < 0.99 || *culprits == '\0' ? "," : "");
+    if (summary_runs(result) > 1)
+        g_string_append_printf(text, " in seed %s", field_text(result, "summary.proof.seed"));
+    g_string_append(text, share >= 0.99 ? "" : share > 0.5 ? " mostly" : " partly");
+    g_string_append_printf(text, " %s%s", *culprits != '\0' ? "because " : "regardless of the faults", culprits);
+    return g_string_free(text, FALSE);
+}
+
+/* ---- details ---- */
 
 char *timeout_words(struct json_object *timeout)
 {
@@ -265,32 +313,21 @@ char *timeout_words(struct json_object *timeout)
     return g_string_free(text, FALSE);
 }
 
-void timeout_answer_add(const struct subject *subject)
-{
-    struct json_object *timeout = field(subject->result, "summary.proof.timeout");
-    if (timeout == NULL)
-        return;
-    g_autofree char *words = timeout_words(timeout);
-    if (summary_runs(subject->result) > 1)
-        report_add(subject->report, BLOCK_ANSWER, "In seed %s, %s", field_text(timeout, "seed"), words);
-    else
-        report_add(subject->report, BLOCK_ANSWER, "%s", words);
-}
-
-static void losses_add(const struct subject *subject)
+static void harms_add(const struct subject *subject)
 {
     struct json_object *harm;
-    g_autofree char *caption =
-        g_strdup_printf("The largest losses in seed %s.", field_text(subject->result, "summary.proof.seed"));
-    struct page_table *table = report_table(subject->report, caption, "k:queue|n:first due|n:messages|t:cause");
+    g_autofree char *caption = g_strdup_printf("Causes of the harm to messages in seed %s.",
+                                               field_text(subject->result, "summary.proof.seed"));
+    struct page_table *table = report_table(subject->report, caption, "k:harm|k:queue|n:first due|n:messages|t:cause");
     for (guint i = 0; (harm = field_item(subject->result, HARMS, i)) != NULL; i++) {
-        if (!is_loss(harm))
+        if (is_outage(harm))
             continue;
         GString *cause = g_string_new(is_proved(harm) ? "" : "not proved");
         if (is_proved(harm))
             proved_append(cause, harm, NULL);
+        cell_take(table, g_strdelimit(g_strdup(field_text(harm, "of")), "_", ' '));
         cell_add(table, field_text(harm, "queue"));
-        cell_take(table, g_strdup_printf(MOMENT, field_number(harm, "start")));
+        cell_take(table, is_loss(harm) ? g_strdup_printf(MOMENT, field_number(harm, "start")) : g_strdup(""));
         cell_take(table, value_words(MEASURE_COUNT, field_number(harm, "amount")));
         cell_take(table, g_string_free(cause, FALSE));
     }
@@ -298,11 +335,12 @@ static void losses_add(const struct subject *subject)
 
 void causes_add(const struct subject *subject)
 {
-    guint losses;
+    struct json_object *timeout = field(subject->result, "summary.proof.timeout");
     double repetitions = field_number(subject->result, "summary.proof.repetitions");
-    largest_harm(subject->result, "loss", &losses);
-    if (losses > 1)
-        losses_add(subject);
+    g_autofree char *held = timeout != NULL ? timeout_words(timeout) : NULL;
+    if (held != NULL)
+        report_add(subject->report, BLOCK_TEXT, "In seed %s, %s", field_text(timeout, "seed"), held);
+    harms_add(subject);
     if (repetitions > 0)
         report_add(subject->report, BLOCK_NOTE,
                    "A fault is named as a cause only if the harm goes away without it. To find out, crashq made %.0f "

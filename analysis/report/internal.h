@@ -84,19 +84,4 @@ void advice_add(struct report *report, const GPtrArray *entries);
 /* Each trait in which a chosen entry is behind a rival; "": none. `all` NULL: the rival is the unchanged scenario. */
 char *price_words(const GPtrArray *all, const GPtrArray *chosen, const GPtrArray *rivals);
 
-/* ---- run_answers.c: writes the summary sentences of a run ---- */
-
-#define TOGETHER "In all runs together, "
-
-/* Whether any run has a harm of the rank of lost messages. */
-bool loss_is_counted(struct json_object *result);
-
-/* Appends the values of the runs above 0: "140 ms on average and 200 ms at most (seed 3)", "200 ms (seed 3)" for one
- * such run, or "200 ms each". */
-void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit);
-bool has_several_queues(struct json_object *result);
-/* Appends the queues in which a count is above 0, the highest first: " (in orders, mails)". Appends nothing if the
- * scenario has only one queue. */
-void queues_append(GString *text, struct json_object *result, const char *measure);
-
 #endif

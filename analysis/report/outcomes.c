@@ -4,21 +4,13 @@
 
 #include <math.h>
 
-#include "analysis/report/internal.h"
 #include "analysis/report/reasons.h"
 
-static enum outcome_kind expectation_outcome(struct json_object *expectation)
+enum outcome_kind expectation_outcome(struct json_object *expectation)
 {
     return field_is(expectation, "held", "true")     ? OUTCOME_HELD
            : field_is(expectation, "tested", "true") ? OUTCOME_FAILED
                                                      : OUTCOME_UNTESTED;
-}
-
-/* The text of an expectation begins with its measure. The caller frees it. */
-static char *expectation_measure(struct json_object *expectation)
-{
-    const char *text = field_text(expectation, "text");
-    return g_strndup(text, strcspn(text, " :"));
 }
 
 /* "got 15 (seed 1)" */
@@ -98,7 +90,7 @@ static void broken_fill(struct page_table *table, struct json_object *result, bo
     for (guint i = 0; (broken = field_item(result, "broken", i)) != NULL; i++) {
         if (field_is(broken, "violation", "true") != violations)
             continue;
-        cell_add(table, violations ? "VIOLATED" : "finding");
+        cell_add(table, violations ? outcome_rows[OUTCOME_FAILED].shown : "finding");
         cell_add(table, field_text(broken, "property"));
         cell_take(table, breach_words(result, broken));
         cell_add(table, property_meaning(field_text(broken, "property")));
@@ -118,7 +110,7 @@ void failure_table_add(const struct subject *subject)
         const char *message = field_text(field_item(expectation, "messages", 0), "");
         double at = field_number(expectation, "at");
         g_autofree char *got = expectation_got(expectation);
-        cell_add(table, "FAILED");
+        cell_add(table, outcome_rows[OUTCOME_FAILED].shown);
         cell_add(table, field_text(expectation, "text"));
         cell_take(table, isnan(at) ? g_strdup(got)
                                    : g_strdup_printf("%s, see %s%s" EVENT_MOMENT, got, message,
@@ -135,6 +127,14 @@ struct json_object *durability_finding(struct json_object *run)
         if (field_is(item, "property", property_name(PROPERTY_DURABILITY)) && !field_is(item, "violation", "true"))
             return item;
     return NULL;
+}
+
+bool run_has_loss(struct json_object *run)
+{
+    for (const struct harm_kind *kind = harm_kinds; kind->severity == SEVERITY_LOST; kind++)
+        if (field_number(field(field(run, "summary.harm"), kind->key), "hits") > 0)
+            return true;
+    return field_number(run, "scorecard.lost.hits") > 0;
 }
 
 /* A message of the loss that the conclusion states first; "": none is known. */
@@ -161,7 +161,7 @@ const char *run_telling_message(struct json_object *run)
         if (field_is(item, "seed", seed) && field_count(item, "messages") > 0)
             return field_text(field_item(item, "messages", 0), "");
     /* A consumer may have processed the message of the finding, so it is no example of a loss. */
-    bool of_finding = *lost == '\0' && field_is(finding, "seed", seed) && !loss_is_counted(run);
+    bool of_finding = *lost == '\0' && field_is(finding, "seed", seed) && !run_has_loss(run);
     return of_finding ? field_text(finding, "message") : lost;
 }
 
@@ -180,16 +180,6 @@ void findings_add(const struct subject *subject)
     }
 }
 
-/* "; does not cover the outage of delivery (41 s)", or "". The caller frees it. */
-static char *not_covered_words(struct json_object *result, struct json_object *expectation)
-{
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(result, "summary.not_covered", i)) != NULL; i++)
-        if (field_is(item, "expectation", field_text(expectation, "text")))
-            return g_strconcat("; does not cover ", field_text(item, "harm"), NULL);
-    return g_strdup("");
-}
-
 /* Why an expectation is untested, and its remedy unless the first lines have that; or "". The caller frees it. */
 static char *untested_words(struct json_object *result, struct json_object *expectation)
 {
@@ -200,27 +190,6 @@ static char *untested_words(struct json_object *result, struct json_object *expe
                : g_strconcat(", but ", field_text(expectation, "why"), told ? "" : ". ", told ? "" : advice, NULL);
 }
 
-/* Adds the row of an expectation that did not fail, with the limits of its measure. */
-static void expectation_row_add(struct page_table *table, struct json_object *result, struct json_object *expectation,
-                                const char *outcome)
-{
-    struct json_object *early = field(result, "summary.first_run.fault_in_warm_up");
-    g_autofree char *measure = expectation_measure(expectation), *got = expectation_got(expectation);
-    bool held = expectation_outcome(expectation) == OUTCOME_HELD;
-    bool publishing =
-        g_str_has_suffix(g_strdelimit(measure, "_", '-'), "max-outage") && strstr(measure, "availability.") == NULL;
-    publishing = publishing || g_str_equal(measure, "availability");
-    bool partly =
-        held && early != NULL && (strstr(measure, "outage") != NULL || strstr(measure, "availability") != NULL);
-    g_autofree char *limit = held ? not_covered_words(result, expectation) : untested_words(result, expectation);
-    publishing = publishing && strstr(limit, harm_kind_named("publish_outage")->noun) == NULL;
-    cell_add(table, partly ? "partly tested" : outcome);
-    cell_add(table, field_text(expectation, "text"));
-    cell_take(table, g_strconcat(got, held && publishing ? " (publishing only)" : "", limit,
-                                 partly ? ", without the fault in the warm-up" : "", NULL));
-    row_mark(table, !held || partly);
-}
-
 void expectations_add(const struct subject *subject)
 {
     struct page_table *table =
@@ -228,12 +197,14 @@ void expectations_add(const struct subject *subject)
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
         enum outcome_kind outcome = expectation_outcome(expectation);
-        const char *word = outcome_rows[outcome].shown;
-        g_autofree char *got = expectation_got(expectation), *limit = not_covered_words(subject->result, expectation);
-        g_autofree char *message = g_strconcat(word, ", ", got, limit, NULL);
-        report_case(subject->report, outcome, message, "expect %s", field_text(expectation, "text"));
-        if (outcome != OUTCOME_FAILED)
-            expectation_row_add(table, subject->result, expectation, word);
+        g_autofree char *got = expectation_got(expectation), *why = untested_words(subject->result, expectation);
+        report_case(subject->report, outcome, got, "expect %s", field_text(expectation, "text"));
+        if (outcome == OUTCOME_FAILED)
+            continue;
+        cell_add(table, outcome_rows[outcome].shown);
+        cell_add(table, field_text(expectation, "text"));
+        cell_take(table, g_strconcat(got, why, NULL));
+        row_mark(table, outcome != OUTCOME_HELD);
     }
 }
 

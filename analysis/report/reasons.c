@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "analysis/result/result.h"
+#include "analysis/report/report.h"
 #include "analysis/result/scorecard.h"
 #include "analysis/text/loss_gaps.h"
 #include "analysis/text/words.h"
@@ -49,8 +49,6 @@ static void failed_append(GString *text, struct json_object *entry, struct json_
 static void failures_append(GString *text, struct json_object *entry)
 {
     struct json_object *item;
-    for (guint i = 0; (item = field_item(entry, "program.failures", i)) != NULL; i++)
-        g_string_append(clause_begin(text), field_text(item, ""));
     for (guint i = 0; (item = field_item(entry, "broken", i)) != NULL; i++) {
         if (!field_is(item, "violation", "true"))
             continue;
@@ -58,25 +56,21 @@ static void failures_append(GString *text, struct json_object *entry)
         seed_append(text, entry, item);
     }
     for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
-        if (field_is(item, "tested", "true") && !field_is(item, "held", "true"))
+        if (expectation_outcome(item) == OUTCOME_FAILED)
             failed_append(clause_begin(text), entry, item);
 }
 
+/* program_failures_add() gives the reasons that concern a real program. */
 static void doubts_append(GString *text, struct json_object *entry)
 {
     const char *vacuous = field_text(entry, "vacuous");
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(entry, "program.undecided", i)) != NULL; i++)
-        g_string_append(clause_begin(text), field_text(item, ""));
-    if (strstr(text->str, vacuous) == NULL)
-        g_string_append(clause_begin(text), vacuous);
+    if (!g_str_has_prefix(field_text(field_item(entry, "program.undecided", 0), ""), vacuous))
+        g_string_append(text, vacuous);
 }
 
 static void passes_append(GString *text, struct json_object *entry)
 {
     struct json_object *item;
-    if (field_number(entry, "program.connections") > 0)
-        g_string_append(text, "the program coped");
     for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
         if (field_is(item, "held", "true"))
             g_string_append(clause_begin(text), field_text(item, "text"));

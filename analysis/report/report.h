@@ -27,17 +27,10 @@ void struck_caption_append(GString *caption, const struct results *results);
 
 /* For a table: the cause of an entry of `summary.outages`. The caller frees it. */
 char *outage_cause_words(struct json_object *result, struct json_object *outage);
-/* The same as sentences, each after a space. */
-void outage_cause_append(GString *text, struct json_object *result, struct json_object *outage);
-/* The cause of the largest "loss", or the longest outage of "publish" or "delivery", or the harm with another key of
- * harm_kinds, in the run that the proof is about, as sentences after a space. Nothing if this run has no such harm. */
-void largest_cause_append(GString *text, struct json_object *result, const char *of);
 /* The sentences for a member `timeout`: its key, its proof and its real name. The caller frees them. */
 char *timeout_words(struct json_object *timeout);
-/* They are an answer if the proof of the result has that member. */
-void timeout_answer_add(const struct subject *subject);
 
-/* A table of the losses and their causes, if there are several, and a note on the proof. */
+/* The timeout that held the clients, a table of the harm to messages with its causes, and a note on the proof. */
 void causes_add(const struct subject *subject);
 
 /* ---- conclusion.c ---- */
@@ -108,15 +101,17 @@ extern const struct page_format page_formats[]; /* ends with a NULL name */
 
 /* ---- outcomes.c ---- */
 
-/* The broken promises and failed expectations of a run or a variant in sentences; "" if there are none. The caller
- * frees the text. */
+enum outcome_kind expectation_outcome(struct json_object *expectation);
 /* "Expected: ... Seen: ..." of a broken property; "" if an earlier release has not stored them. The caller frees it. */
 char *mismatch_words(struct json_object *broken);
 /* Adds the two sentences as blocks. */
 void mismatch_add(struct report *report, struct json_object *broken);
+/* The broken promises and failed expectations of a run in sentences, or "". The caller frees the text. */
 char *run_failures(struct json_object *run);
 /* The same as a table, with the time and the message of each failure. */
 void failure_table_add(const struct subject *subject);
+/* Whether any of its runs has lost a message, a dead letter or an entry of a log. */
+bool run_has_loss(struct json_object *run);
 /* The message of the stored run that shows a broken promise, a loss or a failed expectation; "" if there is none. */
 const char *run_telling_message(struct json_object *run);
 /* The entry of `broken` for durability that is not promised; NULL: none. */

@@ -1,6 +1,8 @@
 /* Builds the report of `crashq replay`, which repeats a stored run. It reads the command's JSON output, and says
  * whether the outcome equals the stored one. */
 #include "analysis/report/internal.h"
+#include "analysis/report/reasons.h"
+#include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 
 #define AS_FINDING " (a finding, because it is not promised)"
@@ -46,13 +48,11 @@ static void other_broker_add(const struct subject *subject, const char *before, 
 {
     struct json_object *result = subject->result;
     report_add(subject->report, BLOCK_ANSWER, "The result was made with %s, but this replay with %s.",
-               field_text(result, "other_broker.recorded"), field_text(result, "other_broker.replayed"))
-        ->leads = true;
+               field_text(result, "other_broker.recorded"), field_text(result, "other_broker.replayed"));
     report_add(subject->report, BLOCK_ANSWER, "Before: %s; now: %s.%s", before, now,
                failed && !field_is(result, "violated", "true")
                    ? " One seed does not rule the failure out; 'crashq hunt' tries others."
-                   : "")
-        ->leads = true;
+                   : "");
 }
 
 static void outcome_add(const struct subject *subject)
@@ -89,22 +89,41 @@ static void outcome_add(const struct subject *subject)
     }
 }
 
-static void harms_add(const struct subject *subject)
+/* NULL: the verdict needs no further reason. */
+static char *reason_words(const struct subject *subject)
 {
+    struct json_object *result = subject->result;
+    if (field(result, "original_verdict") != NULL)
+        return g_strdup("for the whole result, of which this is one part; 'crashq report' says why");
+    char *reason = verdict_reason(result);
+    if (reason != NULL || result_outcome(result) == OUTCOME_HELD || report_find(subject->report, "verdict") != NULL)
+        return reason;
+    if (result_outcome(result) == OUTCOME_UNTESTED)
+        return g_strdup("the replay differs from the stored run; the build that wrote it would decide");
+    return field(result, "stopped") != NULL ? actions_words(field_text(result, "stopped"))
+                                            : outcome_words(result, "replayed");
+}
+
+/* The statements about the replay itself come first, and leave the rest of the room to the harm. */
+static void answers_add(const struct subject *subject)
+{
+    struct report *report = subject->report;
     struct property_harm broken = property_harm(field_text(subject->result, "replayed.property"));
-    if (field(subject->result, "harm") == NULL && broken.severity != SEVERITY_NONE)
-        report_harm(subject->report, broken.severity, "%s.", broken.sentence);
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        struct interval amount = entry_harm(subject->result, kind);
-        g_autofree char *words =
-            range_words(harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT, amount.centre, amount.range);
-        bool told = g_str_has_prefix(kind->key, "kept") &&
-                    amount.centre == entry_harm(subject->result, harm_kind_named("abandoned")).centre;
-        g_autofree char *sentence = entries_harm_sentence(&subject->result, 1, kind);
-        if (amount.centre > 0 && !told)
-            report_harm(subject->report, kind->severity, "%s: %s%s.", sentence,
-                        harm_is_time(kind) && amount.range.censored == 0 ? "up to " : "", words);
-    }
+    if (program_failures_add != NULL)
+        program_failures_add(subject);
+    g_autofree char *reason = reason_words(subject);
+    if (reason != NULL)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s", reason);
+    guint first = report->blocks->len;
+    outcome_add(subject);
+    if (field_is(subject->result, "changed", "true"))
+        change_add(subject);
+    for (guint i = first; i < report->blocks->len; i++)
+        ((struct page_block *)report->blocks->pdata[i])->leads = true;
+    if (field(subject->result, "harm") != NULL)
+        run_answers_add(subject, RUN_SENTENCES_MAX - MIN(report->blocks->len - first, RUN_SENTENCES_MAX));
+    else if (broken.severity != SEVERITY_NONE)
+        report_harm(report, broken.severity, "%s.", broken.sentence);
 }
 
 static void actions_add(const struct subject *subject)
@@ -126,10 +145,9 @@ static void actions_add(const struct subject *subject)
 
 static void run_add(const struct subject *subject)
 {
-    static const char *const remarks[][2] = {
-        {"program.failures", "FAILED"}, {"program.undecided", "untested"}, {"program.notes", "note"}};
     struct json_object *result = subject->result, *item;
     origin_add(subject, "seed %s", field_text(result, "seed"));
+    guint first = subject->report->blocks->len;
     struct page_table *table = report_table(subject->report, "", "k:property|n:first broken at|t:concerns");
     for (guint i = 0; (item = field_item(result, "breaches", i)) != NULL; i++) {
         cell_add(table, field_text(item, "property"));
@@ -146,12 +164,13 @@ static void run_add(const struct subject *subject)
             mismatch_add(subject->report, item);
     if (subject->wishes.retell != NULL)
         subject->wishes.retell->run(subject, "");
+    if (!field_is(field_item(result, "broken", 0), "violation", "true"))
+        report_details_from(subject->report, first);
     if (field(result, "ended_early") != NULL)
-        report_add(subject->report, BLOCK_TEXT, "The run stopped at " EVENT_MOMENT ": %s.",
-                   field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));
-    for (size_t kind = 0; kind < G_N_ELEMENTS(remarks); kind++)
-        for (guint i = 0; (item = field_item(result, remarks[kind][0], i)) != NULL; i++)
-            report_labelled(subject->report, BLOCK_TEXT, remarks[kind][1], "%s", field_text(item, ""));
+        report_labelled(subject->report, BLOCK_TEXT, "note", "The run stopped at " EVENT_MOMENT ": %s.",
+                        field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));
+    for (guint i = 0; (item = field_item(result, "program.notes", i)) != NULL; i++)
+        report_labelled(subject->report, BLOCK_TEXT, "note", "%s", field_text(item, ""));
 }
 
 /* A replay that stopped has no fingerprint. */
@@ -166,14 +185,7 @@ static void events_add(const struct subject *subject, const char *outcome)
 
 void report_of_replay(struct subject *subject)
 {
-    outcome_add(subject);
-    harms_add(subject);
-    if (field(subject->result, "original_verdict") != NULL)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "The verdict is that of the whole result, of which this is one part: %s. 'crashq report' says why.",
-                   field_text(subject->result, "original_verdict"));
-    if (field_is(subject->result, "changed", "true"))
-        change_add(subject);
+    answers_add(subject);
     if (field_is(subject->result, "scheduler", "timed"))
         run_add(subject);
     else

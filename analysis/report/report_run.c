@@ -1,41 +1,42 @@
-/* Builds the report of `crashq run`, `shrink`, `live` and `serve`. It begins with summary sentences (answers) about
- * failures, losses and outages. `subject` holds the parsed result.json and the report. */
-
-#include "analysis/report/internal.h"
+/* Builds the report of `crashq run`, `shrink`, `live` and `serve`: the answer (run_answers.h), and then its details.
+ * `subject` holds the parsed result.json and the report. */
+#include "analysis/report/reasons.h"
+#include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 
-/* An earlier release kept only the intervals and one run in the folder of a variant. */
-static void stored_run_answer_add(const struct subject *subject)
-{
-    g_autofree char *lost =
-        value_words(MEASURE_COUNT, field_interval(subject->result, "intervals.messages.lost").centre);
-    report_add(subject->report, BLOCK_ANSWER,
-               "On average, a run lost %s confirmed messages. The other statements cover only seed %s.", lost,
-               field_text(subject->result, "seed"));
-}
-
+/* The first broken promise takes two sentences. The others may be its consequences. */
 static void answers_add(const struct subject *subject)
 {
-    struct json_object *result = subject->result;
-    g_autofree char *failures = run_failures(result);
+    struct json_object *result = subject->result, *broken = field_item(result, "broken", 0);
+    g_autofree char *reason = verdict_reason(result);
+    g_autofree char *mismatch = mismatch_words(field_is(broken, "violation", "true") ? broken : NULL);
     if (program_failures_add != NULL)
         program_failures_add(subject);
-    if (*failures != '\0')
-        report_add(subject->report, BLOCK_ANSWER, "%s", failures);
-    if (field_number(result, "runs") > summary_runs(result))
-        stored_run_answer_add(subject);
-    loss_answer_add(subject);
-    outage_answers_add(subject);
-    timeout_answer_add(subject);
-    effect_answers_add(subject);
-    if (field(result, "untested") != NULL && field(result, "stopped") == NULL)
-        report_statement(subject->report, STATEMENT_NOTE, "Note: %s.", field_text(result, "untested"));
-    later_losses_answer_add(subject);
-    if (summary_over(result, "messages.dead_letters_lost").hits == 0)
-        idle_answer_add(subject);
+    if (reason != NULL)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", reason);
+    run_answers_add(subject, *mismatch != '\0' ? RUN_SENTENCES_MAX - 2 : RUN_SENTENCES_MAX);
+    if (*mismatch != '\0')
+        report_add(subject->report, BLOCK_ANSWER, "%s", mismatch);
+    if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
+        report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
+                        field_text(result, "seed"));
+    run_notes_add(subject);
     precision_answer_add(subject);
     if (program_notes_add != NULL)
         program_notes_add(subject);
+}
+
+/* A page has room for the stories. On the terminal, the next command tells them. */
+static void stories_add(const struct subject *subject, bool live)
+{
+    const struct reteller *retell = subject->wishes.retell;
+    guint first = subject->report->blocks->len;
+    if (retell != NULL && live)
+        retell->live(subject);
+    else if (retell != NULL)
+        retell->run(subject, "");
+    if (!subject->wishes.figures)
+        report_details_from(subject->report, first);
 }
 
 /* The first line is the reason, and the others are the last lines of the node. */
@@ -64,33 +65,26 @@ void report_of_run(struct subject *subject)
     struct json_object *result = subject->result,
                        *live = result_kind(result) == RESULT_LIVE ? field(result, "live") : NULL;
     struct result_variant *runs = subject->results != NULL ? subject->results->variants->pdata[0] : NULL;
-    const struct reteller *retell = subject->wishes.retell;
     if (runs != NULL) {
         g_free(runs->label); /* that of the directory */
         runs->label = g_strdup("all runs");
     }
     summary_migrate(result, runs);
     seeds_origin_add(subject, field_number(result, "runs") > 1 ? "summary.first_seed" : "seed");
-    if (field_number(result, "runs") == 1 && field(result, "fingerprint") != NULL)
+    bool has_room = subject->wishes.verbose || subject->wishes.figures;
+    if (has_room && field_number(result, "runs") == 1 && field(result, "fingerprint") != NULL)
         origin_add(subject, "fingerprint %s", field_text(result, "fingerprint"));
     answers_add(subject);
     if (live != NULL)
         prediction_add(subject);
-    g_autofree char *failures = run_failures(result);
-    if (*failures != '\0') {
-        report_add(subject->report, BLOCK_SECTION, "Failures");
-        failure_table_add(subject);
-    }
     node_end_add(subject);
-    if (retell != NULL && live != NULL)
-        retell->live(subject);
-    else if (retell != NULL)
-        retell->run(subject, "");
+    stories_add(subject, live != NULL);
     if (field(result, "program") == NULL || field_number(result, "messages.attempted") > 0) {
         outage_tables_add(subject);
         measure_tables_add(subject);
     }
-    report_add(subject->report, BLOCK_SECTION, "Expectations and properties");
+    report_add(subject->report, BLOCK_SECTION, "Expectations and properties")->detail = true;
+    failure_table_add(subject);
     findings_add(subject);
     property_results_add(subject);
     expectations_add(subject);

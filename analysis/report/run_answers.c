@@ -1,320 +1,315 @@
-/* Writes the summary sentences (answers) about lost messages at the top of a run's report; they cover all seeds. It
- * also has the phrases that outage_answers.c and effect_answers.c use, such as "140 ms on average and 200 ms at
- * most". */
-#include "analysis/report/internal.h"
+/* Writes the sentences above the scorecard of a run or a replay: what happened, why, and what to change.
+ *
+ * Each kind of harm is a topic. The one that failed an expectation comes first, and otherwise the worst. A second topic
+ * follows if there is room. All other facts are in the scorecard or in the details. */
+#include "analysis/report/run_answers.h"
 
 #include <math.h>
 
-#include "analysis/measures/expect_harm.h"
+#include "analysis/report/reasons.h"
 #include "analysis/report/report.h"
+#include "analysis/report/scorecard_table.h"
 
-void over_runs_append(GString *text, const struct over_runs *over, enum measure_unit unit)
-{
-    double mean = over->sum / over->hits;
-    g_autofree char *most = value_words(unit, over->most), *average = value_words(unit, mean);
-    if (over->range.censored != 0) {
-        g_autofree char *range = range_words(unit, over->most, over->range);
-        g_string_append_printf(text, "%s (seed %" G_GUINT64_FORMAT ")", range, over->seed);
-        return;
-    }
-    if (over->hits > 1 && g_str_equal(most, average)) {
-        g_string_append_printf(text, "%s each", most);
-        return;
-    }
-    if (over->hits > 1)
-        g_string_append_printf(text, "%s on average and ", average);
-    g_string_append_printf(text, "%s%s (seed %" G_GUINT64_FORMAT ")", most, over->hits > 1 ? " at most" : "",
-                           over->seed);
-}
+enum topic_id { /* the worst first */
+                LOST,
+                LETTERS_LOST,
+                ERASED,
+                UNFINISHED,
+                STUCK,
+                FAILED,
+                DUPLICATED,
+                DROPPED,
+                PUBLISHING, /* from here on, the amounts are times */
+                DELIVERY,
+                LATE_CONFIRMS,
+                LATE_DELIVERIES,
+                DOWNTIME,
+                TOPICS,
+};
+#define NO_ROW SCORE_ROWS
 
-struct share {
-    const char *queue;
-    double sum;
+static const struct topic {
+    enum score_id row;
+    const char *harm;         /* the key of harm_kinds that has its severity, and without a row its amount */
+    const char *noun, *words; /* of a count: "3 NOUNs were WORDS"; of a time: "NOUN WORDS 3 s" */
+    const char *measures;     /* a regular expression for those whose failure makes it the first topic */
+    const char *proofs[6];    /* its kinds in the proof of causes */
+} topics[TOPICS] = {
+    {SCORE_LOST, "lost", "message", "lost", "messages\\.(lost|missing|unprocessed|expired|discarded)",
+     .proofs = {"loss", "lost_after_delivery", "undelivered", "expired", "discarded"}},
+    {NO_ROW, "dead_letters_lost", "dead letter", "lost", "dead_letters_lost$", {"dead_letters_lost"}},
+    {NO_ROW, "erased", "processed message", "erased from a log", "erased$", {"erased"}},
+    {SCORE_UNFINISHED, "unfinished", "message", "unfinished at the end", "messages\\.(pending|kept|missing|abandoned)",
+     .proofs = {"unfinished", "in_progress", "kept", "kept_unconfirmed"}},
+    {NO_ROW, "stuck", "message", "stuck at a consumer", "stuck(_max)?$", {"stuck"}},
+    {SCORE_FAILED, "rejected", "message", "rejected or never confirmed", "messages\\.(failed|rejected|unanswered)",
+     .proofs = {"rejected", "unanswered"}},
+    {SCORE_DUPLICATED, "duplicated", "duplicate", "processed", "duplicated$", {"duplicated"}},
+    {SCORE_DROPPED, "discarded", "message", "rejected for good by a consumer", "dropped$", {NULL}},
+    {SCORE_PUBLISH_OUTAGE, "publish_outage", "publishing", "had an outage of", "\\.(publish|confirm)\\.|^failover",
+     .proofs = {"publish"}},
+    {SCORE_DELIVERY_OUTAGE, "delivery_outage", "delivery", "had an outage of", "\\.(delivery|completion)\\.",
+     .proofs = {"delivery"}},
+    {NO_ROW, "publish_delay", "a publish", "waited for", "\\.confirm\\.|publish\\.(delayed|longest_delay)", {NULL}},
+    {NO_ROW, "delivery_delay", "a delivery", "was late by",
+     "latency\\.(delivery|completion)|delivery\\.(delayed|longest_delay)", .proofs = {NULL}},
+    {NO_ROW, "downtime", "a queue", "had unnoticed downtime of", "downtime$", {NULL}},
 };
 
-static gint higher_first(gconstpointer a, gconstpointer b)
-{
-    const struct share *one = a, *other = b;
-    return one->sum > other->sum ? -1 : one->sum < other->sum;
-}
+/* Events that bear on a topic. A sentence states only that they occurred. */
+static const struct circumstance {
+    unsigned topics; /* bit per enum topic_id */
+    const char *measure, *sentence;
+} circumstances[] = {
+    {1 << LOST, "messages.skipped", "A group skipped messages that were still in the log."},
+    {1 << FAILED | 1 << PUBLISHING, "messages.overflowed", "A full queue refused publishes."},
+    {1 << FAILED | 1 << PUBLISHING, "messages.returned", "The broker returned messages that reached no queue."},
+    {1 << FAILED | 1 << PUBLISHING, "alarms.blocked", "An alarm of the memory or the disk blocked the producers."},
+    {1 << UNFINISHED | 1 << DUPLICATED | 1 << DELIVERY, "poll_timeouts",
+     "A consumer exceeded its 'poll-timeout', so it left its group."},
+    {1 << UNFINISHED | 1 << DUPLICATED | 1 << DELIVERY, "uncoordinated",
+     "A group had no coordinator at the end, so it could neither commit nor rebalance."},
+    {1 << UNFINISHED | 1 << DUPLICATED, "messages.timed_out", "A consumer held a message beyond 'consumer-timeout'."},
+    {1 << UNFINISHED, "messages.abandoned", "All consumers of a queue were away when the run ended."},
+};
 
-/* The queues in which a count is above 0. *ret_elsewhere is the part of the count that belongs to no queue. */
-static GArray *shares_find(struct json_object *result, const char *measure, double *ret_elsewhere)
+struct answer {
+    struct report *report;
+    struct json_object *result;
+    struct scorecard card;
+    struct score scores[TOPICS];
+    guint room;             /* for further sentences */
+    enum severity severity; /* of the present topic */
+};
+
+/* Takes the text, which can be NULL, and gives it a capital and a full stop. */
+static void sentence_take(struct answer *answer, char *text)
 {
-    GArray *shares = g_array_new(FALSE, FALSE, sizeof(struct share));
-    g_autoptr(GPtrArray) names = field_keys(result, "queues");
-    bool divided = false; /* format 1 counts only all queues together */
-    *ret_elsewhere = summary_over(result, measure).sum;
-    for (guint i = 0; i < names->len; i++) {
-        struct over_runs over = summary_of_queue(result, names->pdata[i], measure);
-        if (over.sum > 0)
-            g_array_append_vals(shares, &(struct share){names->pdata[i], over.sum}, 1);
-        divided = divided || over.measured > 0;
-        *ret_elsewhere -= over.sum;
+    if (text != NULL && answer->room > 0) {
+        answer->room--;
+        struct page_block *block = report_add(answer->report, BLOCK_ANSWER, "%c%s%s", g_ascii_toupper(*text), text + 1,
+                                              g_str_has_suffix(text, ".") ? "" : ".");
+        block->severity = answer->severity;
+        block->leads = true;
     }
-    *ret_elsewhere = divided ? fmax(*ret_elsewhere, 0) : 0;
-    g_array_sort(shares, higher_first);
-    return shares;
+    g_free(text);
 }
 
-bool has_several_queues(struct json_object *result)
+/* ---- choosing ---- */
+
+static const char *topic_path(enum topic_id id)
 {
-    g_autoptr(GPtrArray) names = field_keys(result, "queues");
-    return names->len > 1;
+    return topics[id].row != NO_ROW ? score_rows[topics[id].row].path : harm_kind_named(topics[id].harm)->path;
 }
 
-void queues_append(GString *text, struct json_object *result, const char *measure)
+static struct json_object *topic_harm(const struct answer *answer, enum topic_id id)
 {
-    enum { SHOWN_MAX = 3 };
-    double unrouted;
-    g_autoptr(GArray) shares = shares_find(result, measure, &unrouted);
-    if (shares->len == 0 || !has_several_queues(result))
-        return;
-    bool left = g_str_has_prefix(measure, "messages.dead_") && !g_str_has_suffix(measure, "received");
-    g_string_append(text, unrouted > 0 ? " (unroutable, and in " : left ? " (from " : " (in ");
-    for (guint i = 0; i < MIN(shares->len, SHOWN_MAX); i++)
-        g_string_append_printf(text, "%s%s", i > 0 ? ", " : "", g_array_index(shares, struct share, i).queue);
-    if (shares->len > SHOWN_MAX)
-        g_string_append_printf(text, " and %u more", shares->len - SHOWN_MAX);
-    g_string_append_c(text, ')');
+    return field(field(entry_summary(answer->result), "harm"), topics[id].harm);
 }
 
-/* ---- is anything lost? ---- */
-
-static double total(struct json_object *result, const char *path)
+static struct score topic_score(const struct answer *answer, enum topic_id id)
 {
-    return summary_over(result, path).sum;
+    if (topics[id].row != NO_ROW)
+        return answer->card.scores[topics[id].row];
+    struct interval value = field_interval(topic_harm(answer, id), "");
+    return (struct score){value, fmax(0, field_number(topic_harm(answer, id), "hits")),
+                          answer->card.runs > 1 ? summary_over(answer->result, topic_path(id)).most : value.centre};
 }
 
-static double total_of(const void *result, const char *path)
+static bool topic_has_failed(const struct answer *answer, enum topic_id id)
 {
-    struct over_runs over = summary_over((struct json_object *)(guintptr)result, path);
-    return over.measured == 0 ? NAN : measure_unit_at(path) == MEASURE_COUNT ? over.sum : over.sum / over.measured;
-}
-
-/* In all runs together. Earlier releases have only the measures. */
-static double harm_total(struct json_object *result, const char *key)
-{
-    struct json_object *harms = field(result, "summary.harm"), *harm = field(harms, key);
-    if (harms == NULL)
-        return harm_amount(harm_kind_named(key), total_of, result);
-    return harm != NULL ? round(field_number(harm, "mean") * field_number(harm, "runs")) : 0;
-}
-
-static bool setting_is_on(struct json_object *result, const char *name)
-{
-    return field_is(field(result, "summary.settings"), name, "true");
-}
-
-/* Why or where the messages were lost, such as ", all in orders". */
-static void lost_place_append(GString *text, struct json_object *result)
-{
-    double unrouted;
-    g_autoptr(GArray) shares = shares_find(result, "messages.lost", &unrouted);
-    const char *reason =
-        setting_is_on(result, "routes_by_headers") ? "no binding matches them" : "no queue has their routing key";
-    if (unrouted > 0 && shares->len == 0)
-        g_string_append_printf(text, ", because %s", reason);
-    else if (unrouted > 0)
-        g_string_append_printf(text, ", %.0f of them because %s", unrouted, reason);
-    else if (shares->len == 1 && has_several_queues(result))
-        g_string_append_printf(text, ", all in %s", g_array_index(shares, struct share, 0).queue);
-    else
-        queues_append(text, result, "messages.lost");
-}
-
-/* The beginning of a sentence that denies losses: "No", or "Apart from the losses after a delivery, no". */
-static void denial_append(GString *text, struct json_object *result)
-{
-    bool later = harm_total(result, "lost_after_delivery") > 0 || harm_total(result, "erased") > 0;
-    bool removed = total(result, "messages.expired") > 0 || total(result, "messages.discarded") > 0;
-    g_autofree char *rules = removers_words(total_of, result, setting_is_on(result, "logs"));
-    g_string_append(text, later || removed ? "Apart from " : "No");
-    if (later)
-        g_string_append(text, removed ? "the losses after a delivery and " : "the losses after a delivery");
-    if (removed)
-        g_string_append_printf(text, "the messages removed by %s", rules);
-    if (later || removed)
-        g_string_append(text, ", no");
-}
-
-static void lost_append(GString *text, struct json_object *result)
-{
-    struct over_runs lost = summary_over(result, "messages.lost");
-    double confirmed = total(result, "messages.acknowledged");
-    double expired = total(result, "messages.expired");
-    if (lost.hits > 0 && lost.runs == 1) {
-        g_string_append_printf(text, "%.0f of %.0f confirmed messages %s lost", lost.sum, confirmed,
-                               lost.sum == 1 ? "was" : "were");
-        lost_place_append(text, result);
-        if (expired > 0 && setting_is_on(result, "logs")) /* a limit of `lost` counts both */
-            g_string_append_printf(text, ", and %.0f more expired unread", expired);
-    } else if (lost.hits > 0) {
-        g_string_append_printf(text, "%.0f of %.0f runs lost confirmed messages", lost.hits, lost.runs);
-        queues_append(text, result, "messages.lost");
-        over_runs_append(g_string_append(text, ": "), &lost, MEASURE_COUNT);
-    } else if (!(confirmed > 0)) {
-        g_string_append(text, "No message was confirmed");
-    } else if (lost.runs == 1) {
-        denial_append(text, result);
-        g_string_append_printf(text, " confirmed message was lost (%.0f confirmed)", confirmed);
-    } else {
-        g_autofree char *bound =
-            bound_sentence(result, loss_is_counted(result) ? "a loss between confirm and delivery" : "a loss");
-        denial_append(text, result);
-        g_string_append_printf(text, " run of %.0f lost a confirmed message. %s", lost.measured, bound);
-        return;
-    }
-    g_string_append_c(text, '.');
-}
-
-/* `verbs` are those for several messages and for one. `key` is that of the harm, or NULL. */
-static void fate_add(const struct subject *subject, const char *key, double count, const char *verbs, const char *fate)
-{
-    g_auto(GStrv) verb = g_strsplit(verbs, " ", 2);
-    g_autoptr(GString) cause = g_string_new(NULL);
-    if (!(count > 0))
-        return;
-    if (key != NULL)
-        largest_cause_append(cause, subject->result, key);
-    report_harm(subject->report, key != NULL ? harm_kind_named(key)->severity : SEVERITY_NONE,
-                "%s%.0f message%s %s %s.%s", summary_runs(subject->result) > 1 ? TOGETHER : "", count,
-                plural_ending(count), verb[count == 1], fate, cause->str);
-}
-
-static void harm_fate_add(const struct subject *subject, const char *key, const char *verbs, const char *fate)
-{
-    fate_add(subject, key, harm_total(subject->result, key), verbs, fate);
-}
-
-/* The messages that no consumer has processed, other than those that never reached one because they were lost. */
-static void fates_add(const struct subject *subject)
-{
-    struct json_object *result = subject->result;
-    double unfinished = harm_total(result, "unfinished");
-    if (setting_is_on(result, "keeps_messages")) {
-        fate_add(subject, NULL, total(result, "messages.kept"), "are is", "in the journal");
-        return;
-    }
-    /* A rejected message can be lost as a dead letter. */
-    harm_fate_add(subject, "lost_after_delivery", "were was",
-                  setting_is_on(result, "dead_letters") ? "lost after a delivery" : "lost during processing");
-    harm_fate_add(subject, "erased", "were was",
-                  "confirmed and processed, and then lost by a log, so no replay is possible");
-    fate_add(subject, NULL, total(result, "messages.skipped"), "were was",
-             "skipped by a group while still in a log, which counts as a loss");
-    if (summary_over(result, "messages.skipped").measured > 0) /* only a log is chosen for its order */
-        fate_add(subject, NULL, total(result, "messages.reordered"), "were was", "delivered out of order");
-    g_autofree char *rules = removers_words(total_of, result, setting_is_on(result, "logs"));
-    g_autofree char *removed = g_strdup_printf("removed by %s without a delivery", rules);
-    harm_fate_add(subject, "expired", "were was", removed);
-    harm_fate_add(subject, "discarded", "were was", "discarded after a delivery");
-    harm_fate_add(subject, "abandoned", "are is", "still in a queue, for a consumer that was away when the run ended");
-    g_autoptr(GString) cause = g_string_new(NULL);
-    largest_cause_append(cause, result, "unfinished");
-    if (unfinished > 0)
-        report_harm(subject->report, harm_kind_named("unfinished")->severity,
-                    "%s%.0f of %.0f messages %s never finished, although a consumer received %s.%s",
-                    summary_runs(result) > 1 ? TOGETHER : "", unfinished, total(result, "messages.attempted"),
-                    unfinished == 1 ? "was" : "were", unfinished == 1 ? "it" : "them", cause->str);
-    harm_fate_add(subject, "in_progress", "were was", "unfinished at a consumer when the run ended");
-    double left = unfinished + harm_total(result, "kept") + harm_total(result, "kept_unconfirmed");
-    if (!(harm_total(result, "abandoned") >= left)) {
-        harm_fate_add(subject, "kept", "are is", "still in a queue");
-        harm_fate_add(subject, "kept_unconfirmed", "are is", "still in a queue, without a confirm");
-    }
-    fate_add(subject, NULL, total(result, "messages.exhausted"), "were was", "removed by the delivery limit");
-}
-
-/* The messages without a confirm. They are no more than failed publishes, unless their producers expected no answer.
- * `missing_told`: another statement has counted those that were not delivered. */
-static void unconfirmed_add(const struct subject *subject, bool missing_told)
-{
-    struct json_object *result = subject->result;
-    double missing = total(result, "messages.missing") - total(result, "messages.lost") -
-                     total(result, "messages.kept") - total(result, "messages.expired") -
-                     fmax(0, total(result, "messages.kept_unconfirmed"));
-    double unanswered = harm_total(result, "unanswered"), rejected = total(result, "messages.rejected");
-    bool unasked = harm_total(result, "undelivered") > 0;
-    bool all_unanswered = !unasked && !(rejected > 0) && missing <= unanswered;
-    bool all_rejected = !unasked && !(unanswered > 0) && missing == rejected;
-    const char *counted = setting_is_on(result, "fans_out") ? ", counted once for each queue" : "";
-    g_autoptr(GString) fate = g_string_new(NULL);
-    if (!missing_told && all_unanswered && missing == unanswered)
-        g_string_assign(fate, " or a delivery");
-    else if (!missing_told && all_unanswered && missing > 0)
-        g_string_printf(fate, " (%.0f of them never delivered)", missing);
-    largest_cause_append(g_string_append_c(g_string_append(fate, counted), '.'), result, "unanswered");
-    if (unanswered > 0)
-        report_harm(subject->report, harm_kind_named("unanswered")->severity, "%s%.0f publish%s never got an answer%s",
-                    summary_runs(result) > 1 ? TOGETHER : "", unanswered, unanswered == 1 ? "" : "es", fate->str);
-    g_string_printf(fate, "neither confirmed nor delivered%s", counted);
-    if (missing_told || all_unanswered || all_rejected)
-        return;
-    bool only_unasked = missing == harm_total(result, "undelivered"); /* otherwise, no proof is about all of them */
-    fate_add(subject, only_unasked ? "undelivered" : NULL, missing, "were was", fate->str);
-    if (missing > 0)
-        report_last(subject->report)->severity = unasked ? SEVERITY_LOST : SEVERITY_REJECTED;
-}
-
-bool loss_is_counted(struct json_object *result)
-{
-    for (size_t i = 0; i < HARM_KINDS; i++)
-        if (harm_kinds[i].severity == SEVERITY_LOST && harm_total(result, harm_kinds[i].key) > 0)
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(answer->result, "expectations", i)) != NULL; i++)
+        if (expectation_outcome(item) == OUTCOME_FAILED &&
+            g_regex_match_simple(topics[id].measures, field_text(item, "measure"), 0, 0))
             return true;
     return false;
 }
 
-/* The trace of such a message says that the broker has lost it, although no measure counts it. */
-static void breach_without_loss_add(const struct subject *subject)
+enum rank { RANK_NONE, RANK_FEW_MESSAGES, RANK_TIME, RANK_MESSAGES, RANK_FAILED };
+
+static enum rank topic_rank(const struct answer *answer, enum topic_id id)
 {
-    struct json_object *result = subject->result, *finding = durability_finding(result);
-    double count = field_number(finding, "breaches");
-    if (!(count > 0) || field(finding, "message") == NULL || loss_is_counted(result))
-        return;
-    bool delivered = !(total(result, "messages.kept") + total(result, "messages.expired") > 0);
-    g_autofree char *seed =
-        summary_runs(result) > 1 ? g_strconcat(" in seed ", field_text(finding, "seed"), NULL) : g_strdup("");
-    report_add(subject->report, BLOCK_ANSWER,
-               "The broker did not keep every confirmed message until a consumer acknowledged it: 'durability', which "
-               "is not promised, broke %.0f time%s, first for %s%s. No such message counts as lost%s.",
-               count, plural_ending(count), field_text(finding, "message"), seed,
-               delivered ? ", because each was delivered" : "");
+    const struct score *score = &answer->scores[id];
+    if (!(score->hits > 0) || (id == UNFINISHED && field_is(answer->result, "summary.settings.keeps_messages", "true")))
+        return RANK_NONE;
+    if (topic_has_failed(answer, id))
+        return RANK_FAILED;
+    if ((id == STUCK || id == DELIVERY || id == LATE_DELIVERIES) && harm_was_ordered(answer->result, topics[id].proofs))
+        return RANK_NONE;
+    if (id >= PUBLISHING)
+        return RANK_TIME;
+    bool few = id >= FAILED && score->value.centre < answer->card.scores[SCORE_MESSAGES].value.centre / 100;
+    return few ? RANK_FEW_MESSAGES : RANK_MESSAGES;
 }
 
-void loss_answer_add(const struct subject *subject)
+/* Whether `id` mostly repeats `told`, or is a time that vanishes beside it. What is not published is not delivered. */
+static bool topic_is_covered(const struct answer *answer, enum topic_id id, enum topic_id told)
+{
+    double amount = answer->scores[id].value.centre, other = answer->scores[told].value.centre;
+    if (id >= PUBLISHING && told >= PUBLISHING)
+        return id == told || amount < other * (told == PUBLISHING ? 2 : 0.1);
+    return id == told || (told == STUCK && (id == LATE_DELIVERIES || id == DELIVERY)) ||
+           (told == LOST && id == LETTERS_LOST && amount <= other);
+}
+
+/* TOPICS stands for none. A time displaces an earlier one only if it is twice as long. */
+static enum topic_id topic_after(const struct answer *answer, enum topic_id told)
+{
+    enum topic_id best = TOPICS;
+    enum rank best_rank = RANK_NONE;
+    for (enum topic_id id = 0; id < TOPICS; id++) {
+        enum rank rank = topic_rank(answer, id);
+        if (rank == RANK_NONE || rank < best_rank || (told != TOPICS && topic_is_covered(answer, id, told)))
+            continue;
+        if (rank > best_rank ||
+            (best >= PUBLISHING && answer->scores[id].value.centre > 2 * answer->scores[best].value.centre)) {
+            best = id;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+/* ---- what happened ---- */
+
+static void count_append(GString *text, const struct answer *answer, enum topic_id id)
+{
+    const struct score *score = &answer->scores[id];
+    bool varies = round(score->value.centre * answer->card.runs) < score->worst * score->hits;
+    g_string_append_printf(text, "%s%.0f %s%s %s", varies ? "up to " : "", score->worst, topics[id].noun,
+                           score->worst == 1 ? " was" : "s were", topics[id].words);
+}
+
+/* The mean if each run had the harm, and otherwise the longest. */
+static void time_append(GString *text, const struct answer *answer, enum topic_id id)
+{
+    const struct score *score = &answer->scores[id];
+    struct scorecard alone = {.runs = answer->card.runs, .scores[SCORE_PUBLISH_OUTAGE] = *score};
+    g_autofree char *mean = score_words(&alone, SCORE_PUBLISH_OUTAGE);
+    g_autofree char *longest = rounded_words(MEASURE_SECONDS, score->worst);
+    double count = field_number(answer->result, id == DELIVERY ? "outage.delivery.count" : "outage.publish.count");
+    g_string_append_printf(text, "%s ", topics[id].noun);
+    if (field(topic_harm(answer, id), "slow_service") != NULL)
+        g_string_append(text, "was too slow for");
+    else if (topics[id].row != NO_ROW && answer->card.runs == 1 && count > 1)
+        g_string_append_printf(text, "had %.0f outages, the longest of", count);
+    else
+        g_string_append(text, topics[id].words);
+    if (score->hits < answer->card.runs)
+        g_string_append_printf(text, " up to %s%s", longest, score->value.range.censored != 0 ? " or more" : "");
+    else
+        g_string_append_printf(text, " %s%s", mean, answer->card.runs > 1 ? " on average" : "");
+}
+
+/* Names the queue if it is the only one of several that has the harm. */
+static void queue_append(GString *text, struct json_object *result, const char *path)
+{
+    g_autoptr(GPtrArray) names = field_keys(result, "queues"), harmed = g_ptr_array_new();
+    for (guint i = 0; i < names->len; i++)
+        if (summary_of_queue(result, names->pdata[i], path).hits > 0)
+            g_ptr_array_add(harmed, names->pdata[i]);
+    if (names->len > 1 && harmed->len == 1 &&
+        summary_of_queue(result, harmed->pdata[0], path).sum == summary_over(result, path).sum)
+        g_string_append_printf(text, " (queue %s)", (const char *)harmed->pdata[0]);
+}
+
+static char *event_words(const struct answer *answer, enum topic_id id)
+{
+    GString *text = g_string_new(NULL);
+    double hits = answer->scores[id].hits, runs = answer->card.runs;
+    if (runs > 1 && (id < PUBLISHING || hits < runs))
+        g_string_printf(text, "in %.0f of %.0f runs, ", hits, runs);
+    (id < PUBLISHING ? count_append : time_append)(text, answer, id);
+    queue_append(text, answer->result, topic_path(id));
+    double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
+    g_autofree char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
+    return g_string_free(g_string_append(text, cause), FALSE);
+}
+
+/* ---- why, and what to change. NULL: nothing is sure ---- */
+
+static char *circumstance_words(struct json_object *result, enum topic_id id)
+{
+    g_autoptr(GPtrArray) queues = field_keys(result, "queues");
+    for (const struct circumstance *one = circumstances; one < circumstances + G_N_ELEMENTS(circumstances); one++) {
+        if ((one->topics >> id & 1) == 0)
+            continue;
+        double hits = summary_over(result, one->measure).hits;
+        for (guint i = 0; i < queues->len; i++)
+            hits += summary_of_queue(result, queues->pdata[i], one->measure).hits;
+        if (hits > 0)
+            return g_strdup(one->sentence);
+    }
+    return NULL;
+}
+
+static char *reason_words(const struct answer *answer, enum topic_id id)
+{
+    g_autofree char *parts = id == PUBLISHING ? failover_parts_words(answer->result) : NULL;
+    if (parts != NULL && answer->scores[id].hits == answer->card.runs)
+        return g_strconcat(answer->card.runs > 1 ? "on average, it took " : "it took ", parts, NULL);
+    char *reason = id == LOST         ? loss_reason_words(answer->result)
+                   : id == DUPLICATED ? duplicate_reason_words(answer->result)
+                                      : NULL;
+    return reason != NULL ? reason : circumstance_words(answer->result, id);
+}
+
+static char *remedy_words(struct json_object *result)
+{
+    g_autoptr(GPtrArray) settings = field_texts(entry_summary(result), "reasons.remedies");
+    g_autoptr(GPtrArray) quoted = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < settings->len; i++)
+        g_ptr_array_add(quoted, g_strdup_printf("'%s'", (const char *)settings->pdata[i]));
+    g_autofree char *list = names_words(quoted, G_MAXUINT);
+    return quoted->len > 0 ? g_strconcat("to prevent this loss, set ", list, NULL) : NULL;
+}
+
+/* A shorter timeout can cause false alarms, so this gives no value. */
+static char *timeout_key_words(struct json_object *result, enum topic_id id)
+{
+    struct json_object *timeout = field(result, "summary.proof.timeout");
+    bool of_delivery = field_is(timeout, "of", "delivery");
+    if (timeout == NULL || !(id == PUBLISHING || (id == DELIVERY && of_delivery)))
+        return NULL;
+    return g_strdup_printf("%s waited for '%s' (%s)", of_delivery ? "delivery" : "publishing",
+                           field_text(timeout, "key"), field_text(timeout, "value"));
+}
+
+static void topic_tell(struct answer *answer, enum topic_id id)
+{
+    if (id == TOPICS)
+        return;
+    answer->severity = harm_kind_named(topics[id].harm)->severity;
+    sentence_take(answer, event_words(answer, id));
+    sentence_take(answer, reason_words(answer, id));
+    sentence_take(answer, id == LOST ? remedy_words(answer->result) : timeout_key_words(answer->result, id));
+}
+
+static const char *harmless_words(const struct scorecard *card)
+{
+    if (card->scores[SCORE_MESSAGES].value.centre == 0)
+        return "no message was published";
+    return isnan(card->scores[SCORE_LOST].value.centre) ? "losses were not measured" : "no message was lost";
+}
+
+void run_answers_add(const struct subject *subject, guint room)
 {
     struct json_object *result = subject->result;
-    struct over_runs missing = summary_over(result, "messages.missing");
-    g_autoptr(GString) text = g_string_new(NULL);
-    const char *key = "undelivered";
-    if (!(total(result, "messages.attempted") > 0)) {
-        g_string_append(text, "No message was published.");
-    } else if (summary_over(result, "error_rate.publish").measured == 0 && missing.measured > 0 &&
-               !(total(result, "messages.lost") > 0)) {
-        if (missing.runs == 1)
-            g_string_printf(text, "%.0f of %.0f messages were not delivered", missing.sum,
-                            total(result, "messages.attempted"));
-        else
-            g_string_printf(text, "%.0f of %.0f runs did not deliver all messages", missing.hits, missing.runs);
-        if (missing.runs > 1 && missing.hits > 0)
-            over_runs_append(g_string_append(text, ": missing "), &missing, MEASURE_COUNT);
-        g_string_append(text, ". They were published without confirms.");
-        largest_cause_append(text, result, key);
-    } else if (summary_over(result, "messages.lost").measured == 0) {
-        g_string_append(text, "Losses were not measured.");
-        if (missing.sum > 0)
-            g_string_append_printf(text, " %.0f of %.0f messages were not delivered.", missing.sum,
-                                   total(result, "messages.attempted"));
-    } else {
-        lost_append(text, result);
-        largest_cause_append(text, result, "loss");
-        key = "lost";
+    struct answer answer = {.report = subject->report, .result = result, .card = scorecard_read(result), .room = room};
+    for (enum topic_id id = 0; id < TOPICS; id++)
+        answer.scores[id] = topic_score(&answer, id);
+    enum topic_id first = topic_after(&answer, TOPICS);
+    topic_tell(&answer, first);
+    topic_tell(&answer, topic_after(&answer, first));
+    if (first == TOPICS && result_outcome(result) != OUTCOME_FAILED && result_kind(result) != RESULT_REPLAY)
+        sentence_take(&answer, g_strdup(harmless_words(&answer.card)));
+    if (answer.card.runs > 1 && answer.scores[LOST].value.centre == 0 && answer.card.scores[SCORE_MESSAGES].hits > 0) {
+        g_autofree char *bound = bound_sentence(result, "a loss");
+        report_add(answer.report, BLOCK_ANSWER, "%s", bound)->detail = answer.room == 0;
     }
-    report_harm(subject->report, harm_total(result, key) > 0 ? harm_kind_named(key)->severity : SEVERITY_NONE, "%s",
-                text->str);
-    if (g_str_equal(key, "lost"))
-        breach_without_loss_add(subject);
-    fates_add(subject);
-    unconfirmed_add(subject, !g_str_equal(key, "lost"));
+    g_autoptr(GArray) columns = scorecard_columns_new();
+    scorecard_column_add(columns, field_text(result, "scenario"), result);
+    if (field(result, "program") == NULL || answer.card.scores[SCORE_MESSAGES].hits > 0)
+        scorecard_add(subject->report, columns);
 }

@@ -4,6 +4,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/measures.h"
 #include "analysis/report/censored_note.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
@@ -120,9 +121,11 @@ void outage_tables_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     bool several = summary_runs(result) > 1, of_one = field_is(result, "summary.lists_of_one_run", "true");
-    report_add(subject->report, BLOCK_SECTION, "Outages")->detail = true;
+    if (subject->wishes.figures)
+        report_add(subject->report, BLOCK_SECTION, "Timeline")->page_only = true;
     g_autofree char *lead = g_strdup_printf("The run with seed %s over time.", field_text(result, "seed"));
     figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = lead});
+    report_add(subject->report, BLOCK_SECTION, "Outages and causes")->detail = true;
     struct page_table *table = report_table(subject->report,
                                             of_one    ? "Outages of the stored run."
                                             : several ? "The longest outages of all runs."
@@ -149,7 +152,6 @@ static void messages_add(const struct subject *subject)
         "exhausted", "duplicated",   "reordered", "unexpected", NULL};
     g_autoptr(GPtrArray) names = g_ptr_array_new(), stored = field_keys(subject->result, "messages");
     struct page_table *table = means_table(subject, "Messages", "k:messages|n:number|d:definition");
-    report_last(subject->report)->detail = true;
     table->folds = true;
     for (const char *const *name = usual; *name != NULL; name++)
         g_ptr_array_add(names, (gpointer)*name);
@@ -201,7 +203,6 @@ static void sides_add(const struct subject *subject)
     g_autofree char *title = g_strconcat("Availability within ", deadline, NULL);
     group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest failed|n:longest gap"),
                subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
-    report_last(report)->detail = true;
     report_add(report, BLOCK_NOTE,
                "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
                "windows that did not fail; and the share of the messages in the worst second. A gap is the time "
@@ -210,13 +211,11 @@ static void sides_add(const struct subject *subject)
                       members[] = "mean p50 p90 p99 p999 max";
     group_fill(means_table(subject, "Latency", columns), subject->result, "latency", "confirm delivery completion",
                members);
-    report_last(report)->detail = field(subject->result, "intervals") != NULL; /* which has the main percentiles */
     report_add(report, BLOCK_NOTE,
                "From the moment at which a message was due until its confirm, its first delivery, or the end of its "
                "processing. p99 is the 99th percentile.");
     group_fill(means_table(subject, "Confirm latency with and without faults", columns), subject->result, "latency",
                "confirm_during_faults confirm_otherwise", members);
-    report_last(report)->detail = true;
 }
 
 static void costs_add(const struct subject *subject)
@@ -224,7 +223,6 @@ static void costs_add(const struct subject *subject)
     static const char *const paths[] = {"throughput.offered", "throughput.confirmed", "throughput.consumed",
                                         "cost.frames_per_message", "detector.mistakes"};
     struct page_table *table = means_table(subject, "Throughput and cost", "k:measure|n:value|d:definition");
-    report_last(subject->report)->detail = true;
     for (size_t i = 0; i < G_N_ELEMENTS(paths); i++) {
         if (summary_over(subject->result, paths[i]).measured == 0)
             continue;
@@ -232,6 +230,57 @@ static void costs_add(const struct subject *subject)
         cell_take(table, mean_words(subject->result, paths[i]));
         cell_take(table, measure_definition(paths[i]));
     }
+}
+
+static void event_add(struct page_table *table, const char *path, struct over_runs over)
+{
+    if (over.hits == 0)
+        return;
+    cell_add(table, path);
+    cell_take(table, over_runs_mean_words(&over, measure_unit_at(path)));
+    cell_take(table, measure_definition(path));
+}
+
+static void events_add(const struct subject *subject)
+{
+    g_auto(GStrv) of_runs = g_strsplit(
+        "availability.publish.connections_lost availability.delivery.connections_lost availability.fall_back.count "
+        "availability.fall_back.at_risk outage.publish.delayed outage.publish.longest_delay outage.delivery.delayed "
+        "outage.delivery.longest_delay outage.dead_letter_wait system.downtime system.stuck_max system.forced_stops "
+        "messages.removed.ttl messages.removed.max_length messages.removed.rejected messages.removed.purged "
+        "messages.removed.cycle alarms.memory alarms.disk alarms.blocked disks.errors disks.damaged disks.unread "
+        "disks.repairs disks.repair_time disks.reported_losses",
+        " ", -1);
+    g_auto(GStrv) of_queues = g_strsplit("retriable_errors looping active_changes consumers_cancelled poll_timeouts "
+                                         "rebalances offset_resets uncoordinated wait_high_priority wait_low_priority",
+                                         " ", -1);
+    g_autoptr(GPtrArray) queues = field_keys(subject->result, "queues");
+    struct page_table *table = means_table(subject, "Other events", "k:measure|n:value|d:definition");
+    for (char **path = of_runs; *path != NULL; path++)
+        event_add(table, *path, summary_over(subject->result, *path));
+    for (guint i = 0; i < queues->len; i++)
+        for (char **name = of_queues; *name != NULL; name++) {
+            g_autofree char *queue = measures_subject("queues", queues->pdata[i]);
+            g_autofree char *path = g_strconcat(queue, ".", *name, NULL);
+            event_add(table, path, summary_of_queue(subject->result, queues->pdata[i], *name));
+        }
+}
+
+static void backlog_add(const struct subject *subject)
+{
+    struct json_object *backlog = field(subject->result, "summary.backlog");
+    g_autofree char *gone = g_strdup_printf("gone at " MOMENT, field_number(backlog, "gone"));
+    if (backlog != NULL)
+        report_add(subject->report, BLOCK_TEXT,
+                   "A backlog of up to %.0f messages in %s began at " MOMENT " and was %s (seed %s).",
+                   field_number(backlog, "length"), field_text(backlog, "queue"), field_number(backlog, "since"),
+                   field(backlog, "gone") != NULL ? gone : "not gone at the end", field_text(backlog, "seed"));
+}
+
+/* Earlier releases counted only the losses between confirm and delivery. */
+static const char *lost_path(struct json_object *result)
+{
+    return field(result, "messages.lost_total") != NULL ? "messages.lost_total" : "messages.lost";
 }
 
 struct listed_queue {
@@ -255,7 +304,7 @@ static GArray *queues_listed(struct json_object *result, const GPtrArray *names)
     for (guint i = 0; i < names->len && names->len > 1; i++) {
         const char *name = names->pdata[i];
         struct over_runs attempted = summary_of_queue(result, name, "messages.attempted");
-        struct listed_queue queue = {name, summary_of_queue(result, name, "messages.lost").hits > 0, false,
+        struct listed_queue queue = {name, summary_of_queue(result, name, lost_path(result)).hits > 0, false,
                                      attempted.sum};
         queue.disturbed = queue.lost || summary_of_queue(result, name, outage_path(result, false)).hits > 0 ||
                           summary_of_queue(result, name, outage_path(result, true)).hits > 0;
@@ -271,7 +320,7 @@ static void queues_fill(struct page_table *table, struct json_object *result, co
                         guint count)
 {
     const char *const paths[] = {"messages.attempted",
-                                 "messages.lost",
+                                 lost_path(result),
                                  "messages.kept",
                                  "messages.rejected",
                                  "messages.duplicated",
@@ -308,9 +357,6 @@ static void queues_add(const struct subject *subject)
                                            "n:outage|n:delivery|n:outage|n:confirm p99");
     for (guint i = 0; i < shown; i++)
         queues_fill(table, subject->result, &queues[i], 1);
-    if (shown > 0 && (field_number(subject->result, "summary.harm.erased.hits") > 0 ||
-                      field_number(subject->result, "summary.harm.lost_after_delivery.hits") > 0))
-        report_add(subject->report, BLOCK_TEXT, "The column 'lost' leaves out the losses after a delivery.");
     if (shown == listed->len)
         return;
     queues_fill(table, subject->result, &queues[shown], listed->len - shown);
@@ -324,7 +370,7 @@ static void intervals_add(const struct subject *subject)
     bool drawn = subject->wishes.figures && results_seeds(subject->results) > 1;
     if (paths->len == 0 && !drawn)
         return;
-    report_add(subject->report, BLOCK_SECTION, "All %s runs", field_text(subject->result, "runs"));
+    report_add(subject->report, BLOCK_SECTION, "All %s runs", field_text(subject->result, "runs"))->detail = true;
     seeds_figure_add(subject);
     if (drawn)
         figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
@@ -341,13 +387,15 @@ static void intervals_add(const struct subject *subject)
 
 void measure_tables_add(const struct subject *subject)
 {
-    report_add(subject->report, BLOCK_SECTION, "Measures");
+    report_add(subject->report, BLOCK_SECTION, "Measures")->detail = true;
     g_autofree char *censored = entry_censored_words(field(subject->result, "summary"));
     if (censored != NULL && !entry_harm_is_censored(field(subject->result, "summary")))
         report_add(subject->report, BLOCK_TEXT, "%s", censored);
     messages_add(subject);
     sides_add(subject);
     costs_add(subject);
+    events_add(subject);
+    backlog_add(subject);
     queues_add(subject);
     intervals_add(subject);
 }

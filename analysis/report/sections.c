@@ -127,31 +127,26 @@ void precision_answer_add(const struct subject *subject)
     double wanted = field_number(precision, "wanted"), reached = field_number(precision, "reached");
     g_autofree char *goal = value_words(MEASURE_SHARE, wanted), *share = value_words(MEASURE_SHARE, reached);
     if (reached <= wanted)
-        report_add(subject->report, BLOCK_ANSWER, "The precision of %s was reached.", goal);
+        report_labelled(subject->report, BLOCK_ANSWER, "note", "The precision of %s was reached.", goal);
     else if (precision != NULL)
-        report_add(subject->report, BLOCK_ANSWER, "The precision of %s was NOT reached: %s has %s. Increase --runs.",
-                   goal, field_text(precision, "measure"), isnan(reached) ? "no interval, or one around 0" : share);
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "The precision of %s was NOT reached: %s has %s. Increase --runs.", goal,
+                        field_text(precision, "measure"), isnan(reached) ? "no interval, or one around 0" : share);
 }
 
 static void idle_remedy_add(const struct subject *subject, struct json_object *idle)
 {
-    if (field(idle, "consumer") == NULL) {
-        report_add(subject->report, BLOCK_ANSWER,
-                   "To test with a backlog, let the fault strike after the first confirms.");
-        return;
-    }
-    if (field(idle, "log") != NULL) { /* a stalled member still fetches */
-        report_add(subject->report, BLOCK_ANSWER,
-                   "To test with a backlog, stop the consumers from before the fault until after it: {at: TIME, stop: "
-                   "consumer %s, restart: DURATION}",
-                   field_text(idle, "consumer"));
-        return;
-    }
-    report_add(subject->report, BLOCK_ANSWER,
-               "To test with a backlog, give the consumers a prefetch and stall them from before the fault until "
-               "after it: {at: TIME, stall: consumer %s, for: DURATION}",
-               field_text(idle, "consumer"));
+    bool of_log = field(idle, "log") != NULL; /* a stalled member still fetches */
+    g_autofree char *halt =
+        g_strdup_printf("%s from before the fault until after it: {at: TIME, %s: consumer %s, %s: DURATION}",
+                        of_log ? "stop the consumers" : "give the consumers a prefetch and stall them",
+                        of_log ? "stop" : "stall", field_text(idle, "consumer"), of_log ? "restart" : "for");
+    report_labelled(subject->report, BLOCK_ANSWER, "note", "To test with a backlog, %s",
+                    field(idle, "consumer") != NULL ? halt : "let the fault strike after the first confirms.")
+        ->detail = true;
 }
+
+#define IDLE_NOTE "No message was waiting in %s when a fault struck%s%s. That says little about losses."
 
 /* Earlier releases stored only the number of waiting messages of each run. */
 static bool values_show_idle(const struct result_variant *variant)
@@ -185,11 +180,9 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
                                  ? g_strdup_printf("%u of %u combinations", names->len, count)
                                  : list_words(names);
     if (names->len > 0)
-        report_statement(subject->report, STATEMENT_NOTE,
-                         "Note: no confirmed message was waiting in %s when a fault struck%s%s. That says little about "
-                         "losses.",
-                         one_queue ? field_text(last, "queue") : "some queue",
-                         entries != NULL ? ", in most runs of " : "", which);
+        report_labelled(subject->report, BLOCK_ANSWER, "note", IDLE_NOTE,
+                        one_queue ? field_text(last, "queue") : "some queue",
+                        entries != NULL ? ", in most runs of " : "", which);
     if (last != NULL)
         idle_remedy_add(subject, last);
 }
@@ -268,9 +261,6 @@ void idle_answer_add(const struct subject *subject)
         g_string_printf(text, ", in %s of %s runs", field_text(idle, "in_runs"), field_text(idle, "of_runs"));
     if (others > 0)
         g_string_append_printf(text, " (likewise in %.0f more queue%s)", others, plural_ending(others));
-    report_statement(
-        subject->report, STATEMENT_NOTE,
-        "Note: no confirmed message was waiting in %s when a fault struck%s. That says little about losses.",
-        field_text(idle, "queue"), text->str);
+    report_labelled(subject->report, BLOCK_ANSWER, "note", IDLE_NOTE, field_text(idle, "queue"), text->str, "");
     idle_remedy_add(subject, idle);
 }

@@ -37,11 +37,6 @@ void idle_answer_add(const struct subject *subject);
 /* conclusion.c: says how far the simulated values of the configurations in `list` apply to the real broker. */
 void evidence_answers_add(const struct subject *subject, const char *list);
 
-/* The statements about a run: its losses, its outages, and the other effects of its faults. */
-void loss_answer_add(const struct subject *subject);
-void outage_answers_add(const struct subject *subject);
-void effect_answers_add(const struct subject *subject);
-
 /* Of a variant or a point. The caller frees it. */
 char *entry_name(struct json_object *entry);
 

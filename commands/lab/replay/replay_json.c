@@ -117,6 +117,7 @@ static void json_run(struct json *json, const struct experiment *experiment)
     }
     experiment_scorecard_json(json, experiment);
     harm_json(json, experiment);
+    failures_json(json, experiment);
     if (result->program_verdict != NULL)
         guest_judge.json(json, result->program_verdict);
 }

@@ -1,5 +1,6 @@
 /* Proves which faults caused a loss in a stored comparison. `crashq compare` repeats no runs, so `crashq report` does
  * so for the loss that it explains. */
+#include "analysis/report/run_answers.h"
 #include "analysis/result/result.h"
 #include "commands/lab/report/report.h"
 #include "commands/study/experiment/experiment.h"
@@ -12,11 +13,10 @@ void retell_loss_cause(const struct subject *subject, const struct scenario *sce
     experiment_prove(experiment);
     g_autofree char *json = report_json(experiment, experiment->results->pdata[0], FALSE), *problem = NULL;
     g_autoptr(json_object) result = stored_json_parse(json, &problem);
-    g_autoptr(GString) cause = g_string_new(NULL);
     double lost = field_number(result, "messages.lost");
-    largest_cause_append(cause, result, "loss");
-    if (cause->len > 0)
-        report_add(subject->report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " lost %.0f confirmed message%s.%s", seed,
-                   lost, plural_ending(lost), cause->str);
+    g_autofree char *cause = cause_clause(result, (const char *const[]){"loss", NULL}, lost);
+    if (*cause != '\0')
+        report_add(subject->report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " lost %.0f confirmed message%s%s.", seed,
+                   lost, plural_ending(lost), cause);
     experiment_free(experiment);
 }

@@ -4,6 +4,7 @@
 #include <json-c/json.h>
 
 #include "analysis/measures/agreement.h"
+#include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 #include "models/base/check.h"
 
@@ -69,7 +70,8 @@ static void basis_add(const struct subject *subject, struct json_object *live)
                "They agree if %s. The prediction has 'profile: %s'. From the measured machine, it takes only "
                "network.latency %s, cluster.disk.fsync %s%s.",
                AGREEMENT_RULE, field_text(live, "profile"), latency, fsync,
-               field_number(machine, "boot_min") <= field_number(machine, "boot_max") ? boot : "");
+               field_number(machine, "boot_min") <= field_number(machine, "boot_max") ? boot : "")
+        ->detail = true;
 }
 
 static void warnings_add(const struct subject *subject, struct json_object *live)
@@ -97,7 +99,8 @@ void prediction_add(const struct subject *subject)
     warnings_add(subject, live);
     answers_copy(subject, "live.notes", STATEMENT_NOTE, "Note: ");
     if (result_kind(subject->result) == RESULT_LIVE)
-        report_add(subject->report, BLOCK_TEXT, "All that follows is measured. A real run cannot be replayed exactly.");
+        report_add(subject->report, BLOCK_TEXT, "All other values are measured. A real run cannot be replayed exactly.")
+            ->detail = true;
 }
 
 struct report *report_of_prediction(const char *json)
@@ -120,7 +123,8 @@ static void trace_add(const struct subject *subject, GHashTable *told, const cha
     command_add(line, "", message);
     char *text = g_string_free(line, FALSE);
     if (g_hash_table_add(told, text) && *seed != '\0' && *message != '\0')
-        report_labelled(subject->report, BLOCK_CODE, "trace", "%s", text);
+        report_labelled(subject->report, BLOCK_CODE, report_find(subject->report, "next") == NULL ? "next" : "trace",
+                        "%s", text);
 }
 
 void live_commands_add(const struct subject *subject)
@@ -194,9 +198,7 @@ static void variant_answers_add(const struct subject *subject, struct json_objec
     if (field(entry, "vacuous") != NULL)
         report_statement(own.report, STATEMENT_CAVEAT, "Not fully tested: %s.", field_text(entry, "vacuous"));
     if (verdict != NULL) {
-        loss_answer_add(&own);
-        outage_answers_add(&own);
-        effect_answers_add(&own);
+        run_answers_add(&own, 1);
         report_case(subject->report, verdict_outcome(verdict), report_headline(own.report), "%s: verdict", name);
     }
     guint harmless = own.report->blocks->len;

@@ -1,0 +1,29 @@
+/* The answer to the runs of one configuration: the reason of the verdict, a few sentences, the scorecard and notes. */
+#ifndef CRASHQ_REPORT_RUN_ANSWERS_H
+#define CRASHQ_REPORT_RUN_ANSWERS_H
+
+#include "analysis/report/result_report.h"
+
+enum { RUN_SENTENCES_MAX = 3 };
+
+/* ---- run_answers.c ---- */
+
+/* At most `room` sentences on what happened, why, and what to change, and then the scorecard. */
+void run_answers_add(const struct subject *subject, guint room);
+
+/* ---- run_notes.c ---- */
+
+/* What limits the answer. All notes but the first are details. */
+void run_notes_add(const struct subject *subject);
+
+/* ---- causes.c. `kinds` are values of `of` in the proof, and end with NULL. The caller frees each text. ---- */
+
+/* "n1 lost power at 10 s", for an object with the members of fault_members_json() and `start`. */
+char *fault_words(struct json_object *fault);
+/* Continues a sentence about a harm: " because n1 lost power at 10 s", or "". `whole` is its amount in the stored run;
+ * NAN: the sentence is about the largest one alone. */
+char *cause_clause(struct json_object *result, const char *const *kinds, double whole);
+/* Whether the scenario stalls a consumer beside other faults, and none of these is a proved cause of the harm. */
+bool harm_was_ordered(struct json_object *result, const char *const *kinds);
+
+#endif

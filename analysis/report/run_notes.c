@@ -1,0 +1,68 @@
+/* Writes the notes below the scorecard of a run, the one that is most likely to change a decision first. */
+#include "analysis/report/censored_note.h"
+#include "analysis/report/report.h"
+#include "analysis/report/run_answers.h"
+#include "analysis/report/sections.h"
+#include "analysis/result/scorecard.h"
+
+#define note_add(subject, ...) report_labelled((subject)->report, BLOCK_ANSWER, "note", __VA_ARGS__)
+
+/* How to restore the narrower test of an earlier release. */
+static void upgrade_notes_add(const struct subject *subject)
+{
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(subject->result, "expectations", i)) != NULL; i++)
+        if (expectation_outcome(item) == OUTCOME_FAILED && field(item, "advice") != NULL)
+            note_add(subject, "%s.", field_text(item, "advice"));
+}
+
+static void warm_up_note_add(const struct subject *subject)
+{
+    struct json_object *early = field(subject->result, "summary.first_run.fault_in_warm_up");
+    if (early == NULL)
+        return;
+    g_autofree char *fault = fault_words(early);
+    note_add(subject, "Outages in the warm-up are not measured, and %s.", fault);
+}
+
+/* The reason of an UNSURE has a remedy of its own, and a FAIL needs no exact value. */
+static void drain_note_add(const struct subject *subject)
+{
+    struct json_object *summary = field(subject->result, "summary");
+    struct json_object *early = field(summary, "fault_cut_short"), *endless = field(summary, "fault_without_end");
+    g_autofree char *censored = entry_censored_words(summary);
+    g_autofree char *length = rounded_words(MEASURE_SECONDS, field_number(early != NULL ? early : endless, "length"));
+    if (entry_harm_is_censored(summary))
+        note_add(subject, "%s", censored)->detail = result_outcome(subject->result) != OUTCOME_HELD;
+    else if (early != NULL)
+        note_add(subject, "A fault lasted only %s, because the drain ends all faults. Raise 'duration'.", length);
+    else if (endless != NULL)
+        note_add(subject, "The drain ended a fault after %s. To keep it, set 'drain.heal: none'.", length);
+}
+
+/* The trace of such a message says that the broker has lost it, although no measure counts it. */
+static void near_loss_note_add(const struct subject *subject)
+{
+    if (field(durability_finding(subject->result), "message") != NULL)
+        note_add(subject, "The broker did not keep every confirmed message, so a slower consumer could lose some.");
+}
+
+void run_notes_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    GPtrArray *blocks = subject->report->blocks;
+    guint first = blocks->len, shown = 0;
+    upgrade_notes_add(subject);
+    warm_up_note_add(subject);
+    drain_note_add(subject);
+    if (field(result, "untested") != NULL && field(result, "stopped") == NULL)
+        note_add(subject, "Besides, %s.", field_text(result, "untested"))->detail = true;
+    if (result_outcome(result) == OUTCOME_HELD && !run_has_loss(result)) {
+        near_loss_note_add(subject);
+        idle_answer_add(subject);
+    }
+    for (guint i = first; i < blocks->len; i++) {
+        struct page_block *note = blocks->pdata[i];
+        note->detail = note->detail || shown++ > 0;
+    }
+}
