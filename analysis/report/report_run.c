@@ -4,7 +4,7 @@
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 
-/* The first broken promise takes two sentences. The others may be its consequences. */
+/* The first broken promise takes two sentences, and the others may be its consequences. A real program takes one. */
 static void answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *broken = field_item(result, "broken", 0);
@@ -14,7 +14,8 @@ static void answers_add(const struct subject *subject)
         program_failures_add(subject);
     if (reason != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", reason);
-    run_answers_add(subject, *mismatch != '\0' ? RUN_SENTENCES_MAX - 2 : RUN_SENTENCES_MAX);
+    guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL);
+    run_answers_add(subject, RUN_SENTENCES_MAX - taken);
     if (*mismatch != '\0')
         report_add(subject->report, BLOCK_ANSWER, "%s", mismatch);
     if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */

@@ -38,7 +38,8 @@ static void virtual_time_add(const struct subject *subject, struct json_object *
                          "Note: the clock fell back to the real pace, because %s. Another run can differ.",
                          field_text(limit, ""));
     if (field_is(record, "second_run", "same"))
-        report_add(subject->report, BLOCK_ANSWER, "The failure is repeatable: a second run had the same fingerprint.");
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "The failure is repeatable: a second run had the same fingerprint.");
     if (field_is(record, "second_run", "different"))
         report_statement(
             subject->report, STATEMENT_NOTE,
@@ -56,6 +57,7 @@ void program_notes_add(const struct subject *subject)
                    "The program opened %.0f connection%s, published %.0f message%s, sent %s again, and got %.0f %s.",
                    connections, plural_ending(connections), messages, plural_ending(messages),
                    field_text(program, "sent_again"), deliveries, deliveries == 1 ? "delivery" : "deliveries");
+    report_conclude(subject->report);
     answers_copy(subject, "program.notes", STATEMENT_NOTE, "Note: ");
     virtual_time_add(subject, field(program, "virtual_time"));
 }
