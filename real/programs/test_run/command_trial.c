@@ -171,7 +171,7 @@ static void numbers_json(struct json *json, const struct experiment *experiment)
                 MAX(result_value(result, "messages.lost"), (double)verdict->symptoms[SYMPTOM_BROKER].count));
 }
 
-static void expectations_json(struct json *json, const char *key, const struct experiment *experiment, bool held)
+static void outcomes_json(struct json *json, const char *key, const struct experiment *experiment, bool held)
 {
     json_open(json, key, '[');
     for (guint i = 0; i < experiment->expectations->len; i++) {
@@ -196,8 +196,8 @@ static void run_json(struct json *json, const struct experiment *experiment)
         json_bool(json, NULL, result->faults[fault].struck);
     json_close(json, ']');
     json_texts(json, "limits", limits);
-    expectations_json(json, "held", experiment, true);
-    expectations_json(json, "untested", experiment, false);
+    outcomes_json(json, "held", experiment, true);
+    outcomes_json(json, "untested", experiment, false);
     numbers_json(json, experiment);
 }
 
