@@ -10,9 +10,9 @@
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/pasted.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/typed.h"
 #include "sim/scenario/value.h"
 #include "sim/scenario/version.h"
 
@@ -326,16 +326,22 @@ static GPtrArray *one_problem(const char *file, char *message)
     return list;
 }
 
-/* `repaired`: the first place at which pasted text was repaired, or NULL. */
+struct repair {
+    struct place first;
+    const char *what;
+};
+
+/* `repaired` is NULL for the text as it was written. */
 static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize length, const char *const *sets,
-                                 const struct place *repaired, bool served, GPtrArray **ret_problems)
+                                 const struct repair *repaired, bool served, GPtrArray **ret_problems)
 {
     GPtrArray *scenarios = g_ptr_array_new_with_free_func(scenario_release);
     struct loading loading = {.directory = g_path_get_dirname(file), .served = served};
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
     if (repaired)
-        problem_note(&loading.problems, *repaired, true, PASTED_NOTE);
+        problem_note(&loading.problems, repaired->first, true, "the file has %s: they are read as plain ones",
+                     repaired->what);
     struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
     struct tree_node *vary = root && root->kind == TREE_MAP ? tree_take(root, "vary") : NULL;
     struct dimensions *dimensions = vary_read(&loading, root, vary);
@@ -375,13 +381,13 @@ GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize le
                                GPtrArray **ret_problems)
 {
     GPtrArray *scenarios = scenarios_load(file, bytes, length, sets, NULL, false, ret_problems);
-    struct place first;
+    struct repair repair;
     g_autofree char *text = scenarios ? NULL : text_decode(bytes, length, &length, NULL);
-    g_autofree char *repaired = text ? pasted_repaired(text, length, &first) : NULL;
+    g_autofree char *repaired = text ? typed_repaired(text, length, &repair.first, &repair.what) : NULL;
     if (!repaired)
         return scenarios;
     g_autoptr(GPtrArray) remaining = NULL;
-    scenarios = scenarios_load(file, repaired, strlen(repaired), sets, &first, false, &remaining);
+    scenarios = scenarios_load(file, repaired, strlen(repaired), sets, &repair, false, &remaining);
     if (scenarios) {
         g_ptr_array_unref(*ret_problems);
         *ret_problems = g_steal_pointer(&remaining);
@@ -390,9 +396,8 @@ GPtrArray *scenario_load_all_bytes(const char *file, const char *bytes, gsize le
     const struct scenario_problem *before = (*ret_problems)->pdata[0], *after = remaining->pdata[0];
     if (remaining->len != (*ret_problems)->len || !g_str_equal(before->message, after->message))
         g_ptr_array_extend_and_steal(
-            *ret_problems, one_problem(file, g_strdup_printf("from line %u on, the file has " PASTED_CHARACTERS
-                                                             ": type plain ones",
-                                                             first.line)));
+            *ret_problems, one_problem(file, g_strdup_printf("from line %u on, the file has %s: type plain ones",
+                                                             repair.first.line, repair.what)));
     return NULL;
 }
 

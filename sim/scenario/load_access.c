@@ -43,8 +43,9 @@ static bool text_read(struct loading *loading, const struct tree_node *value, st
     const char *text = bind_text(loading, value, "connect");
     if (text == NULL)
         return false;
-    bool only = g_str_has_prefix(text, ONLY);
-    access->balanced = g_str_equal(text, "balancer") && scenario_node_find(loading->scenario, text) == UINT32_MAX;
+    bool only = g_ascii_strncasecmp(text, ONLY, strlen(ONLY)) == 0;
+    access->balanced =
+        g_ascii_strcasecmp(text, "balancer") == 0 && scenario_node_find(loading->scenario, text) == UINT32_MAX;
     if (!access->balanced)
         address_add(loading, only ? text + strlen(ONLY) : text, value->at, access);
     return only;

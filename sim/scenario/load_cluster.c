@@ -142,7 +142,7 @@ static void placement_read(struct loading *loading, const struct tree_node *node
     uint32_t first = scenario_node_find(loading->scenario, text);
     if (first != UINT32_MAX)
         loading->scenario->placement = 1 + first;
-    else
+    else if (g_ascii_strcasecmp(text, "balanced") != 0)
         problem_add(&loading->problems, node->at, "'placement' takes balanced or the name of a node, such as %s",
                     loading->scenario->nodes[0].name);
 }

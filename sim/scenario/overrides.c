@@ -10,6 +10,7 @@
 
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/formats.h"
+#include "sim/scenario/letter_case.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/other_names.h"
 #include "sim/scenario/path.h"
@@ -285,6 +286,7 @@ static GArray *path_read(const char *text, uint32_t source, char **ret_path, str
     g_autofree char *problem = NULL;
     uint32_t offset;
     *ret_path = g_strndup(text, (size_t)(equals - text));
+    case_fold_setting(*ret_path, NULL, NULL);
     *ret_value = (struct place){source, 1, (uint32_t)g_utf8_pointer_to_offset(text, equals) + 2};
     GArray *parts = parts_split(*ret_path, &offset, &problem);
     if (!parts)
@@ -305,6 +307,7 @@ static void lay(struct tree_node *root, const char *text, uint32_t source, struc
         problem_add(problems, value_start, "there is no value after '='");
     if (!value)
         return;
+    case_fold_setting(path, value, problems);
     struct walk walk = {.problems = problems,
                         .start = {source, 1, 1},
                         .path = path,
@@ -331,6 +334,8 @@ void set_lay(struct tree_node *root, const char *text, uint32_t source, struct p
     lay(root, text, source, problems, false);
     const char *equals = equals_find(text);
     g_autofree char *path = equals ? g_strndup(text, (size_t)(equals - text)) : g_strdup("");
+    if (g_utf8_validate(path, -1, NULL))
+        case_fold_setting(path, NULL, NULL);
     struct tree_node *vary = tree_get(root, "vary");
     const char *varied = varied_find(vary, path);
     if (varied) /* it now has only this value */
@@ -349,6 +354,7 @@ void vary_lay(struct tree_node *root, const char *text, uint32_t source, struct 
     struct tree_node *values = tree_read(list, strlen(list), value_start, problems), *vary = tree_get(root, "vary");
     if (!values)
         return;
+    case_fold_setting(path, values, problems);
     if (!vary)
         tree_put(root, "vary", vary = tree_collection(TREE_MAP, (struct place){source, 1, 1}));
     const char *varied = varied_find(vary, path);

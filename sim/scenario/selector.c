@@ -14,6 +14,14 @@ static bool queue_follows(const GPtrArray *words)
     return words->len > 0 && g_str_equal(words->pdata[words->len - 1], words->len == 1 ? "queue" : "of");
 }
 
+/* Whether the next word is a name, which keeps its case. A single word can be the name of a node. */
+static bool name_follows(const GPtrArray *words, bool last)
+{
+    if (words->len == 0)
+        return last;
+    return queue_follows(words) || g_str_equal(words->pdata[0], "producer") || g_str_equal(words->pdata[0], "consumer");
+}
+
 char **selector_words(const char *text)
 {
     GPtrArray *words = g_ptr_array_new();
@@ -22,7 +30,12 @@ char **selector_words(const char *text)
         size_t length = queue_follows(words) ? strlen(at) : strcspn(at, " ");
         while (at[length - 1] == ' ')
             length--;
-        g_ptr_array_add(words, close ? g_strndup(at + 1, (size_t)(close - at - 1)) : g_strndup(at, length));
+        if (close)
+            g_ptr_array_add(words, g_strndup(at + 1, (size_t)(close - at - 1)));
+        else if (name_follows(words, at[length + strspn(at + length, " ")] == '\0'))
+            g_ptr_array_add(words, g_strndup(at, length));
+        else
+            g_ptr_array_add(words, g_ascii_strdown(at, (gssize)length));
         at = close ? close + 1 : at + length;
     }
     g_ptr_array_add(words, NULL);
@@ -248,12 +261,23 @@ static bool bare_role_read(struct loading *loading, char **words, guint count, s
 
 /* ---- any selector ---- */
 
+/* `Leader` is a role, unless a node has this name. */
+static void single_word_fold(const struct scenario *scenario, char *word)
+{
+    g_autofree char *lower = g_ascii_strdown(word, -1);
+    bool known = g_str_equal(lower, "all") || g_str_equal(lower, "random") || is_bare_role(scenario, &lower, 1);
+    if (known && scenario_node_find(scenario, word) == UINT32_MAX)
+        memcpy(word, lower, strlen(lower) + 1);
+}
+
 bool selector_read(struct loading *loading, const char *text, struct place at, struct scenario_selector *ret)
 {
     g_auto(GStrv) words = selector_words(text);
     guint count = g_strv_length(words);
     g_autofree char *shown = problem_shown(text);
     *ret = (struct scenario_selector){.kind = SELECT_ALL_NODES};
+    if (count == 1)
+        single_word_fold(loading->scenario, words[0]);
     if (words_are(words, "all"))
         return true;
     if (words_are(words, "random") || words_are(words, "_ random"))

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "sim/scenario/formats.h"
+#include "sim/scenario/letter_case.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/typed.h"
 
 /* Reports print names as they are loaded. A refusal would lock users out of stored results with such names. Routing
  * keys keep their bytes, which decide where messages go. `key` is the key or the path above the node. */
@@ -40,7 +42,9 @@ struct tree_node *source_read(const char *bytes, gsize length, const char *const
         return NULL;
     }
     pasted_fence_blank(text);
-    struct tree_node *root = tree_read(text, length, start, problems);
+    struct tree_node *root = typed_read(text, length, problems);
+    if (root)
+        case_fold_scenario(root, problems);
     if (!format_accept(root, text, problems))
         g_clear_pointer(&root, tree_free);
     if (!root && !problems_any(problems))

@@ -66,7 +66,9 @@ static bool bytes_check(struct reader *reader)
         gunichar code = g_utf8_get_char_validated(c, end - c);
         if (*c == '\t' && !reader->documents)
             return fail(reader, at, "YAML does not allow tabs here: use spaces"), false;
-        if (code == (gunichar)-1 || code == (gunichar)-2 || (!printable(code) && code != '\t'))
+        if ((code == (gunichar)-1 || code == (gunichar)-2) && *c != '\0')
+            return fail(reader, at, NOT_UTF8_PROBLEM), false;
+        if (*c == '\0' || (!printable(code) && code != '\t'))
             return fail(reader, at, "this is not a text file in UTF-8"), false;
         at.column++;
         if (code == '\n') {

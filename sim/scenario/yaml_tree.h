@@ -4,6 +4,8 @@
 
 #include "sim/scenario/tree.h"
 
+#define NOT_UTF8_PROBLEM "this text is in another encoding: save the file as UTF-8"
+
 /* Reads `length` bytes. Places count from `origin`, which is 1:1 for a file. Returns NULL if the text is unreadable.
  * The caller frees the tree. */
 struct tree_node *tree_read(const char *bytes, gsize length, struct place origin, struct problems *problems);

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <yaml.h>
 
+#include "sim/scenario/letter_case.h"
 #include "sim/scenario/yaml_tree.h"
 
 struct rewriting {
@@ -213,6 +214,8 @@ struct tree_node *yaml_map_read(const char *text, char **ret_problem)
     struct problems problems;
     problems_init(&problems, "");
     struct tree_node *tree = tree_read(text, strlen(text), (struct place){0, 1, 1}, &problems);
+    if (tree != NULL)
+        case_fold_scenario(tree, &problems);
     if (problems_any(&problems) || (tree != NULL && tree->kind != TREE_MAP))
         g_clear_pointer(&tree, tree_free);
     if (tree == NULL && ret_problem != NULL)
