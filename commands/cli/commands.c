@@ -8,19 +8,19 @@
 // clang-format off
 #define COMMANDS \
     GROUP("Start here") \
-        ROW(explore) \
         ROW(example) \
         ROW(run) \
         ROW(compare) \
         ROW(replay) \
         ROW(plot) \
+        ROW(check) \
+        ROW(explore) \
     GROUP("Write a scenario") \
         ROW(validate) \
         ROW(list) \
         REAL(import) \
     GROUP("Find failures") \
         ROW(hunt) \
-        ROW(check) \
         ROW(shrink) \
     GROUP("Improve a configuration") \
         REAL(audit) \
@@ -97,18 +97,20 @@ void command_unknown(const char *name)
         cli_say(stderr, "crashq: there is no command '%s'; see 'crashq --help'\n", name);
 }
 
+/* The commands of the first group have a line each, and each other group has one line. */
 void commands_usage(FILE *to)
 {
-    fprintf(to, "crashq %s: a crash-test lab for message queues\n\nusage: crashq COMMAND [options] FILE...\n",
-            CRASHQ_VERSION);
-    for (size_t i = 0; command_at(i) != NULL; i++) {
-        const struct command *command = command_at(i);
+    fprintf(to, "crashq %s: a crash-test lab for message queues\n\nusage: crashq COMMAND [options] FILE...\n\n%s\n",
+            CRASHQ_VERSION, command_heading(command_at(0)));
+    size_t i = 0;
+    for (; i == 0 || command_heading(command_at(i)) == NULL; i++)
+        fprintf(to, "  %-10s %s\n", command_at(i)->name, command_at(i)->line);
+    for (const struct command *command; (command = command_at(i)) != NULL; i++)
         if (command_heading(command) != NULL)
-            fprintf(to, "\n%s\n", command_heading(command));
-        fprintf(to, "  %-10s %s\n", command->name, command->line);
-    }
-    fprintf(to, "\n'crashq COMMAND --help' describes a command. To start: crashq example one-node | crashq run -\n\n"
-                "exit status  0 everything held, 1 an expectation or a promised property was violated, 2 bad input,\n"
-                "             3 vacuous: something was not tested, 4 input or output error, 70 internal error,\n"
-                "             130 interrupted\n");
+            fprintf(to, "\n%-32s %s", command_heading(command), command->name);
+        else
+            fprintf(to, ", %s", command->name);
+    fprintf(to, "\n\n'crashq COMMAND --help' describes a command. Try: crashq example machine-dies | crashq compare -\n\n"
+                "exit status  0 PASS or nothing to judge, 1 FAIL, 2 bad input, 3 UNSURE,\n"
+                "             4 input or output error, 70 internal error, 130 interrupted\n");
 }

@@ -93,7 +93,7 @@ void describe_man(void)
     text_print("crashq simulates a message broker under the crashes, partitions and delays of a YAML scenario, and "
                "reports lost messages, outages and latencies. The same scenario and seed give the same result.");
     printf(".SH EXAMPLES\n.nf\n");
-    text_print("crashq example primary-crash >crash.yaml\n"
+    text_print("crashq example machine-dies >crash.yaml\n"
                "crashq compare crash.yaml --runs 30\n"
                "crashq plot out/latest -o figure.svg");
     printf(".fi\n");

@@ -34,7 +34,7 @@
      .range = "15*-|phi|freshness|monitor" more_words,                                                                 \
      .fallback = "heartbeat", .line = "how it decides that the other side failed"},                                    \
     {in, "timeout", KEY_DURATION, FIELD(detector_config, timeout_ns), .min = MS, .zero = "never", .fallback = timeout, \
-     .range = "-|3*<300..2000>ms",                                                                                     \
+     .range = "-|3*<300..2000>ms", .tier = TIER_BASIC,                                                                 \
      .kinds = 1 << DETECTOR_HEARTBEAT,                                                                                 \
      .line = "heartbeat: time between checks; failed after `misses` in a row without traffic"},                        \
     {in, "misses", KEY_COUNT, FIELD(detector_config, misses), .min = 2, .max = 100, .fallback = "2",                   \
@@ -205,9 +205,10 @@ const struct key keys[] = {
      .line = "CPU time of a node to accept a connection; with TLS about 1ms", .range = "8*-|<1..10>ms"},
     {IN_CLUSTER, "disk", KEY_MAP, .inner = IN_DISK, .line = "disk of each node"},
     {IN_CLUSTER, "detector", KEY_MAP, .offset = offsetof(struct scenario, detector), .inner = IN_DETECTOR,
-     .line = "how a node detects that another node failed; or a list of up to 4 detectors"},
+     .line = "how a node detects that another node failed; or a list of up to 4 detectors", .tier = TIER_BASIC},
     {IN_CLUSTER, "client-detector", KEY_MAP, .offset = offsetof(struct scenario, client_detector),
-     .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed"},
+     .inner = IN_CLIENT_DETECTOR, .line = "how clients and nodes detect that the other side failed",
+     .tier = TIER_BASIC},
     {IN_CLUSTER, "balancer", KEY_MAP, .offset = offsetof(struct scenario, balancer), .inner = IN_BALANCER,
      .range = "-|{}", .line = "health check of the load balancer, for clients with 'connect: balancer'"},
     {IN_CLUSTER, "memory", KEY_SIZE, FIELD(scenario, alarms.memory_bytes), .min = 1, .max = LIMIT_MAX,
@@ -693,7 +694,8 @@ const struct key keys[] = {
      .fallback = "100", .line = "limit of unacknowledged messages, for each client",
      .range = "2*-|5*<1..40>|unlimited", .tier = TIER_BASIC},
     {IN_CONSUMER, "service", KEY_DISTRIBUTION, FIELD(scenario_consumer, service), .fallback = "500us",
-     .line = "time to process a message", .range = "2*-|<1..30>ms|2*exponential(<1..200>ms)|2*exponential(<interval>)"},
+     .line = "time to process a message", .range = "2*-|<1..30>ms|2*exponential(<1..200>ms)|2*exponential(<interval>)",
+     .tier = TIER_BASIC},
     {IN_CONSUMER, "ack", KEY_WORD, FIELD(scenario_consumer, auto_ack), .words = "manual|auto", .fallback = "manual",
      .line = "manual: acknowledge after processing; auto: messages count as acknowledged when sent",
      .range = "15*-|auto"},

@@ -195,7 +195,7 @@ static const char about[] =
     "Lists the scenarios to start from, and the questions that a scenario answers. With a folder, it lists the\n"
     "scenarios in that folder. With a name, with or without its folder, it prints that scenario:\n"
     "\n"
-    "  crashq example primary-crash >crash.yaml\n"
+    "  crashq example machine-dies >crash.yaml\n"
     "  crashq compare crash.yaml --runs 30\n"
     "\n"
     "The names valkey, mosquitto and artemis print the recipes of these brokers, for 'crashq test --broker FILE'.";
