@@ -1,8 +1,9 @@
 // The page of `crashq explore`: its start, the lessons, and undo. Names come from users, so they enter the page only as
 // text nodes. The server decides all that concerns brokers and verdicts.
 import { html } from "../report/report.js";
+import { addressOpen } from "./address.js";
 import { ask } from "./server.js";
-import { change, element, notify, on, open, restore, session, store, travel, work } from "./session.js";
+import { SHARED, change, element, notify, on, open, session, store, travel, work } from "./session.js";
 import { settingsBegin } from "./settings.js";
 import { button, refill, stageBegin, transport } from "./stage.js";
 import { compare, figureShow, studiesBegin } from "./studies.js";
@@ -11,7 +12,8 @@ const LEAD_SHARE = 0.1; // of the run, which "Watch it" plays before the first f
 
 function tabsFill() {
   const { file, lessons } = session.opened;
-  const tabs = [...file === null ? [] : [["", file]], ...lessons.map(({ name, title }, index) => [name, `${index + 1} ${title}`])];
+  const tabs = [...file === null ? [] : [["", file]], ...SHARED in session.works ? [[SHARED, "Shared"]] : [],
+    ...lessons.map(({ name, title }, index) => [name, `${index + 1} ${title}`])];
   refill(element("lessons"), ...tabs.map(([name, title]) =>
     button(title, () => open(name), { class: "tab", "aria-current": String(name === session.lesson) })));
   element("undo").setAttribute("aria-disabled", String(work().past.length === 0 && work().draft === undefined));
@@ -79,7 +81,7 @@ function begin(opened) {
   element("redo").addEventListener("click", () => travel("future"));
   element("notice").addEventListener("click", () => notify(""));
   addEventListener("keydown", shortcut);
-  open(restore() ?? (opened.file === null ? opened.lessons[0].name : ""));
+  addressOpen();
 }
 
 ask("open", {}, ({ opened, failure }) => opened ? begin(opened) : notify(failure?.text ?? ""));

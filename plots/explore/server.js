@@ -16,9 +16,11 @@
  * @typedef {{name: string, command: string, duration: number, controls: Control[], faults: PlannedFault[]}} Side
  * @typedef {{line: number, text: string}} Problem
  * @typedef {{text: string, name: string, seed: string, notes: Problem[], variants: string[], sides: Side[]}} Scenario
- * @typedef {{badge: string, tone: string, caveats: string[], statements: string[]}} Conclusion
- * @typedef {{label: string, help: string, words: string, value: number | null}} Measure
- * @typedef {Conclusion & {fingerprint: string, measures: Measure[]}} Answer
+ * @typedef {{verdict: string | null, tone: string | null, reasons: string[], statements: string[], notes: string[],
+ *            details: string[]}} Conclusion
+ * @typedef {{label: string, help: string, words: string, value: number | null, shown: boolean,
+ *            more_is_better: boolean}} Score
+ * @typedef {Conclusion & {fingerprint: string, scorecard: Score[]}} Answer
  * @typedef {{caption: string, aligns: string, rows: {marked: boolean, cells: string[]}[]}} Table
  * @typedef {{name: string, base64: string}} Download
  * @typedef {{opened?: Opened, scenario?: Scenario, problems?: {list: Problem[]}, answer?: Answer,

@@ -16,6 +16,7 @@ import { ask } from "./server.js";
 
 const HISTORY_MAX = 100;
 const STORAGE = "crashq explore";
+export const SHARED = "shared"; // in place of a lesson: the scenario of an address
 
 export const session = {
   /** @type {import("./server.js").Opened} */

@@ -1,7 +1,7 @@
 // The controls, with a column for each side, and the text of the scenario.
 import { html } from "../report/report.js";
 import { change, element, notify, on, session, work } from "./session.js";
-import { button, measuresView, refill } from "./stage.js";
+import { button, refill, scorecardView } from "./stage.js";
 
 /** @typedef {import("./server.js").Control} Control */
 
@@ -80,7 +80,7 @@ function controlsFill() {
 function outcomeFill() {
   outcome.replaceChildren(html("th", { scope: "row" }, "Result"), ...session.results.map(({ answer, answered }, side) =>
     html("td", { class: answered ? "" : "stale" }, html("dl", { class: "measures" },
-      ...answer ? measuresView(answer, session.results[1 - side]?.answer) : []))));
+      ...answer ? scorecardView(answer, session.results[1 - side]?.answer) : []))));
 }
 
 // ---- the text ----

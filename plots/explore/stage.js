@@ -7,8 +7,6 @@ import { change, element, on, order, session, store, work } from "./session.js";
 
 /** @typedef {import("./server.js").Answer} Answer */
 
-const FIRST_LINES = 2;
-const FIRST_LINES_ALONE = 5;
 const NOTABLE = 0.05; // a smaller share is no difference worth a mark
 const ROUNDING = 5e-7; // of the times in a story
 const LEGEND = [["waiting", "unprocessed messages"], ["publish", "publish outage"], ["delivery", "delivery outage"],
@@ -32,25 +30,28 @@ export function button(text, act, attributes = {}) {
   return view;
 }
 
-/** @param {import("./server.js").Conclusion} conclusion */
-export function badgeView({ badge, tone }) {
-  return html("span", { class: `verdict ${tone}` }, badge);
+/** The lines of the terminal above its scorecard. @param {import("./server.js").Conclusion} conclusion */
+export function conclusionViews({ verdict, tone, reasons, statements }) {
+  return [...reasons.map((text) => html("p", { class: "reason" }, html("span", { class: `verdict ${tone}` }, verdict ?? ""), " ", text)),
+    html("ul", {}, ...statements.map((text) => html("li", {}, text.replace(/(\d) (?=[mµn]?s\b)/g, "$1\u00a0"))))];
 }
 
-/** @param {import("./server.js").Conclusion | undefined} conclusion */
-export function caveatViews(conclusion) {
-  return (conclusion?.caveats ?? []).map((text) => html("p", { class: "caveat" }, text));
+/** Those below it, and those of --verbose. @param {import("./server.js").Conclusion} conclusion */
+export function noteViews({ notes, details }, open = false) {
+  return [...notes.map((text) => html("p", { class: "caveat" }, text)), details.length === 0 ? ""
+    : html("details", open ? { open: "" } : {}, html("summary", { "data-focus": "more" }, "Details"),
+      html("ul", {}, ...details.map((text) => html("li", {}, text))))];
 }
 
-/** The measures that differ from those of the other side are marked, and so is the larger one of two.
+/** Both sides have the same rows. Those that differ are marked, and so is the worse one of two.
  * @param {Answer} answer @param {Answer | undefined} other */
-export function measuresView(answer, other) {
-  return answer.measures.map(({ label, help, words, value }, index) => {
-    const theirs = other?.measures[index];
+export function scorecardView(answer, other) {
+  return answer.scorecard.flatMap(({ label, help, words, value, shown, more_is_better }, index) => {
+    const theirs = other?.scorecard[index];
     const [own, their] = [value ?? NaN, theirs?.value ?? NaN]; // a bound is not ranked
     const alike = !theirs || theirs.words === words || Math.abs(own - their) < NOTABLE * Math.max(own, their);
-    const mark = alike ? "" : own > their ? "differs more" : "differs";
-    return html("div", { class: mark, title: help }, html("dt", {}, label), html("dd", {}, words));
+    const mark = alike ? "" : (more_is_better ? own < their : own > their) ? "differs worse" : "differs";
+    return shown || theirs?.shown ? html("div", { class: mark, title: help }, html("dt", {}, label), html("dd", {}, words)) : [];
   });
 }
 
@@ -66,15 +67,15 @@ class Card {
     this.title = html("div", { class: "title" });
     this.picture = html("div", { class: "picture" });
     this.words = html("div", { class: "words" });
+    this.notes = html("div", { class: "notes" });
     this.logs = html("div", { class: "shelf" });
     this.story = html("div", { class: "story" });
     this.measures = html("dl", { class: "measures" });
     this.event = html("span", { class: "event" });
     this.telling = new AbortController();
-    this.unfolded = false;
     const follower = followerOf(this.logs, () => this.film?.logs, (name) => this.follow(name));
-    this.view = html("article", { class: "card side" }, this.title, this.picture, this.words, this.measures, this.logs,
-      html("div", { class: "foot" }, this.event, follower), this.story);
+    this.view = html("article", { class: "card side" }, this.title, this.picture, this.words, this.measures, this.notes,
+      this.logs, html("div", { class: "foot" }, this.event, follower), this.story);
     for (const part of [this.picture, this.logs]) part.addEventListener("pointerdown", () => transport.stop());
     this.picture.addEventListener("click", (event) => this.aim(event));
     this.picture.addEventListener("keydown", (event) => ["Enter", " "].includes(event.key) && this.aim(event));
@@ -140,38 +141,27 @@ class Card {
     return [variants.length > 1 ? chooser : html("b", {}, "The cluster"), other];
   }
 
-  /** A statement that the other side makes too is paler. */
-  wordsView() {
-    const { answer, why, failure } = session.results[this.side];
-    const theirs = session.results[1 - this.side]?.answer?.statements ?? [];
-    const items = (answer?.statements ?? []).map((text, index) => {
-      const [first, ...rest] = text.replace(/(\d) (?=[mµn]?s\b)/g, "$1\u00a0").split(/(?<=\.) /);
-      return html("li", { class: theirs.includes(text) ? "same" : "" }, index === 0 ? html("b", {}, first) : first, ` ${rest.join(" ")}`);
-    });
-    const shown = (session.results.length > 1 ? FIRST_LINES : FIRST_LINES_ALONE) - (why ? 1 : 0);
-    const rest = html("details", this.unfolded ? { open: "" } : {},
-      html("summary", { "data-focus": "more" }, `${items.length - shown} more`), html("ul", {}, ...items.slice(shown)));
-    rest.addEventListener("toggle", () => { this.unfolded = rest.open; });
+  /** The caption of the logs. */
+  whyView() {
+    const { why } = session.results[this.side];
     const lost = this.film?.logs?.followed;
-    return [failure ? html("p", { class: "problem" }, failure) : "", html("ul", {}, ...items.slice(0, shown)),
-      why ? html("p", { class: "why" }, html("b", {}, "Why: "), why, " ",
-        lost ? button("Follow one", () => this.follow(lost), { class: "link" }) : "") : "",
-      ...caveatViews(answer), items.length > shown ? rest : ""];
+    return why ? html("p", { class: "why" }, why, " ", lost ? button("Follow one", () => this.follow(lost), { class: "link" }) : "") : "";
   }
 
   tell() {
     const result = session.results[this.side];
     this.view.hidden = !result;
     if (!result) return;
-    const { answer, answered, done } = result;
+    const { answer, answered, done, failure } = result;
     const other = session.results[1 - this.side];
     const [chooser, closer] = this.chooserView();
     this.view.setAttribute("aria-label", `Side ${this.side + 1}: ${work().sides[this.side]}`);
     this.view.setAttribute("aria-busy", String(!done));
     this.view.classList.toggle("stale", !answered);
-    refill(this.title, chooser, answer ? badgeView(answer) : "", closer);
-    refill(this.words, ...this.wordsView());
-    this.measures.replaceChildren(...answer ? measuresView(answer, other?.answer) : []);
+    refill(this.title, chooser, closer);
+    refill(this.words, failure ? html("p", { class: "problem" }, failure) : "", ...answer ? conclusionViews(answer) : []);
+    refill(this.notes, ...answer ? noteViews(answer, this.notes.querySelector("details")?.open) : [], this.whyView());
+    this.measures.replaceChildren(...answer ? scorecardView(answer, other?.answer) : []);
   }
 }
 

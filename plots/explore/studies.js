@@ -1,12 +1,11 @@
 // The work that takes longer than a run: many seeds, a hunt, figures and files.
 import { html } from "../report/report.js";
+import { fragment } from "./address.js";
 import { ask } from "./server.js";
 import { change, changesDone, element, on, order, session, store, work } from "./session.js";
-import { badgeView, button, caveatViews, refill } from "./stage.js";
+import { button, conclusionViews, noteViews, refill } from "./stage.js";
 
 /** @typedef {import("./server.js").Reply} Reply */
-
-const FIRST_LINES = 5;
 
 /** The task that each box shows. @type {Map<string, AbortController>} */
 const tasks = new Map();
@@ -50,20 +49,16 @@ function tableView({ caption, aligns, rows }) {
         ...remarks.map((remark) => html("small", {}, remark)));
     })));
   return html("div", { class: "table" }, html("p", { class: "caption" }, caption),
-    html("div", { class: "scroll", tabindex: 0, role: "group", "aria-label": caption },
+    html("div", { class: "scroll", tabindex: 0, role: "group", "aria-label": caption || "Scorecard" },
       html("table", {}, html("thead", {}, head), html("tbody", {}, ...body))));
 }
 
 export async function compare() {
   const { comparison } = await boxAsk("study", "compare", {}, "Running the seeds");
   if (!comparison) return;
-  const items = comparison.statements.map((text) => html("li", {}, text));
-  const notes = items.length <= FIRST_LINES ? ""
-    : html("details", {}, html("summary", {}, "Notes"), html("ul", {}, ...items.slice(FIRST_LINES)));
   const picture = html("div", { id: "study-figure" });
   element("study").append(html("div", { class: "columns" },
-    html("div", {}, html("div", { class: "conclusion" }, badgeView(comparison), html("ul", {}, ...items.slice(0, FIRST_LINES)),
-      ...caveatViews(comparison), notes),
+    html("div", {}, html("div", { class: "conclusion" }, ...conclusionViews(comparison), ...noteViews(comparison)),
     picture, html("pre", {}, html("code", {}, comparison.command))),
     html("div", {}, ...comparison.tables.map(tableView))));
   await figureShow("study-figure", work().sides.length > 1 ? "tradeoff" : "seeds");
@@ -125,6 +120,14 @@ async function save() {
   element("files").append(html("p", {}, `${session.opened.file} is saved.`));
 }
 
+/** The command has the address without its secret token. */
+async function share() {
+  const command = `crashq explore '${fragment()}'`;
+  const copied = await navigator.clipboard.writeText(command).then(() => true, () => false);
+  element("files").replaceChildren(html("p", {}, `This command opens the same picture on any machine.${copied ? " It is copied." : ""}`),
+    html("pre", {}, html("code", {}, command)));
+}
+
 function commandsFill() {
   element("commands").replaceChildren(...(session.scenario?.sides ?? []).flatMap(({ command }, side) => {
     const { answer, answered } = session.results[side];
@@ -136,6 +139,7 @@ function commandsFill() {
 export function studiesBegin() {
   element("compare").addEventListener("click", compare);
   element("hunt").addEventListener("click", hunt);
+  element("share").addEventListener("click", share);
   element("save").addEventListener("click", save);
   for (const task of ["download", "report"]) {
     element(task).addEventListener("click", async () => fileOffer((await boxAsk("files", task, {}, "Writing")).file));

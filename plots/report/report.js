@@ -198,6 +198,42 @@ function clientView(film, state, places, { actor, name, consumes }) {
   return { view, text, links: nodes.flatMap((node) => linkView(state, places, actor, node, "connection")) };
 }
 
+/** The groups of nodes between which no packet passes, each with the clients that reach only this group. Nodes that have
+ * no connection, as with an active queue, are apart if a partition gives them different clients.
+ * @param {Film} film @param {State} state */
+function sidesOf(film, state) {
+  const cuts = state.faults.filter((fault) => fault.cuts && !fault.one_way);
+  const cut = (/** @type {number} */ a, /** @type {number} */ b, among = cuts) =>
+    among.some(({ actor, peer }) => (actor === a && peer === b) || (actor === b && peer === a));
+  const borders = cuts.filter(({ word }) => word === "partition" || word === "isolate");
+  const clients = film.clients.map(({ actor }) => actor);
+  const joined = (/** @type {number} */ a, /** @type {number} */ b) => !cut(a, b)
+    && (!film.unlinked?.includes(`${a} ${b}`) || clients.every((client) => cut(client, a, borders) === cut(client, b, borders)));
+  /** @type {number[][]} */
+  let sides = [];
+  for (const node of film.nodes.keys()) {
+    const near = sides.filter((side) => side.some((other) => joined(other, node)));
+    sides = [...sides.filter((side) => !near.includes(side)), [...near.flat(), node].sort((a, b) => a - b)];
+  }
+  return sides.length < 2 ? [] : sides.sort((a, b) => a[0] - b[0]).map((nodes) => ({ nodes,
+    clients: clients.filter((client) => sides.every((side) => side.every((node) => cut(client, node)) === (side !== nodes))) }));
+}
+
+/** An island for each side. The ground of an actor lies above the bands of other sides.
+ * @param {ReturnType<typeof sidesOf>} sides @param {Point[]} places */
+function islandViews(sides, places) {
+  const at = (/** @type {number} */ actor) => `${places[actor].x} ${places[actor].y}`;
+  const distance = (/** @type {number} */ a, /** @type {number} */ b) => Math.hypot(places[a].x - places[b].x, places[a].y - places[b].y);
+  const islands = sides.map(({ nodes, clients }, index) => {
+    const path = (/** @type {number} */ width, /** @type {string[]} */ parts) =>
+      svg("path", { class: "island", style: `--side: ${index}`, "stroke-width": width, d: parts.join("") });
+    const nearest = (/** @type {number} */ client) => [...nodes].sort((a, b) => distance(client, a) - distance(client, b))[0];
+    return { bands: path(44, [`M${nodes.map(at).join("L")}`, ...clients.map((client) => `M${at(client)}L${at(nearest(client))}`)]),
+      grounds: [path(82, nodes.map((node) => `M${at(node)}h0`)), path(46, clients.map((client) => `M${at(client)}m-24 0h48`))] };
+  });
+  return [...islands.map(({ bands }) => bands), ...islands.flatMap(({ grounds }) => grounds)];
+}
+
 /** The lower edge of the picture. @param {Point[]} places */
 function bottomOf(places) {
   return Math.max(...Object.values(places).map(({ y }) => y)) + 54;
@@ -239,9 +275,16 @@ export function clusterView(film, state) {
   const all = Object.values(places);
   const right = Math.max(150, ...all.map(({ x }) => Math.abs(x))) + 41;
   const top = Math.min(...all.map(({ y }) => y)) - 38;
-  const label = [...nodes, ...clients].map(({ text }) => text).join(", ");
+  const sides = sidesOf(film, state);
+  const leaders = indices.filter((node) => roleOf(film, state, node) === "leader").length;
+  const alarms = [sides.length > 0 ? `split into ${sides.length} sides` : "", leaders > 1 ? `${leaders} leaders` : ""];
+  const members = sides.map((side) => `side of ${[...side.nodes, ...side.clients].map((actor) => actorName(film, actor)).join(" ")}`);
+  const label = [...[...nodes, ...clients].map(({ text }) => text), ...alarms.filter(Boolean), ...members].join(", ");
+  const kind = `cluster${leaders > 1 ? " rivals" : ""}${indices.length > 4 ? " crowded" : ""}`;
   const viewBox = `${-right} ${top} ${2 * right} ${bottomOf(places) - top}`;
-  return svg("svg", { class: "cluster", viewBox, role: "img", "aria-label": label },
+  return svg("svg", { class: kind, viewBox, role: "img", "aria-label": label }, ...islandViews(sides, places),
+    ...alarms.flatMap((text, end) => text === "" ? []
+      : svg("text", { class: "sign alarm", x: end ? right : -right, y: top + 13, "text-anchor": end ? "end" : "start" }, text)),
     ...links, ...clients.flatMap((client) => client.links), ...[...nodes, ...clients].map(({ view }) => view),
     ...tokensView(film, state, places));
 }

@@ -1,6 +1,6 @@
 name: One of three workers becomes slow. Which balancing copes with it?
 description: >
-  Least-loaded does: "99 % done in" is 1 s instead of 4 s. Round-robin still gives every third message to the slow worker, while
+  Least-loaded does: "end to end, p99" is 1 s instead of 4 s. Round-robin still gives every third message to the slow worker, while
   the others are idle. Least-loaded chooses the worker with the fewest open messages. A prefetch of 1 also helps.
 duration: 10s
 drain: {for: 30s}

@@ -74,14 +74,14 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
     const [passive, active] = await lost(page);
     assert.deepEqual([passive > 0, active], [true, 0]);
     assert.match(await page.locator(".why").innerText(), new RegExp(`confirmed ${passive} messages that no follower had`));
-    assert.equal(await page.locator(".side .measures .more").first().innerText(), `lost\n${passive}`);
+    assert.equal(await page.locator(".side .measures .worse").first().innerText(), `lost\n${passive}`);
 
     await causes(page, /fsync: never/, () => user.choose(page.getByLabel("Fsync, active"), "never"));
     assert.match(await yaml(page), /# slower than the producer/);
     await user.press(named(page, "Run 30 seeds"));
     await page.locator("#study img").waitFor();
-    assert.match(await page.locator("#study li").first().innerText(), /lost with passive \(in \d+ of 30 runs/);
-    assert.match(await page.locator("#study tbody tr").first().innerText(), /[\d.]+ to [\d.]+/);
+    assert.match(await page.locator("#study li").first().innerText(), /passive.* 30 runs/i);
+    assert.match(await page.locator("#study tbody tr").first().innerText(), /^lost\s+[\d.]+ ± [\d.]+/);
     assert.match(await downloaded(page, () => user.press(named(page, "Download SVG"))), /<svg/);
 
     const [text, fingerprints] = [await yaml(page), await page.locator(".fingerprint").allInnerTexts()];
@@ -103,7 +103,7 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
 exploreTest("the first click answers the first question on the first screen, and the second gives a figure", {}, async (page) => {
   await causes(page, /kill: n1/, () => named(page, "Kill n1").click());
   assert.match(await page.locator("#hint").innerText(), /^This passive one/);
-  const [side, dock] = await Promise.all([".side", "#dock"].map((part) => page.locator(part).first().boundingBox()));
+  const [side, dock] = await Promise.all([".side .measures", "#dock"].map((part) => page.locator(part).first().boundingBox()));
   assert.ok(side.y + side.height <= dock.y && dock.y + dock.height <= DESKTOP.height);
   if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore.png` }); // plots/gallery/explore.png
   await page.emulateMedia({ colorScheme: "dark" });
@@ -114,6 +114,51 @@ exploreTest("the first click answers the first question on the first screen, and
   await page.locator(".side .replica .held.lost").last().click();
   await page.getByText(/is lost: only n1 had it/).click();
   assert.match(await page.locator(".side .cluster").first().getAttribute("aria-label"), /^n1: down.*: leader/);
+});
+
+const pictures = (page) => page.locator(".side:visible .cluster").evaluateAll((all) => all.map((each) => each.ariaLabel));
+
+exploreTest("a projector shows the sides of a partition and two leaders", { viewport: { width: 1920, height: 1080 } }, async (page) => {
+  await causes(page, /network splits/, () => named(page, "3 Split brain").click());
+  assert.doesNotMatch((await pictures(page)).join(), /side|leaders/);
+  await causes(page, /partition: /, () => named(page, "Split the network").click());
+  if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-split.png` });
+  const [ignores, pauses] = await pictures(page);
+  assert.match(ignores, /2 sides, 2 leaders, side of n1 here.1, side of n2 n3 there.1 worker.1$/);
+  assert.match(pauses, /2 sides, side of n1 here.1/);
+  assert.ok((await page.locator(".node circle").first().boundingBox()).height >= 100);
+});
+
+exploreTest("another crashq opens the picture of an address", { file: "six.yaml" }, async (page) => {
+  const seen = async (own) => [await yaml(own), await pictures(own), await own.locator(".fingerprint, #dock output").allInnerTexts()];
+  const typed = `${await yaml(page)}seed: 7 # größer?\nexpect: {lost: 0}\n`;
+  await page.locator("#yaml").fill(typed);
+  await page.waitForURL(/seed=7$/);
+  await settled(page);
+  assert.equal(await page.locator(".side .verdict").innerText(), "FAIL");
+  await named(page, "Next event").click();
+  await named(page, "Share this picture").click();
+  const fragment = (await page.locator("#files pre").innerText()).split("'")[1];
+  await page.waitForURL(({ hash }) => hash === fragment);
+  const { server, address } = await exploreStart(page.url());
+  const other = await browser.newPage({ viewport: DESKTOP });
+  const noise = noiseOf(other, (url) => url.startsWith(address.split("#")[0]));
+  try {
+    await other.goto(address);
+    await settled(other);
+    assert.deepEqual(await seen(other), await seen(page));
+    if (SHOTS) await other.screenshot({ path: `${SHOTS}/explore-shared.png` });
+    await causes(other, /seed: 8/, () => other.goto(address.replace(/7$/, "8")));
+    await other.goto(address.slice(0, -100));
+    await other.getByText("The address is incomplete").waitFor();
+    const reading = Buffer.from(typed.replace("every: 1s", "arrivals: six.yaml")).toString("base64url");
+    await other.goto(address.replace(/scenario=[\w-]+/, `scenario=${reading}`));
+    await other.getByText(/does not load: cannot read/).waitFor();
+    assert.deepEqual(noise, []);
+  } finally {
+    server.kill();
+    await other.close();
+  }
 });
 
 exploreTest("a fault is moved, stretched and deleted with the pointer and with keys", {}, async (page) => {
@@ -170,7 +215,7 @@ exploreTest("a replication that is switched and switched back keeps its keys, co
 
 exploreTest("on a phone, the player does not cover the verdict", { viewport: PHONE }, async (page) => {
   await causes(page, /kill: n1/, () => named(page, "Kill n1").click());
-  const [words, player] = await Promise.all([".words .why", "#dock .controls"].map((part) => page.locator(part).first().boundingBox()));
+  const [words, player] = await Promise.all([".words", "#dock .controls"].map((part) => page.locator(part).first().boundingBox()));
   if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-verdict.png` });
   assert.ok(words.y + words.height <= player.y);
 });
@@ -208,7 +253,7 @@ exploreTest("30 seeds show progress, and can be cancelled", { file: "slow.yaml" 
 
 exploreTest("hostile names stay text", { file: "hostile.yaml" }, async (page) => {
   assert.equal(await page.locator("#question").textContent(), HOSTILE);
-  assert.ok((await page.locator(".words").first().textContent()).includes(HOSTILE));
+  assert.ok((await page.locator(".side").first().textContent()).includes(HOSTILE));
   assert.equal(await page.locator("img, script:not([src])").count(), 0);
 });
 

@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -59,10 +60,10 @@ static void session_leave(G_GNUC_UNUSED void *context)
 }
 
 /* Returns the process, or 0. */
-static pid_t browser_open(const struct site *site)
+static pid_t browser_open(const struct site *site, const char *fragment)
 {
     const char *chosen = g_getenv("BROWSER");
-    g_autofree char *address = site_address(site, true);
+    g_autofree char *page = site_address(site, true), *address = g_strconcat(page, fragment, NULL);
     const char *words[] = {chosen != NULL && *chosen != '\0' ? chosen : "xdg-open", address, NULL};
     int nothing = open("/dev/null", O_WRONLY | O_CLOEXEC);
     struct launch launch = {.words = words, .prepare = session_leave};
@@ -73,16 +74,16 @@ static pid_t browser_open(const struct site *site)
     return child;
 }
 
-static int desk_serve(struct desk *desk, const struct explore_options *options)
+static int desk_serve(struct desk *desk, const struct explore_options *options, const char *fragment)
 {
     process_catch_interrupts();
     struct site *site = site_open(desk, (uint16_t)options->port);
     if (site == NULL)
         return EXIT_IO;
     g_autofree char *address = site_address(site, false);
-    cli_print_line("%s", address);
+    cli_print_line("%s%s", address, fragment);
     int status = cli_finish(EXIT_HELD); /* flushes, so that no worker inherits the line */
-    pid_t browser = options->no_browser ? 0 : browser_open(site);
+    pid_t browser = options->no_browser ? 0 : browser_open(site, fragment);
     if (!options->no_browser)
         cli_say(stderr, "crashq: the page works until you press Ctrl-C here\n");
     while (status == EXIT_HELD && !cli_interrupted()) {
@@ -92,6 +93,13 @@ static int desk_serve(struct desk *desk, const struct explore_options *options)
     }
     site_close(site);
     return status;
+}
+
+/* The part of another crashq's address that has its picture, or NULL. Only the page reads it (address.js), and the
+ * host of that address is never asked. */
+static const char *fragment_find(const char *word)
+{
+    return g_file_test(word, G_FILE_TEST_EXISTS) ? NULL : strstr(word, "#scenario=");
 }
 
 static int explore_main(const void *parsed)
@@ -104,7 +112,9 @@ static int explore_main(const void *parsed)
     g_autoptr(GHashTable) readable = g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
     g_autoptr(GError) error = NULL;
     struct desk desk = {.readable = readable};
-    int status = options->files->len == 1 ? desk_open(&desk, options->files->pdata[0]) : EXIT_HELD;
+    const char *word = options->files->len == 1 ? options->files->pdata[0] : NULL;
+    const char *fragment = word != NULL ? fragment_find(word) : NULL;
+    int status = word != NULL && fragment == NULL ? desk_open(&desk, word) : EXIT_HELD;
     g_autofree char *folder = status == EXIT_HELD ? g_dir_make_tmp(NULL, &error) : NULL;
     if (error != NULL) {
         cli_say(stderr, "crashq: %s\n", error->message);
@@ -112,7 +122,7 @@ static int explore_main(const void *parsed)
     } else if (folder != NULL) {
         desk.folder = realpath(folder, NULL);
         desk.directory = desk.directory != NULL ? desk.directory : realpath(folder, NULL);
-        status = desk_serve(&desk, options);
+        status = desk_serve(&desk, options, fragment != NULL ? fragment : "");
         result_remove_tree(folder);
     }
     free(desk.file);
@@ -135,7 +145,8 @@ static bool option_port(const char *name, const char *text, void *member)
 static const char about[] =
     "Opens a page on which you kill a node with a click, and see the messages and the time that it costs. Each click\n"
     "edits a scenario, which is then run again as by 'crashq run'. Two variants play side by side. Without FILE, the\n"
-    "page begins with the first of five short lessons.\n"
+    "page begins with the first of five short lessons. The address of a page holds its scenario and seed: give it\n"
+    "in place of FILE to open the same picture on another machine.\n"
     "\n"
     "The page needs no network. It is served only on 127.0.0.1, under an address with a secret token, until Ctrl-C.\n"
     "FILE changes only if you save it on the page. BROWSER names another program than xdg-open.";

@@ -8,7 +8,7 @@
  *
  *   scenario   the edited text, with its controls and faults (outline.c)
  *   problems   why the text does not load
- *   answer     the first lines and the main measures of a run
+ *   answer     the verdict, the sentences and the scorecard of a run
  *   picture    its film (analysis/report/film.c)
  *   failure    why there is no result
  *
@@ -39,7 +39,7 @@ struct edit {
 struct order {
     struct json_object *tree;     /* owns all texts */
     const char *text;             /* of the scenario */
-    const char *lesson;           /* that the text began as; "": the user's file */
+    const char *lesson;           /* that the text began as; "": the user's file; an unknown one: an address */
     const char *subject;          /* the message of a story, the kind of a figure, or the stored text before a save */
     const char *format;           /* of a figure */
     const char *sides[SIDES_MAX]; /* variants; none: the first ones of the scenario */

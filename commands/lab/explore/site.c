@@ -29,6 +29,7 @@ static const struct {
     {"explore/page.html", "text/html; charset=utf-8"},
     {"explore/page.css", STYLE},
     {"explore/page.js", SCRIPT},
+    {"explore/address.js", SCRIPT},
     {"explore/server.js", SCRIPT},
     {"explore/session.js", SCRIPT},
     {"explore/stage.js", SCRIPT},

@@ -14,26 +14,15 @@
 #include "analysis/figure/figure.h"
 #include "analysis/launch/launch.h"
 #include "analysis/report/report.h"
+#include "analysis/report/scorecard_table.h"
 #include "analysis/text/words.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/report/report.h"
 #include "commands/study/folder/folder.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
 #include "sim/world/shape.h"
 
 enum { SEEDS = 30, SEEDS_AT_ONCE = 5, HUNT_SEEDS = 100 };
-
-/* For each of them, more is worse. */
-static const struct {
-    const char *path, *label;
-} headline_measures[] = {
-    {"messages.lost", "lost"},
-    {"messages.duplicated", "duplicates"},
-    {"outage.publish.longest", "publish outage"},
-    {"latency.confirm.p50", "median confirm"},
-    {"latency.completion.p99", "99 % done in"},
-};
 
 static const struct {
     const char *kind;
@@ -163,35 +152,37 @@ static void tables_write(struct json *json, const struct report *report)
     json_close(json, ']');
 }
 
-/* The chosen broker lacks a setting of the scenario, so the result says nothing about this broker. */
-static bool denies_profile(const char *statement)
+/* The statements that the terminal shows above its scorecard, or with a label below it. */
+static void statements_write(struct json *json, const char *key, const struct report *report, bool labelled)
 {
-    return strstr(statement, EVIDENCE_PROFILE_DENIED) != NULL;
-}
-
-/* A caveat limits the verdict, so the page never folds it away. */
-static void statements_write(struct json *json, const struct report *report, bool caveats)
-{
-    json_open(json, caveats ? "caveats" : "statements", '[');
-    for (int labelled = 0; labelled <= 1; labelled++)
-        for (guint i = 0; i < report->blocks->len; i++) {
-            const struct page_block *block = report->blocks->pdata[i];
-            if (block->kind != BLOCK_ANSWER || (block->label != NULL) != labelled)
-                continue;
-            g_autofree char *text = block_sentence(block);
-            if (caveats == (block->role == STATEMENT_CAVEAT || block->role == STATEMENT_DOUBT || denies_profile(text)))
-                json_string(json, NULL, text);
-        }
+    json_open(json, key, '[');
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        if (block->kind != BLOCK_ANSWER || block->detail || (block->label != NULL) != labelled)
+            continue;
+        g_autofree char *text = block_sentence(block);
+        json_string(json, NULL, text);
+    }
     json_close(json, ']');
 }
 
 static void conclusion_write(struct json *json, const struct report *report)
 {
     const struct outcome_row *verdict = report_verdict(report);
-    json_string(json, "badge", verdict != NULL ? verdict->shown : "");
-    json_string(json, "tone", verdict != NULL ? verdict->tone : "");
-    statements_write(json, report, true);
-    statements_write(json, report, false);
+    g_autoptr(GPtrArray) reasons = report_reasons(report);
+    g_auto(GStrv) details = report_statements(report, true);
+    json_string(json, "verdict", verdict != NULL ? verdict->shown : NULL);
+    json_string(json, "tone", verdict != NULL ? verdict->tone : NULL);
+    json_open(json, "reasons", '[');
+    for (guint i = 0; i < reasons->len; i++)
+        json_string(json, NULL, reasons->pdata[i]);
+    json_close(json, ']');
+    statements_write(json, "statements", report, false);
+    statements_write(json, "notes", report, true);
+    json_open(json, "details", '[');
+    for (char **detail = details; *detail != NULL; detail++)
+        json_string(json, NULL, *detail);
+    json_close(json, ']');
 }
 
 /* ---- one run ---- */
@@ -223,26 +214,30 @@ static void scenario_send(const struct page_work *work)
     line_send(&json);
 }
 
-static void measures_write(struct json *json, struct json_object *result)
+/* All rows, because the page also shows those that only the other side needs. */
+static void scorecard_write(struct json *json, struct json_object *result, bool compared)
 {
-    json_open(json, "measures", '[');
-    for (size_t i = 0; i < G_N_ELEMENTS(headline_measures); i++) {
-        const char *path = headline_measures[i].path;
-        double value = field_number(result, path);
-        struct json_object *bounds = field_member(field(result, "bounded"), path);
-        g_autofree char *words = range_words(measure_unit_at(path), value, field_range(bounds));
-        g_autofree char *definition = measure_definition(path);
+    struct scorecard card = scorecard_read(result);
+    g_autoptr(GArray) columns = scorecard_columns_new();
+    scorecard_column_add(columns, "", result);
+    json_open(json, "scorecard", '[');
+    for (enum score_id id = 0; id < SCORE_ROWS; id++) {
+        const struct score_row *row = &score_rows[id];
+        bool bounded = field_member(field(result, "bounded"), row->path) != NULL;
+        g_autofree char *words = score_cell(&card, id), *definition = measure_definition(row->path);
         json_open(json, NULL, '{');
-        json_string(json, "label", headline_measures[i].label);
+        json_string(json, "label", row->name);
         json_string(json, "help", definition);
         json_string(json, "words", words);
-        json_number(json, "value", bounds == NULL ? value : NAN); /* a bound is not ranked */
+        json_number(json, "value", bounded ? NAN : card.scores[id].value.centre); /* a bound is not ranked */
+        json_bool(json, "shown", scorecard_shows(columns, id) || (compared && row->shown == SHOWN_IN_COMPARISONS));
+        json_bool(json, "more_is_better", row->more_is_better);
         json_close(json, '}');
     }
     json_close(json, ']');
 }
 
-static bool answer_send(const char *directory)
+static bool answer_send(const char *directory, bool compared)
 {
     int status = EXIT_HELD;
     struct report *report = report_open(directory, (struct page_wishes){0});
@@ -252,7 +247,7 @@ static bool answer_send(const char *directory)
     struct json json = line_begin("answer");
     conclusion_write(&json, report);
     json_string(&json, "fingerprint", field_text(result, "fingerprint"));
-    measures_write(&json, result);
+    scorecard_write(&json, result, compared);
     line_send(&json);
     report_free(report);
     return true;
@@ -279,7 +274,7 @@ void task_run(struct page_work *work)
     scenario_send(work);
     const struct scenario *side = work->order.side < work->side_count ? work->sides[work->order.side] : NULL;
     g_autofree char *directory = side != NULL && sides_fit(work, side) ? side_run(work, side) : NULL;
-    if (directory != NULL && answer_send(directory))
+    if (directory != NULL && answer_send(directory, work->side_count > 1))
         film_send(directory);
 }
 

@@ -114,6 +114,22 @@ static void sides_choose(struct page_work *work)
         work->side_count = 1;
 }
 
+/* Anyone can have written the scenario of an address. */
+static bool work_is_foreign(const struct page_work *work)
+{
+    return *work->order.lesson != '\0' && !lesson_exists(work->order.lesson);
+}
+
+static bool names_broker(const GPtrArray *scenarios)
+{
+    for (guint i = 0; i < scenarios->len; i++) {
+        const struct scenario *scenario = scenarios->pdata[i];
+        if (scenario->broker.name != NULL || scenario->broker.dir != NULL)
+            return true;
+    }
+    return false;
+}
+
 /* False: the page was told why. */
 static bool work_load(struct page_work *work)
 {
@@ -128,6 +144,10 @@ static bool work_load(struct page_work *work)
     }
     g_autofree char *file = g_build_filename(work->desk->directory, work->name, NULL);
     work->scenarios = scenario_load_all_bytes(file, work->text, strlen(work->text), NULL, &work->notes);
+    if (work->scenarios != NULL && work_is_foreign(work) && names_broker(work->scenarios)) {
+        failure_send("A scenario from an address cannot use a real broker.");
+        return false;
+    }
     if (work->scenarios != NULL) {
         sides_choose(work);
         return true;
@@ -211,7 +231,10 @@ static void task_save(struct page_work *work)
     struct stat about;
     if (stored == NULL)
         return;
-    if (!g_str_equal(stored, work->order.subject)) {
+    if (!g_utf8_validate(stored, -1, NULL)) {
+        failure_send("Saving would destroy the comments of %s that are not in UTF-8. Download your version instead.",
+                     work->name);
+    } else if (!g_str_equal(stored, work->order.subject)) {
         failure_send("%s has changed since this page read it, so it was not replaced. Download your version instead.",
                      work->name);
     } else if (stat(file, &about) != 0 || access(file, W_OK) != 0) {
@@ -242,10 +265,14 @@ const struct page_task *task_find(const char *name)
     return NULL;
 }
 
-/* Beside the files of the user's scenario: the standard input, and results. */
+/* Beside the files of the user's scenario: the standard input, and results. A foreign scenario loads only if it
+ * names no file at all. */
 static bool file_is_permitted(const char *path, void *context)
 {
-    const struct desk *desk = context;
+    const struct page_work *work = context;
+    const struct desk *desk = work->desk;
+    if (work_is_foreign(work) && work->scenarios == NULL)
+        return false;
     g_autofree char *real = realpath(path, NULL);
     g_autofree char *results = g_strconcat(desk->folder, "/", NULL);
     return g_str_equal(path, "-") ||
@@ -256,11 +283,11 @@ void work_perform(struct desk *desk, const struct page_task *task, const char *f
 {
     struct page_work work = {.desk = desk, .folder = folder};
     const char *problem = order_parse(order, &work.order);
-    text_files_confine(file_is_permitted, desk);
     if (problem != NULL) {
         failure_send("%s", problem);
         return;
     }
+    text_files_confine(file_is_permitted, &work);
     bool own = desk->file != NULL && *work.order.lesson == '\0';
     work.name = own ? g_path_get_basename(desk->file)
                     : g_strconcat(lesson_exists(work.order.lesson) ? work.order.lesson : "scenario", ".yaml", NULL);
