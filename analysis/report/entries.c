@@ -5,6 +5,8 @@
 
 #include <math.h>
 
+#include <json-c/json.h>
+
 char *entry_name(struct json_object *entry)
 {
     return (char *)field_text(entry, field(entry, "name") != NULL ? "name" : "variant");
@@ -27,37 +29,33 @@ struct interval entry_harm(struct json_object *entry, const struct harm_kind *ki
     return field_interval(field(entry, "measures"), kind->earlier_path != NULL ? kind->earlier_path : kind->path);
 }
 
-bool entry_has_loss(struct json_object *entry)
-{
-    for (const struct harm_kind *kind = harm_kinds; kind->severity == SEVERITY_LOST; kind++)
-        if (entry_harm(entry, kind).centre > 0)
-            return true;
-    return false;
-}
-
 struct interval entry_interval(struct json_object *entry, const char *path)
 {
-    const struct harm_kind *kind = harm_kind_at(path);
-    return kind != NULL ? entry_harm(entry, kind) : field_interval(field(entry, "measures"), path);
+    const struct score_row *row = score_row_at(path);
+    if (row != NULL)
+        return field_interval(field(entry, "scorecard"), row->key);
+    if (field(field(entry, "measures"), path) == NULL && harm_kind_at(path) != NULL)
+        return entry_harm(entry, harm_kind_at(path));
+    return field_interval(field(entry, "measures"), path);
 }
 
-char *entry_harm_words(struct json_object *entry, const struct harm_kind *kind)
+bool entry_has_stall(struct json_object *entry)
 {
-    struct json_object *runs = field(entry, "harm") != NULL ? field(field(entry, "harm"), kind->key)
-                                                            : field(field(entry, "runs_with"), kind->path);
-    bool outage = harm_is_time(kind);
-    struct interval harm = entry_harm(entry, kind);
-    g_autofree char *mean = range_words(outage ? MEASURE_SECONDS : MEASURE_COUNT, harm.centre, harm.range);
-    g_autofree char *amount = g_strdup_printf(outage ? "the longest %s on average" : "%s per run", mean);
-    if (field(runs, "hits") == NULL)
-        return g_steal_pointer(&amount);
-    g_autoptr(GPtrArray) queues = g_ptr_array_new();
-    struct json_object *rarity = kind->parts[0] == NULL ? field(field(entry, "runs_with"), kind->path) : NULL;
-    for (guint i = 0; i < field_count(rarity, "queues"); i++)
-        g_ptr_array_add(queues, (char *)field_text(field_item(rarity, "queues", i), ""));
-    g_autofree char *names = list_words(queues);
-    return g_strdup_printf("in %s of %s runs, %s%s%s", field_text(runs, "hits"), field_text(runs, "runs"), amount,
-                           queues->len > 0 ? ", in " : "", names);
+    bool stalls = false;
+    for (guint i = 0; i < field_count(entry, "struck.faults"); i++)
+        stalls |= field_is(field_item(entry, "struck.faults", i), "action", "stall");
+    return stalls;
+}
+
+void entry_append_as(struct json_object *list, struct json_object *entry, const char *name)
+{
+    struct json_object *copy = json_object_new_object();
+    g_autoptr(GPtrArray) keys = field_keys(entry, "");
+    for (guint i = 0; i < keys->len; i++)
+        if (!g_str_equal(keys->pdata[i], "values"))
+            json_object_object_add(copy, keys->pdata[i], json_object_get(field_member(entry, keys->pdata[i])));
+    json_object_object_add(copy, "name", json_object_new_string(name));
+    json_object_array_add(list, copy);
 }
 
 char *entries_harm_sentence(struct json_object *const *entries, guint count, const struct harm_kind *kind)

@@ -1,6 +1,8 @@
 /* Names a set of compared configurations (entries) in few words, such as "sync at cluster.nodes = 3 or 5". The entries
  * of a parameter sweep form a grid: the first axis is the variant, and each varied parameter is another one. The last
  * axis changes fastest. */
+#include <math.h>
+
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
 
@@ -21,6 +23,26 @@ GPtrArray *entries_with_outcome(const GPtrArray *entries, enum outcome_kind outc
         if (result_outcome(entries->pdata[i]) == outcome)
             g_ptr_array_add(found, entries->pdata[i]);
     return found;
+}
+
+struct scorecard *entries_cards(const GPtrArray *entries)
+{
+    struct scorecard *cards = g_new(struct scorecard, entries->len);
+    for (guint i = 0; i < entries->len; i++)
+        cards[i] = scorecard_read(entries->pdata[i]);
+    return cards;
+}
+
+struct json_object *entries_extreme(const GPtrArray *entries, const char *path, int sign)
+{
+    struct json_object *extreme = NULL;
+    double most = -INFINITY;
+    for (guint i = 0; i < entries->len; i++) {
+        double value = sign * entry_interval(entries->pdata[i], path).centre;
+        extreme = value > most ? entries->pdata[i] : extreme;
+        most = fmax(most, value);
+    }
+    return extreme;
 }
 
 GPtrArray *entries_parameters(const GPtrArray *entries)
@@ -93,20 +115,23 @@ static void values_append(GString *text, const GPtrArray *values, const char *co
 
 char *entries_words(const GPtrArray *all, const GPtrArray *some, const char *conjunction)
 {
-    if (some->len == all->len && all->len > 1)
+    if (some->len == all->len && all->len > 2)
         return g_strconcat("each ", entries_noun(all), NULL);
-    if (!entries_form_grid(some))
-        return g_strdup_printf("%u of %u combinations", some->len, all->len);
+    if (!entries_form_grid(some)) {
+        g_autofree char *first = entry_words(all, some->pdata[0]);
+        return g_strdup_printf("%s %s %u other combination%s", first, conjunction, some->len - 1,
+                               plural_ending(some->len - 1));
+    }
     g_autoptr(GPtrArray) parameters = entries_parameters(all);
     g_autoptr(GPtrArray) variants = entries_values(all, NULL), own_variants = entries_values(some, NULL);
     GString *text = g_string_new(NULL);
-    if (own_variants->len < variants->len || parameters->len == 0)
+    if (own_variants->len < variants->len || parameters->len == 0 || (some->len == all->len && variants->len > 1))
         values_append(text, own_variants, conjunction);
     const char *before = text->len > 0 ? " at " : "";
     for (guint i = 0; i < parameters->len && some->len > 0; i++) {
         const char *parameter = parameters->pdata[i];
         g_autoptr(GPtrArray) every = entries_values(all, parameter), own = entries_values(some, parameter);
-        if (own->len == every->len && all->len > 1)
+        if (own->len == every->len && some->len < all->len)
             continue;
         g_string_append_printf(text, "%s%s = ", before, parameter);
         if (values_are_span(every, own))

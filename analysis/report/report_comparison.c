@@ -1,5 +1,5 @@
 /* Builds the report of `crashq compare`, which runs several configurations (variants) of a scenario. Its tables have a
- * column for each variant and a row for each criterion (trait). `subject` holds the result and the report. */
+ * column for each variant and a row for each measure. `subject` holds the result and the report. */
 #include "analysis/figure/figure.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
@@ -12,26 +12,26 @@ static const char *name_at(const struct subject *subject, guint index)
     return field_text(field_item(subject->result, "variants", index), "name");
 }
 
-static char *value_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
+static char *value_cell(const struct subject *subject, guint variant, const char *path)
 {
-    return interval_words(trait->path, trait_value(trait, field_item(subject->result, "variants", variant)), false);
+    return interval_words(path, field_interval(field(field_item(subject->result, "variants", variant), "measures"), path), false);
 }
 
-static char *difference_cell(const struct subject *subject, guint variant, const struct harm_kind *trait)
+static char *difference_cell(const struct subject *subject, guint variant, const char *path)
 {
     struct json_object *row;
     guint index = 0;
     while ((row = field_item(subject->result, "differences", index)) != NULL &&
-           !(field_is(row, "measure", trait->path) && field_is(row, "variant", name_at(subject, variant))))
+           !(field_is(row, "measure", path) && field_is(row, "variant", name_at(subject, variant))))
         index++;
-    g_autofree char *words = interval_words(trait->path, field_interval(row, "difference"), true);
+    g_autofree char *words = interval_words(path, field_interval(row, "difference"), true);
     int value = (int)strcspn(words, "\n");
     return g_strdup_printf("%.*s%s%s", value, words, field_is(row, "real", "true") ? " *" : "", words + value);
 }
 
 /* A column for each variant from `first` on, in as many tables as a printed page needs. */
-static void tables_add(const struct subject *subject, const GPtrArray *traits, guint first, const char *caption,
-                       char *(*cell)(const struct subject *subject, guint variant, const struct harm_kind *trait))
+static void tables_add(const struct subject *subject, const GPtrArray *paths, guint first, const char *caption,
+                       char *(*cell)(const struct subject *subject, guint variant, const char *path))
 {
     for (guint count = field_count(subject->result, "variants"), end; first < count; first = end) {
         guint tables = 1 + (count - first - 1) / COLUMNS_MAX;
@@ -39,10 +39,10 @@ static void tables_add(const struct subject *subject, const GPtrArray *traits, g
         struct page_table *table = report_table(subject->report, caption, "k:measure");
         for (guint variant = first; variant < end; variant++)
             column_add(table, 'n', name_at(subject, variant));
-        for (guint i = 0; i < traits->len; i++) {
-            cell_take(table, trait_name(traits->pdata[i]));
+        for (guint i = 0; i < paths->len; i++) {
+            cell_take(table, measure_name(paths->pdata[i]));
             for (guint variant = first; variant < end; variant++)
-                cell_take(table, cell(subject, variant, traits->pdata[i]));
+                cell_take(table, cell(subject, variant, paths->pdata[i]));
         }
     }
 }
@@ -50,32 +50,20 @@ static void tables_add(const struct subject *subject, const GPtrArray *traits, g
 static void measures_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *measures = field(field_item(result, "variants", 0), "measures");
-    g_autoptr(GPtrArray) paths = field_keys(measures, ""), variants = entries_of(field(result, "variants"));
-    g_autoptr(GPtrArray) differing = g_ptr_array_new(), agreeing = g_ptr_array_new(), stored = g_ptr_array_new();
-    g_autoptr(GArray) traits = traits_of(variants);
-    for (guint i = 0; i < traits->len; i++) {
-        struct harm_kind *trait = &g_array_index(traits, struct harm_kind, i);
-        g_ptr_array_add(trait_differs(trait, variants) ? differing : agreeing, trait);
-        if (trait->key == NULL)
-            g_ptr_array_add(stored, trait);
-    }
-    g_autofree char *values = intervals_caption("The measures in which the variants differ", measures);
-    g_autofree char *alike = intervals_caption("The measures in which the runs show no difference", measures);
+    g_autoptr(GPtrArray) paths = field_keys(measures, "");
+    g_autofree char *values = intervals_caption("The compared measures", measures);
     g_autofree char *differences =
         g_strdup_printf("%s%s, seed by seed. * marks p < 0.05 after Holm's correction for %s differences.",
                         DIFFERENCES_TO, name_at(subject, 0), field_text(result, "differences_tested"));
     report_add(subject->report, BLOCK_SECTION, "Measures");
-    tables_add(subject, differing, 0, values, value_cell);
+    tables_add(subject, paths, 0, values, value_cell);
     intervals_note_add(subject);
-    guint details = subject->report->blocks->len;
-    tables_add(subject, agreeing, 0, alike, value_cell);
-    tables_add(subject, stored, 1, differences, difference_cell);
+    tables_add(subject, paths, 1, differences, difference_cell);
     if (field(result, "runs_for_medians") != NULL)
         report_add(subject->report, BLOCK_TEXT,
                    "With %s differences, a difference of medians needs at least %s runs to be significant.",
                    field_text(result, "differences_tested"), field_text(result, "runs_for_medians"));
     report_add(subject->report, BLOCK_NOTE, "The tests are Student's t test for means, and the sign test for medians.");
-    report_details_from(subject->report, details);
     definitions_add(subject, paths);
 }
 
@@ -84,7 +72,6 @@ static void shares_add(const struct subject *subject)
     g_autoptr(GPtrArray) paths = field_keys(field_item(subject->result, "variants", 0), "runs_with");
     struct page_table *table = report_table(subject->report, "Runs with harm, and its chance with 95 % confidence.",
                                             "k:runs with|k:variant|n:runs|t:chance|t:queues");
-    report_last(subject->report)->detail = true;
     struct json_object *variant;
     for (guint i = 0; i < paths->len; i++)
         for (guint at = 0; (variant = field_item(subject->result, "variants", at)) != NULL; at++) {
@@ -114,27 +101,15 @@ static void figures_add(const struct subject *subject)
     seeds_figure_add(subject);
 }
 
-static char *permitted_words(struct json_object *variant)
-{
-    g_autoptr(GPtrArray) nouns = g_ptr_array_new();
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
-        if (entry_harm(variant, kind).centre > 0)
-            g_ptr_array_add(nouns, (gpointer)kind->noun);
-    g_autofree char *list = list_words(nouns);
-    return nouns->len > 0 ? g_strdup_printf("Permitted harm: %s.", list) : g_strdup("");
-}
-
 /* An earlier release stored the failures only in the folder of the variant. */
 static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
                          struct json_object *run)
 {
     enum outcome_kind outcome = result_outcome(variant);
-    g_autofree char *failures = run_failures(field(variant, "broken") != NULL ? variant : run);
-    const char *untested = field_text(variant, "vacuous");
-    g_autofree char *reason = g_strconcat(failures, *failures != '\0' && *untested != '\0' ? " " : "", untested, NULL);
+    g_autofree char *reason = entry_reason(field(variant, "broken") != NULL || run == NULL ? variant : run);
     cell_add(table, field_text(variant, "name"));
-    cell_add(table, field_text(variant, "verdict"));
-    cell_take(table, outcome == OUTCOME_HELD && *reason == '\0' ? permitted_words(variant) : g_strdup(reason));
+    cell_add(table, outcome != OUTCOME_HELD || *reason != '\0' ? outcome_rows[outcome].shown : "none");
+    cell_add(table, reason);
     row_mark(table, outcome != OUTCOME_HELD);
     report_case(subject->report, outcome, reason, "variant %s", field_text(variant, "name"));
 }
@@ -147,11 +122,6 @@ static void variants_add(const struct subject *subject)
     report_add(report, BLOCK_SECTION, "Verdicts and outages");
     shares_add(subject);
     struct page_table *verdicts = report_table(report, "Verdicts.", "k:variant|k:verdict|t:reason");
-    struct page_block *verdicts_block = report_last(report);
-    report_add(report, BLOCK_NOTE,
-               "A variant holds if it meets its expectations and keeps the promises of its configuration, which may "
-               "permit losses.");
-    guint details = report->blocks->len;
     bool played = false; /* the first variant that lost a message has the player */
     struct page_table *outages =
         report_table(report, "The longest outages that each variant has stored.", "k:variant|" OUTAGE_COLUMNS);
@@ -174,8 +144,6 @@ static void variants_add(const struct subject *subject)
         stories += report->blocks->len > blocks;
         subject_close(&run);
     }
-    verdicts_block->detail = verdicts->marked->len == 0;
-    report_details_from(report, details);
 }
 
 static GString *comparison_command(const struct subject *subject)
@@ -188,17 +156,29 @@ static GString *comparison_command(const struct subject *subject)
     return subject->source != NULL ? command_begin(subject, "compare", names->str) : g_steal_pointer(&replays);
 }
 
+/* The folder of a variant keeps the run that shows its failure. */
+static void next_add(const struct subject *subject, const GPtrArray *variants)
+{
+    g_autoptr(GPtrArray) failed = entries_with_outcome(variants, OUTCOME_FAILED);
+    if (failed->len > 0)
+        next_command_add(subject, "replay", entry_name(failed->pdata[0]), "");
+}
+
 void report_of_comparison(struct subject *subject)
 {
+    g_autoptr(GPtrArray) variants = entries_of(field(subject->result, "variants"));
     entries_conclude(subject->report, field(subject->result, "variants"));
     seeds_origin_add(subject, "seed");
-    later_losses_answer_add(subject);
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "variants");
+    entries_scorecard_add(subject, variants);
     if (subject->wishes.figures)
         figures_add(subject);
+    guint details = subject->report->blocks->len;
     measures_add(subject);
     variants_add(subject);
+    report_details_from(subject->report, details);
+    next_add(subject, variants);
     repeat_add(subject, comparison_command(subject));
 }

@@ -2,6 +2,8 @@
  * winner with the unchanged scenario (`before`), and lists the other candidates. */
 #include <math.h>
 
+#include <json-c/json.h>
+
 #include "analysis/report/censored_note.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
@@ -40,58 +42,43 @@ static bool present_is_better(const struct subject *subject, struct json_object 
            (field_is(subject->result, "tune.goal", "maximize") ? difference.high < 0 : difference.low > 0);
 }
 
-static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
-{
-    g_autofree char *values = sweep_setting(winner, NULL);
-    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "confirmed"), false);
-    SAY(subject, "%she best candidate found is %s, whose %s is %s on %s fresh seeds.",
-        present_is_better(subject, winner) ? "Keep the present settings: t" : "T", values, path, figure,
-        field_text(subject->result, "runs"))
-        ->leads = true;
-}
-
-static void harms_say(const struct subject *subject, struct json_object *winner)
-{
-    g_autoptr(GPtrArray) harms = g_ptr_array_new_with_free_func(g_free);
-    enum severity worst = SEVERITY_NONE;
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        if (!(entry_harm(winner, kind).centre > 0))
-            continue;
-        g_autofree char *amount = entry_harm_words(winner, kind), *sentence = entries_harm_sentence(&winner, 1, kind);
-        g_ptr_array_add(harms, g_strdup_printf("%c%s (%s)", g_ascii_tolower(*sentence), sentence + 1, amount));
-        subject->report->severities |= 1U << kind->severity;
-        worst = MAX(worst, kind->severity);
-    }
-    g_autofree char *list = names_words(harms, G_MAXUINT);
-    if (harms->len > 0)
-        report_harm(subject->report, worst, "With this candidate, %s.", list);
-}
-
-static void before_say(const struct subject *subject, struct json_object *winner, const char *path)
+static char *present_words(const struct subject *subject, struct json_object *winner, const char *path)
 {
     struct interval difference = winner_difference(winner);
-    g_autofree char *figure = interval_phrase(measure_unit_at(path), field_interval(winner, "before"), false);
+    g_autofree char *figure = estimate_cell(measure_unit_at(path), field_interval(winner, "before"));
     if (field_number(winner, "before.count") == 0)
-        SAY(subject, "The present settings give no value of this measure.");
-    else if (field(winner, "before_failure") != NULL)
-        SAY(subject, "The present settings give %s, and fail: %s.", figure, field_text(winner, "before_failure"));
-    else if (field(winner, "before_vacuous") != NULL)
-        SAY(subject, "The present settings give %s, but %s.", figure, field_text(winner, "before_vacuous"));
-    else if (!(difference.low > 0) && !(difference.high < 0))
-        SAY(subject, "The present settings give %s: these runs show no gain from a change.", figure);
-    else
-        SAY(subject, "The present settings give %s, which is %s.", figure,
-            present_is_better(subject, winner) ? "better" : "worse");
+        return g_strdup("no value of this measure");
+    if (field(winner, "before_failure") != NULL)
+        return g_strdup_printf("%s, and fail: %s", figure, field_text(winner, "before_failure"));
+    if (field(winner, "before_vacuous") != NULL)
+        return g_strdup_printf("%s, but %s", figure, field_text(winner, "before_vacuous"));
+    if (!(difference.low > 0) && !(difference.high < 0))
+        return g_strdup_printf("%s, so these runs show no gain from a change", figure);
+    return g_strdup_printf("%s, which is %s", figure, present_is_better(subject, winner) ? "better" : "worse");
 }
 
-static void price_say(const struct subject *subject, struct json_object *winner)
+static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
 {
-    g_autoptr(GPtrArray) chosen = g_ptr_array_new(), present = g_ptr_array_new();
-    g_ptr_array_add(chosen, winner);
-    g_ptr_array_add(present, field(winner, "present"));
-    g_autofree char *price = price_words(NULL, chosen, present);
-    if (*price != '\0')
-        SAY(subject, "The price of the change is %s.", price);
+    g_autofree char *values = sweep_setting(winner, NULL), *name = measure_name(path);
+    g_autofree char *figure = estimate_cell(measure_unit_at(path), field_interval(winner, "confirmed"));
+    g_autofree char *present = present_words(subject, winner, path);
+    SAY(subject, "%she best candidate is %s (%s: %s); the present settings give %s.",
+        present_is_better(subject, winner) ? "Keep the present settings: t" : "T", values, name, figure, present);
+}
+
+/* Beside the goal, it tells only the harm that the winner adds or keeps. `sides` has the winner last. */
+static void drawbacks_say(const struct subject *subject, const GPtrArray *sides, const char *path)
+{
+    struct score_finding findings[SCORE_FINDINGS_MAX];
+    size_t kept = 0;
+    bool loses = entry_interval(sides->pdata[1], score_rows[SCORE_LOST].path).centre > 0;
+    for (size_t i = 0, count = entries_findings(sides, findings); i < count && kept + 1 < SENTENCES_MAX; i++) {
+        bool harms = findings[i].gap == 0 || findings[i].worse == 1 || (findings[i].row == SCORE_LOST && loses);
+        findings[i].drawback = false;
+        if (harms && !g_str_equal(score_rows[findings[i].row].path, path))
+            findings[kept++] = findings[i];
+    }
+    contrasts_add(subject->report, sides, findings, kept);
 }
 
 /* The candidates that the real broker or client refuses, with the first few reasons. */
@@ -117,13 +104,11 @@ static void limits_say(const struct subject *subject, struct json_object *winner
     double measured = field_number(winner, "confirmed.count");
     g_autofree char *bound = bound_sentence(subject->result, "a failure"), *censored = entry_censored_words(winner);
     if (censored != NULL)
-        SAY(subject, "%s", censored);
+        SAY(subject, "%s", censored)->detail = !entry_harm_is_censored(winner);
     if (measured < field_number(subject->result, "runs"))
         SAY(subject, "Only %.0f of the fresh runs have this measure.", measured);
     if (field_number(winner, "expectations") > 0)
-        SAY(subject, "All expectations held. %s", bound);
-    else
-        SAY(subject, "The scenario has no 'expect', so the winner may be much worse in other measures.");
+        SAY(subject, "%s", bound)->detail = true;
 }
 
 /* The untested candidates whose value is not clearly worse than that of the winner. */
@@ -142,18 +127,6 @@ static void untested_say(const struct subject *subject, struct json_object *winn
         SAY(subject, "%u candidate%s could not be tested, and may be better.", count, plural_ending(count));
 }
 
-static void delivery_say(const struct subject *subject, struct json_object *winner, const char *path)
-{
-    const struct harm_kind *publishing = harm_kind_named("publish_outage");
-    const struct harm_kind *delivery = harm_kind_named("delivery_outage");
-    if (harm_kind_at(path) == publishing &&
-        is_clearly_above(entry_harm(winner, delivery), field_interval(winner, "confirmed")))
-        report_statement(
-            subject->report, STATEMENT_NOTE,
-            "Note: this measure covers only publishing. Delivery stood still for longer: try --minimize %s",
-            delivery->path);
-}
-
 static void rivals_say(const struct subject *subject, struct json_object *winner)
 {
     double finalists = field_number(winner, "equal_finalists"), dropped = field_number(winner, "equal_dropped");
@@ -166,31 +139,36 @@ static void rivals_say(const struct subject *subject, struct json_object *winner
             dropped, dropped > 1 ? "s were" : " was");
 }
 
-static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
+#define VERDICT(subject, ...) report_labelled((subject)->report, BLOCK_TEXT, "verdict", __VA_ARGS__)
+
+static void verdict_add(const struct subject *subject, struct json_object *winner)
 {
     guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
     if (result_outcome(subject->result) == OUTCOME_BUG)
-        SAY(subject, "BUG: an internal check of crashq failed in an untested candidate. Please report it.")->leads =
-            true;
-    if (winner != NULL) {
-        winner_say(subject, winner, path);
-        harms_say(subject, winner);
-        before_say(subject, winner, path);
-        price_say(subject, winner);
-        untested_say(subject, winner);
-    } else if (untested > 0) {
-        SAY(subject, "No candidate qualifies: %u of %u failed, and %u could not be tested.", count - untested, count,
-            untested);
-    } else {
-        SAY(subject, "No candidate qualifies: %u of %u failed. Try other values, or expect less.", count, count);
-    }
-    excluded_say(subject);
+        VERDICT(subject, "an internal check of crashq failed in an untested candidate. Please report it");
+    else if (winner == NULL && untested > 0)
+        VERDICT(subject, "no candidate qualifies: %u of %u failed, and %u could not be tested", count - untested, count,
+                untested);
+    else if (winner == NULL)
+        VERDICT(subject, "no candidate qualifies: %u of %u failed. Try other values, or expect less", count, count);
+    else if (field_number(winner, "expectations") > 0)
+        VERDICT(subject, "the winner met all expectations on %s fresh seeds", field_text(subject->result, "runs"));
+}
+
+static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
+{
+    g_autoptr(json_object) list = json_object_new_array();
+    entry_append_as(list, field(winner, "present"), "the present settings");
+    entry_append_as(list, winner, "the winner");
+    json_object_object_add(field_item(list, "", 0), "struck", json_object_get(field(subject->result, "struck")));
+    g_autoptr(GPtrArray) sides = entries_of(list);
+    winner_say(subject, winner, path);
+    drawbacks_say(subject, sides, path);
     report_conclude(subject->report);
-    if (winner != NULL) {
-        limits_say(subject, winner);
-        rivals_say(subject, winner);
-        delivery_say(subject, winner, path);
-    }
+    untested_say(subject, winner);
+    limits_say(subject, winner);
+    rivals_say(subject, winner);
+    entries_scorecard_add(subject, sides);
 }
 
 /* ---- the rest ---- */
@@ -242,6 +220,7 @@ static void candidates_add(const struct subject *subject, const char *path)
     guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
     report_add(report, BLOCK_SECTION, "Candidates");
     figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
+    guint details = report->blocks->len;
     struct page_table *best =
         candidates_table(report, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
     report_add(report, BLOCK_NOTE, "Value: %s (%s).", measure, definition);
@@ -267,6 +246,8 @@ static void candidates_add(const struct subject *subject, const char *path)
         report_add(report, BLOCK_TEXT, "result.json also has the other candidates: %s.", more->str);
     report_labelled(report, BLOCK_TEXT, "runs", "%s; the full sweep has %s", field_text(result, "tune.runs_used"),
                     field_text(result, "tune.runs_of_sweep"));
+    if (field(result, "winner") != NULL) /* otherwise their reasons are the answer */
+        report_details_from(report, details);
 }
 
 void report_of_tuning(struct subject *subject)
@@ -279,9 +260,10 @@ void report_of_tuning(struct subject *subject)
     origin_add(subject, "%s %s", maximize ? "maximize" : "minimize", path);
     if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
         answers_copy(subject, "tune.conclusion", STATEMENT_PLAIN, "");
-    else
+    else if (winner != NULL)
         answers_add(subject, winner, path);
-    later_losses_answer_add(subject);
+    verdict_add(subject, winner);
+    excluded_say(subject);
     if (field(subject->result, "idle") != NULL)
         idle_answer_add(subject);
     if (winner != NULL)

@@ -23,6 +23,14 @@ struct comparing {
 /* Free it with g_free(). */
 char *compare_json(const struct comparing *comparing, const struct request *request, int status);
 
+/* ---- settings_json.c ---- */
+
+struct settings *settings_new(const GPtrArray *variants /* struct scenario */, const struct scenario *base);
+void settings_free(struct settings *settings);
+void settings_json(struct json *json, const struct settings *settings, guint variant);
+/* Nothing if the experiments differ in the actions or targets of their faults. */
+void shared_faults_json(struct json *json, const GPtrArray *experiments);
+
 /* ---- determinism.c ----
  * --verify-determinism: runs the same scenario in two processes and compares all events. The processes have different
  * memory addresses, so dependences on addresses are found. */

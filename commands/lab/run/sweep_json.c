@@ -22,8 +22,9 @@ static char *reason_text(const struct experiment *experiment, const char *vacuou
     return g_strdup_printf("VACUOUS %s", vacuous);
 }
 
-static void json_point(struct json *json, const struct sweep *sweep, const struct experiment *experiment)
+static void json_point(struct json *json, const struct sweep *sweep, const struct settings *settings, guint index)
 {
+    const struct experiment *experiment = sweep->experiments->pdata[index];
     const struct scenario *point = experiment->scenario;
     g_autoptr(GArray) judged = experiment_judgements(experiment);
     const char *vacuous = judgements_untested(judged);
@@ -44,6 +45,8 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     if (status != EXIT_HELD)
         json_unsigned(json, "seed", seed);
     experiment_scorecard_json(json, experiment);
+    settings_json(json, settings, index / (sweep->experiments->len / sweep->variants->len));
+    failures_json(json, experiment);
     harm_json(json, experiment);
     idle_json(json, experiment);
     expectations_json(json, experiment);
@@ -70,9 +73,12 @@ char *sweep_json(const struct sweep *sweep, int status)
     json_number(&json, "confidence", REPORT_CONFIDENCE);
     json_unsigned(&json, "measures_expected", sweep->expected);
     precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
+    shared_faults_json(&json, sweep->experiments);
+    struct settings *settings = settings_new(sweep->variants, sweep->base);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)
-        json_point(&json, sweep, sweep->experiments->pdata[i]);
+        json_point(&json, sweep, settings, i);
+    settings_free(settings);
     json_close(&json, ']');
     return json_finish(&json);
 }

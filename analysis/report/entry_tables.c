@@ -1,0 +1,180 @@
+/* Adds the scorecard of a comparison or a parameter sweep, with the measures that `expect` names beyond its rows. A few
+ * configurations (entries) get a column each. The many of a sweep get the range of each row, and a line each. */
+#include <math.h>
+
+#include "analysis/report/internal.h"
+#include "analysis/report/scorecard_table.h"
+
+enum { POINT_COLUMNS_MAX = 4, POINT_LINES_MAX = 16, POINT_MEASURES_MAX = 3 };
+
+static void path_add(GPtrArray *paths, const char *path)
+{
+    if (!g_ptr_array_find_with_equal_func(paths, path, g_str_equal, NULL))
+        g_ptr_array_add(paths, (char *)path);
+}
+
+/* Whether the measure has the values of a row, as `messages.lost` mostly has. */
+static bool repeats_a_row(const GPtrArray *entries, const char *path)
+{
+    bool repeats = g_str_equal(path, "messages.lost");
+    for (guint i = 0; i < entries->len && repeats; i++)
+        repeats = entry_interval(entries->pdata[i], path).centre ==
+                  entry_interval(entries->pdata[i], score_rows[SCORE_LOST].path).centre;
+    return repeats || score_row_at(path) != NULL;
+}
+
+/* The expected measures, and the harms that no row counts. A stall orders its stuck messages. */
+static GPtrArray *further_paths(const GPtrArray *entries)
+{
+    GPtrArray *paths = g_ptr_array_new();
+    for (guint i = 0; i < entries->len; i++) {
+        struct json_object *entry = entries->pdata[i], *expectation;
+        for (guint at = 0; (expectation = field_item(entry, "expectations", at)) != NULL; at++)
+            if (field_member(field(entry, "measures"), field_text(expectation, "measure")) != NULL)
+                path_add(paths, field_text(expectation, "measure"));
+        if (field_number(entry, "harm.erased.hits") > 0)
+            path_add(paths, harm_kind_named("erased")->path);
+        if (field_number(entry, "harm.stuck.hits") > 0 && !entry_has_stall(entry))
+            path_add(paths, harm_kind_named("stuck")->path);
+    }
+    for (guint i = paths->len; i-- > 0;)
+        if (repeats_a_row(entries, paths->pdata[i]))
+            g_ptr_array_remove_index(paths, i);
+    return paths;
+}
+
+GPtrArray *entries_main_paths(const GPtrArray *entries)
+{
+    GPtrArray *paths = g_ptr_array_new();
+    g_autofree struct scorecard *cards = entries_cards(entries);
+    enum score_id rows[SCORE_ROWS];
+    for (size_t i = 0, count = scores_ranked(cards, entries->len, rows); i < MIN(count, POINT_MEASURES_MAX); i++)
+        path_add(paths, score_rows[rows[i]].path);
+    g_ptr_array_extend_and_steal(paths, further_paths(entries));
+    return paths;
+}
+
+static char *path_name(const char *path)
+{
+    return score_row_at(path) != NULL ? g_strdup(score_row_at(path)->name) : measure_name(path);
+}
+
+static char *value_cell(struct json_object *entry, const char *path)
+{
+    struct scorecard card = scorecard_read(entry);
+    const struct score_row *row = score_row_at(path);
+    return row != NULL ? score_cell(&card, (enum score_id)(row - score_rows))
+                       : estimate_cell(measure_unit_at(path), entry_interval(entry, path));
+}
+
+static bool verdicts_differ(const GPtrArray *entries)
+{
+    g_autoptr(GPtrArray) alike = entries_with_outcome(entries, result_outcome(entries->pdata[0]));
+    return alike->len < entries->len;
+}
+
+static void columns_continue(struct page_table *table, const GPtrArray *entries, const GPtrArray *further)
+{
+    for (guint at = 0; at < further->len; at++) {
+        cell_take(table, measure_name(further->pdata[at]));
+        for (guint i = 0; i < entries->len; i++)
+            cell_take(table, value_cell(entries->pdata[i], further->pdata[at]));
+    }
+}
+
+static void range_add(struct page_table *table, const GPtrArray *entries, const char *path)
+{
+    cell_take(table, path_name(path));
+    cell_take(table, value_cell(entries_extreme(entries, path, -1), path));
+    cell_take(table, value_cell(entries_extreme(entries, path, +1), path));
+}
+
+static struct page_block *ranges_add(struct report *report, const GPtrArray *entries, GArray *columns,
+                                     const GPtrArray *further)
+{
+    struct page_table *table = report_table(report, "", "k:of all combinations|n:lowest|n:highest");
+    table->scorecards = g_array_ref(columns);
+    for (enum score_id row = 0; row < SCORE_ROWS; row++)
+        if (scorecard_shows(columns, row))
+            range_add(table, entries, score_rows[row].path);
+    for (guint i = 0; i < further->len; i++)
+        range_add(table, entries, further->pdata[i]);
+    return report_last(report);
+}
+
+/* `axes` are the parameters, and NULL for the variant. */
+static void lines_add(struct report *report, const GPtrArray *points, const GPtrArray *axes)
+{
+    g_autoptr(GPtrArray) paths = entries_main_paths(points);
+    struct page_table *table = report_table(report, "The main measures of each combination.", "");
+    bool verdicts = verdicts_differ(points);
+    report_last(report)->detail = points->len > POINT_LINES_MAX;
+    for (guint i = 0; i < axes->len; i++)
+        column_add(table, 'k', axes->pdata[i] != NULL ? axes->pdata[i] : "variant");
+    if (verdicts)
+        column_add(table, 'k', "verdict");
+    for (guint i = 0; i < paths->len; i++) {
+        g_autofree char *name = path_name(paths->pdata[i]);
+        column_add(table, 'n', name);
+    }
+    for (guint at = 0; at < points->len && (verdicts || paths->len > 0); at++) {
+        for (guint i = 0; i < axes->len; i++)
+            cell_add(table, entry_value(points->pdata[at], axes->pdata[i]));
+        if (verdicts)
+            cell_add(table, outcome_rows[result_outcome(points->pdata[at])].shown);
+        for (guint i = 0; i < paths->len; i++)
+            cell_take(table, value_cell(points->pdata[at], paths->pdata[i]));
+    }
+}
+
+/* "sync, cluster.nodes = 3", or "sync, 3" */
+static char *axes_words(const GPtrArray *axes, struct json_object *entry, bool with_paths)
+{
+    GString *text = g_string_new(NULL);
+    for (guint i = 0; i < axes->len; i++) {
+        const char *path = with_paths ? axes->pdata[i] : NULL;
+        g_string_append_printf(text, "%s%s%s%s", i > 0 ? ", " : "", path != NULL ? path : "", path != NULL ? " = " : "",
+                               entry_value(entry, axes->pdata[i]));
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* Whole paths would make the columns too wide, so the caption has them. */
+static void heads_shorten(struct page_table *table, const GPtrArray *entries, const GPtrArray *axes, GString *caption)
+{
+    g_autoptr(GPtrArray) parameters = entries_parameters(entries);
+    g_autofree char *list = list_words(parameters);
+    g_string_append_printf(caption, "%sColumns: %s.", caption->len > 0 ? " " : "", list);
+    for (guint i = 0; i < entries->len; i++) {
+        g_free(table->cells->pdata[i + 1]);
+        table->cells->pdata[i + 1] = axes_words(axes, entries->pdata[i], false);
+    }
+}
+
+void entries_scorecard_add(const struct subject *subject, const GPtrArray *entries)
+{
+    g_autoptr(GPtrArray) axes = entries_parameters(entries), variants = entries_values(entries, NULL);
+    g_autoptr(GPtrArray) further = further_paths(entries), faults = field_texts(subject->result, "shared_faults");
+    g_autoptr(GArray) columns = scorecard_columns_new();
+    bool swept = axes->len > 0, many = swept && entries->len > POINT_COLUMNS_MAX;
+    if (variants->len > 1 || !swept)
+        g_ptr_array_insert(axes, 0, NULL);
+    for (guint i = 0; i < entries->len; i++) {
+        g_autofree char *name = axes_words(axes, entries->pdata[i], true);
+        scorecard_column_add(columns, name, entries->pdata[i]);
+    }
+    g_autofree char *list = names_words(faults, 3);
+    GString *caption = g_string_new(NULL);
+    if (faults->len > 0)
+        g_string_printf(caption, "Fault%s: %s.", plural_ending(faults->len), list);
+    struct page_block *block =
+        many ? ranges_add(subject->report, entries, columns, further) : scorecard_add(subject->report, columns);
+    if (many)
+        lines_add(subject->report, entries, axes);
+    else
+        columns_continue(&block->table, entries, further);
+    if (swept && !many && entries->len > 1)
+        heads_shorten(&block->table, entries, axes, caption);
+    g_free(block->text);
+    block->text = g_string_free(caption, FALSE);
+}
