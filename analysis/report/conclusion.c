@@ -228,7 +228,8 @@ static void evidence_add(struct report *report, const GPtrArray *entries, const 
     for (guint i = 0; i < texts->len; i++) {
         g_autofree char *names = entries_words(entries, owners->pdata[i], "and");
         report_labelled(report, BLOCK_ANSWER, "evidence", "%s%s%s", texts->len > 1 ? names : "",
-                        texts->len > 1 ? ": " : "", (char *)texts->pdata[i])->detail = true;
+                        texts->len > 1 ? ": " : "", (char *)texts->pdata[i])
+            ->detail = texts->len > 1;
     }
 }
 

@@ -151,8 +151,9 @@ static void heads_shorten(struct page_table *table, const GPtrArray *entries, co
     }
 }
 
-void entries_scorecard_add(const struct subject *subject, const GPtrArray *entries)
+void entries_scorecard_add(const struct subject *subject, struct json_object *list)
 {
+    g_autoptr(GPtrArray) entries = entries_of(list);
     g_autoptr(GPtrArray) axes = entries_parameters(entries), variants = entries_values(entries, NULL);
     g_autoptr(GPtrArray) further = further_paths(entries), faults = field_texts(subject->result, "shared_faults");
     g_autoptr(GArray) columns = scorecard_columns_new();
@@ -163,10 +164,10 @@ void entries_scorecard_add(const struct subject *subject, const GPtrArray *entri
         g_autofree char *name = axes_words(axes, entries->pdata[i], true);
         scorecard_column_add(columns, name, entries->pdata[i]);
     }
-    g_autofree char *list = names_words(faults, 3);
+    g_autofree char *names = names_words(faults, 3);
     GString *caption = g_string_new(NULL);
     if (faults->len > 0)
-        g_string_printf(caption, "Fault%s: %s.", plural_ending(faults->len), list);
+        g_string_printf(caption, "Fault%s: %s.", plural_ending(faults->len), names);
     struct page_block *block =
         many ? ranges_add(subject->report, entries, columns, further) : scorecard_add(subject->report, columns);
     if (many)

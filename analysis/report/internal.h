@@ -15,8 +15,6 @@ bool entry_is_decided(struct json_object *entry);
 struct interval entry_interval(struct json_object *entry, const char *path);
 struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind);
 bool entry_has_stall(struct json_object *entry);
-/* Appends a result of another kind to a JSON array, as a variant with this name. */
-void entry_append_as(struct json_object *list, struct json_object *entry, const char *name);
 /* The sentence of a harm that these entries have, as precise as they all allow. The caller frees it. */
 char *entries_harm_sentence(struct json_object *const *entries, guint count, const struct harm_kind *kind);
 /* "Service was slow, but did not stop: no message waited for more than 1.6 s." NULL: the outage was of another kind. */
@@ -59,7 +57,6 @@ char *entry_reason(struct json_object *entry);
 size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE_FINDINGS_MAX]);
 /* Tells them in at most SENTENCES_MAX statements. */
 void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count);
-void entries_scorecard_add(const struct subject *subject, const GPtrArray *entries);
 /* Of the first rows that the answer names, and of the measures below the scorecard. The caller frees the array. */
 GPtrArray *entries_main_paths(const GPtrArray *entries);
 

@@ -37,6 +37,9 @@ void causes_add(const struct subject *subject);
 
 /* The whole conclusion for a list of variants or points. Later statements become notes. */
 void entries_conclude(struct report *report, struct json_object *list);
+void entries_scorecard_add(const struct subject *subject, struct json_object *list); /* entry_tables.c */
+/* entries.c: appends a result of another kind to such a list, as a variant with this name. */
+void entry_append_as(struct json_object *list, struct json_object *entry, const char *name);
 
 /* ---- film_logs.c ---- */
 

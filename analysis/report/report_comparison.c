@@ -1,6 +1,5 @@
 /* Builds the report of `crashq compare`, which runs several configurations (variants) of a scenario. Its tables have a
  * column for each variant and a row for each measure. `subject` holds the result and the report. */
-#include "analysis/figure/figure.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
@@ -14,7 +13,8 @@ static const char *name_at(const struct subject *subject, guint index)
 
 static char *value_cell(const struct subject *subject, guint variant, const char *path)
 {
-    return interval_words(path, field_interval(field(field_item(subject->result, "variants", variant), "measures"), path), false);
+    return interval_words(
+        path, field_interval(field(field_item(subject->result, "variants", variant), "measures"), path), false);
 }
 
 static char *difference_cell(const struct subject *subject, guint variant, const char *path)
@@ -94,9 +94,8 @@ static void shares_add(const struct subject *subject)
 static void figures_add(const struct subject *subject)
 {
     report_add(subject->report, BLOCK_SECTION, "Figures");
-    if (tradeoff_has_harm(subject->results))
-        figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "The harms that differ, worst first."});
-    figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
+    figure_add(subject, (struct figure_wish){.kind = "tradeoff", .lead = "The main rows of the scorecard."});
+    figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Latency by percentile."});
     figure_add(subject, (struct figure_wish){.kind = "compare", .lead = "Each variant against the first."});
     seeds_figure_add(subject);
 }
@@ -172,7 +171,7 @@ void report_of_comparison(struct subject *subject)
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "variants");
-    entries_scorecard_add(subject, variants);
+    entries_scorecard_add(subject, field(subject->result, "variants"));
     if (subject->wishes.figures)
         figures_add(subject);
     guint details = subject->report->blocks->len;

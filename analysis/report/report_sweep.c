@@ -129,7 +129,8 @@ static void verdicts_add(const struct swept_report *sweep)
     g_autoptr(GPtrArray) passed = entries_with_outcome(sweep->points, OUTCOME_HELD);
     if (passed->len < sweep->points->len)
         report_add(report, BLOCK_SECTION, "Verdicts");
-    struct page_table *table = report_table(report, "Combinations that did not pass.", "t:combination|k:verdict|t:reason");
+    struct page_table *table =
+        report_table(report, "Combinations that did not pass.", "t:combination|k:verdict|t:reason");
     for (guint i = 0; i < sweep->points->len; i++) {
         struct json_object *point = point_at(sweep, i);
         g_autofree char *reason = entry_reason(point), *setting = sweep_setting(point, NULL);
@@ -182,7 +183,7 @@ void report_of_sweep(struct subject *subject)
     idle_answer_add(subject);
     precision_answer_add(subject);
     evidence_answers_add(subject, "points");
-    entries_scorecard_add(subject, points);
+    entries_scorecard_add(subject, field(subject->result, "points"));
     g_autoptr(GPtrArray) drawn = entries_main_paths(points), failed = entries_with_outcome(points, OUTCOME_FAILED);
     for (guint i = 0; i < MIN(drawn->len, FIGURES_MAX) && subject->wishes.figures; i++)
         measure_add(&sweep, drawn->pdata[i]);

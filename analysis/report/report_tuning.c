@@ -168,7 +168,7 @@ static void answers_add(const struct subject *subject, struct json_object *winne
     untested_say(subject, winner);
     limits_say(subject, winner);
     rivals_say(subject, winner);
-    entries_scorecard_add(subject, sides);
+    entries_scorecard_add(subject, list);
 }
 
 /* ---- the rest ---- */

@@ -85,6 +85,11 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
                          : g_strdup_printf("%.*f%s", decimals, centre, rounding.unit);
 }
 
+char *estimate_cell(enum measure_unit unit, struct interval value)
+{
+    return estimate_words(unit, value, true);
+}
+
 char *score_words(const struct scorecard *card, enum score_id row)
 {
     return estimate_words(score_rows[row].unit, card->scores[row].value, false);

@@ -40,5 +40,6 @@ char *rounded_words(enum measure_unit unit, double value);
 char *score_words(const struct scorecard *card, enum score_id row);
 /* For a table: also "3.9 ± 0.6 s", and "none" for an outage. */
 char *score_cell(const struct scorecard *card, enum score_id row);
+char *estimate_cell(enum measure_unit unit, struct interval value); /* the same for any measure */
 
 #endif

@@ -130,19 +130,6 @@ static gboolean variants_choose(const GPtrArray *scenarios, const char *only, GP
     return chosen->len >= 2;
 }
 
-/* A variant fails only if it breaks an expectation. Anything that was not tested is reported as well. */
-static int compare_status(const GPtrArray *experiments)
-{
-    enum outcome_kind worst = OUTCOME_SKIPPED;
-    for (guint i = 0; i < experiments->len; i++) {
-        g_autoptr(GArray) judged = experiment_judgements(experiments->pdata[i]);
-        for (guint at = 0; at < judged->len; at++)
-            if (g_strcmp0(g_array_index(judged, struct judgement, at).key, JUDGED_PROMISES) != 0)
-                worst = outcome_worst(worst, g_array_index(judged, struct judgement, at).outcome);
-    }
-    return outcome_rows[worst].status;
-}
-
 /* out/NAME-compare-SEED, followed by the variants of --only */
 static char *compare_directory(const struct request *request, const char *name, guint64 seed)
 {
@@ -162,7 +149,7 @@ static int compare_scenarios(const GPtrArray *chosen, const char *file, const st
     if (comparing.experiments == NULL)
         return status;
     compare_begin(&comparing);
-    status = compare_status(comparing.experiments);
+    status = experiments_status(comparing.experiments);
     for (guint i = 0; status == EXIT_VIOLATED && i < comparing.experiments->len; i++)
         experiment_try_revisions(comparing.experiments->pdata[i], base);
     g_autofree char *json = compare_json(&comparing, request, status);
@@ -182,8 +169,7 @@ static int compare_sweep(const GPtrArray *chosen, const char *file, const struct
                           .resume = resume,
                           .base = base,
                           .seed = seed,
-                          .variants = chosen,
-                          .judge = compare_status};
+                          .variants = chosen};
     g_autofree char *directory = compare_directory(request, base->name, seed);
     return sweep_run(&sweep, directory);
 }
@@ -288,11 +274,10 @@ static int compare_main(const void *parsed)
 
 static const char about[] =
     "Runs each variant of the scenario with the same seeds, so all variants meet the same arrivals, latencies and\n"
-    "faults. Prints each measure with its 95 % confidence interval: the mean over the runs, or the median for\n"
-    "percentiles. Then it prints the differences to the first variant, and marks the significant ones.\n"
+    "faults. Names the largest differences with their reasons, and prints a scorecard with a column for each\n"
+    "variant. --verbose adds more measures, and tests their differences to the first variant.\n"
     "\n"
     "With --vary, or with 'vary:' in the scenario, it runs each variant with all combinations of the given values.\n"
-    "It then prints a table for each measure, and no differences.\n"
     "\n"
     "With --broker, real servers run each variant, by default with 6 seeds. A variant can name another version with\n"
     "'broker.dir'.\n"
@@ -300,7 +285,7 @@ static const char about[] =
     "The results are written to out/NAME-compare-SEED: result.json, runs.csv, timeline.csv and faults.csv (both of\n"
     "the first seed), and a directory for each variant with the files that 'crashq run' writes.\n"
     "\n"
-    "The exit status is 1 only if a variant violates its own expectations. After Ctrl-C, the comparison covers the\n"
+    "The exit status is 1 if a variant breaks an expectation or a promise. After Ctrl-C, the comparison covers the\n"
     "seeds that all variants have finished.";
 
 #define OPTIONS struct request

@@ -56,15 +56,6 @@ static int run_experiment(const GPtrArray *scenarios, const char *file, const st
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
-static int run_judge(const GPtrArray *experiments)
-{
-    int status = EXIT_HELD;
-    for (guint i = 0; i < experiments->len; i++) {
-        status = exit_worst(status, experiment_status(experiments->pdata[i]));
-    }
-    return status;
-}
-
 static int run_sweep(const GPtrArray *scenarios, const char *file, const struct request *request, guint64 seed,
                      struct resume *resume)
 {
@@ -75,8 +66,7 @@ static int run_sweep(const GPtrArray *scenarios, const char *file, const struct 
                           .resume = resume,
                           .base = scenario,
                           .seed = seed,
-                          .variants = scenarios,
-                          .judge = run_judge};
+                          .variants = scenarios};
     g_autofree char *suffix = g_strdup_printf("sweep-%" G_GUINT64_FORMAT, seed);
     g_autofree char *directory = result_directory(request, scenario->name, suffix);
     return sweep_run(&sweep, directory);

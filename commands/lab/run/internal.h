@@ -47,14 +47,15 @@ struct sweep {
     struct resume *resume;
     const struct scenario *base; /* has the source of the file */
     guint64 seed;
-    const GPtrArray *variants;                  /* struct scenario; all have the same points */
-    int (*judge)(const GPtrArray *experiments); /* returns the exit status */
+    const GPtrArray *variants; /* struct scenario; all have the same points */
 
     GPtrArray *experiments; /* one for each point of the first variant, then of the second one, ... */
     char **paths;           /* measures, those in `expect` first */
     guint expected;
 };
 
+/* The worst exit status of these variants or points. */
+int experiments_status(const GPtrArray *experiments);
 /* Runs the sweep, tells its result, and writes it. Returns the exit status. */
 int sweep_run(struct sweep *sweep, const char *directory);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */

@@ -35,11 +35,19 @@ int sweep_run(struct sweep *sweep, const char *directory)
     if (sweep->experiments == NULL)
         return status;
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
-    status = sweep->judge(sweep->experiments);
+    status = experiments_status(sweep->experiments);
     g_autofree char *json = sweep_json(sweep, status);
     study_tell(json, sweep->command, sweep->request, sweep->file, sweep->seed, directory);
     status = exit_worst(status, sweep_write(sweep, directory, json));
     g_strfreev(sweep->paths);
     g_ptr_array_unref(sweep->experiments);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
+}
+
+int experiments_status(const GPtrArray *experiments)
+{
+    int status = EXIT_HELD;
+    for (guint i = 0; i < experiments->len; i++)
+        status = exit_worst(status, experiment_status(experiments->pdata[i]));
+    return status;
 }

@@ -4,7 +4,7 @@
 #include <json-c/json.h>
 
 #include "analysis/measures/agreement.h"
-#include "analysis/report/run_answers.h"
+#include "analysis/report/reasons.h"
 #include "analysis/report/sections.h"
 #include "models/base/check.h"
 
@@ -187,31 +187,37 @@ static void variants_table_add(const struct subject *subject, struct json_object
     }
 }
 
-/* The statements of the variant's own report about failures, harm and agreement, after its name. */
-static void variant_answers_add(const struct subject *subject, struct json_object *entry)
+/* The statements about the agreement of a variant with its prediction, after its name. */
+static void agreement_add(const struct subject *subject, struct json_object *entry)
 {
     struct subject own = {.report = report_new(), .result = entry, .status = subject->status};
-    g_autofree char *failures = run_failures(entry);
-    const char *name = live_entry_name(entry), *verdict = field_text_or_null(entry, "verdict");
-    if (*failures != '\0')
-        report_add(own.report, BLOCK_ANSWER, "%s", failures);
-    if (field(entry, "vacuous") != NULL)
-        report_statement(own.report, STATEMENT_CAVEAT, "Not fully tested: %s.", field_text(entry, "vacuous"));
-    if (verdict != NULL) {
-        run_answers_add(&own, 1);
-        report_case(subject->report, verdict_outcome(verdict), report_headline(own.report), "%s: verdict", name);
-    }
-    guint harmless = own.report->blocks->len;
     comparison_add(&own, field(entry, "live"));
     warnings_add(&own, field(entry, "live"));
-    answers_copy(&own, "live.notes", STATEMENT_NOTE, "Note: ");
+    answers_copy(&own, "live.notes", STATEMENT_PLAIN, "");
     for (guint i = 0; i < own.report->blocks->len; i++) {
         const struct page_block *block = own.report->blocks->pdata[i];
-        bool fails = i == 0 && (*failures != '\0' || field(entry, "vacuous") != NULL);
-        if (block->kind == BLOCK_ANSWER && (fails || i >= harmless || block->severity != SEVERITY_NONE))
-            report_harm(subject->report, block->severity, "%s: %s", name, block->text);
+        if (block->kind == BLOCK_ANSWER)
+            report_add(subject->report, BLOCK_ANSWER, "%s: %s", live_entry_name(entry), block->text);
     }
     report_free(own.report);
+}
+
+/* False: the entries are predictions beside stored measurements, which have no verdict and no scorecard. */
+static bool variants_conclude(const struct subject *subject, struct json_object *entries)
+{
+    g_autoptr(json_object) variants = json_object_new_array();
+    struct json_object *entry;
+    for (guint i = 0; field(entry = field_item(entries, "", i), "verdict") != NULL; i++) {
+        g_autofree char *reason = verdict_reason(entry);
+        report_case(subject->report, result_outcome(entry), reason != NULL ? reason : "", "%s: verdict",
+                    live_entry_name(entry));
+        entry_append_as(variants, entry, live_entry_name(entry));
+    }
+    if (field_count(variants, "") == 0)
+        return false;
+    entries_conclude(subject->report, variants);
+    entries_scorecard_add(subject, variants);
+    return true;
 }
 
 void report_of_live_variants(struct subject *subject)
@@ -219,15 +225,17 @@ void report_of_live_variants(struct subject *subject)
     struct json_object *entries = field(subject->result, "live_variants"), *first = field_item(entries, "", 0);
     guint count = field_count(entries, "");
     origin_add(subject, "%s %s", field_text(first, "live.broker"), field_text(first, "live.version"));
+    bool measured = variants_conclude(subject, entries);
     if (count < field_number(subject->result, "variants_asked"))
-        report_statement(subject->report, STATEMENT_CAVEAT, "Not fully tested: only %u of %s variants were measured.",
-                         count, field_text(subject->result, "variants_asked"));
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "only %u of %s variants were measured", count,
+                        field_text(subject->result, "variants_asked"));
     for (guint i = 0; i < count; i++)
-        variant_answers_add(subject, field_item(entries, "", i));
+        agreement_add(subject, field_item(entries, "", i));
     report_add(subject->report, BLOCK_SECTION, "Predicted beside measured");
     if (count > 0)
         figure_add(subject, (struct figure_wish){.kind = "live", .lead = "Simulation and real broker.", .wide = true});
     variants_table_add(subject, entries);
-    report_add(subject->report, BLOCK_TEXT, "They agree if %s.", AGREEMENT_RULE);
+    report_last(subject->report)->detail = measured;
+    report_add(subject->report, BLOCK_TEXT, "They agree if %s.", AGREEMENT_RULE)->detail = measured;
     live_commands_add(subject);
 }

@@ -10,27 +10,38 @@
 
 #include "analysis/report/report.h"
 
-#define MEASURES(value, width)                                                                                         \
-    "'measures': {'messages.lost': {'mean': 0}, 'latency.confirm.p50': {'mean': " #value ", 'half_width': " #width "}" \
-    "}"
-#define VARIANT(name, verdict, value, width)                                                                           \
-    "{'name': '" name "', 'verdict': '" verdict "', " MEASURES(value, width) "},"
-#define HARM(key, mean, width) "'" key "': {'mean': " #mean ", 'half_width': " #width "},"
-#define HARMED(name, verdict, harms, latency)                                                                          \
-    "{'name': '" name "', 'verdict': '" verdict "', 'harm': {" harms "}, " MEASURES(latency, 0) "},"
-#define POINT(name, x, y, value)                                                                                       \
-    "{'variant': '" name "', 'verdict': 'held', 'values': {'x': " #x ", 'y': " #y "}, " MEASURES(value, 1) "},"
+#define ROW(key, value, low, high)                                                                                     \
+    "'" key "': {'statistic': 'mean', 'value': " #value ", 'low': " #low ", 'high': " #high                            \
+    ", 'hits': 10, 'worst': " #high "},"
+#define EXACT(key, value) ROW(key, value, value, value)
+#define NONE(key) "'" key "': {'statistic': 'mean', 'value': 0, 'low': 0, 'high': 0, 'hits': 0, 'worst': 0},"
 #define CUT(key, least)                                                                                                \
-    "'" key "': {'mean': " #least ", 'half_width': 0, 'bounds': {'at_least': " #least ", 'low': " #least "}},"
-#define SWEPT(x, verdict, harms)                                                                                       \
-    "{'variant': 'base', 'verdict': '" verdict "', 'values': {'x': " #x "}, 'harm': {" harms "}, " MEASURES(1, 0) "},"
+    "'" key "': {'statistic': 'mean', 'value': " #least ", 'hits': 10, 'bounds': {'at_least': " #least                 \
+    ", 'low': " #least "}},"
+/* Later members replace earlier ones. */
+#define ENTRY(members, rows)                                                                                           \
+    "{'verdict': 'held', 'settings': {}, " members " 'scorecard': {'runs': 10, " NONE("lost") NONE("duplicated")       \
+        NONE("publish_outage") NONE("delivery_outage") EXACT("messages", 1000) rows "}},"
+#define VARIANT_WITH(name, members, rows) ENTRY("'name': '" name "', " members, rows)
+#define VARIANT(name, rows) VARIANT_WITH(name, "", rows)
+#define POINT(name, x, y, rows) ENTRY("'variant': '" name "', 'values': {'x': " #x ", 'y': " #y "},", rows)
+#define CONFIRM(seconds) EXACT("confirm_median", seconds)
+#define OUTAGE(seconds) EXACT("publish_outage", seconds)
+#define FAILS "'verdict': 'violated', 'expectations': [{'text': 'lost = 0', 'tested': true, 'got': '3'}],"
+#define PASSES "'expectations': [{'text': 'lost = 0', 'held': true}],"
+#define UNTESTED "'verdict': 'vacuous', 'vacuous': 'no fault struck',"
+#define ADVICE "No row of the scorecard speaks against"
+#define ALIKE "show no clear difference"
 
-/* The statements, and then the notes. */
+/* The verdict, the statements, and then the notes. */
 static GStrv conclusion_of(const char *entries)
 {
     g_autofree char *json = g_strdelimit(g_strdup_printf("[%s]", entries), "'", '"');
     struct json_object *result = json_tokener_parse(json);
     struct report *report = report_new();
+    report->verdict = g_strdup(strstr(entries, "violated")  ? "violated"
+                               : strstr(entries, "vacuous") ? "vacuous"
+                                                            : "held");
     entries_conclude(report, result);
     json_object_put(result);
     report_rank(report);
@@ -58,161 +69,147 @@ static void assert_words(char *words, const char *expected)
     g_free(words);
 }
 
-static void a_variant_is_chosen_only_below_all_other_intervals(void **state)
+static void assert_omits(const char *entries, const char *words)
 {
-    (void)state;
-    assert_says(VARIANT("a", "held", 5, 1) VARIANT("b", "held", 2, 1),
-                "Choose b, for a shorter median confirm latency (2 s, against 5 s with a). These runs show no price");
-    assert_says(VARIANT("a", "held", 4, 1) VARIANT("b", "held", 2, 1), "no variant that is clearly better");
-    assert_says(VARIANT("a", "held", 101, 0) VARIANT("b", "held", 100, 0), "no variant that is clearly better");
-    assert_says(VARIANT("a", "held", 9, null) VARIANT("b", "held", 2, null), "no variant that is clearly better");
-    assert_says(VARIANT("a", "held", 3, 1) VARIANT("b", "held", 2, 1) VARIANT("c", "held", 9, 1), "Choose a or b,");
+    g_autofree char *text = conclusion_words(entries);
+    if (strstr(text, words) != NULL)
+        fail_msg("'%s' is in: %s", words, text);
 }
 
-static void an_untested_variant_is_neither_safe_nor_chosen(void **state)
+static void a_difference_needs_intervals_that_are_apart(void **state)
 {
     (void)state;
-    const char *variants = VARIANT("a", "vacuous", 1, 0) VARIANT("b", "held", 2, 0) VARIANT("c", "held", 3, 0);
-    assert_says(variants, "not fully tested with a.");
-    assert_says(variants, "No run lost a confirmed message with b and c;");
-    assert_says(variants, "Choose b,");
+    assert_says(VARIANT("a", ROW("confirm_median", 5, 4, 6)) VARIANT("b", ROW("confirm_median", 2, 1, 3)),
+                "With a, the median confirm took 5 s, against 2 s with b. " ADVICE " b.");
+    assert_says(VARIANT("a", ROW("confirm_median", 4, 3, 5)) VARIANT("b", ROW("confirm_median", 2, 1, 3)), ALIKE);
+    assert_says(VARIANT("a", CONFIRM(101)) VARIANT("b", CONFIRM(100)), ALIKE);
 }
 
-static void advice_names_no_variant_that_failed_or_was_not_tested_or_had_an_avoidable_loss(void **state)
+static void a_rare_loss_comes_before_a_long_outage(void **state)
 {
     (void)state;
-    assert_says(HARMED("a", "held", HARM("lost", 5, 1), 1) HARMED("b", "violated", "", 1) HARMED("c", "vacuous", "", 1)
-                    HARMED("d", "held", HARM("lost", 1, 2), 1) HARMED("e", "held", "", 9),
-                "Choose e,");
+    const char *variants = VARIANT("a", OUTAGE(60)) VARIANT("b", ROW("lost", 0.1, -0.1, 0.3));
+    assert_says(variants, "were lost, against none with a. But with a, publishing had an outage of 60 s");
+    assert_omits(variants, ADVICE);
 }
 
-static void advice_against_losses_counts_those_without_a_confirm(void **state)
+static void a_small_loss_is_named_beside_a_large_one(void **state)
 {
     (void)state;
-    const char *acks = HARMED("all", "held", "", 9) HARMED("one", "held", HARM("lost", 50, 1), 2)
-        HARMED("zero", "held", HARM("undelivered", 50, 1), 1);
-    assert_says(acks, "Choose all,");
-    assert_says(acks, "and messages were sent and never delivered with zero (50 per run).");
-    assert_says(HARMED("one", "held", HARM("lost", 5, 1), 2) HARMED("zero", "held", HARM("undelivered", 50, 1), 1),
-                "Choose one,");
+    assert_says(VARIANT("a", EXACT("lost", 900)) VARIANT("b", EXACT("lost", 1)) VARIANT("c", ""),
+                "With a or b, 1 to 900 messages per run were lost, against none with c.");
+}
+
+static void a_trifle_does_not_come_before_a_long_wait(void **state)
+{
+    (void)state;
+    g_auto(GStrv) sentences = conclusion_of(VARIANT("a", OUTAGE(0.05) EXACT("end_to_end_p99", 10))
+                                                VARIANT("b", EXACT("duplicated", 1) EXACT("end_to_end_p99", 0.12)));
+    assert_true(g_str_has_prefix(sentences[0], "With a, the p99 from end to end was 10 s"));
+}
+
+static void a_row_that_repeats_another_is_not_told(void **state)
+{
+    (void)state;
+#define LOSSY VARIANT("a", EXACT("lost", 7) EXACT("unfinished", 1))
+    assert_omits(LOSSY VARIANT("b", EXACT("unfinished", 8)), "unfinished");
+    assert_says(LOSSY VARIANT("b", EXACT("unfinished", 90)), "But with b, 90 messages per run were unfinished");
+    assert_omits(VARIANT("a", OUTAGE(10) EXACT("confirm_p99", 10)) VARIANT("b", EXACT("confirm_p99", 0.001)), "p99");
+}
+
+static void a_large_shared_harm_is_named_unless_a_stall_ordered_it(void **state)
+{
+    (void)state;
+#define STALLS "'struck': {'faults': [{'action': 'stall'}]},"
+#define WAIT EXACT("delivery_outage", 30)
+    assert_says(VARIANT("a", WAIT) VARIANT("b", WAIT), "With a or b, delivery had an outage of 30 s.");
+    assert_omits(VARIANT_WITH("a", STALLS, WAIT) VARIANT_WITH("b", STALLS, WAIT), "outage");
+    assert_omits(VARIANT("a", OUTAGE(0.1)) VARIANT("b", OUTAGE(0.1)), "outage");
+}
+
+static void only_a_setting_that_separates_the_groups_is_a_reason(void **state)
+{
+    (void)state;
+#define SETS(x, y) "'settings': {'queues.q.x': '" #x "', 'queues.q.y': '" #y "'},"
+    assert_says(VARIANT_WITH("a", SETS(1, 1), OUTAGE(10)) VARIANT_WITH("b", SETS(1, 2), OUTAGE(10))
+                    VARIANT_WITH("c", SETS(2, 2), ""),
+                "With a or b (q.x = 1), publishing had an outage of 10 s, against none with c (q.x = 2).");
+}
+
+static void the_reason_of_one_loss_does_not_explain_another(void **state)
+{
+    (void)state;
+#define EXPIRES VARIANT_WITH("a", "'reasons': {'loss': 'ttl'},", EXACT("lost", 5))
+    assert_says(EXPIRES VARIANT("b", ""), "lost because");
+    assert_omits(EXPIRES VARIANT("b", "") VARIANT("c", EXACT("lost", 5)), "because");
+}
+
+static void advice_needs_a_pass_and_a_fair_test(void **state)
+{
+    (void)state;
+#define AGAINST_SLOW(members) VARIANT_WITH("a", members, CONFIRM(1)) VARIANT("b", CONFIRM(9))
+    assert_says(AGAINST_SLOW(""), ADVICE " a.");
+    assert_omits(AGAINST_SLOW(FAILS), ADVICE);
+    assert_omits(AGAINST_SLOW(UNTESTED), ADVICE);
+    assert_omits(AGAINST_SLOW("'idle': {'queue_count': 1},"), ADVICE);
+    assert_omits(AGAINST_SLOW("'struck': {'of_runs': 10, 'counted': 2},"), ADVICE);
+    assert_omits(AGAINST_SLOW("'struck': {'faults': [{'action': 'pause'}]},"), ADVICE);
+    assert_omits(AGAINST_SLOW("'settings': {'faults.death.restart': '1s'},"), ADVICE);
+    assert_omits(AGAINST_SLOW("'harm': {'erased': {'hits': 1}},"), ADVICE);
 }
 
 static void speed_does_not_decide_between_losses_that_the_runs_cannot_tell_apart(void **state)
 {
     (void)state;
-    assert_says(HARMED("a", "held", HARM("lost", 50, 60), 1) HARMED("b", "held", HARM("lost", 5, 6), 9),
-                "no variant that is clearly better");
-}
-
-static void a_trifle_in_a_worse_harm_does_not_buy_a_long_outage(void **state)
-{
-    (void)state;
-    assert_says(
-        HARMED("a", "held", HARM("duplicated", 95, 0) HARM("publish_outage", 60, 1), 1)
-            HARMED("b", "held", HARM("duplicated", 100, 0) HARM("publish_outage", 1, 0), 1),
-        "Choose b, for a shorter outage of publishing (1 s, against 60 s with a). The price is more duplicates (100, "
-        "against 95 with a).");
-}
-
-static void a_milder_fault_does_not_make_unsafe_settings_the_choice(void **state)
-{
-    (void)state;
-#define MET(name, action, harms)                                                                                       \
-    "{'name': '" name "', 'verdict': 'held', 'struck': {'faults': [{'action': '" action "'}]}, 'harm': {" harms "}},"
-#define UNSAFE MET("mild", "pause", "") MET("unsafe", "kill", HARM("lost", 5, 1))
-    assert_says(UNSAFE MET("safe", "kill", HARM("duplicated", 5, 1)),
-                "With the faults of unsafe and safe, choose safe,");
-    assert_says(UNSAFE, "Each variant meets other faults");
-}
-
-static void an_outage_decides_although_a_longer_one_is_alike(void **state)
-{
-    (void)state;
-#define OUTAGES(publish) HARM("publish_outage", publish, 0) HARM("delivery_outage", 30, 0)
-    assert_says(HARMED("a", "held", OUTAGES(9), 1) HARMED("b", "held", OUTAGES(1), 5),
-                "Choose b, for a shorter outage of publishing");
-}
-
-static void the_price_names_each_harm_that_the_choice_adds(void **state)
-{
-    (void)state;
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        g_autofree char *variants =
-            g_strdup_printf(HARMED("a", "violated", "", 1) HARMED("b", "held", HARM("%s", 7, 1), 1), kind->key);
-        g_autofree char *price = g_strdup_printf("%s (7", kind->noun), *text = conclusion_words(variants);
-        assert_non_null(strstr(text, "Choose b, which held. The price is "));
-        assert_non_null(strstr(strstr(text, "The price is "), price));
-    }
-}
-
-static void messages_that_a_rival_loses_are_no_price(void **state)
-{
-    (void)state;
-#define LOSSY HARMED("a", "violated", HARM("lost", 7, 1) HARM("kept", 23, 1), 1)
-    assert_says(LOSSY HARMED("b", "held", HARM("kept", 30, 0), 1), "These runs show no price");
-    assert_says(LOSSY HARMED("b", "held", HARM("kept", 90, 0), 1), "The price is more messages left in a queue");
+    assert_omits(VARIANT("a", ROW("lost", 20, 0, 60) CONFIRM(1)) VARIANT("b", ROW("lost", 5, 0, 11) CONFIRM(9)),
+                 ADVICE);
 }
 
 static void a_lower_bound_can_lose_but_not_win(void **state)
 {
     (void)state;
-    assert_says(HARMED("cut", "held", CUT("publish_outage", 26), 1)
-                    HARMED("b", "held", HARM("publish_outage", 9, 1), 2),
-                "Choose b, for a shorter outage of publishing (9 s, against at least 26 s with cut).");
-    assert_says(HARMED("cut", "held", CUT("publish_outage", 2), 1) HARMED("b", "held", HARM("publish_outage", 9, 1), 2),
-                "no variant that is clearly better");
-    assert_says(HARMED("cut", "held", CUT("publish_outage", 2), 1)
-                    HARMED("b", "held", HARM("lost", 1, 0) HARM("publish_outage", 9, 1), 1),
-                "The price is an unknown outage of publishing (at least 2 s, because the run cut it short).");
+    assert_says(VARIANT("a", CUT("publish_outage", 26)) VARIANT("b", OUTAGE(10)),
+                "of at least 26 s, against 10 s with b.");
+    assert_says(VARIANT("a", CUT("publish_outage", 2)) VARIANT("b", OUTAGE(10)), ALIKE);
+    assert_omits(VARIANT("a", CUT("publish_outage", 2) CONFIRM(1)) VARIANT("b", OUTAGE(10) CONFIRM(9)), ADVICE);
 }
 
-static void all_harms_and_verdicts_fit_into_five_sentences(void **state)
+static void four_findings_fit_into_three_sentences(void **state)
 {
     (void)state;
-    g_autoptr(GString) harms = g_string_new(NULL);
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
-        g_string_append_printf(harms, HARM("%s", 7, 1), kind->key);
-    g_autofree char *variants = g_strdup_printf(
-        HARMED("a", "violated", "%s", 1) HARMED("b", "held", "", 2) HARMED("c", "vacuous", "", 1), harms->str);
-    g_auto(GStrv) sentences = conclusion_of(variants);
-    assert_true(g_strv_length(sentences) > 5);
-    assert_true(g_str_has_prefix(sentences[0], "Confirmed messages were lost with a"));
-    assert_true(g_str_has_prefix(sentences[4], "The price is"));
-    assert_true(g_str_has_prefix(sentences[5], "Note: "));
-    for (size_t i = 0; i < 5; i++)
-        assert_null(strstr(sentences[i], ". "));
+#define FOUR(lost, copies, seconds) EXACT("lost", lost) EXACT("duplicated", copies) CONFIRM(seconds) OUTAGE(10)
+    g_auto(GStrv) sentences = conclusion_of(VARIANT("a", FOUR(50, 900, 1)) VARIANT("b", FOUR(1, 1, 2)));
+    assert_int_equal(g_strv_length(sentences), 3);
+    assert_non_null(strstr(sentences[1], "; but with b, the median confirm"));
+    assert_non_null(strstr(sentences[2], "outage"));
 }
 
-static void a_sweep_names_the_step_at_which_the_result_changes(void **state)
+static void the_verdict_names_the_variants_that_decide_it(void **state)
 {
     (void)state;
-#define OUTAGE(length) HARM("publish_outage", length, 0)
-    assert_says(SWEPT(1, "held", "") SWEPT(2, "held", "") SWEPT(3, "violated", "") SWEPT(4, "violated", ""),
-                "The verdict changes between x = 2 (held) and 3 (violated).");
-    assert_says(SWEPT(1, "held", "") SWEPT(2, "held", OUTAGE(1)) SWEPT(3, "held", OUTAGE(60)),
-                "The result changes between x = 1 (outage of publishing: 0 s) and 2 (1 s).");
-    assert_says(SWEPT(1, "held", OUTAGE(1)) SWEPT(2, "held", OUTAGE(2)) SWEPT(3, "held", OUTAGE(60)),
-                "changes most between x = 2 (outage of publishing: 2 s) and 3 (60 s).");
-    assert_says(SWEPT(1, "held", "") SWEPT(2, "held", OUTAGE(1)) SWEPT(3, "held", OUTAGE(1)) SWEPT(4, "held", OUTAGE(1))
-                    SWEPT(5, "held", OUTAGE(1)),
-                "Publishing had outages with x = 2 to 5 (");
+    const char *mixed = VARIANT_WITH("a", UNTESTED, "") VARIANT_WITH("b", FAILS, "") VARIANT_WITH("c", PASSES, "");
+    assert_says(mixed, "FAIL: b: lost: 3");
+    assert_says(mixed, "Unsure: a: no fault struck");
+    assert_says(mixed, "No run lost a message with b or c;");
+    assert_says(VARIANT_WITH("a", UNTESTED, "") VARIANT_WITH("b", PASSES, ""), "UNSURE: a: no fault struck");
+    assert_says(VARIANT("a", "") VARIANT_WITH("b", PASSES, ""), "PASS: b: lost = 0");
+    assert_omits(VARIANT("a", "") VARIANT("b", ""), "PASS");
 }
 
 static void a_sweep_names_only_the_settings_that_matter(void **state)
 {
     (void)state;
-    const char *points = POINT("a", 1, 1, 10) POINT("a", 1, 2, 50) POINT("a", 2, 1, 10) POINT("a", 2, 2, 50)
-        POINT("b", 1, 1, 20) POINT("b", 1, 2, 40) POINT("b", 2, 1, 20) POINT("b", 2, 2, 40);
-    assert_says(points, "between y = 1 (median confirm latency: 10 s) and 2 (50 s), with a.");
-    assert_says(points, "Choose a at y = 1,");
+#define LINE(x) POINT("a", x, 1, CONFIRM(10)) POINT("a", x, 2, CONFIRM(50))
+#define DOWN(x) POINT("a", x, 1, OUTAGE(10))
+    assert_says(LINE(1) LINE(2), "With y = 2, the median confirm took 50 s, against 10 s with y = 1.");
+    assert_says(POINT("a", 1, 1, "") DOWN(2) DOWN(3) DOWN(4) DOWN(5), "With x = 2 to 5, publishing");
 }
 
 static void a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count(void **state)
 {
     (void)state;
 #define STRUCK(name, counted)                                                                                          \
-    "{'name': '" name "', 'verdict': 'held', 'struck': {'of_runs': 100, 'counted': " #counted                          \
-    ", 'faults': [{}]}, " MEASURES(1, 0) "},"
+    VARIANT_WITH(name, "'struck': {'of_runs': 100, 'counted': " #counted ", 'faults': [{}]},", "")
     assert_says(STRUCK("a", 90) STRUCK("b", 1) STRUCK("c", 100), "in a run with a fault is below 95 %");
 }
 
@@ -238,19 +235,19 @@ static void only_the_interval_of_a_difference_reaches_below_zero(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_variant_is_chosen_only_below_all_other_intervals),
-        cmocka_unit_test(an_untested_variant_is_neither_safe_nor_chosen),
-        cmocka_unit_test(advice_names_no_variant_that_failed_or_was_not_tested_or_had_an_avoidable_loss),
-        cmocka_unit_test(advice_against_losses_counts_those_without_a_confirm),
+        cmocka_unit_test(a_difference_needs_intervals_that_are_apart),
+        cmocka_unit_test(a_rare_loss_comes_before_a_long_outage),
+        cmocka_unit_test(a_small_loss_is_named_beside_a_large_one),
+        cmocka_unit_test(a_trifle_does_not_come_before_a_long_wait),
+        cmocka_unit_test(a_row_that_repeats_another_is_not_told),
+        cmocka_unit_test(a_large_shared_harm_is_named_unless_a_stall_ordered_it),
+        cmocka_unit_test(only_a_setting_that_separates_the_groups_is_a_reason),
+        cmocka_unit_test(the_reason_of_one_loss_does_not_explain_another),
+        cmocka_unit_test(advice_needs_a_pass_and_a_fair_test),
         cmocka_unit_test(speed_does_not_decide_between_losses_that_the_runs_cannot_tell_apart),
-        cmocka_unit_test(a_trifle_in_a_worse_harm_does_not_buy_a_long_outage),
-        cmocka_unit_test(a_milder_fault_does_not_make_unsafe_settings_the_choice),
-        cmocka_unit_test(an_outage_decides_although_a_longer_one_is_alike),
-        cmocka_unit_test(the_price_names_each_harm_that_the_choice_adds),
-        cmocka_unit_test(messages_that_a_rival_loses_are_no_price),
         cmocka_unit_test(a_lower_bound_can_lose_but_not_win),
-        cmocka_unit_test(all_harms_and_verdicts_fit_into_five_sentences),
-        cmocka_unit_test(a_sweep_names_the_step_at_which_the_result_changes),
+        cmocka_unit_test(four_findings_fit_into_three_sentences),
+        cmocka_unit_test(the_verdict_names_the_variants_that_decide_it),
         cmocka_unit_test(a_sweep_names_only_the_settings_that_matter),
         cmocka_unit_test(a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count),
         cmocka_unit_test(rounding_hides_no_failure),
