@@ -37,9 +37,9 @@ bool fault_freezes(const struct scenario_fault *fault)
 
 bool measure_is_diluted(const char *path)
 {
-    static const char *const patterns[] = {
-        "*latency.*.p*",         "*latency.*.mean",         "*availability.*.requests", "*availability.*.time",
-        "*availability.*.nines", "*availability.service.*", "throughput.con*",          NULL};
+    static const char *const patterns[] = {"*latency.*.p*",        "*latency.*.mean",        "*availability.*.requests",
+                                           "*availability.*.time", "*availability.*.nines",  "*availability.service.*",
+                                           "throughput.con*",      "*availability.*.uptime", NULL};
     const char *name = path + (measures_path_is_of_a_queue(path) ? measures_queue_length(path) : 0);
     for (const char *const *pattern = patterns; *pattern != NULL; pattern++)
         if (g_pattern_match_simple(*pattern, name))

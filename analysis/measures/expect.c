@@ -9,6 +9,7 @@
 
 #include "analysis/measures/censored_words.h"
 #include "analysis/measures/expect_harm.h"
+#include "analysis/measures/expect_plain.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/numbers.h"
@@ -62,13 +63,19 @@ static char *unmeasured_words(const struct scenario *scenario)
 }
 
 static char *run_actual(const struct scenario *scenario, const struct scenario_expectation *expectation,
-                        const struct measures *run, double value, struct value_range range)
+                        struct measure measure)
 {
-    if (range.censored != 0)
-        return range_words(expectation_measure(expectation, run).unit, value, range);
-    return isnan(value)   ? unmeasured_words(scenario)
-           : isinf(value) ? g_strdup("never")
-                          : value_words_precise(expectation_measure(expectation, run).unit, value);
+    if (measure.range.censored != 0)
+        return range_words(measure.unit, measure.value, measure.range);
+    return isnan(measure.value)   ? unmeasured_words(scenario)
+           : isinf(measure.value) ? g_strdup(expectation->plain ? "endless" : "never")
+                                  : value_words_precise(measure.unit, measure.value);
+}
+
+static void decided_by(struct expectation_result *result, const char *path)
+{
+    g_free(result->measure);
+    result->measure = g_strdup(path);
 }
 
 /* A broken run decides the result. Otherwise a run without a measured value does. */
@@ -77,16 +84,15 @@ static void judge_every_run(const struct scenario *scenario, struct expectation_
 {
     for (size_t run = 0; run < count && result->verdict != OUTCOME_FAILED; run++) {
         g_autoptr(GString) parts = g_string_new(NULL);
-        double value = expectation_measure(result->expectation, runs[run]).value +
-                       expectation_log_losses(scenario, result->expectation, runs[run], parts);
-        struct value_range range = expectation_range(scenario, result->expectation, runs[run]);
-        enum outcome_kind verdict = expectation_verdict(result->expectation, value, range);
+        struct measure measure = expectation_deciding(scenario, result->expectation, runs[run], parts);
+        enum outcome_kind verdict = expectation_verdict(result->expectation, measure.value, measure.range);
         if (run > 0 && (verdict == OUTCOME_HELD || verdict == result->verdict))
             continue;
         result->seed = seeds[run];
-        result->range = range;
-        g_autofree char *actual = run_actual(scenario, result->expectation, runs[run], value, range);
-        judged(result, verdict, value, g_strconcat(actual, parts->str, NULL));
+        result->range = measure.range;
+        decided_by(result, measure.path);
+        g_autofree char *actual = run_actual(scenario, result->expectation, measure);
+        judged(result, verdict, measure.value, g_strconcat(actual, parts->str, NULL));
     }
 }
 
@@ -96,9 +102,10 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
     g_autofree double *values = g_new(double, count);
     g_autofree struct value_range *ranges = g_new(struct value_range, count);
     for (size_t run = 0; run < count; run++) {
-        ranges[run] = expectation_range(scenario, result->expectation, runs[run]);
-        values[run] = expectation_measure(result->expectation, runs[run]).value +
-                      expectation_log_losses(scenario, result->expectation, runs[run], NULL);
+        struct measure measure = expectation_deciding(scenario, result->expectation, runs[run], NULL);
+        ranges[run] = measure.range;
+        values[run] = measure.value;
+        decided_by(result, measure.path);
         if (isnan(values[run])) {
             result->seed = seeds[run];
             judged(result, OUTCOME_UNTESTED, NAN, unmeasured_words(scenario));
@@ -107,7 +114,7 @@ static void judge_mean(const struct scenario *scenario, struct expectation_resul
     }
     struct interval interval = statistics_within(statistics_mean, values, ranges, count, CONFIDENCE);
     result->range = interval.range;
-    enum measure_unit unit = expectation_measure(result->expectation, runs[0]).unit;
+    enum measure_unit unit = expectation_deciding(scenario, result->expectation, runs[0], NULL).unit;
     g_autofree char *mean = interval_phrase(unit, interval, false);
     if (count < 2) {
         judged(result, OUTCOME_UNTESTED, interval.mean,
@@ -136,10 +143,11 @@ static const char *undecided_path(const struct scenario *scenario, const struct 
          kind++)
         if (measures_get(run, kind->path).range.censored != 0 && isfinite(harm_permitted(expectation, kind)))
             return kind->path;
-    struct value_range range = expectation_range(scenario, expectation, run);
+    struct measure measure = expectation_deciding(scenario, expectation, run, NULL);
+    struct value_range range = measure.range;
     bool decides = expectation->over == EXPECT_MEAN ? range.at_most - range.at_least <= expectation->high
                                                     : expectation_verdict(expectation, 0, range) == OUTCOME_HELD;
-    return range.censored != 0 && !decides ? expectation->path : NULL;
+    return range.censored != 0 && !decides ? measure.path : NULL;
 }
 
 /* `harm` names the downtime of a queue by itself, but also cannot see a fault of the warm-up, or one that no message
@@ -183,10 +191,10 @@ static void harm_growth_explain(const struct scenario *scenario, struct expectat
 }
 
 /* A share that a blind spot leaves untested shows the range on which it was judged. */
-static void share_widen(const struct scenario *scenario, struct expectation_result *result,
-                        const struct measures *const *runs, const uint64_t *seeds, size_t count)
+static void share_widen(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                        struct expectation_result *result, const struct measures *const *runs, const uint64_t *seeds,
+                        size_t count)
 {
-    const struct scenario_expectation *expectation = result->expectation;
     for (size_t run = 0; run < count && expectation->over != EXPECT_MEAN; run++) {
         double least = expectation_least_share(scenario, expectation, runs[run]);
         if (isnan(least) || expectation_accepts(expectation, least))
@@ -196,9 +204,23 @@ static void share_widen(const struct scenario *scenario, struct expectation_resu
         result->range = (struct value_range){share.range.censored | CENSORED_BY_LOAD_END,
                                              fmin(least, range_low(share.value, share.range)),
                                              range_high(share.value, share.range)};
+        decided_by(result, expectation->path);
         judged(result, OUTCOME_UNTESTED, share.value, range_words(share.unit, share.value, result->range));
         return;
     }
+}
+
+static void blind_spot_explain(const struct scenario *scenario, struct expectation_result *result,
+                               const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    g_autoptr(GPtrArray) paths = expectation_paths(scenario, result->expectation);
+    struct scenario_expectation part = *result->expectation;
+    for (guint i = 0; i < paths->len && result->gap == NULL; i++) {
+        part.path = paths->pdata[i];
+        result->gap = expectation_blind_spot(scenario, &part, runs, seeds, count, &result->advice);
+    }
+    if (result->gap != NULL && part.list == EXPECT_VALUE)
+        share_widen(scenario, &part, result, runs, seeds, count);
 }
 
 static void gap_explain(const struct scenario *scenario, struct expectation_result *result,
@@ -231,35 +253,54 @@ static void result_clear(void *result)
     g_free(((struct expectation_result *)result)->measure);
 }
 
+static struct expectation_result expectation_judge(const struct scenario *scenario,
+                                                   const struct scenario_expectation *expectation,
+                                                   const struct measures *const *runs, const uint64_t *seeds,
+                                                   size_t count)
+{
+    struct expectation_result result = {.expectation = expectation, .value = NAN, .half_width = NAN, .seed = seeds[0]};
+    CHECK(expectation->list != EXPECT_VALUE || g_str_has_prefix(expectation->path, "program.") ||
+          measures_get(runs[0], expectation->path).path != NULL);
+    decided_by(&result, expectation->path);
+    if (expectation->list == EXPECT_HARM)
+        harm_judge(scenario, &result, runs, seeds, count);
+    else if (expectation->over == EXPECT_MEAN)
+        judge_mean(scenario, &result, runs, seeds, count);
+    else
+        judge_every_run(scenario, &result, runs, seeds, count);
+    if (result.verdict == OUTCOME_HELD && expectation->list == EXPECT_HARM) {
+        result.gap = harm_blind_spot(scenario, expectation, runs, seeds, count);
+        harm_growth_explain(scenario, &result, runs, seeds, count);
+    } else if (result.verdict == OUTCOME_HELD || is_behind_slowdown(scenario, &result, runs[0])) {
+        blind_spot_explain(scenario, &result, runs, seeds, count);
+    }
+    if (result.verdict == OUTCOME_UNTESTED && result.gap == NULL)
+        gap_explain(scenario, &result, runs, seeds, count);
+    if (result.gap != NULL)
+        result.verdict = OUTCOME_UNTESTED;
+    return result;
+}
+
+/* Until 0.5.0, a short name tested only its narrow measure. NULL: that does not pass either. */
+static char *narrow_advice(const struct scenario *scenario, struct scenario_expectation narrow,
+                           const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    narrow.plain = false;
+    struct expectation_result result = expectation_judge(scenario, &narrow, runs, seeds, count);
+    bool held = result.verdict == OUTCOME_HELD;
+    result_clear(&result);
+    return held ? g_strdup_printf(". For the narrower test of crashq 0.5.0, expect '%s'", narrow.path) : NULL;
+}
+
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count)
 {
     GArray *results = g_array_new(FALSE, TRUE, sizeof(struct expectation_result));
     g_array_set_clear_func(results, result_clear);
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
-        struct expectation_result result = {
-            .expectation = &scenario->expectations[i], .value = NAN, .half_width = NAN, .seed = seeds[0]};
-        result.measure = g_strdup(result.expectation->path);
-        CHECK(result.expectation->list != EXPECT_VALUE || g_str_has_prefix(result.expectation->path, "program.") ||
-              measures_get(runs[0], result.expectation->path).path != NULL);
-        if (result.expectation->list == EXPECT_HARM)
-            harm_judge(scenario, &result, runs, seeds, count);
-        else if (result.expectation->over == EXPECT_MEAN)
-            judge_mean(scenario, &result, runs, seeds, count);
-        else
-            judge_every_run(scenario, &result, runs, seeds, count);
-        if (result.verdict == OUTCOME_HELD && result.expectation->list == EXPECT_HARM)
-            result.gap = harm_blind_spot(scenario, result.expectation, runs, seeds, count);
-        else if (result.verdict == OUTCOME_HELD || is_behind_slowdown(scenario, &result, runs[0]))
-            result.gap = expectation_blind_spot(scenario, result.expectation, runs, seeds, count, &result.advice);
-        if (result.verdict == OUTCOME_HELD && result.expectation->list == EXPECT_HARM)
-            harm_growth_explain(scenario, &result, runs, seeds, count);
-        if (result.gap != NULL && result.expectation->list == EXPECT_VALUE)
-            share_widen(scenario, &result, runs, seeds, count);
-        if (result.verdict == OUTCOME_UNTESTED && result.gap == NULL)
-            gap_explain(scenario, &result, runs, seeds, count);
-        if (result.gap != NULL)
-            result.verdict = OUTCOME_UNTESTED;
+        struct expectation_result result = expectation_judge(scenario, &scenario->expectations[i], runs, seeds, count);
+        if (result.verdict == OUTCOME_FAILED && result.expectation->plain)
+            result.advice = narrow_advice(scenario, *result.expectation, runs, seeds, count);
         g_array_append_val(results, result);
     }
     return results;

@@ -1,5 +1,4 @@
-/* Checks the scenario's `expect.harm`, which limits all kinds of harm at once, such as losses, duplicates and outages.
- * It also names the harm that a narrower expectation, such as `lost: 0`, does not count. */
+/* Checks the scenario's `expect.harm`, which limits all kinds of harm at once, such as losses and outages. */
 #ifndef CRASHQ_EXPECT_HARM_H
 #define CRASHQ_EXPECT_HARM_H
 
@@ -19,9 +18,5 @@ void harm_judge(const struct scenario *scenario, struct expectation_result *resu
 
 /* The rules that removed messages, such as "a TTL or the delivery limit". The caller frees the text. */
 char *removers_words(measure_reader *value, const void *source, bool logs);
-/* The harm that could fail a limit of `lost`, an outage, `availability` or a latency if its measure counted it, such as
- * "the outage of delivery (41 s)". NULL: there is none. The caller frees the text. */
-char *harm_not_covered(const struct scenario *scenario, const struct scenario_expectation *expectation,
-                       const struct measures *run);
 
 #endif

@@ -1,7 +1,7 @@
-/* Keeps an expectation of a scenario, such as `lost: 0`, from passing only because its measure missed the harm. The
+/* Keeps an expectation of a scenario, such as `messages.lost: 0`, from passing only because its measure missed the harm. The
  * expectation is compared with a range: the lowest and highest value that the run leaves possible.
  *
- * A blind spot widens the range. For example, `lost` counts only confirmed messages, so it is 0 if the producer uses no
+ * A blind spot widens the range. For example, `messages.lost` counts only confirmed messages, so it is 0 if the producer uses no
  * confirms. Harm that another expectation of the scenario covers is left to that expectation. */
 #include <math.h>
 #include <string.h>
@@ -150,6 +150,10 @@ static bool scope_has_producer_without_confirms(const struct question *question)
 
 static double without_any_confirm(const struct question *question, GString *why)
 {
+    if (question->expectation->plain && g_str_equal(question->name, "messages.lost") &&
+        scope_has_producer_without_confirms(question) && scope_value(question, "messages.delivered") > 0 &&
+        scope_value(question, "messages.lost_total") >= 0)
+        return NAN;
     g_string_printf(why, "nothing was %s%s", question->scenario->broker.name != NULL ? "confirmed" : "acknowledged",
                     *question->scope != '\0' ? " in its queue" : "");
     if (scope_has_producer_without_confirms(question))
@@ -185,8 +189,6 @@ static double outage_if_waited(const struct question *question, double longest_s
 {
     if (g_str_has_suffix(question->name, ".count"))
         return 1;
-    if (g_str_has_suffix(question->name, ".max_outage"))
-        return longest_s - seconds(question->scenario->deadline_ns);
     return g_str_has_suffix(question->name, ".total") ? total_s : longest_s;
 }
 
@@ -238,26 +240,6 @@ static double with_unmet_fault(const struct question *question, GString *why)
                                                                   : outage_if_waited(question, longest_s, longest_s);
 }
 
-/* A window succeeds if all of its messages went to partitions that work, and so it splits the outage of another one. */
-static double with_dead_partition(const struct question *question, GString *why)
-{
-    const struct scenario *scenario = question->scenario;
-    double longest_s = NAN;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
-        if (!scenario->queues[queue].is_log || scenario->queues[queue].partitions < 2 || !scope_has(question, queue))
-            continue;
-        g_autofree char *scope = queue_scope(scenario, queue);
-        double outage_s =
-            scope_value(&(struct question){.run = question->run, .scope = scope}, "outage.publish.longest");
-        if (!(outage_s > fmax(longest_s, 0)))
-            continue;
-        g_autofree char *length = value_words(MEASURE_SECONDS, longest_s = outage_s);
-        g_string_printf(why, "the windows of 'measures.deadline' hide an outage of %s in the partitions of %s", length,
-                        scenario->queues[queue].name);
-    }
-    return outage_if_waited(question, longest_s, longest_s);
-}
-
 /* Whether harm lowers this diluted measure. */
 static bool is_share_of_success(const char *name)
 {
@@ -301,7 +283,7 @@ double expectation_least_share(const struct scenario *scenario, const struct sce
     return with_rest_of_fault(&question, unused);
 }
 
-#define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count max-outage "
+#define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count "
 
 static const struct blind_spot {
     const char *names; /* between spaces; "diluted": see measure_is_diluted() */
@@ -311,7 +293,6 @@ static const struct blind_spot {
     {" messages.lost messages.expired messages.kept ", without_any_confirm, true},
     {" messages.lost ", with_unconfirmed, false},
     {" messages.rejected ", with_given_up, false},
-    {" max-outage ", with_dead_partition, false},
     {" diluted ", with_rest_of_fault, false},
     {OF_PUBLISHING, with_downtime, false},
     {OF_PUBLISHING "outage.delivery.longest outage.delivery.total outage.delivery.count ", with_unmet_fault, true},
@@ -341,16 +322,13 @@ static char *spot_reason(const struct blind_spot *spot, struct question question
     return g_steal_pointer(&reason);
 }
 
-/* The failed windows stand for the time without service only under the name max-outage. */
 char *expectation_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
                              const struct measures *const *runs, const uint64_t *seeds, size_t count, char **ret_advice)
 {
     g_autofree char *scope = path_scope(expectation->path);
     g_autoptr(GString) advice = g_string_new(NULL);
     const struct question question = {scenario, expectation, NULL, scope, expectation->path + strlen(scope), advice};
-    bool windows = g_str_equal(question.name, "availability.publish.max_outage") &&
-                   strstr(expectation->text, "availability.") == NULL;
-    const char *listed = windows ? "max-outage" : measure_is_diluted(question.name) ? "diluted" : question.name;
+    const char *listed = measure_is_diluted(question.name) ? "diluted" : question.name;
     g_autofree char *name = g_strconcat(" ", listed, " ", NULL);
     char *reason = NULL;
     for (size_t i = 0; i < G_N_ELEMENTS(blind_spots) && reason == NULL; i++)

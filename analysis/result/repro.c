@@ -8,6 +8,7 @@
 #include "analysis/result/served.h"
 #include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
+#include "sim/scenario/formats.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
@@ -439,10 +440,11 @@ struct scenario *repro_scenario(const struct repro *repro)
     /* Format 1 did not write the bounds of a check if all were defaults. One of its keys selects these defaults. */
     static const char *const old_bounds[] = {"check.crashes=1", NULL};
     bool implied = repro->format == 1 && repro->scheduler == REPRO_LISTED && !strstr(repro->scenario, "\ncheck:");
-    struct scenario *scenario = repro->served
-                                    ? scenario_load_served_bytes(repro->file, repro->scenario, &problems)
-                                    : scenario_load_bytes(repro->file, repro->scenario, strlen(repro->scenario),
-                                                          implied ? old_bounds : repro->sets, &problems);
+    g_autofree char *text = format_stated(repro->scenario, repro->format);
+    struct scenario *scenario =
+        repro->served
+            ? scenario_load_served_bytes(repro->file, text, &problems)
+            : scenario_load_bytes(repro->file, text, strlen(text), implied ? old_bounds : repro->sets, &problems);
     for (guint i = 0; repro->begins.line > 0 && i < problems->len; i++) {
         struct scenario_problem *problem = problems->pdata[i];
         if (problem->line == 0)

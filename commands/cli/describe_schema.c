@@ -80,7 +80,7 @@ static void named_write(struct json *json, enum key_place inner)
             if (g_str_has_suffix(row->name, "."))
                 continue;
             json_open(json, row->name, '{');
-            json_string(json, "description", row->path);
+            json_string(json, "description", row->line != NULL ? row->line : row->path);
             json_close(json, '}');
         }
         json_close(json, '}');

@@ -46,12 +46,34 @@ static struct tree_node *schema_search(const char *text)
     return *number ? tree_text(number, at) : NULL;
 }
 
-bool format_accept(struct tree_node *root, const char *text, struct problems *problems)
+/* A result stores some scenarios without `schema`, such as a shrunk one. They have the format of its result.json. */
+static guint64 format_of_folder(const char *file)
+{
+    g_autofree char *name = g_path_get_basename(file), *folder = g_path_get_dirname(file);
+    g_autofree char *path = g_build_filename(folder, "result.json", NULL), *text = NULL;
+    bool stored = g_str_equal(name, "scenario.yaml") || g_str_equal(name, "fixed.yaml") ||
+                  g_pattern_match_simple("seed-*.yaml", name);
+    if (!stored || !g_file_test(path, G_FILE_TEST_IS_REGULAR) || !g_file_get_contents(path, &text, NULL, NULL))
+        return CRASHQ_FORMAT;
+    const char *schema = strstr(text, "\"crashq\":") ? strstr(text, "\"schema\":") : NULL;
+    guint64 format = schema ? g_ascii_strtoull(strchr(schema, ':') + 1, NULL, 10) : 0;
+    return format > 0 && format < CRASHQ_FORMAT ? format : CRASHQ_FORMAT;
+}
+
+char *format_stated(const char *text, guint64 format)
+{
+    struct tree_node *schema = schema_search(text);
+    bool lacks = !schema && format > 0 && format <= FORMAT_NARROW && g_ascii_isalpha(*text);
+    tree_free(schema);
+    return lacks ? g_strdup_printf("%s\nschema: %" G_GUINT64_FORMAT "\n", text, format) : g_strdup(text);
+}
+
+guint64 format_take(struct tree_node *root, const char *text, struct problems *problems)
 {
     struct tree_node *schema = root && root->kind == TREE_MAP ? tree_take(root, "schema") : schema_search(text);
     guint64 format = 0;
     if (!schema)
-        return true;
+        return format_of_folder(problems->file);
     if (schema->kind != TREE_TEXT || !g_ascii_string_to_unsigned(schema->text, 10, 1, G_MAXUINT64, &format, NULL))
         problem_add(problems, schema->at, "'schema' is the number of the file's format: write %d", CRASHQ_FORMAT);
     if (format > CRASHQ_FORMAT) {
@@ -62,7 +84,7 @@ bool format_accept(struct tree_node *root, const char *text, struct problems *pr
                     format, CRASHQ_FORMAT);
     }
     tree_free(schema);
-    return format <= CRASHQ_FORMAT;
+    return format;
 }
 
 static const char *text_under(const struct tree_node *map, const char *key)

@@ -6,12 +6,23 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/tree.h"
 
-/* Checks and removes `schema`. If it is newer than this release, returns false, and its problem replaces all others.
+enum { FORMAT_NARROW = 3 }; /* the last one in which a short name in `expect` was one measure */
+#define EXPECT_OFF "off"    /* the condition that removes an expectation */
+
+/* Removes `schema`, and returns the format. If that is newer than this release, its problem replaces all others.
  * `root` is the tree of `text`, or NULL if this release cannot parse the text. */
-bool format_accept(struct tree_node *root, const char *text, struct problems *problems);
+guint64 format_take(struct tree_node *root, const char *text, struct problems *problems);
+/* The scenario of a reproducer with this format, as a file of its own. The caller frees it. */
+char *format_stated(const char *text, guint64 format);
 
 /* Translates the tree of a file, but not its variants. */
 void format_translate_file(struct tree_node *root, struct problems *problems);
+/* Translates each `expect` of a file of FORMAT_NARROW or lower, after its --set. */
+void format_translate_expect(struct tree_node *root, struct problems *problems);
+/* A copy with the meaning that the tree had in FORMAT_NARROW. The caller frees it. */
+struct tree_node *format_as_earlier(const struct tree_node *root);
+/* Makes the `expect` of a variant remove the shared expectations, except for those of a --set. Both can be NULL. */
+void format_expect_alone(struct tree_node *own, const struct tree_node *shared);
 /* Translates a tree again after a --set, a variant or `vary` has changed it. */
 void format_translate_changes(struct tree_node *root, struct problems *problems);
 

@@ -86,7 +86,7 @@ static bool section_fits(struct loading *loading, const struct tree_node *root, 
     return false;
 }
 
-/* The default is `auto` and not a time, so that a file with all defaults keeps the meaning of max-outage. */
+/* The default is `auto` and not a time, because a time changed the meaning of max-outage in earlier formats. */
 static void deadline_settle(struct scenario *scenario)
 {
     scenario->sets_deadline = scenario->deadline_ns != 0;

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/scenario/formats.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/measure.h"
@@ -219,6 +220,7 @@ static struct scenario_expectation *expectation_add(struct loading *loading, con
     const struct tree_node *name = subject->name;
     scenario->expectations =
         g_renew(struct scenario_expectation, scenario->expectations, scenario->expectation_count + 1);
+    g_autofree char *full = measure_spelled_out(name->text, false);
     const char *sign = condition_sign(wanted, condition), *mean = over == EXPECT_MEAN ? ", mean over runs" : "";
     scenario->expectations[scenario->expectation_count++] = (struct scenario_expectation){
         .path = g_strdup(subject->path),
@@ -226,6 +228,7 @@ static struct scenario_expectation *expectation_add(struct loading *loading, con
         .over = (uint8_t)over,
         .list = (uint8_t)subject->list,
         .condition = condition->kind,
+        .plain = full != NULL,
         .low = condition->low,
         .high = condition->high,
     };
@@ -376,8 +379,10 @@ static void harm_read(struct loading *loading, const struct tree_node *name, con
 
 static void expectation_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
+    bool off = node->kind == TREE_TEXT && g_str_equal(node->text, EXPECT_OFF);
     if (g_str_equal(name->text, EXPECT_HARM_KEY) && scenario_tables.harms) {
-        harm_read(loading, name, node);
+        if (!off)
+            harm_read(loading, name, node);
         return;
     }
     const char *written = name->text;
@@ -392,6 +397,8 @@ static void expectation_read(struct loading *loading, const struct tree_node *na
         problem_take(&loading->problems, name->at, problem);
         return;
     }
+    if (off)
+        return;
     subject.path = path;
     subject.unit = subject.list == EXPECT_COUNT ? MEASURE_COUNT : row->unit;
     subject.bare = subject.list == EXPECT_COUNT ? BARE_EXACTLY : row->bare;

@@ -15,14 +15,14 @@
 #define WINDOWED_OUTAGE "availability.publish.max_outage"
 
 const struct measure_short measure_shorts[] = {
-    {"lost", "messages.lost", NULL},
-    {"missing", "messages.missing", NULL},
+    {"lost", "messages.lost", "messages.lost_total"},
+    {"missing", "messages.missing", "messages.missing, and those that were delivered and never processed"},
     {"expired", "messages.expired", NULL},
     {"dead-lettered", "messages.dead_lettered", NULL},
     {"duplicated", "messages.duplicated", NULL},
     {"reordered", "messages.reordered", NULL},
-    {"availability", "availability.publish.requests", "of publishing"},
-    {"max-outage", "outage.publish.longest", "with measures.deadline, " WINDOWED_OUTAGE},
+    {"availability", "availability.publish.requests", "the lower of availability.publish.uptime and availability.delivery.uptime"},
+    {"max-outage", "outage.publish.longest", "the longer of outage.publish.longest and outage.delivery.longest"},
     {"confirm.", "latency.confirm.", NULL},
     {"delivery.", "latency.delivery.", NULL},
     {"completion.", "latency.completion.", NULL},
@@ -203,19 +203,22 @@ static char *spell_out(const char *written, bool windowed)
     return g_strdup(written);
 }
 
-/* Splits a path into parts, after replacing a short name at its beginning or after `queues.NAME.`. */
+char *measure_spelled_out(const char *written, bool windowed)
+{
+    uint32_t offset;
+    g_autofree char *problem = NULL;
+    g_autoptr(GArray) parts = path_split(written, &offset, &problem);
+    bool of_queue = parts && queue_parts(parts) > 0;
+    const char *name = of_queue ? g_utf8_offset_to_pointer(written, path_at(parts, 2)->offset) : written;
+    g_autofree char *full = spell_out(name, windowed);
+    return g_str_equal(full, name) ? NULL : g_strdup_printf("%.*s%s", (int)(name - written), written, full);
+}
+
 static GArray *measure_split(const char *written, bool windowed, char **ret_problem)
 {
     uint32_t offset;
-    g_autofree char *path = spell_out(written, windowed);
-    GArray *parts = path_split(path, &offset, ret_problem);
-    if (!parts || queue_parts(parts) == 0)
-        return parts;
-    const char *measure = g_utf8_offset_to_pointer(path, path_at(parts, 2)->offset);
-    g_autofree char *queue = g_strndup(path, (size_t)(measure - path)), *spelled = spell_out(measure, windowed);
-    g_autofree char *full = g_strconcat(queue, spelled, NULL);
-    g_array_unref(parts);
-    return path_split(full, &offset, ret_problem);
+    g_autofree char *full = measure_spelled_out(written, windowed);
+    return path_split(full ? full : written, &offset, ret_problem);
 }
 
 /* The path as in result.json: with `_` instead of `-`, except in names, and with quotes only if a name needs them. */

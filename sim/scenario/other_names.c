@@ -90,7 +90,7 @@ static const struct {
     const char *names, *advice;
 } other_measures[] = {
     {"outage|outages|downtime|unavailability|failover|failover-time",
-     "write 'max-outage' for the longest outage of publishing, or 'harm: {outage: 10s}' to limit all harm"},
+     "write 'max-outage' for the longest outage, or 'harm: {outage: 10s}' to limit all harm"},
     {"latency|p50|p90|p95|p99|p999|latency-p50|latency-p90|latency-p95|latency-p99|latency-p999",
      "name the latency and its percentile, such as 'confirm.p99' (until the confirm), 'delivery.p99' (until a "
      "consumer has the message) or 'completion.p99' (until it is processed)"},

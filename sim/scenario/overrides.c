@@ -103,8 +103,10 @@ static void walk_named(struct walk *walk, const struct key *key, struct tree_nod
 static void walk_expect(struct walk *walk, struct tree_node *map)
 {
     const char *measure = g_utf8_offset_to_pointer(walk->path, part(walk)->offset);
-    walk->replaces = false; /* the `expect` of an overlay replaces that of the file, so the key is added to it */
     if (g_str_has_prefix(measure, EXPECT_HARM_KEY ".")) {
+        if (walk->replaces && !tree_get(map, EXPECT_HARM_KEY))
+            return;
+        walk->replaces = false; /* the `harm` of an overlay replaces that of the file, so the key is added to it */
         map = mapping_under(walk, map, EXPECT_HARM_KEY);
         measure += strlen(EXPECT_HARM_KEY ".");
     }
@@ -382,7 +384,8 @@ void set_lay_over(struct tree_node *overlay, const char *text, uint32_t source)
  *
  * Some keys depend on others. A new `kind` of a detector removes its other keys. A new `replication` removes the keys
  * that belong to replication, but not `fsync` or `dispatch`, so that the comparison stays fair. Of alternative keys,
- * such as `rate` and `every`, the one in the overlay replaces the one in the file. `expect` is replaced as a whole. */
+ * such as `rate` and `every`, the one in the overlay replaces the one in the file. An expectation is replaced as a
+ * whole, and `off` removes it. An empty `expect` removes all. */
 
 /* Alternative keys, of which a mapping can have only one. */
 static const struct {
@@ -447,10 +450,23 @@ static struct below below(struct below here, const char *name)
     if (here.named)
         return (struct below){.place = here.place, .merges = true};
     const struct key *key = key_find(here.place, name);
-    bool expect = key && key->inner == IN_EXPECT;
     return (struct below){.place = key ? key->inner : KEY_PLACES,
                           .named = key && key->shape == KEY_NAMED,
-                          .merges = key && key->inner != IN_SCENARIO && !expect};
+                          .merges = key && key->inner != IN_SCENARIO};
+}
+
+static void expect_merge(struct tree_node *shared, const struct tree_node *own)
+{
+    for (guint i = 0; i < own->items->len; i += 2) {
+        const struct tree_node *name = own->items->pdata[i], *condition = own->items->pdata[i + 1];
+        g_autofree char *old = g_strdup(tree_spelled(shared, name->text));
+        if (old)
+            tree_remove(shared, old);
+        if (old && condition->kind == TREE_TEXT && g_str_equal(condition->text, EXPECT_OFF))
+            continue;
+        g_ptr_array_add(shared->items, tree_copy(name));
+        g_ptr_array_add(shared->items, tree_copy(condition));
+    }
 }
 
 static void overlay_merge(struct tree_node *base, const struct tree_node *overlay, struct below here)
@@ -463,7 +479,10 @@ static void overlay_merge(struct tree_node *base, const struct tree_node *overla
         struct tree_node *old = tree_get(base, name->text);
         struct below under = below(here, name->text);
         if (old && old->kind == TREE_MAP && value->kind == TREE_MAP && under.merges) {
-            overlay_merge(old, value, under);
+            if (under.place == IN_EXPECT)
+                expect_merge(old, value);
+            else
+                overlay_merge(old, value, under);
             continue;
         }
         if (under.place == IN_DETECTOR && detector_list_merge(old, value))
@@ -500,6 +519,9 @@ void overlay_expand(struct tree_node *overlay, const struct tree_node *file, str
             problem_add(problems, place_at(&walk, offset), "%s", problem);
         tree_free(walk.value);
     }
+    struct tree_node *expect = tree_get(overlay, "expect");
+    if (expect && expect->kind == TREE_MAP && expect->items->len == 0)
+        format_expect_alone(expect, tree_get(file, "expect"));
 }
 
 bool paths_equal(const char *one, const char *other)

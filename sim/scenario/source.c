@@ -11,6 +11,7 @@
 #include "sim/scenario/pasted.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/typed.h"
+#include "sim/scenario/version.h"
 
 /* Reports print names as they are loaded. A refusal would lock users out of stored results with such names. Routing
  * keys keep their bytes, which decide where messages go. `key` is the key or the path above the node. */
@@ -45,7 +46,8 @@ struct tree_node *source_read(const char *bytes, gsize length, const char *const
     struct tree_node *root = typed_read(text, length, problems);
     if (root)
         case_fold_scenario(root, problems);
-    if (!format_accept(root, text, problems))
+    guint64 format = format_take(root, text, problems);
+    if (format > CRASHQ_FORMAT)
         g_clear_pointer(&root, tree_free);
     if (!root && !problems_any(problems))
         problem_add(problems, start, "the file is empty: a scenario needs at least queues and producers");
@@ -59,6 +61,8 @@ struct tree_node *source_read(const char *bytes, gsize length, const char *const
             set_lay(root, sets[i], i + 1, problems);
     if (sets && sets[0])
         format_translate_changes(root, problems);
+    if (format <= FORMAT_NARROW)
+        format_translate_expect(root, problems);
     source_escape(root);
     return root;
 }

@@ -12,6 +12,8 @@
 #include "commands/cli/cli.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/trace/trace.h"
+#include "sim/scenario/formats.h"
+#include "sim/scenario/measure.h"
 
 static const char *breached_name(struct property_set breached)
 {
@@ -197,6 +199,7 @@ static char *expectation_plain(const char *text, guint64 format)
     return g_string_free(plain, FALSE);
 }
 
+/* The short names of an earlier format have become full names. */
 static bool expectation_is_recorded(const struct repro *recorded, const char *text)
 {
     if (g_strcmp0(recorded->expectation, text) == 0)
@@ -205,6 +208,13 @@ static bool expectation_is_recorded(const struct repro *recorded, const char *te
         return false;
     g_autofree char *before = expectation_plain(recorded->expectation, recorded->format);
     g_autofree char *now = expectation_plain(text, recorded->format);
+    for (int windowed = 0; recorded->format <= FORMAT_NARROW && windowed < 2; windowed++)
+        for (const char *rest = strchr(before, ' '); rest != NULL; rest = strchr(rest + 1, ' ')) {
+            g_autofree char *name = g_strndup(before, (size_t)(rest - before));
+            g_autofree char *full = measure_spelled_out(name, windowed);
+            if (full != NULL && g_str_has_prefix(now, full) && g_str_equal(now + strlen(full), rest))
+                return true;
+        }
     return g_str_equal(before, now);
 }
 

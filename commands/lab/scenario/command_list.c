@@ -144,7 +144,7 @@ static void list_measures(struct report *report)
     for (const struct measure_short *row = measure_shorts; row->name != NULL; row++) {
         const char *rest = g_str_has_suffix(row->name, ".") ? "X" : "";
         g_autofree char *name = g_strconcat(row->name, rest, NULL);
-        entry_add(table, name, row->line != NULL ? "%s%s: %s" : "%s%s", row->path, rest, row->line);
+        entry_add(table, name, "%s%s", row->line != NULL ? row->line : row->path, rest);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "commands/lab/search/internal.h"
 
 #include "analysis/measures/expect_harm.h"
+#include "analysis/measures/expect_plain.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/story/story.h"
 #include "models/base/units.h"
@@ -31,7 +32,8 @@ static int64_t expectation_broke_ns(const struct scenario *scenario, const struc
     const struct witness *witness = measures_witness(result->measures, path);
     bool of_letters =
         g_str_has_suffix(path, "lost") && measures_get(result->measures, "messages.dead_letters_lost").value > 0;
-    if (witness == NULL || g_str_has_suffix(path, "lost_after_delivery") || of_letters) /* due long before the loss */
+    bool late = g_str_has_suffix(path, "lost_after_delivery") || g_str_has_suffix(path, "lost_total") || of_letters;
+    if (witness == NULL || late) /* due long before the loss */
         return result->totals.simulated_ns;
     return witness->time_ns + scenario->window_ns;
 }
@@ -119,7 +121,7 @@ static gboolean failure_of_expectation(const struct scenario *scenario, const st
         ret->property = NULL;
         ret->expectation = g_strdup(one->expectation->text);
         const struct harm_kind *harm = harm_forbidden(scenario, one->expectation, result->measures);
-        g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(one->expectation->path);
+        g_autofree char *path = expectation_witness_path(scenario, one->expectation, result->measures);
         ret->harm = harm != NULL ? harm_names()[harm_name_of_kind(harm)].name : NULL;
         ret->broke_ns = expectation_broke_ns(scenario, result, path);
         ret->action = action_before(scenario, result, ret->broke_ns);

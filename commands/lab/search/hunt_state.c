@@ -12,6 +12,7 @@
 #include "commands/lab/search/internal.h"
 #include "commands/study/folder/folder.h"
 #include "models/base/host_guard.h"
+#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/world/models.h"
@@ -429,7 +430,8 @@ static gboolean swarm_read(struct hunt *hunt, struct json_object *tree)
            field_whole(tree, "branches.events", 0, G_MAXINT64, &hunt->branches.events);
 }
 
-/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. */
+/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. Its
+ * seeds that passed only by the narrow meaning of a short name must not count for the plain one. */
 static gboolean other_release_continues(const struct hunt *hunt, struct json_object *tree)
 {
     if (hunt->swarm != NULL || hunt_is_real(hunt) || field_is(tree, "crashq", CRASHQ_VERSION) ||
@@ -441,7 +443,11 @@ static gboolean other_release_continues(const struct hunt *hunt, struct json_obj
     struct scenario *stored = scenario_load_variant(path, hunt->request->input.only, NULL, &problems, &io_error);
     if (stored == NULL)
         return FALSE;
-    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(hunt->shape->scenario);
+    struct scenario asked = *hunt->shape->scenario;
+    bool alike = stored_json_format(tree) <= FORMAT_NARROW && !(field_number(tree, "at_risk.runs_not_covered") > 0);
+    asked.tree = alike ? format_as_earlier(asked.tree) : tree_copy(asked.tree);
+    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(&asked);
+    tree_free(asked.tree);
     scenario_free(stored);
     return g_str_equal(theirs, ours);
 }

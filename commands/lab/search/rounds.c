@@ -255,7 +255,8 @@ struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64
     tree_put(tree, "drain", drain_new(base));
     tree_put(tree, "faults", rounds.faults);
     if (survives && base->expectation_count == 0)
-        tree_put(tree, "expect", yaml_read(may_discard(base) ? "{lost: 0}" : "{lost: 0, messages.unprocessed: 0}"));
+        tree_put(tree, "expect",
+                 yaml_read(may_discard(base) ? "{messages.lost: 0}" : "{messages.lost: 0, messages.unprocessed: 0}"));
     struct scenario *drawn = tree_load(base->file, tree);
     tree_free(tree);
     return drawn;

@@ -1,5 +1,6 @@
 /* crashq tune: finds the best combination of the settings that a scenario lists under `vary`, among those that meet its
  * assertions under `expect`. This file handles the options and writes the result; tune.c runs the candidates. */
+#include "analysis/measures/expect_plain.h"
 #include "analysis/report/report.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/tune/tune.h"
@@ -132,7 +133,9 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
                *written = maximize ? options->maximize : options->minimize;
     guint64 seed = request_seed(request, scenario);
     const struct measure_row *row = NULL;
-    g_autofree char *problem = NULL, *path = measure_find_as(written, scenario->sets_deadline, &row, &problem);
+    g_autofree char *problem = NULL, *found = measure_find(written, &row, &problem);
+    g_autofree char *of_short = found != NULL ? measure_spelled_out(written, false) : NULL;
+    g_autofree char *path = of_short != NULL ? plain_row_path(found) : g_strdup(found);
     if (scenario->point_count == 0)
         cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
     else if (path == NULL)

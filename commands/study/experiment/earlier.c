@@ -3,6 +3,7 @@
 #include "commands/study/experiment/earlier.h"
 
 #include "commands/study/experiment/experiment.h"
+#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
@@ -11,7 +12,7 @@
 static char *meaning_new(const struct scenario *scenario, const struct tree_node *tree)
 {
     struct scenario copy = *scenario;
-    copy.tree = tree_copy(tree);
+    copy.tree = format_as_earlier(tree);
     tree_remove(copy.tree, "expect");
     if (tree_get(copy.tree, "cluster") != NULL)
         tree_remove(tree_get(copy.tree, "cluster"), "nodes");

@@ -42,18 +42,24 @@ static void path_add(GPtrArray *paths, const char *path)
         g_ptr_array_add(paths, g_strdup(path));
 }
 
-static void paths_add_expected(GPtrArray *paths, const struct scenario *scenario)
+/* The measure that decided a short name comes before its narrow one. */
+static void paths_add_expected(GPtrArray *paths, const struct experiment *experiment)
 {
-    for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        if (scenario->expectations[i].list == EXPECT_VALUE)
-            path_add(paths, scenario->expectations[i].path);
+    const struct scenario *scenario = experiment->scenario;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        if (scenario->expectations[i].list != EXPECT_VALUE)
+            continue;
+        if (experiment->expectations != NULL && i < experiment->expectations->len)
+            path_add(paths, g_array_index(experiment->expectations, struct expectation_result, i).measure);
+        path_add(paths, scenario->expectations[i].path);
+    }
 }
 
 char **estimate_paths(const GPtrArray *experiments, guint *ret_expected)
 {
     GPtrArray *paths = g_ptr_array_new();
     for (guint i = 0; i < experiments->len; i++)
-        paths_add_expected(paths, ((const struct experiment *)experiments->pdata[i])->scenario);
+        paths_add_expected(paths, experiments->pdata[i]);
     *ret_expected = paths->len;
     for (size_t i = 0; i < G_N_ELEMENTS(usual_paths); i++)
         path_add(paths, usual_paths[i]);
@@ -146,7 +152,7 @@ struct estimate_widest estimate_widest(const GPtrArray *experiments)
     for (guint i = 0; i < experiments->len; i++) {
         const struct experiment *experiment = experiments->pdata[i];
         g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
-        paths_add_expected(paths, experiment->scenario);
+        paths_add_expected(paths, experiment);
         for (guint path = 0; path < paths->len; path++) {
             struct interval interval = estimate_interval(experiment, paths->pdata[path]);
             double share = estimate_share(&interval);

@@ -1,5 +1,4 @@
-/* Writes two members of result.json. `harm` has the amount of each bad effect in the runs, such as losses, duplicates
- * and outages. `not_covered` names harm that a passed expectation, such as `lost: 0`, does not count. */
+/* Writes the member `harm` of result.json: the amount of each bad effect in the runs, such as losses and outages. */
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"
@@ -75,28 +74,6 @@ static double removals_before_delivery(const void *source, const char *path)
     return g_str_has_suffix(path, ".rejected") || g_str_has_suffix(path, ".exhausted") ? 0 : sum;
 }
 
-/* The expectations that held beside a larger harm of their kind. */
-static void not_covered_json(struct json *json, const struct experiment *experiment)
-{
-    json_open(json, "not_covered", '[');
-    for (guint i = 0; experiment->expectations != NULL && i < experiment->expectations->len; i++) {
-        const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
-        for (guint at = 0; one->verdict == OUTCOME_HELD && at < experiment->results->len; at++) {
-            const struct run_result *run = experiment->results->pdata[at];
-            g_autofree char *harm = harm_not_covered(experiment->scenario, one->expectation, run->measures);
-            if (harm == NULL)
-                continue;
-            json_open(json, NULL, '{');
-            json_string(json, "expectation", one->expectation->text);
-            json_string(json, "harm", harm);
-            json_unsigned(json, "seed", run->seed);
-            json_close(json, '}');
-            break;
-        }
-    }
-    json_close(json, ']');
-}
-
 void harm_json(struct json *json, const struct experiment *experiment)
 {
     guint runs = experiment->results->len;
@@ -135,5 +112,6 @@ void harm_json(struct json *json, const struct experiment *experiment)
     }
     json_close(json, '}');
     censored_json(json, experiment);
-    not_covered_json(json, experiment);
+    json_open(json, "not_covered", '['); /* only earlier releases have entries */
+    json_close(json, ']');
 }

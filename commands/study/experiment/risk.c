@@ -2,13 +2,12 @@
  * to lose.
  *
  * Each run is encoded as a string (word): one letter for the run, one for each queue, a colon, and the bits of its
- * harm_kinds in hexadecimal. The next bit says that an expectation passed although related harm exceeded its limit. */
+ * harm_kinds in hexadecimal. */
 #include "commands/study/experiment/experiment.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/expect_harm.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 
@@ -44,10 +43,6 @@ char *risk_word(const struct scenario *scenario, const struct run_result *result
         word[queue + 1] = queue_letter(scenario->queues[queue].name, queue, result->measures);
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         harms |= run_harm(scenario, result, kind) > 0 ? 1u << kind : 0;
-    for (uint32_t i = 0; i < scenario->expectation_count && harms != 0; i++) {
-        g_autofree char *harm = harm_not_covered(scenario, &scenario->expectations[i], result->measures);
-        harms |= harm != NULL ? 1u << HARM_KINDS : 0;
-    }
     return g_strdup_printf("%s:%x", word, harms);
 }
 
@@ -58,7 +53,6 @@ void risk_add(struct risk *risk, const char *word)
     risk->runs++;
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         risk->runs_with_harm[kind] += harms >> kind & 1;
-    risk->runs_not_covered += harms >> HARM_KINDS & 1;
     risk->runs_with_loss += word[0] == LOSS;
     for (uint32_t queue = 0; queue < risk->queue_count && word[queue] != '\0'; queue++) {
         risk->queues[queue].struck += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;

@@ -2,7 +2,7 @@
  * is an example that the run has recorded, such as a lost message. */
 #include "commands/study/experiment/experiment.h"
 
-#include "analysis/measures/expect_harm.h"
+#include "analysis/measures/expect_plain.h"
 #include "models/base/units.h"
 
 /* A path quotes a name with unusual characters. */
@@ -89,8 +89,7 @@ const struct witness *report_witness(const struct experiment *experiment, const 
     if (result->verdict != OUTCOME_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
         return NULL;
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
-    const struct harm_kind *harm = harm_forbidden(experiment->scenario, result->expectation, run->measures);
-    g_autofree char *path = harm != NULL ? harm_witness_path(harm) : g_strdup(result->expectation->path);
+    g_autofree char *path = expectation_witness_path(experiment->scenario, result->expectation, run->measures);
     bool censored = (result->range.censored & (CENSORED_BY_RUN_END | CENSORED_BY_LOSS)) != 0;
     const struct witness *open = censored ? open_witness(run->measures, path) : NULL;
     return open != NULL ? open : measures_witness(run->measures, path);

@@ -1,0 +1,352 @@
+/* Gives the short names in `expect` their plain meaning. The path of such an expectation is one narrow measure, and two
+ * tables widen it: `terms` has the measures that must each meet the condition, and `omissions` the messages that the
+ * measure leaves out. Harm that another expectation permits is left to that one.
+ *
+ * Only a limit is widened in full. A condition such as `max-outage: 7s..14s` demands harm, and describes one outage. */
+#include "analysis/measures/expect_plain.h"
+
+#include <math.h>
+
+#include "analysis/measures/expect_harm.h"
+
+#define AVAILABILITY "availability.publish.requests"
+#define MAX_OUTAGE "*outage*"
+
+/* The first two terms of a name are its rows of the scorecard. */
+static const struct term {
+    const char *of; /* a pattern for the narrow measure */
+    const char *path, *words;
+    const char *harm;     /* the key of its kind, or NULL */
+    const char *named_by; /* patterns for other expectations, besides the measure of that kind */
+} terms[] = {
+    {AVAILABILITY, "availability.publish.uptime", " for publishing", NULL, ""},
+    {AVAILABILITY, "availability.delivery.uptime", " for delivery", NULL,
+     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest"},
+    {AVAILABILITY, "availability.publish.requests", " of the publishes confirmed in time", NULL, ""},
+    {AVAILABILITY, "availability.delivery.requests", " of the messages delivered in time", NULL,
+     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest"},
+    {MAX_OUTAGE, "outage.publish.longest", " for publishing", NULL, ""},
+    {MAX_OUTAGE, "outage.delivery.longest", " for delivery", "delivery_outage", "availability.delivery.max_outage"},
+    {MAX_OUTAGE, "outage.publish.longest_delay", " for single confirms", "publish_delay", "latency.confirm.max"},
+    {MAX_OUTAGE, "outage.delivery.longest_delay", " for single deliveries", "delivery_delay", "latency.delivery.max"},
+    {MAX_OUTAGE, "system.stuck_max", " for messages at a frozen consumer", "stuck", "system.stuck_max"},
+};
+enum { SIDES = 2 };
+
+#define ARRIVALS "latency.delivery.* latency.completion.*"
+#define RULES "messages.lost_by_rule messages.exhausted messages.removed.*"
+
+static const struct omission {
+    const char *of;   /* patterns for the narrow measure */
+    const char *harm; /* the key of a kind, or the path of a measure */
+    const char *words, *named_by;
+} omissions[] = {
+    {"messages.missing", "lost_after_delivery", "lost after a delivery", "messages.lost_total"},
+    {"messages.missing", "unfinished", "delivered and never finished", "messages.pending messages.consumed"},
+    {"messages.missing latency.completion.*", "discarded", "removed after a delivery", RULES " messages.dropped"},
+    {MAX_OUTAGE, "unanswered", "without an answer", "messages.failed messages.missing"},
+    {"latency.*", "rejected", "rejected", "messages.failed"},
+    {ARRIVALS, "expired", "removed before a delivery", RULES " messages.lost_total"},
+    {ARRIVALS, "messages.unroutable", "without a route", "messages.missing messages.lost*"},
+    {ARRIVALS, "dead_letters_lost", "lost as dead letters", "messages.lost_total"},
+    {"latency.completion.*", "messages.dead_letters_kept", "waiting as dead letters", "messages.dead_lettered"},
+};
+
+struct question {
+    const struct scenario *scenario;
+    const struct scenario_expectation *expectation;
+    const struct measures *run;
+};
+
+/* The path without "queues.orders.". */
+static const char *name_of(const char *path)
+{
+    return path + (measures_path_is_of_a_queue(path) ? measures_queue_length(path) + 1 : 0);
+}
+
+/* The path of this measure for the queue of the expectation, if it has one. The caller frees it. */
+static char *path_beside(const struct scenario_expectation *expectation, const char *name)
+{
+    int length = g_str_has_prefix(name, "system.") ? 0 : (int)(name_of(expectation->path) - expectation->path);
+    return g_strdup_printf("%.*s%s", length, expectation->path, name);
+}
+
+static struct measure measure_beside(const struct question *question, const char *name)
+{
+    g_autofree char *path = path_beside(question->expectation, name);
+    return measures_get(question->run, path);
+}
+
+static double value_beside(const void *question, const char *name)
+{
+    return measure_beside(question, name).value;
+}
+
+static bool matches(const char *patterns, const char *name)
+{
+    g_auto(GStrv) each = g_strsplit(patterns, " ", -1);
+    for (guint i = 0; each[i] != NULL; i++)
+        if (g_pattern_match_simple(each[i], name))
+            return true;
+    return false;
+}
+
+static bool is_about(const struct scenario_expectation *expectation, const char *patterns)
+{
+    return expectation->plain && matches(patterns, name_of(expectation->path));
+}
+
+/* Whether a run without harm meets the condition, and one with enough harm does not. */
+static bool is_limit(const struct scenario_expectation *expectation)
+{
+    bool share = g_str_equal(name_of(expectation->path), AVAILABILITY);
+    return expectation->over != EXPECT_MEAN && expectation_accepts(expectation, share ? 1 : 0) &&
+           !expectation_accepts(expectation, share ? 0 : INFINITY);
+}
+
+/* ---- what other expectations permit ---- */
+
+static bool is_named(const struct question *question, const char *patterns)
+{
+    for (uint32_t i = 0; i < question->scenario->expectation_count; i++) {
+        const struct scenario_expectation *other = &question->scenario->expectations[i];
+        const char *name = name_of(other->path);
+        bool forbids = expectation_accepts(other, 0) && !expectation_accepts(other, DBL_MIN);
+        if (other == question->expectation || forbids ||
+            strncmp(other->path, question->expectation->path, (size_t)(name - other->path)) != 0)
+            continue;
+        if (matches(patterns, is_about(other, "messages.lost") ? "messages.lost_total" : name))
+            return true;
+    }
+    return false;
+}
+
+/* `harm` is the key of a kind, the path of a measure, or NULL. */
+static bool is_left(const struct question *question, const char *harm, const char *named_by)
+{
+    const struct harm_kind *kind = harm != NULL && strchr(harm, '.') == NULL ? harm_kind_named(harm) : NULL;
+    for (uint32_t i = 0; kind != NULL && i < question->scenario->expectation_count; i++) {
+        const struct scenario_expectation *other = &question->scenario->expectations[i];
+        if (other->list == EXPECT_HARM && harm_permitted(other, kind) > 0)
+            return true;
+    }
+    return is_named(question, named_by) || (harm != NULL && is_named(question, kind != NULL ? kind->path : harm));
+}
+
+/* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds those of a queue. */
+static double amount_of(const struct question *question, const char *harm)
+{
+    if (g_str_equal(harm, "messages.unroutable")) /* a returned message is among the rejected ones */
+        return fmax(0, value_beside(question, harm) - fmax(0, value_beside(question, "messages.returned")));
+    if (strchr(harm, '.') != NULL)
+        return fmax(0, value_beside(question, harm));
+    const struct harm_kind *kind = harm_kind_named(harm);
+    double own =
+        kind->parts[0] == NULL ? value_beside(question, kind->path) : harm_amount(kind, value_beside, question);
+    if (kind->repeats && is_about(question->expectation, "latency.delivery.*")) /* the others had a delivery */
+        own = fmin(own, value_beside(question, "messages.missing"));
+    return own > 0 ? fmin(own, measures_harm(question->scenario, question->run, kind)) : 0;
+}
+
+static double amount_left(const struct question *question, const char *const *harms)
+{
+    double sum = 0;
+    for (; *harms != NULL; harms++)
+        sum += is_left(question, *harms, "") ? amount_of(question, *harms) : 0;
+    return sum;
+}
+
+/* ---- lost ---- */
+
+/* `narrow` includes what logs have lost. Of that, the row lacks the records that were processed. */
+static struct measure lost_read(const struct question *question, struct measure narrow, GString *words)
+{
+    static const char *const faults[] = {"lost_after_delivery", "undelivered", NULL};
+    static const char *const rules[] = {"expired",
+                                        "discarded",
+                                        "messages.lost_by_rule",
+                                        "messages.exhausted",
+                                        "messages.removed.ttl",
+                                        "messages.removed.max_length",
+                                        "messages.removed.purged",
+                                        "messages.removed.cycle",
+                                        NULL};
+    struct measure row = measure_beside(question, "messages.lost_total");
+    if (isnan(row.value) || isnan(narrow.value))
+        return narrow;
+    double total = row.value, confirmed = value_beside(question, "messages.lost");
+    double erased = fmin(narrow.value - confirmed, amount_of(question, "messages.erased"));
+    if (total > confirmed)
+        row.value -= amount_left(question, faults) +
+                     fmin(amount_left(question, rules), value_beside(question, "messages.lost_by_rule"));
+    row.value = fmax(row.value + erased, narrow.value);
+    g_string_truncate(words, 0);
+    if (erased > 0)
+        g_string_append_printf(words, ", including %.0f that a log erased after their processing", erased);
+    if (row.value < total + erased)
+        g_string_append_printf(words, ", apart from %.0f left to other expectations", total + erased - row.value);
+    return row;
+}
+
+/* ---- availability and max-outage ---- */
+
+static const struct term *first_term(const struct scenario_expectation *expectation)
+{
+    for (const struct term *term = terms; expectation->plain && term < terms + G_N_ELEMENTS(terms); term++)
+        if (g_pattern_match_simple(term->of, name_of(expectation->path)))
+            return term;
+    return NULL;
+}
+
+static bool term_counts(const struct question *question, const struct term *first, const struct term *term)
+{
+    return g_str_equal(term->of, first->of) && (term < first + SIDES || is_limit(question->expectation)) &&
+           !is_left(question, term->harm, term->named_by);
+}
+
+GPtrArray *expectation_paths(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    const struct question question = {scenario, expectation, NULL};
+    const struct term *first = first_term(expectation);
+    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
+    g_ptr_array_add(paths, first != NULL ? path_beside(expectation, first->path) : g_strdup(expectation->path));
+    if (first == NULL || !is_limit(expectation))
+        return paths;
+    for (const struct term *term = first + 1; term < terms + G_N_ELEMENTS(terms); term++)
+        if (term_counts(&question, first, term))
+            g_ptr_array_add(paths, path_beside(expectation, term->path));
+    return paths;
+}
+
+static enum outcome_kind verdict_of(const struct question *question, struct measure measure)
+{
+    return expectation_verdict(question->expectation, measure.value, measure.range);
+}
+
+/* The worse side decides, unless another term has a worse verdict. */
+static bool term_outweighs(const struct question *question, struct measure next, struct measure so_far, bool is_side)
+{
+    bool worse = is_side && (next.unit == MEASURE_SHARE ? next.value < so_far.value : next.value > so_far.value);
+    enum outcome_kind verdict = verdict_of(question, next), before = verdict_of(question, so_far);
+    if (is_limit(question->expectation))
+        return verdict > before || (verdict == before && worse);
+    return worse && before != OUTCOME_HELD && question->expectation->over != EXPECT_MEAN;
+}
+
+static struct measure terms_read(const struct question *question, const struct term *first, GString *words)
+{
+    struct measure deciding = measure_beside(question, first->path);
+    const struct term *chosen = first;
+    for (const struct term *term = first + 1; term < terms + G_N_ELEMENTS(terms); term++) {
+        if (!term_counts(question, first, term))
+            continue;
+        struct measure next = measure_beside(question, term->path);
+        bool elsewhere = g_strcmp0(term->harm, "stuck") == 0 && next.value > 0 && amount_of(question, "stuck") == 0;
+        if (!isnan(next.value) && !elsewhere && term_outweighs(question, next, deciding, term < first + SIDES)) {
+            deciding = next;
+            chosen = term;
+        }
+    }
+    if (deciding.range.censored != 0 || (deciding.unit == MEASURE_SHARE ? deciding.value < 1 : deciding.value > 0))
+        g_string_assign(words, chosen->words);
+    return deciding;
+}
+
+/* ---- messages that a measure leaves out ---- */
+
+/* The share of the messages that may never arrive: 1 % for p99, and none for a mean or a maximum. */
+static double share_beyond(const char *path)
+{
+    const char *last = strrchr(path, '.') + 1;
+    if (*last == 'p')
+        return 1 - g_ascii_strtod(last + 1, NULL) / pow(10, (double)strlen(last + 1));
+    return g_str_equal(last, "count") ? 1 : 0;
+}
+
+/* They add to a count, and make a time endless. Returns the first that counts, or NULL. */
+static const struct omission *omissions_add(const struct question *question, struct measure *measure, GString *words)
+{
+    const struct omission *first = NULL;
+    g_autoptr(GString) list = g_string_new(NULL);
+    double sum = 0;
+    for (const struct omission *row = omissions; row < omissions + G_N_ELEMENTS(omissions); row++) {
+        double amount = is_about(question->expectation, row->of) ? amount_of(question, row->harm) : 0;
+        if (amount == 0 || is_left(question, row->harm, row->named_by))
+            continue;
+        g_string_append_printf(list, "%s%.0f message%s %s", first != NULL ? " and " : "", amount,
+                               amount == 1 ? "" : "s", row->words);
+        first = first != NULL ? first : row;
+        sum += amount;
+    }
+    if (sum == 0 || sum <= share_beyond(question->expectation->path) * value_beside(question, "messages.attempted"))
+        return NULL;
+    if (is_about(question->expectation, "messages.*")) {
+        measure->value += sum;
+        measure->range.at_least += sum;
+        measure->range.at_most += sum;
+        g_string_printf(words, ", including %s", list->str);
+    } else if (verdict_of(question, *measure) != OUTCOME_FAILED) {
+        *measure = (struct measure){.path = measure->path, .unit = MEASURE_SECONDS, .value = INFINITY};
+        g_string_printf(words, " for %s", list->str);
+    } else {
+        return NULL;
+    }
+    return first;
+}
+
+/* ---- all names ---- */
+
+static struct measure question_read(const struct question *question, GString *words,
+                                    const struct omission **ret_omission)
+{
+    const struct scenario_expectation *expectation = question->expectation;
+    struct measure measure = expectation_measure(expectation, question->run);
+    measure.path = expectation->path;
+    measure.value += expectation_log_losses(question->scenario, expectation, question->run, words);
+    measure.range = expectation_range(question->scenario, expectation, question->run);
+    if (is_about(expectation, "messages.lost"))
+        return lost_read(question, measure, words);
+    if (first_term(expectation) != NULL)
+        measure = terms_read(question, first_term(expectation), words);
+    if (expectation->plain && is_limit(expectation))
+        *ret_omission = omissions_add(question, &measure, words);
+    return measure;
+}
+
+struct measure expectation_deciding(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                    const struct measures *run, GString *words)
+{
+    g_autoptr(GString) unused = words == NULL ? g_string_new(NULL) : NULL;
+    const struct omission *omission = NULL;
+    return question_read(&(struct question){scenario, expectation, run}, words != NULL ? words : unused, &omission);
+}
+
+char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                               const struct measures *run)
+{
+    const struct harm_kind *harm = harm_forbidden(scenario, expectation, run);
+    if (harm != NULL)
+        return harm_witness_path(harm);
+    if (is_about(expectation, "messages.*") && measures_get(run, expectation->path).value > 0)
+        return g_strdup(expectation->path);
+    g_autoptr(GString) words = g_string_new(NULL);
+    const struct omission *omission = NULL;
+    const char *path = question_read(&(struct question){scenario, expectation, run}, words, &omission).path;
+    if (omission != NULL) {
+        g_autofree char *name = g_strconcat(strchr(omission->harm, '.') ? "" : "messages.", omission->harm, NULL);
+        return path_beside(expectation, name);
+    }
+    if (g_str_has_suffix(path, ".uptime"))
+        return path_beside(expectation, strstr(name_of(path), "delivery") ? "outage.delivery" : "outage.publish");
+    return g_str_equal(path, "system.stuck_max") ? path_beside(expectation, "messages.stuck") : g_strdup(path);
+}
+
+char *plain_row_path(const char *narrow)
+{
+    g_autofree char *path = g_strdup(narrow);
+    const struct scenario_expectation expectation = {.path = path, .plain = true};
+    if (is_about(&expectation, "messages.lost"))
+        return path_beside(&expectation, "messages.lost_total");
+    const struct term *first = first_term(&expectation);
+    return first != NULL ? path_beside(&expectation, first->path) : g_steal_pointer(&path);
+}

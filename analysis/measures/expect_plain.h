@@ -1,0 +1,20 @@
+/* Finds the value with which an expectation is compared. A full name is one measure; a short name can cover several. */
+#ifndef CRASHQ_EXPECT_PLAIN_H
+#define CRASHQ_EXPECT_PLAIN_H
+
+#include "analysis/measures/expect.h"
+
+/* The deciding measure of a run, with the value and the range that count for the expectation. Its path lives as long as
+ * the run. `words`, which can be NULL, gets what follows the value in a report, such as " for delivery". */
+struct measure expectation_deciding(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                    const struct measures *run, GString *words);
+/* The paths of the measures that must each meet the condition. */
+GPtrArray *expectation_paths(const struct scenario *scenario, const struct scenario_expectation *expectation);
+/* Where measures_witness() has an example of the failure. The caller frees it. */
+char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                               const struct measures *run);
+/* The row of the scorecard that a short name with this narrow path means where one measure is needed: that of publishing,
+ * if it has two. The caller frees the path. */
+char *plain_row_path(const char *narrow);
+
+#endif

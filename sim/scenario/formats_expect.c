@@ -1,0 +1,80 @@
+/* Translates `expect` of formats 1 to 3. There, a short name stood for one narrow measure, and the `expect` of a variant
+ * replaced the shared one. The translation says both in today's terms, so it can be stored again. */
+#include <string.h>
+
+#include "sim/scenario/formats.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/loading.h"
+#include "sim/scenario/measure.h"
+
+static struct tree_node *map_under(const struct tree_node *map, const char *key)
+{
+    struct tree_node *node = map && map->kind == TREE_MAP ? tree_get(map, key) : NULL;
+    return node && node->kind == TREE_MAP ? node : NULL;
+}
+
+static bool sets_deadline(const struct tree_node *map, bool otherwise)
+{
+    const struct tree_node *measures = map_under(map, "measures");
+    const struct tree_node *deadline = measures ? tree_get(measures, "deadline") : NULL;
+    return deadline && deadline->kind == TREE_TEXT ? !g_str_equal(deadline->text, "auto") : otherwise;
+}
+
+/* If the full name has a condition of its own, quotes give a second key for the same measure. */
+static void names_translate(struct tree_node *expect, bool windowed)
+{
+    for (guint i = 0; expect && i < expect->items->len; i += 2) {
+        g_autofree char *written = g_strdup(((const struct tree_node *)expect->items->pdata[i])->text);
+        g_autofree char *full = measure_spelled_out(written, windowed);
+        if (!full)
+            continue;
+        const char *last = strrchr(full, '.') + 1;
+        g_autofree char *quoted = g_strdup_printf("%.*s\"%s\"", (int)(last - full), full, last);
+        const char *name = tree_spelled(expect, full) ? quoted : full;
+        if (!tree_get(expect, name))
+            tree_rename(expect, written, name);
+    }
+}
+
+void format_translate_expect(struct tree_node *root, struct problems *problems)
+{
+    struct tree_node *shared = map_under(root, "expect"), *variants = map_under(root, "variants");
+    struct tree_node *written = shared ? tree_copy(shared) : NULL;
+    bool varied = map_under(root, "vary") && tree_get(map_under(root, "vary"), "measures.deadline");
+    bool windowed = varied || sets_deadline(root, false);
+    names_translate(shared, windowed);
+    for (guint i = 1; variants && i < variants->items->len; i += 2) {
+        struct tree_node *overlay = variants->items->pdata[i];
+        if (overlay->kind != TREE_MAP)
+            continue;
+        overlay_expand(overlay, root, problems);
+        for (uint32_t set = 0; problems->sets && problems->sets[set]; set++)
+            if (!g_str_has_prefix(problems->sets[set], SCENARIO_VARY))
+                set_lay_over(overlay, problems->sets[set], set + 1);
+        bool own = varied || sets_deadline(overlay, windowed);
+        if (own != windowed && written && !tree_get(overlay, "expect"))
+            tree_put(overlay, "expect", tree_copy(written));
+        names_translate(map_under(overlay, "expect"), own);
+        format_expect_alone(map_under(overlay, "expect"), shared);
+    }
+    tree_free(written);
+}
+
+void format_expect_alone(struct tree_node *own, const struct tree_node *shared)
+{
+    for (guint i = 0; own && shared && shared->kind == TREE_MAP && i < shared->items->len; i += 2) {
+        const struct tree_node *name = shared->items->pdata[i], *condition = shared->items->pdata[i + 1];
+        if (condition->at.source == 0 && !tree_spelled(own, name->text))
+            tree_put(own, name->text, tree_text(EXPECT_OFF, own->at));
+    }
+}
+
+struct tree_node *format_as_earlier(const struct tree_node *root)
+{
+    struct tree_node *copy = tree_copy(root);
+    struct problems ignored;
+    problems_init(&ignored, "");
+    format_translate_expect(copy, &ignored);
+    problems_clear(&ignored);
+    return copy;
+}
