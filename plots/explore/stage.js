@@ -49,7 +49,7 @@ export function scorecardView(answer, other) {
   return answer.scorecard.flatMap(({ label, help, words, value, shown, more_is_better }, index) => {
     const theirs = other?.scorecard[index];
     const [own, their] = [value ?? NaN, theirs?.value ?? NaN]; // a bound is not ranked
-    const alike = !theirs || theirs.words === words || Math.abs(own - their) < NOTABLE * Math.max(own, their);
+    const alike = !theirs || theirs.words === words || !(Math.abs(own - their) >= NOTABLE * Math.max(own, their));
     const mark = alike ? "" : (more_is_better ? own < their : own > their) ? "differs worse" : "differs";
     return shown || theirs?.shown ? html("div", { class: mark, title: help }, html("dt", {}, label), html("dd", {}, words)) : [];
   });

@@ -176,7 +176,8 @@ static char *file_text(const struct desk *desk)
 
 static void task_open(struct page_work *work)
 {
-    g_autofree char *text = work->desk->file != NULL ? file_text(work->desk) : NULL;
+    g_autofree char *stored = work->desk->file != NULL ? file_text(work->desk) : NULL;
+    g_autofree char *text = stored != NULL ? g_utf8_make_valid(stored, -1) : NULL;
     struct json json = line_begin("opened");
     json_string(&json, "file", text != NULL ? work->name : NULL);
     json_string(&json, "text", text);
