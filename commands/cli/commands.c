@@ -110,7 +110,8 @@ void commands_usage(FILE *to)
             fprintf(to, "\n%-32s %s", command_heading(command), command->name);
         else
             fprintf(to, ", %s", command->name);
-    fprintf(to, "\n\n'crashq COMMAND --help' describes a command. Try: crashq example machine-dies | crashq compare -\n\n"
+    fprintf(to, "\n\n"
+                "'crashq COMMAND --help' describes a command. Try: crashq example machine-dies | crashq compare -\n\n"
                 "exit status  0 PASS or nothing to judge, 1 FAIL, 2 bad input, 3 UNSURE,\n"
                 "             4 input or output error, 70 internal error, 130 interrupted\n");
 }

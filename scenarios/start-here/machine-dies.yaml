@@ -1,4 +1,4 @@
-name: active or passive replication when a machine dies
+name: a machine dies
 duration: 30s
 cluster: {nodes: 3, detector: {timeout: 1s}, client-detector: {timeout: 1s}} # heartbeats
 network: {latency: 1ms}
