@@ -72,9 +72,6 @@ void report_of_run(struct subject *subject)
     }
     summary_migrate(result, runs);
     seeds_origin_add(subject, field_number(result, "runs") > 1 ? "summary.first_seed" : "seed");
-    bool has_room = subject->wishes.verbose || subject->wishes.figures;
-    if (has_room && field_number(result, "runs") == 1 && field(result, "fingerprint") != NULL)
-        origin_add(subject, "fingerprint %s", field_text(result, "fingerprint"));
     answers_add(subject);
     if (live != NULL)
         prediction_add(subject);

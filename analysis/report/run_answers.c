@@ -186,6 +186,7 @@ static void time_append(GString *text, const struct answer *answer, enum topic_i
 {
     const struct score *score = &answer->scores[id];
     struct scorecard alone = {.runs = answer->card.runs, .scores[SCORE_PUBLISH_OUTAGE] = *score};
+    alone.scores[SCORE_PUBLISH_OUTAGE].value.low = NAN; /* two digits, like the parts of a failover */
     g_autofree char *mean = score_words(&alone, SCORE_PUBLISH_OUTAGE);
     g_autofree char *longest = rounded_words(MEASURE_SECONDS, score->worst);
     double count = field_number(answer->result, id == DELIVERY ? "outage.delivery.count" : "outage.publish.count");
