@@ -227,8 +227,7 @@ static struct json_object *largest_harm(struct json_object *result, const char *
 bool harm_was_ordered(struct json_object *result, const char *const *kinds)
 {
     struct json_object *struck = field(result, "struck"), *harm = largest_harm(result, kinds);
-    return stalls_count(struck) > 0 && !has_only_stalls(struck) && has_only_stalls(harm) &&
-           !field_is(harm, "finding", "no-fault");
+    return stalls_count(struck) > 0 && !has_only_stalls(struck) && (!is_proved(harm) || stalls_count(harm) > 0);
 }
 
 /* A stall beside other faults only builds the backlog that these hit. "": there is no cause to name. */

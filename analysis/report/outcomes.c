@@ -46,21 +46,12 @@ void mismatch_add(struct report *report, struct json_object *broken)
 
 char *run_failures(struct json_object *run)
 {
-    GString *text = g_string_new(NULL);
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(run, "broken", i)) != NULL; i++) {
-        g_autofree char *mismatch = mismatch_words(i == 0 ? item : NULL); /* the others may be its consequences */
-        if (field_is(item, "violation", "true"))
-            g_string_append_printf(text, "The promised property %s broke in seed %s. %s%s",
-                                   field_text(item, "property"), field_text(item, "seed"), mismatch,
-                                   *mismatch != '\0' ? " " : "");
-    }
-    for (guint i = 0; (item = field_item(run, "expectations", i)) != NULL; i++) {
-        g_autofree char *got = expectation_got(item);
-        if (expectation_outcome(item) == OUTCOME_FAILED)
-            g_string_append_printf(text, "The expectation '%s' failed: %s. ", field_text(item, "text"), got);
-    }
-    return g_strchomp(g_string_free(text, FALSE));
+    struct json_object *first = field_item(run, "broken", 0); /* the others may be its consequences */
+    g_autofree char *reason = result_outcome(run) == OUTCOME_FAILED ? verdict_reason(run) : NULL;
+    g_autofree char *mismatch = mismatch_words(field_is(first, "violation", "true") ? first : NULL);
+    if (reason == NULL)
+        return g_strdup("");
+    return g_strchomp(g_strdup_printf("Seed %s failed (%s). %s", field_text(run, "seed"), reason, mismatch));
 }
 
 /* "in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988, queue orders (3 breaches)" */

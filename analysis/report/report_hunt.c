@@ -213,8 +213,6 @@ void report_of_hunt(struct subject *subject)
     else
         harms_add(subject);
     reason_add(subject, failed, undecided, causes);
-    if (failed == 0) /* it qualifies a verdict that held */
-        later_losses_answer_add(subject);
     idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

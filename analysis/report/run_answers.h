@@ -23,7 +23,7 @@ char *fault_words(struct json_object *fault);
 /* Continues a sentence about a harm: " because n1 lost power at 10 s", or "". `whole` is its amount in the stored run;
  * NAN: the sentence is about the largest one alone. */
 char *cause_clause(struct json_object *result, const char *const *kinds, double whole);
-/* Whether the scenario stalls a consumer beside other faults, and none of these is a proved cause of the harm. */
+/* Whether the scenario stalls a consumer beside other faults, and no proof clears the stall of the harm. */
 bool harm_was_ordered(struct json_object *result, const char *const *kinds);
 
 #endif

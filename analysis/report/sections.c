@@ -187,67 +187,6 @@ static void idle_entries_add(const struct subject *subject, struct json_object *
         idle_remedy_add(subject, last);
 }
 
-#define COVER_ALL "To limit all harm, expect 'harm: none' or, for example, 'harm: {duplicates: any, outage: 10s}'."
-
-/* Each expectation once, with the first entry in which it held beside a larger harm. */
-static void not_covered_append(GString *text, struct json_object *entry, const char *name, GHashTable *told)
-{
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(entry, "not_covered", i)) != NULL; i++) {
-        if (!g_hash_table_add(told, (gpointer)(guintptr)field_text(item, "expectation")))
-            continue;
-        g_string_append_printf(text, "'%s' does not cover %s", field_text(item, "expectation"),
-                               field_text(item, "harm"));
-        if (name != NULL)
-            g_string_append_printf(text, " with %s", name);
-        if (name != NULL || field_number(entry, "runs") > 1)
-            g_string_append_printf(text, " in seed %s", field_text(item, "seed"));
-        g_string_append(text, ". ");
-    }
-}
-
-/* A hunt counts these seeds for all of its expectations together. */
-static void seeds_not_covered_append(GString *text, struct json_object *risk)
-{
-    guint count = field_count(risk, "expectations");
-    for (guint i = 0; i < count; i++)
-        g_string_append_printf(text, "%s'%s'", i > 0 ? " or " : "",
-                               field_text(field_item(risk, "expectations", i), ""));
-    g_string_append_printf(text, "%s does not cover a larger harm in %s of %s seeds. ",
-                           count == 0 ? "an expectation" : "", field_text(risk, "runs_not_covered"),
-                           field_text(risk, "runs"));
-}
-
-/* Earlier releases stored only the harm. */
-static bool had_later_loss(struct json_object *entry)
-{
-    return field(entry, "not_covered") == NULL &&
-           (field_number(entry, "harm.lost_after_delivery.hits") > 0 || field_number(entry, "harm.erased.hits") > 0);
-}
-
-void later_losses_answer_add(const struct subject *subject)
-{
-    struct json_object *result = subject->result, *entry;
-    const char *list = result_entries_key(result);
-    g_autoptr(GPtrArray) entries = entries_of(field(result, list));
-    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
-    g_autoptr(GString) text = g_string_new(NULL);
-    bool earlier = had_later_loss(field(result, "summary"));
-    not_covered_append(text, field(result, "summary"), NULL, told);
-    not_covered_append(text, field(result, "winner"), NULL, told);
-    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++) {
-        g_autofree char *name = entry_words(entries, entry);
-        not_covered_append(text, entry, name, told);
-        earlier = earlier || had_later_loss(entry);
-    }
-    if (field_number(result, "at_risk.runs_not_covered") > 0)
-        seeds_not_covered_append(text, field(result, "at_risk"));
-    if (earlier)
-        g_string_append(text, "'lost' does not cover the messages lost after a delivery. ");
-    if (text->len > 0)
-        report_labelled(subject->report, BLOCK_ANSWER, "but", "%s" COVER_ALL, text->str);
-}
-
 void idle_answer_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *idle = field(result, "idle");

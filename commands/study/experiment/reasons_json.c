@@ -51,6 +51,19 @@ static const struct failover *failover_within(const struct scenario *scenario, c
     return last != NULL && last->at_ns - outage->start_ns < (outage->end_ns - outage->start_ns) / 10 ? last : NULL;
 }
 
+/* With several nodes down, a failover can wait for a repair, which is none of its parts. */
+static bool has_single_failure(const struct scenario *scenario, const GArray *spans, const struct outage *outage)
+{
+    uint32_t failures = 0;
+    for (guint i = 0; i < spans->len; i++) {
+        const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
+        if (span->begin_ns < outage->end_ns && span->end_ns >= outage->start_ns &&
+            span->targets[0].actor < scenario->node_count)
+            failures += scenario->faults[span->fault].kind->scope == FAULT_OF_ACTORS ? span->target_count : 1;
+    }
+    return failures <= 1;
+}
+
 static void failover_json(struct json *json, const struct experiment *experiment)
 {
     double detection_s = 0, election_s = 0, resumption_s = 0, runs = 0;
@@ -63,7 +76,8 @@ static void failover_json(struct json *json, const struct experiment *experiment
             continue;
         const struct failover *failover =
             failover_within(experiment->scenario, run->measures->failovers, queue, outage);
-        if (failover == NULL || outage->censored != 0)
+        if (failover == NULL || outage->censored != 0 ||
+            !has_single_failure(experiment->scenario, run->measures->fault_spans, outage))
             return;
         int64_t detected_ns = MAX(failover->detected_ns, outage->start_ns);
         detection_s += in_seconds(detected_ns - outage->start_ns);
