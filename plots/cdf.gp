@@ -1,5 +1,5 @@
 # The distribution function of latencies.
-#   entry[], cover[] (above 0: later curves lie on this one), axis, x_text, y_text
+#   entry[], cover[] (above 0: later curves lie on this one), axis[1], x_text, y_text
 #   $marks         row, share, latency, low, high: the percentiles of a variant without a curve
 #   $curves        row, share, latency, solid (0: a lower bound); curved: there are some
 
@@ -13,7 +13,7 @@ ceiling = legend_height + 0.7 * em; panel = smaller(0.5 * width, 20 * em)
 left = y_title_width(y_text) + wide("100") + 0.6 * em; right = 1.2 * em
 height = ceiling + panel + x_title_height(x_text)
 eval terminal
-eval axis
+eval axis[1]
 set grid lc rgb grid lw 0.6 lt 1
 eval place_panel
 set yrange [0:104]

@@ -1,6 +1,6 @@
 # Differences of each variant to the first one, with their intervals: one panel for each measure, one row for each variant.
 #   row[]                 names of the variants
-#   panels, axis[], caption[], heading ("": the values are no differences, but those of a trade-off)
+#   panels, axis[], caption[], heading
 #   $differences          difference low high significant, for each row of the first panel, then of the second ...
 
 is_unknown(fields) = word(fields, 1) eq "NaN" && word(fields, 3) ne "NaN"

@@ -9,7 +9,7 @@ line = 2.0 * em + row_extra
 eval measure_captions
 left = names + 1.0 * em; right = 1.2 * em; above = 1.9 * em + caption_extra; below = 1.6 * em
 panel = line * row_count + 0.3 * em
-height = panels * (above + panel + below)
+height = panels * (above + panel + below) + limits_high(1, panels)
 eval terminal
 set grid xtics lc rgb grid lw 0.6 lt 1
 set border 1
@@ -19,10 +19,11 @@ unset ytics
 spread(seed) = 0.7 * (seed * 0.618034 - floor(seed * 0.618034) - 0.5) # equal values do not hide each other
 dot = seeds > 300 ? 0.25 : seeds > 60 ? 0.35 : 0.5
 do for [p = 1:panels] {
-    ceiling = (p - 1) * (above + panel + below) + above
+    ceiling = (p - 1) * (above + panel + below) + above + limits_high(1, p)
     eval place_panel
     eval axis[p]
     eval caption_label
+    eval x_limits
     do for [i = 1:row_count] { eval row_label }
     plot $runs using ($1 == p ? to_x($4) : NaN):($2 + spread($3)) with points pt 7 ps dot * size lc rgb "#56B4E9", \
          $runs using ($1 == p && $5 > 0 ? to_x($4) : NaN):($2 + spread($3)):(0.6 * reach_x(1)):(0) with @bound lc rgb "#56B4E9", \

@@ -1,8 +1,8 @@
 # The style that all figures share. crashq puts it before the data and the file of the kind. Lengths are in pixels; 96 are an inch.
 #   figure, kind (svg, png or pdf), width, em (size of the text)    from the command line; 0: not given
 #   title, note          stand above and below the layout of each kind
-#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. The green and the
-#                        purple are darker, for grey prints.
+#   colour(i), mark(i)   for the i-th variant: the colours of Okabe and Ito, which colour-blind readers can distinguish. The green, the purple
+#                        and the yellow are darker, for grey prints. Their second orange is left out.
 #   wide(text)           the room for a text. It suffices in DejaVu Sans, the widest font that stands in for Helvetica
 #   wrapped(text, room)  the text in lines of this width; extra(text, room) is the height of all lines but the first
 #   eval terminal        begins a figure with the variables width and height
@@ -12,13 +12,14 @@
 #   eval measure_legend  sets legend_height from entry[] and entry_count; eval legend draws it at the top, after legend_title
 #   eval measure_rows    sets names (their width) and row_extra from row[]; eval row_label writes row[i]
 #   eval measure_captions  sets caption_extra from caption[]; eval caption_label writes caption[p] above ceiling
+#   eval x_limits, eval y_limits   draw the expectations of the panel p; they need limits_high(p, p) above it
 #   low(c), high(c)      the ends of the interval in the columns from c on; opens(c, side): it has no end on the side -1 or 1
 
 set encoding utf8
 mm = 96 / 25.4; point = 96 / 72.0
 width = width > 0 ? width : 88 * mm
 em = em > 0 ? em : 8 * point
-array colours[8] = ["#0072B2", "#D55E00", "#004D38", "#E69F00", "#B85C9E", "#56B4E9", "#000000", "#7F7F7F"]
+array colours[8] = ["#0072B2", "#D55E00", "#004D38", "#B85C9E", "#C9B800", "#56B4E9", "#000000", "#7F7F7F"]
 array marks[8] = [7, 5, 9, 13, 15, 6, 4, 12] # no triangle on its tip, which would read as the head of an arrow
 kept_styles = ""; kept_colours = "" # the place of each variant in the scenario file
 style_of(i) = i <= strlen(kept_styles) ? int(kept_styles[i:i]) : (i - 1) % 8 + 1
@@ -85,7 +86,7 @@ row_label = 'set label wrapped(row[i], names) at graph 0, first i right offset s
 measure_captions = 'caption_extra = 0.0; caption_wide = 0.0;' \
     .'do for [i = 1:|caption|] { caption_extra = larger(caption_extra, extra(caption[i], page)); caption_wide = larger(caption_wide, wide(caption[i])) }'
 caption_label = 'set label 1 wrapped(caption[p], page) at screen larger(0.3 * em, smaller(left, page - caption_wide)) / width,' \
-    .' screen from_top(ceiling - 0.9 * em - extra(caption[p], page)) left'
+    .' screen from_top(ceiling - limits_high(p, p) - 0.9 * em - extra(caption[p], page)) left'
 
 measure_legend = 'array legend_x[entry_count + 1]; array legend_y[entry_count + 1]; legend_room = width - 2.2 * em - legend_line;' \
     .'legend_end = wide(legend_title) + (legend_title ne "") * 0.4 * em; legend_height = extra(legend_title, page);' \
@@ -127,3 +128,48 @@ reach_x(side) = side * smaller(0.17, 1.6 * em / (width - left - right)) * (high_
 reach_y(side) = side * smaller(0.17, 1.6 * em / panel) * (high_y - low_y)
 bound = 'vectors head nofilled size screen 0.5 * em / width, 32 fixed lw 1.1' # open, unlike the triangle of a variant
 exact(c) = !opens(c, -1) && !opens(c, 1) # only such values are joined by lines
+
+# ---- expectations: a dashed line at limit_at[k] in the panel limit_panel[k]. Its text stands between the caption and the panel p ----
+limits = 0; array limit_panel[64]; array limit_at[64]; array limit_text[64]
+limit_room = page - 2.4 * em
+limit_high(k) = 1.25 * em + extra(limit_text[k], limit_room)
+limits_high(first_panel, last_panel) = sum [k = 1:limits] (limit_panel[k] >= first_panel && limit_panel[k] <= last_panel ? limit_high(k) : 0)
+limit_y(n) = ceiling + 0.45 * em - (sum [k = n:limits] (limit_panel[k] == p ? limit_high(k) : 0))
+limit_style = 'nohead front lw 0.9 dt (7, 6) lc rgb "black"'
+each_limit(commands) = 'do for [n = 1:limits] { unset arrow 3000 + n; unset arrow 3100 + n;' \
+    .'if (limit_panel[n] == p) { limit_wide = smaller(wide(limit_text[n]), limit_room);'.commands.' } }'
+x_limits = each_limit('set arrow 3000 + n from first to_x(limit_at[n]), graph 0 to first to_x(limit_at[n]), screen from_top(ceiling - 0.25 * em) '.limit_style.';' \
+    .'set label wrapped(limit_text[n], limit_room) center tc rgb frame' \
+    .' at screen inside(x_pixel(to_x(limit_at[n])), 0.5 * limit_wide + 0.3 * em) / width, screen from_top(limit_y(n) - 0.1 * em)')
+y_limits = each_limit('set arrow 3000 + n from graph 0, first to_y(limit_at[n]) to graph 1, first to_y(limit_at[n]) '.limit_style.';' \
+    .'if (limits_named) { limit_x = smaller(left, limit_room + 0.3 * em - limit_wide);' \
+    .'set arrow 3100 + n from screen limit_x / width, screen from_top(limit_y(n)) to screen (limit_x + 1.9 * em) / width, screen from_top(limit_y(n)) '.limit_style.';' \
+    .'set label wrapped(limit_text[n], limit_room) left tc rgb frame at screen (limit_x + 2.4 * em) / width, screen from_top(limit_y(n)) }')
+limits_named = 1
+
+# ---- rows of the scorecard: eval measure_scores sets scores_height, and eval score_panels draws them below `top` ----
+#   scored[]            names of the configurations
+#   panels, axis[], caption[]
+#   $scores, score[]    value low high worst, and the value in words: for each row of the first panel, then of the second ...
+score_colour(i) = colour(i)
+score_mark(i) = mark(i)
+measure_scores = measure_captions.'; score_names = 0.0; score_values = 0.0; score_line = 0.0;' \
+    .'do for [i = 1:scored_count] { score_names = smaller(larger(score_names, wide(scored[i])), 0.38 * width) };' \
+    .'do for [i = 1:score_count] { score_values = larger(score_values, wide(score[i])) };' \
+    .'do for [i = 1:scored_count] { score_line = larger(score_line, 1.35 * em + extra(scored[i], score_names)) };' \
+    .'score_block = 4.0 * em + caption_extra + score_line * scored_count; scores_height = panels * score_block + limits_high(1, panels)'
+score_row = 'for [i = 1:scored_count] $scores every ::before + i - 1::before + i - 1 using '
+score_panels = 'set grid xtics lc rgb grid lw 0.6 lt 1; set border 1; set yrange [scored_count + 0.6:0.4]; unset ytics;' \
+    .'left = score_names + em; right = score_values + 0.9 * em; panel = score_line * scored_count + 0.3 * em; caption_wide = page;' \
+    .'do for [p = 1:panels] {' \
+    .'ceiling = top + (p - 1) * score_block + 1.9 * em + caption_extra + limits_high(1, p); before = (p - 1) * scored_count;' \
+    .'eval place_panel; eval axis[p]; eval caption_label; eval x_limits;' \
+    .'do for [i = 1:scored_count] {' \
+    .'set label wrapped(scored[i], score_names) at graph 0, first i right offset screen -0.6 * em / width, screen 0.5 * extra(scored[i], score_names) / canvas;' \
+    .'set label score[before + i] at screen 1 - 0.3 * em / width, first i right };' \
+    .'plot '.score_row.'(low_x < 0 ? $1 : NaN):(i):(0):1:(i - 0.33):(i + 0.33) with boxxyerror fs solid 0.25 noborder fc rgb score_colour(i),' \
+    .score_row.'1:(i):(low(1)):(high(1)) with xerrorbars pt 7 ps no_mark lw 1.1 lc rgb score_colour(i),' \
+    .score_row.'(opens(1, 1) ? $1 : NaN):(i):(reach_x(1)):(0) with '.bound.' lc rgb score_colour(i),' \
+    .score_row.'4:(i) with points pt 2 ps 0.7 * size lw 1.1 lc rgb score_colour(i),' \
+    .score_row.'1:(i) with points pt score_mark(i) ps 0.8 * size lc rgb score_colour(i);' \
+    .'unset label }'

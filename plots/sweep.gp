@@ -4,6 +4,7 @@
 #   facets, heading[], row_length  each facet has as many headings; a row of the grid has row_length facets if they fit
 #   panels, axis[], caption[]      the measures
 #   $points                        panel line place value low high filled unfinished
+#   $worst                         panel line place value: the worst runs of an expected measure
 #   paired, bases                  the values are differences; a bit for each line that is their base, and is not drawn
 
 if (paired) { marks[6] = 7; marks[7] = 5; marks[8] = 13 } # a hollow mark is not significant
@@ -39,7 +40,7 @@ do for [i = 1:value_count] {
 above = 1.8 * em + caption_extra; storey = headings + panel + em
 block = above + down * storey + (facets > 1 ? values : 0)
 top = legend_height + 0.3 * em
-height = top + panels * block + (facets > 1 ? 0 : values) + 1.3 * em + extra(x_text, page)
+height = top + panels * block + limits_high(1, panels) + (facets > 1 ? 0 : values) + 1.3 * em + extra(x_text, page)
 eval terminal
 # Nested marks could not show which of them is filled, so differences stand side by side, as the marks of names do.
 rank(i) = sum [n = 1:i] !entry_hidden(n)
@@ -52,7 +53,7 @@ set xtics ("" place[1]); do for [i = 2:value_count] { set xtics add ("" place[i]
 eval legend
 eval x_title
 do for [p = 1:panels] {
-    ceiling = top + (p - 1) * block + above
+    ceiling = top + (p - 1) * block + above + limits_high(1, p)
     eval caption_label
     do for [f = 0:facets - 1] {
         west = left + (f % across) * (span + gap); north = ceiling + (f / across) * storey + headings
@@ -60,6 +61,7 @@ do for [p = 1:panels] {
         set tmargin at screen from_top(north); set bmargin at screen from_top(north + panel)
         y_named = f % across == 0
         eval axis[p]
+        limits_named = f == 0; eval y_limits
         if (paired && low_y < 0 && high_y > 0) { set arrow 1 from graph 0, first 0 to graph 1, first 0 nohead lc rgb frame lw 0.7 back } else { unset arrow 1 }
         do for [i = 1:each] {
             set label wrapped(heading[f * each + i], room) center tc rgb frame \
@@ -79,6 +81,7 @@ do for [p = 1:panels] {
         plot for [i = 1:lines] $points using ($8 > 0 ? own(i) : NaN):(to_y($4)) with points pt 7 ps 1.3 * mark_size(1) + 0.6 * size lc rgb "#CCCCCC", \
              for [i = 1:lines] $points using (numeric && exact(4) ? own(i) : NaN):(to_y($4)) with lines lw 1.4 dt dashes(i) lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
+             for [i = 1:lines] $worst using (own(i)):(to_y($4)) with points pt 2 ps 0.7 * size lc rgb colour(i), \
              for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \
              for [i = 1:lines] for [layer = 1:3] $points using (layer == 1 || $7 == 0 ? own(i) : NaN):(to_y($4)) \
                  with points pt (layer == 3 ? open_mark(i) : entry_mark(i)) ps mark_size(i) lw 0.9 lc rgb (layer == 2 ? "white" : colour(i))

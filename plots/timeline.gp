@@ -2,7 +2,7 @@
 #   entry[] (the variants, then "offered"), variants, rates (a panel has some), left, right, x_text, time_max, time_factor (to the unit of x_text)
 #   lane[], rows, row_lane[], row_text[], row_at[] (its time), row_side[] (-1: left of this time, 1: right, 0: above the row, 2: in the right margin)
 #   panels, axis[], caption[], form[] (0: a rate, 1: a latency, 2: samples)
-#   $marks    lane begin end row variant (0: a fault) form (0: a point, 1: a bar, 2: a bar that was cut short)
+#   $marks    lane begin end row variant (0: a fault) form (0: a point, 1: a bar, 2: a bar that was cut short, 3: a limit)
 #   $shades   begin and end of the times with any fault
 #   $curves   time, value, 1 if no line leads there. One data set for each variant: the offered rates, then each panel
 #   $spots    panel variant size time value, and 1 if it is a lower bound
@@ -32,7 +32,7 @@ do for [l = 1:lane_count] {
 }
 lanes_high = lane_top[lane_count + 1]
 top = legend_height + 0.5 * em; above = 1.9 * em + caption_extra; curves_high = (panels > 2 ? 5.0 : panels == 2 ? 5.2 : 8.0) * em
-height = top + lanes_high + panels * (above + curves_high) + x_title_height(x_text)
+height = top + lanes_high + panels * (above + curves_high) + limits_high(1, panels) + x_title_height(x_text)
 eval terminal
 
 shown_max = time_max * time_factor; power = 10.0 ** floor(log10(shown_max / 5)); leading_digit = shown_max / 5 / power
@@ -71,8 +71,9 @@ if (rows > 0) {
     }
     of(i) = column(5) == i; y_of(c) = row_y[int(column(c))]
     plot @shading, \
-         for [i = 0:variants] $marks using (of(i) && $6 > 0 ? $2 : NaN):(y_of(4)):2:(larger($3, $2 + least)):(y_of(4) - 0.14 * em):(y_of(4) + 0.14 * em) \
+         for [i = 0:variants] $marks using (of(i) && $6 > 0 && $6 < 3 ? $2 : NaN):(y_of(4)):2:(larger($3, $2 + least)):(y_of(4) - 0.14 * em):(y_of(4) + 0.14 * em) \
              with boxxyerror fc rgb (i == 0 ? fault : colour(i)), \
+         $marks using ($6 == 3 ? $2 : NaN):(y_of(4)):2:3 with xerrorbars pt 7 ps no_mark lw 0.9 lc rgb "black", \
          for [i = 1:variants] $marks using (of(i) && $6 == 2 ? $3 : NaN):(y_of(4)):(smaller(reach_x(1), 0.99 * (time_max - $3))):(0) with @bound lc rgb colour(i), \
          for [i = 1:variants] $marks using (of(i) && ($6 == 0 || variants > 1) ? $2 : NaN):(y_of(4)) with points pt mark(i) ps 0.75 * size lc rgb colour(i)
     unset label; unset arrow
@@ -82,10 +83,11 @@ if (rows > 0) {
 panel = curves_high
 set grid ytics lc rgb grid lw 0.6 lt 1
 do for [p = 1:panels] {
-    ceiling = top + lanes_high + p * above + (p - 1) * panel
+    ceiling = top + lanes_high + p * above + (p - 1) * panel + limits_high(1, p)
     eval place_panel
     eval axis[p]
     eval caption_label
+    eval y_limits
     eval time_ticks
     plot @shading, \
          for [i = 1:variants] $curves index i - 1 using 1:(form[p] == 0 ? $2 : NaN) with steps lw 3.5 lc rgb offered, \

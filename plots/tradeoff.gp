@@ -1,6 +1,6 @@
 # Measures, such as lost messages, above a measure of the price, such as the confirm latency, with one point for each variant.
 #   entry[], styles       names for the legend; entries after `styles` are grey
-#   panels                their number; 0: the figure is the text in caption[1]
+#   panels                their number
 #   axis[], caption[]     of the price and of each panel
 #   $points               style, and for each measure: value low high; then the size of its mark in each panel
 
@@ -9,26 +9,20 @@ panel = (panels > 2 ? 0.2 : panels == 2 ? 0.28 : 0.36) * smaller(width, 45 * em)
 eval measure_captions
 left = y_ticks + 1.2 * em; right = 1.0 * em; bottom = x_title_height(caption[1]); above = 1.8 * em + caption_extra; gap = 0.7 * em
 top = legend_height + 0.3 * em
-height = top + panels * (above + panel + gap) - gap + bottom
+height = top + panels * (above + panel + gap) - gap + bottom + limits_high(2, panels + 1)
 eval terminal
 entry_colour(i) = i > styles ? pale : colour(i)
 entry_mark(i) = i > styles ? 7 : mark(i)
 set grid lc rgb grid lw 0.6 lt 1
 set multiplot
 eval legend
-if (panels == 0) {
-    x_text = caption[1]; eval x_title
-    unset border; unset tics; unset grid
-    set tmargin at screen 1; set bmargin at screen 0
-    plot [0:1] [0:1] 2
-}
 do for [r = 1:panels] {
-    ceiling = top + r * above + (r - 1) * (panel + gap)
+    ceiling = top + r * above + (r - 1) * (panel + gap) + limits_high(2, r + 1)
     eval place_panel
     x_named = r == panels
     eval axis[1]
     eval axis[r + 1]
-    p = r + 1; eval caption_label
+    p = r + 1; eval caption_label; eval y_limits
     if (r == panels) { x_text = caption[1]; eval x_title }
     c = 3 * r + 2
     plot $points using ($1 == 0 ? to_x($2) : NaN):(to_y(column(c))) with points pt 7 ps 0.6 * size lc rgb pale, \

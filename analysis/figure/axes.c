@@ -48,7 +48,7 @@ static double axis_reach(const struct axis *axis)
 
 static bool axis_is_logarithmic(const struct axis *axis)
 {
-    if (axis->unit == MEASURE_SHARE || axis->smallest <= 0)
+    if (axis->linear || axis->unit == MEASURE_SHARE || axis->smallest <= 0)
         return false;
     /* A few messages must not look like none, but a mean below one message needs no room of its own. */
     double smallest = axis->unit == MEASURE_COUNT ? fmax(axis->smallest, 1) : axis->smallest;

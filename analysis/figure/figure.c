@@ -7,15 +7,14 @@
 #include "analysis/text/severity.h"
 
 const struct figure_kind figure_kinds[] = {
-    {"tradeoff", "the harms that differ: against latency, or in a row for each variant if marks would touch",
-     figure_tradeoff, false},
+    {"tradeoff", "the rows of the scorecard that the answer names, and the expectations", figure_tradeoff, false},
     {"compare", "differences to the first variant, seed by seed, with their intervals", figure_compare, false},
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"detector", "detection time against mistakes, while a timeout varies", figure_detector, false},
     {"failover", "the outages after each fault, and the phases of each failover", figure_failover, true},
     {"availability", "faults and outages over time, with the causes that were proved", figure_availability, true},
-    {"latency", "confirm latency by percentile, up to 99.99 % if there are 10,000 messages", figure_latency, false},
+    {"latency", "latency to the confirm and from end to end, by percentile up to 99.99 %", figure_latency, false},
     {"cdf", "share of confirms within a latency", figure_cdf, false},
     {"timeline", "faults, lost and rejected messages, outages, elections, rates and latency of a run over time",
      figure_timeline, true},
@@ -42,10 +41,8 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
         (result_kind(variant_at(results, 0)->result) == RESULT_LIVE ||
          result_kind(variant_at(results, 0)->result) == RESULT_PREDICTION))
         return figure_kind_find("live");
-    if (tradeoff_has_harm(results))
+    if (results->variants->len > 1)
         return figure_kind_find("tradeoff");
-    if (results->comparisons->len == 1 && results->variants->len > 1)
-        return figure_kind_find("compare");
     return figure_kind_find(results_seeds(results) > 1 ? "seeds" : "timeline");
 }
 

@@ -15,6 +15,7 @@ struct figure_size {
 struct figure_texts {
     char *title, *axes[2]; /* the labels of x and y; NULL: the default */
     GHashTable *labels;    /* name -> text */
+    GHashTable *faults;    /* the same for the faults that the user has neither named nor labelled */
     GPtrArray *variants;   /* their names, in the order of the scenario file */
     GPtrArray *shown;      /* after drawing: the names that the figure has looked up */
     bool labelled[2];      /* ... and whether it has one label for this axis */
@@ -73,8 +74,6 @@ bool variants_all_have(const struct results *results, const char *path);
 const char *figure_measure(const struct results *results, const char *path);
 /* The full paths of the measures of --measure. NULL: one does not exist; an error was printed. */
 GStrv figure_measures_parse(const char *written, bool windowed);
-/* Whether the variants differ in a harm. */
-bool tradeoff_has_harm(const struct results *results);
 
 /* The position of a text in a list, which gets a copy if it lacks the text. */
 guint text_index(GPtrArray *texts, const char *text);
@@ -118,6 +117,7 @@ struct axis {
     bool values;              /* there are some */
     bool arrows[2];           /* it needs room for an arrow below; above */
     guint ticks;              /* about this many fit; 0: four */
+    bool linear;              /* whatever the values are */
     bool rate, bytes;         /* the values are per second; are bytes */
     double factor;            /* from a value to the unit that the user's label names; 0: it names none */
 };
@@ -152,6 +152,11 @@ char *figure_phrase(const struct drawing *drawing, const char *phrase);
 char *measure_words(const struct drawing *drawing, const char *path);
 /* Words for one of these varied keys, such as "detector timeout". The list ends with NULL. */
 char *setting_words(const struct drawing *drawing, const char *const *paths, guint index);
+
+/* ---- fault_labels.c ---- */
+
+/* Lets figure_label() tell the fault of a row of faults.csv in plain words, with its targets if all rows agree. */
+void fault_label_learn(const struct drawing *drawing, const struct csv_row *row);
 
 /* ---- axis_labels.c. The caller frees each char*. ---- */
 
@@ -233,8 +238,6 @@ struct shown_run shown_run_stored(const struct result_variant *variant);
 void shown_runs_tell(struct drawing *drawing, const struct results *results, const struct shown_run *runs);
 /* NAN: this run has no value of the measure. */
 double run_measure(const struct result_variant *variant, const char *path, guint64 seed);
-/* NAN: this run has no value of the harm. */
-double run_harm_amount(const struct result_variant *variant, const struct harm_kind *kind, guint64 seed);
 /* Whether the run has publishes, but none of them asked for a confirm. */
 bool run_lacks_confirms(const struct result_variant *variant, guint64 seed);
 /* Whether a measure is only a lower bound in this run. */
@@ -269,7 +272,19 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
 /* ---- figure_timeline.c ----
  * The data of a timeline figure: the rows, faults and marks of each variant. */
 
-enum { ROW_TIME, ROW_OFFERED, ROW_CONFIRMED, ROW_CONSUMED, ROW_P50, ROW_P99, ROW_WAITING, ROW_DELIVERED, ROW_VALUES };
+enum {
+    ROW_TIME,
+    ROW_OFFERED,
+    ROW_CONFIRMED,
+    ROW_CONSUMED,
+    ROW_P50,
+    ROW_P99,
+    ROW_WAITING,
+    ROW_DELIVERED,
+    ROW_COMPLETION_P50,
+    ROW_COMPLETION_P99,
+    ROW_VALUES,
+};
 
 struct timeline_point {
     double values[ROW_VALUES]; /* NAN: not measured */
@@ -281,7 +296,16 @@ struct timeline_fault {
 };
 
 /* The lines of marks above the curves, the worst harm first. */
-enum mark_lane { LANE_LOST, LANE_UNPROCESSED, LANE_REJECTED, LANE_PUBLISH, LANE_DELIVERY, LANE_ELECTION, LANE_COUNT };
+enum mark_lane {
+    LANE_LOST,
+    LANE_UNDELIVERED, /* messages.lost, which is a part of LANE_LOST, and only in the CSV file */
+    LANE_UNPROCESSED,
+    LANE_REJECTED,
+    LANE_PUBLISH,
+    LANE_DELIVERY,
+    LANE_ELECTION,
+    LANE_COUNT,
+};
 
 struct lane_mark { /* an outage, or the events of one window at the time of the first */
     enum mark_lane lane;
@@ -296,28 +320,31 @@ struct timeline_column {
     guint recorded;   /* bit per lane that the result records */
     bool older;       /* timeline.csv has no marks; `marks` has the outages and failovers of result.json, if any */
     guint censored;        /* bit per lane of outages whose last one was cut short */
-    double lost;      /* according to result.json; NAN: it describes another seed */
+    double lost;      /* the row of the scorecard in this run; NAN: unknown */
+    bool unprocessed; /* some unprocessed messages have no mark as lost ones */
     bool unconfirmed; /* no publish asks for a confirm, so the rows have no rate of confirms */
     double load_end;
     double repair; /* later latencies are only lower bounds; INFINITY: all are exact */
+    double completion_repair; /* the same from end to end */
 };
 
 /* The number in a column of timeline.csv that older results lack. NAN: there is none. */
 double row_added_number(const struct csv_row *row, const char *name);
+const char *row_added_text(const struct csv_row *row, const char *name); /* NULL: there is none */
 /* Adds the marks of a row of timeline.csv. Returns NULL, or why the row is wrong. */
 const char *marks_read(struct timeline_column *column, const struct csv_row *row);
 /* Adds what result.json records about the run of the column, after its rows were read. */
 void marks_complete(struct timeline_column *column, const struct results *results);
 /* Writes the lanes for plots/timeline.gp, and explains them in the caption. `ems` is the width of the figure, in units
  * of the size of its text. Returns the time that is as wide as this unit. */
-double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, double time_max,
-                    double ems);
+double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits,
+                    double time_max, double ems);
 /* The columns of the marks in the CSV file of the figure: their names, and the values of the marks from the index
  * *next until the time `to`. *next advances past them. */
 void marks_table_head(GString *table);
 void marks_table_row(GString *table, const struct timeline_column *column, double to, guint *next);
 
 /* Writes the data for plots/timeline.gp. `columns` has struct timeline_column, in the order of `names`. */
-void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names);
+void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits);
 
 #endif

@@ -75,8 +75,10 @@ static void outages_read(struct lanes *lanes, const struct result_variant *varia
 static const char *fault_row(void *context, const struct csv_row *row)
 {
     struct lanes *lanes = context;
-    if (lanes->run.entry == NULL || g_str_equal(row->texts[FAULTS_VARIANT], lanes->variant))
+    if (lanes->run.entry == NULL || g_str_equal(row->texts[FAULTS_VARIANT], lanes->variant)) {
+        fault_label_learn(lanes->drawing, row);
         lane_bar(lanes, 0, row->texts[FAULTS_FAULT], row->numbers[FAULTS_BEGIN], row->numbers[FAULTS_END]);
+    }
     return NULL;
 }
 

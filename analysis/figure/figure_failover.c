@@ -363,7 +363,7 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     g_autoptr(GString) drawn = g_string_new(NULL);
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     struct failovers failovers = {.drawing = drawing,
-                                  .lanes = {.bars = bars, .causes = causes},
+                                  .lanes = {.drawing = drawing, .bars = bars, .causes = causes},
                                   .rows = rows,
                                   .unreached = unreached,
                                   .crowded = crowded,

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/figure/question.h"
 #include "analysis/measures/latency_bins.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/version.h"
@@ -59,6 +59,7 @@ struct quantile {
 struct latencies {
     struct drawing *drawing;
     const char *kind; /* such as latency.confirm */
+    guint panel, panels; /* from 0; their number */
     struct axis axis;
     GString *curves;
     double share_max, runs;
@@ -68,6 +69,13 @@ struct latencies {
     GArray *samples;             /* struct spot: latencies of the curves at equal distances of shares */
     bool cdf, dotted;            /* the kind of figure; a curve has bounds */
 };
+
+/* The latency of each panel has its own three columns in the CSV file. */
+static void columns_skip(GString *table, guint panels)
+{
+    for (guint i = 0; i < panels; i++)
+        g_string_append(table, ",,,");
+}
 
 static void percentiles_write(struct latencies *latencies, const struct result_variant *variant, guint row)
 {
@@ -81,7 +89,9 @@ static void percentiles_write(struct latencies *latencies, const struct result_v
         table_text(latencies->drawing, variant->name);
         table_position(latencies->drawing, row);
         table_number(latencies->drawing, percentiles[i].share);
+        columns_skip(latencies->drawing->table, latencies->panel);
         table_interval(latencies->drawing, &interval);
+        columns_skip(latencies->drawing->table, latencies->panels - latencies->panel - 1);
         table_row_end(latencies->drawing);
         if (!latencies->cdf || percentiles[i].share <= CDF_SHARE_MAX)
             g_array_append_vals(latencies->marks, &(struct quantile){row, percentiles[i].share, interval, false}, 1);
@@ -134,12 +144,22 @@ static double mark_share(const struct latencies *latencies, guint mark, guint ro
     return 1 - pow(1 - latencies->share_max, 0.05 + 0.87 * place);
 }
 
-static void curve_row_write(GString *table, const char *variant, double share, double latency, bool exact)
+static void curve_row_write(const struct latencies *latencies, const char *variant, double share, double latency, bool exact)
 {
-    char digits[2][G_ASCII_DTOSTR_BUF_SIZE];
+    GString *table = latencies->drawing->table;
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
     csv_append(table, variant);
-    g_string_append_printf(table, ",%s,%s,,%s\n", number_text(share, digits[0]), number_text(latency, digits[1]),
-                           exact ? "" : "inf");
+    g_string_append_printf(table, ",%s", number_text(share, digits));
+    columns_skip(table, latencies->panel);
+    g_string_append_printf(table, ",%s,,%s", number_text(latency, digits), exact ? "" : "inf");
+    columns_skip(table, latencies->panels - latencies->panel - 1);
+    g_string_append_c(table, '\n');
+}
+
+/* The end of the names of the data blocks of the panel. */
+static const char *block_suffix(const struct latencies *latencies)
+{
+    return latencies->panel > 0 ? "2" : "";
 }
 
 /* The curve replaces the percentiles of its variant. Its last mark is the maximum, if the axis of shares reaches it. */
@@ -164,7 +184,7 @@ static void curve_write(struct latencies *latencies, const struct result_variant
         seen += bin.count;
         end = bin.to;
         corner_write(latencies, row, seen / total, end, exact);
-        curve_row_write(latencies->drawing->table, variant->name, seen / total, end, exact);
+        curve_row_write(latencies, variant->name, seen / total, end, exact);
         for (; (sample + 0.5) / CURVE_SAMPLES * total <= seen; sample++)
             g_array_append_vals(latencies->samples, &(struct spot){end, (sample + 0.5) / CURVE_SAMPLES, row}, 1);
         for (; mark < CURVE_MARKS && mark_share(latencies, mark, row, rows) * total <= seen; mark++)
@@ -234,14 +254,18 @@ static int curves_write(struct latencies *latencies, const struct results *resul
         if (latencies->total == 0 && row_has_marks(latencies, i + 1))
             g_ptr_array_add(without, variant->label);
     }
-    list_note(drawing, "Never arrived", gone);
-    list_note(drawing, "Still waiting at the end", waiting);
+    static const char *const leads[][2] = {{"Never arrived", "Still waiting at the end"},
+        {"Never confirmed", "Not yet confirmed at the end"}, {"Never processed", "Not yet processed at the end"}};
+    const char *const *lead = leads[latencies->panels > 1 ? 1 + latencies->panel : 0];
+    list_note(drawing, lead[0], gone);
+    list_note(drawing, lead[1], waiting);
     g_autofree char *lacking = figure_list(drawing, without);
     if (without->len > 0 && latencies->runs > 0)
         figure_note(drawing, "There is no histogram for %s.", lacking);
-    caption_write(latencies, without->len);
-    g_string_append_printf(drawing->script, "curved = %d\n$curves << END_OF_DATA\n0 0 1 0\n%sEND_OF_DATA\n",
-                           latencies->curves->len > 0, latencies->curves->str);
+    if (latencies->panel == 0)
+        caption_write(latencies, without->len);
+    g_string_append_printf(drawing->script, "curved = %d\n$curves%s << END_OF_DATA\n0 0 1 0\n%sEND_OF_DATA\n",
+                           latencies->curves->len > 0, block_suffix(latencies), latencies->curves->str);
     return EXIT_HELD;
 }
 
@@ -260,9 +284,9 @@ static void marks_write(struct latencies *latencies)
         g_array_append_val(spots, spot);
     }
     drawing->bounded = latencies->axis.arrows[1];
-    drawing->dotted = latencies->dotted;
+    drawing->dotted = drawing->dotted || latencies->dotted;
     drawing->bare = drawing->bare && latencies->curves->len == 0;
-    g_string_append(drawing->script, "$marks << END_OF_DATA\n0 0 1 1 1 1\n");
+    g_string_append_printf(drawing->script, "$marks%s << END_OF_DATA\n0 0 1 1 1 1\n", block_suffix(latencies));
     for (guint i = 0; i < latencies->marks->len; i++) {
         table_position(drawing, marks[i].row);
         script_number(drawing->script, marks[i].share);
@@ -305,17 +329,27 @@ static void axes_write(struct latencies *latencies, char letter)
     struct drawing *drawing = latencies->drawing;
     bool cdf = letter == 'x';
     const char *words = figure_label(drawing, cdf ? "share of messages" : "percentile");
-    script_take(drawing->script, cdf ? "x_text" : "y_text",
-                measure_title(drawing, letter, latencies->kind, &latencies->axis));
+    g_autofree char *caption = g_strdup_printf("caption[%u]", latencies->panel + 1);
+    script_take(drawing->script, cdf ? "x_text" : caption, measure_title(drawing, letter, latencies->kind, &latencies->axis));
     script_take(drawing->script, cdf ? "y_text" : "x_text", axis_label(drawing, cdf ? 'y' : 'x', words, "%"));
-    script_number(g_string_append(drawing->script, "share_max = "), latencies->share_max);
-    script_axis(g_string_append(drawing->script, "\naxis = "), letter, &latencies->axis);
+    g_string_append_printf(drawing->script, "share_max%s = ", block_suffix(latencies));
+    script_number(drawing->script, latencies->share_max);
+    g_string_append_printf(drawing->script, "\naxis[%u] = ", latencies->panel + 1);
+    script_axis(drawing->script, letter, &latencies->axis);
 }
 
-static int latencies_draw(struct drawing *drawing, const struct results *results, char letter)
+static void percentile_limits_draw(struct latencies *latencies, const struct results *results)
+{
+    g_autoptr(GArray) limits = limits_read(results);
+    for (size_t i = 0; i < G_N_ELEMENTS(percentiles); i++) {
+        g_autofree char *path = g_strdup_printf("%s.%s", latencies->kind, percentiles[i].name);
+        limits_draw(latencies->drawing, limits, latencies->panel + 1, path, &latencies->axis);
+    }
+}
+
+static int panel_draw(struct drawing *drawing, const struct results *results, char letter, const char *measure, guint panel, guint panels)
 {
     enum { VARIANTS_MAX = 8 };
-    const char *measure = drawing->measures != NULL ? drawing->measures[0] : "latency.confirm.p99";
     const char *dot = strrchr(measure, '.');
     g_autofree char *kind = g_strndup(measure, dot != NULL ? (gsize)(dot - measure) : strlen(measure));
     g_autofree char *median = g_strconcat(kind, ".p50", NULL);
@@ -325,7 +359,7 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct quantile));
     g_autoptr(GArray) samples = g_array_new(FALSE, FALSE, sizeof(struct spot));
     struct latencies latencies = {.drawing = drawing,
-                                  .kind = kind,
+                                  .kind = kind, .panel = panel, .panels = panels,
                                   .axis = {.unit = MEASURE_SECONDS, .ticks = 7},
                                   .curves = curves,
                                   .share_max = 0.9,
@@ -340,19 +374,21 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
                       results->variants->len, VARIANTS_MAX);
         return EXIT_USAGE;
     }
-    table_begin(drawing, "percentiles", "variant,share,latency,low,high");
+    g_string_append_printf(drawing->script, "$percentiles%s << END_OF_DATA\n", block_suffix(&latencies));
     for (guint i = 0; i < results->variants->len; i++) {
         percentiles_write(&latencies, variant_at(results, i), i + 1);
         g_ptr_array_add(names, variant_at(results, i)->label);
     }
     table_end(drawing);
-    if (marks->len == 0) {
+    if (marks->len == 0 && panel == 0) {
         figure_refuse(drawing, "the results have no percentiles of %s. Latencies are, for example, --measure %s", kind,
                       "confirm.p99 or --measure delivery.p99");
         return EXIT_USAGE;
     }
     missing_note(drawing, results, median);
     int status = curves_write(&latencies, results);
+    if (!latencies.cdf)
+        percentile_limits_draw(&latencies, results);
     marks_write(&latencies);
     script_names(drawing, "entry", names);
     script_styles(drawing, results, names);
@@ -362,6 +398,24 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
     for (size_t i = 0; i < G_N_ELEMENTS(percentiles) && !latencies.cdf; i++)
         if (g_str_has_suffix(measure, percentiles[i].name) && percentiles[i].share > latencies.share_max)
             figure_note(drawing, "There are too few messages for higher percentiles.");
+    return status;
+}
+
+/* A label of the user for the axis of latencies is about one of them, so the figure then shows only the first. */
+static int latencies_draw(struct drawing *drawing, const struct results *results, char letter)
+{
+    const char *measures[] = {score_rows[SCORE_CONFIRM_MEDIAN].path, score_rows[SCORE_END_TO_END_MEDIAN].path};
+    bool confirms = any_variant_has(results, measures[0]), bounded = false;
+    bool single = letter == 'x' || drawing->measures != NULL || (drawing->texts != NULL && drawing->texts->axes[1] != NULL);
+    guint panels = !single && confirms && any_variant_has(results, measures[1]) ? 2 : 1;
+    int status = EXIT_HELD;
+    measures[0] = drawing->measures != NULL ? drawing->measures[0] : measures[!confirms];
+    g_string_append_printf(drawing->script, "panels = %u; array axis[panels]; array caption[panels]\n", panels);
+    g_string_append_printf(drawing->table, "variant,share,latency,low,high%s\n", panels > 1 ? ",completion,completion.low,completion.high" : "");
+    for (guint panel = 0; panel < panels && status == EXIT_HELD; panel++) {
+        status = panel_draw(drawing, results, letter, measures[panel], panel, panels);
+        drawing->bounded = bounded = bounded || drawing->bounded;
+    }
     return status;
 }
 

@@ -2,12 +2,12 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "analysis/figure/question.h"
 #include "analysis/figure/swept.h"
 #include "analysis/measures/comparison.h"
 #include "analysis/result/result.h"
 #include "analysis/text/say.h"
 
-#define PANELS_MAX 4
 #define ROWS_MAX 50 /* of all panels together: a page */
 
 static int not_measured(const struct drawing *drawing, const char *path)
@@ -46,17 +46,6 @@ static guint panels_fitting(const struct drawing *drawing, guint rows, guint wan
 }
 
 /* ---- compare ---- */
-
-static const char *const compare_paths[] = {"messages.lost",
-                                            "messages.missing",
-                                            "messages.duplicated",
-                                            "outage.publish.longest",
-                                            "latency.confirm.p50",
-                                            "latency.confirm.p99",
-                                            "outage.delivery.longest",
-                                            "latency.completion.p99",
-                                            "cost.frames_per_message",
-                                            NULL};
 
 struct difference {
     const char *path, *variant;
@@ -159,23 +148,17 @@ static struct axis differences_axis(const GArray *differences, const char *path,
     return axis;
 }
 
-/* Measures without any difference are omitted, unless --measure names them. */
-static GPtrArray *compare_choose(const struct drawing *drawing, const struct results *results,
-                                 const GArray *differences, const GPtrArray *names)
+/* Adds the differences of a measure that the comparison has not tested. Returns whether there are any. */
+static bool differences_extend(GArray *differences, const struct results *results, const char *stored, const char *path)
 {
-    GPtrArray *chosen = g_ptr_array_new();
-    for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
-        g_ptr_array_add(chosen, drawing->measures[i]);
-    for (guint i = 0; drawing->measures == NULL && compare_paths[i] != NULL && chosen->len < PANELS_MAX; i++) {
-        const char *path = figure_measure(results, compare_paths[i]);
-        struct axis axis = differences_axis(differences, path, names);
-        bool repeats = i == 1 && chosen->len == 1; /* all missing messages are usually lost ones */
-        if (axis.values && axis.smallest > 0 && !repeats)
-            g_ptr_array_add(chosen, (char *)(guintptr)path);
+    guint known = differences->len;
+    for (guint i = 0; i < results->variants->len; i++) {
+        const char *name = variant_at(results, i)->name;
+        if (!g_str_equal(name, stored) && difference_find(differences, path, name).path == NULL &&
+            g_hash_table_contains(variant_at(results, i)->measures, path))
+            g_array_append_vals(differences, &(struct difference){.path = path, .variant = name}, 1);
     }
-    if (chosen->len == 0)
-        g_ptr_array_add(chosen, (char *)(guintptr)compare_paths[0]);
-    return chosen;
+    return differences->len > known;
 }
 
 static int compare_panel(struct drawing *drawing, const GArray *differences, const char *base, const char *path,
@@ -218,29 +201,37 @@ int figure_compare(struct drawing *drawing, const struct results *results)
         return EXIT_USAGE;
     }
     g_autoptr(GArray) differences = differences_read(comparison);
-    double tests = g_str_equal(base, stored) ? field_number(comparison, "differences_tested")
-                                             : differences_rebase(differences, results, stored, base);
-    g_autoptr(GPtrArray) paths = compare_choose(drawing, results, differences, names);
-    guint panels = panels_fitting(drawing, names->len, paths->len);
+    g_autoptr(GPtrArray) paths = question_paths(drawing, results);
+    bool retested = !g_str_equal(base, stored);
+    for (guint i = 0; i < paths->len && variant_find(results, base) != NULL; i++)
+        retested |= differences_extend(differences, results, stored, paths->pdata[i]);
+    double tests = retested ? differences_rebase(differences, results, stored, base) : field_number(comparison, "differences_tested");
+    g_autoptr(GPtrArray) chosen = g_ptr_array_new();
+    for (guint i = 0; i < paths->len; i++)
+        if (drawing->measures != NULL || differences_axis(differences, paths->pdata[i], names).values)
+            g_ptr_array_add(chosen, paths->pdata[i]);
+    if (chosen->len == 0)
+        return not_measured(drawing, paths->pdata[0]);
+    guint panels = panels_fitting(drawing, names->len, chosen->len);
     if (panels == 0)
         return EXIT_USAGE;
     panels_begin(drawing, panels, names);
     g_autofree char *heading = g_strconcat("difference to ", figure_label(drawing, base), NULL);
     script_take(drawing->script, "heading", g_strdup(figure_label(drawing, heading)));
     for (guint i = 0; i < panels; i++) {
-        struct axis axis = differences_axis(differences, paths->pdata[i], names);
-        panel_axis(drawing, i, panels, paths->pdata[i], &axis);
-        missing_note(drawing, results, paths->pdata[i]);
+        struct axis axis = differences_axis(differences, chosen->pdata[i], names);
+        panel_axis(drawing, i, panels, chosen->pdata[i], &axis);
+        missing_note(drawing, results, chosen->pdata[i]);
     }
     int status = EXIT_HELD;
     table_begin(drawing, "differences", "measure,variant,to,difference,low,high,significant");
     for (guint i = 0; i < panels && status == EXIT_HELD; i++)
-        status = compare_panel(drawing, differences, base, paths->pdata[i], names);
+        status = compare_panel(drawing, differences, base, chosen->pdata[i], names);
     table_end(drawing);
     compare_tell(drawing, results, tests);
     bool medians = false;
     for (guint i = 0; i < panels; i++)
-        medians = medians || g_regex_match_simple("\\.p[0-9]+$", paths->pdata[i], G_REGEX_RAW, 0);
+        medians = medians || g_regex_match_simple("\\.p[0-9]+$", chosen->pdata[i], G_REGEX_RAW, 0);
     if (medians && results_seeds(results) > 1 && field(comparison, "runs_for_medians") != NULL)
         figure_note(drawing, "A percentile needs at least %s runs to be significant.",
                     field_text(comparison, "runs_for_medians"));
@@ -248,11 +239,6 @@ int figure_compare(struct drawing *drawing, const struct results *results)
 }
 
 /* ---- seeds ---- */
-
-static const char *const seeds_paths[] = {"messages.lost",          "messages.missing",
-                                          "messages.duplicated",    "outage.publish.longest",
-                                          "latency.confirm.p99",    "outage.delivery.longest",
-                                          "latency.completion.p99", NULL};
 
 static struct axis seeds_axis(const struct results *results, const char *path)
 {
@@ -268,24 +254,6 @@ static struct axis seeds_axis(const struct results *results, const char *path)
         axis.arrows[1] = axis.arrows[1] || interval.range.censored != 0;
     }
     return axis;
-}
-
-/* Measures with the same value in all runs are omitted, unless --measure names them. */
-static GPtrArray *seeds_choose(const struct drawing *drawing, const struct results *results)
-{
-    GPtrArray *chosen = g_ptr_array_new();
-    for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
-        g_ptr_array_add(chosen, drawing->measures[i]);
-    for (guint i = 0; drawing->measures == NULL && seeds_paths[i] != NULL && chosen->len < 3; i++) {
-        const char *path = figure_measure(results, seeds_paths[i]);
-        struct axis axis = seeds_axis(results, path);
-        bool repeats = i == 1 && chosen->len == 1;
-        if (axis.values && axis.most > axis.least && !repeats)
-            g_ptr_array_add(chosen, (char *)(guintptr)path);
-    }
-    if (chosen->len == 0)
-        g_ptr_array_add(chosen, (char *)(guintptr) "latency.confirm.p99");
-    return chosen;
 }
 
 static void seeds_panel(struct drawing *drawing, const struct results *results, guint panel, const char *path)
@@ -329,7 +297,8 @@ static void seeds_centres(struct drawing *drawing, const struct results *results
 
 int figure_seeds(struct drawing *drawing, const struct results *results)
 {
-    g_autoptr(GPtrArray) paths = seeds_choose(drawing, results);
+    g_autoptr(GPtrArray) paths = question_paths(drawing, results);
+    g_autoptr(GArray) limits = limits_read(results);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     for (guint i = 0; i < results->variants->len; i++)
         g_ptr_array_add(names, variant_at(results, i)->label);
@@ -341,6 +310,7 @@ int figure_seeds(struct drawing *drawing, const struct results *results)
         struct axis axis = seeds_axis(results, paths->pdata[i]);
         if (!axis.values)
             return not_measured(drawing, paths->pdata[i]);
+        limits_draw(drawing, limits, i + 1, paths->pdata[i], &axis);
         panel_axis(drawing, i, panels, paths->pdata[i], &axis);
         missing_note(drawing, results, paths->pdata[i]);
     }
@@ -355,5 +325,6 @@ int figure_seeds(struct drawing *drawing, const struct results *results)
                             : "Each value is that of one run, so it has no interval.";
     g_string_append(drawing->caption, marks);
     figure_note(drawing, "%s", marks);
+    limits_note(drawing, limits);
     return EXIT_HELD;
 }

@@ -2,22 +2,13 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "analysis/figure/question.h"
 #include "analysis/figure/swept.h"
 #include "analysis/measures/comparison.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
 
 #define PANELS_OF_PAGE 12
-#define PANELS_MAX 3
-
-static const char *const sweep_paths[] = {"messages.lost",
-                                          "messages.duplicated",
-                                          "outage.publish.longest",
-                                          "latency.confirm.p99",
-                                          "latency.completion.p99",
-                                          "outage.delivery.longest",
-                                          "cost.frames_per_message",
-                                          NULL};
 
 static const struct swept_point *point_at(const struct swept *swept, guint index)
 {
@@ -158,22 +149,6 @@ static struct axis sweep_axis(const struct results *results, const char *path)
     return axis;
 }
 
-/* Measures that the parameters do not change are omitted, unless --measure names them. */
-static GPtrArray *sweep_choose(const struct drawing *drawing, const struct results *results)
-{
-    GPtrArray *chosen = g_ptr_array_new();
-    for (guint i = 0; drawing->measures != NULL && drawing->measures[i] != NULL; i++)
-        g_ptr_array_add(chosen, drawing->measures[i]);
-    for (guint i = 0; drawing->measures == NULL && sweep_paths[i] != NULL && chosen->len < PANELS_MAX; i++) {
-        const char *path = figure_measure(results, sweep_paths[i]);
-        if (results_differ(results, path))
-            g_ptr_array_add(chosen, (char *)(guintptr)path);
-    }
-    if (chosen->len == 0)
-        g_ptr_array_add(chosen, (char *)(guintptr)sweep_paths[0]);
-    return chosen;
-}
-
 struct estimates { /* by measure, then by point */
     struct interval *intervals;
     double *p_values; /* of differences, corrected */
@@ -192,10 +167,27 @@ static void estimates_fill(const struct estimates *estimates, const struct swept
     statistics_holm(estimates->p_values, paths->len * points);
 }
 
+static void worst_write(GString *data, const struct swept *swept, guint panel, const char *path, struct axis *axis)
+{
+    for (guint i = 0; i < swept->points->len; i++) {
+        const struct swept_point *point = point_at(swept, i);
+        struct score score = variant_score(point->variant, path);
+        if (!worst_is_apart(&score))
+            continue;
+        axis_value(axis, score.worst);
+        g_string_append_printf(data, "%u %u ", panel * swept->facets->len + point->facet + 1, point->line + 1);
+        script_number(data, point->place);
+        script_number(data, score.worst);
+        g_string_append_c(data, '\n');
+    }
+}
+
 static bool axes_write(struct drawing *drawing, const struct swept *swept, const GPtrArray *paths,
                        const struct interval *intervals)
 {
     g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
+    g_autoptr(GArray) limits = limits_read(swept->results);
+    g_autoptr(GString) worst = g_string_new(NULL);
     g_string_append_printf(drawing->script, "panels = %u\narray axis[panels]\narray caption[panels]\n", paths->len);
     for (guint panel = 0; panel < paths->len; panel++) {
         struct axis axis = {.unit = measure_unit_at(paths->pdata[panel])};
@@ -207,6 +199,8 @@ static bool axes_write(struct drawing *drawing, const struct swept *swept, const
         }
         if (base != NULL)
             axis.smallest = 0; /* linear: a difference near 0 is noise, and needs no room */
+        else if (limits_draw(drawing, limits, panel + 1, paths->pdata[panel], &axis))
+            worst_write(worst, swept, panel, paths->pdata[panel], &axis);
         g_autofree char *name = measure_title(drawing, paths->len == 1 ? 'y' : 0, paths->pdata[panel], &axis);
         g_autofree char *title = base != NULL ? g_strdup_printf("%s, difference to %s", name, base) : g_strdup(name);
         g_string_append_printf(drawing->script, "caption[%u] = ", panel + 1);
@@ -215,6 +209,11 @@ static bool axes_write(struct drawing *drawing, const struct swept *swept, const
         script_axis(drawing->script, 'y', &axis);
         missing_note(drawing, swept->results, paths->pdata[panel]);
     }
+    g_string_append_printf(drawing->script, "$worst << END_OF_DATA\n0 0 0 1\n%sEND_OF_DATA\n", worst->str);
+    if (worst->len > 0)
+        figure_note(drawing, WORST_RUN_NOTE);
+    if (base == NULL)
+        limits_note(drawing, limits);
     return true;
 }
 
@@ -278,7 +277,7 @@ static int sweep_draw(struct drawing *drawing, const struct results *results, en
     int status = EXIT_USAGE;
     drawing->layout = "sweep";
     if (swept_begin(&swept, drawing, results, style)) {
-        g_autoptr(GPtrArray) paths = sweep_choose(drawing, results);
+        g_autoptr(GPtrArray) paths = question_paths(drawing, results);
         if (drawing->measures == NULL && style == SWEPT_DIFFERENCES)
             unknown_panels_remove(&swept, paths);
         if (drawing->measures == NULL) /* they fit on a page */

@@ -1,6 +1,6 @@
-/* The figure of runs over time. It reads the windows and the faults of each variant; timeline_marks.c draws the lanes
+/* The figure of runs over time. It reads the windows and the faults of each variant; timeline_lanes.c draws the lanes
  * at the top, and timeline_curves.c the panels below them. */
-#include "analysis/figure/figure.h"
+#include "analysis/figure/question.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -28,6 +28,7 @@ static void column_free(gpointer data)
 }
 
 struct timeline_reading {
+    const struct drawing *drawing;
     GPtrArray *columns;
     const char *directory;
     GStrv only; /* NULL: all variants */
@@ -72,6 +73,8 @@ static const char *timeline_row(void *context, const struct csv_row *row)
         return NULL;
     memcpy(point.values, &row->numbers[TIMELINE_NUMBERS], ROW_DELIVERED * sizeof *point.values);
     point.values[ROW_DELIVERED] = row_added_number(row, "delivered");
+    point.values[ROW_COMPLETION_P50] = row_added_number(row, "completion_p50");
+    point.values[ROW_COMPLETION_P99] = row_added_number(row, "completion_p99");
     struct timeline_column *column = column_make(reading, row->texts[TIMELINE_VARIANT]);
     GArray *rows = column->rows;
     double time = point.values[ROW_TIME];
@@ -93,6 +96,7 @@ static const char *faults_row(void *context, const struct csv_row *row)
                                    .begin = row->numbers[FAULTS_BEGIN],
                                    .end = row->numbers[FAULTS_END]};
     g_array_append_val(column->faults, fault);
+    fault_label_learn(reading->drawing, row);
     return NULL;
 }
 
@@ -112,6 +116,13 @@ static char *column_name(const GPtrArray *columns, const struct timeline_column 
     return same > 1 ? g_strdup_printf("%s: %s", directory, column->variant) : g_strdup(column->variant);
 }
 
+static void cells_write(GString *table, const struct timeline_point *row, guint first, guint last)
+{
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
+    for (guint value = first; value <= last; value++)
+        g_string_append_printf(table, ",%s", isnan(row->values[value]) ? "" : number_text(row->values[value], digits));
+}
+
 /* The rows of timeline.csv, for the CSV file of the figure. */
 static void table_points(GString *table, const GPtrArray *columns)
 {
@@ -121,52 +132,28 @@ static void table_points(GString *table, const GPtrArray *columns)
         marks = marks || !((const struct timeline_column *)columns->pdata[i])->older;
     if (marks)
         marks_table_head(g_string_append(table, ",delivered"));
-    g_string_append_c(table, '\n');
+    g_string_append(table, marks ? ",completion_p50,completion_p99\n" : "\n");
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
         const struct timeline_point *rows = &g_array_index(column->rows, struct timeline_point, 0);
         guint next_mark = 0;
         for (guint row = 0; row < column->rows->len; row++) {
             csv_append(table, column->variant);
-            for (guint value = 0; value < (marks ? ROW_VALUES : ROW_DELIVERED); value++) {
-                double number = rows[row].values[value];
-                char digits[G_ASCII_DTOSTR_BUF_SIZE];
-                g_string_append_printf(table, ",%s",
-                                       isnan(number) ? "" : g_ascii_formatd(digits, sizeof digits, "%.9g", number));
-            }
+            cells_write(table, &rows[row], ROW_TIME, marks ? ROW_DELIVERED : ROW_WAITING);
             double end = row + 1 < column->rows->len ? rows[row + 1].values[ROW_TIME] : INFINITY;
-            if (marks)
+            if (marks) {
                 marks_table_row(table, column, end, &next_mark);
+                cells_write(table, &rows[row], ROW_COMPLETION_P50, ROW_COMPLETION_P99);
+            }
             g_string_append_c(table, '\n');
         }
-    }
-}
-
-/* timeline.csv has no times for some losses. Without a note, the run would seem to have lost nothing. */
-static void losses_note(struct drawing *drawing, const struct results *results, bool older)
-{
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        bool has_lane = g_str_equal(kind->key, "lost") || (!older && g_str_equal(kind->key, "lost_after_delivery"));
-        if (has_lane || (kind->severity != SEVERITY_LOST && !g_str_equal(kind->key, "expired")))
-            continue;
-        g_autoptr(GPtrArray) counts = g_ptr_array_new_with_free_func(g_free);
-        for (guint i = 0; i < results->variants->len; i++) {
-            const struct result_variant *variant = variant_at(results, i);
-            double amount = run_harm_amount(variant, kind, shown_run_of(results, variant).seed);
-            g_autofree char *count = harm_amount_words(kind, amount), *name = figure_phrase(drawing, variant->label);
-            if (amount > 0)
-                g_ptr_array_add(counts, g_strconcat(count, results->variants->len > 1 ? " with " : NULL, name, NULL));
-        }
-        g_autofree char *list = list_words(counts);
-        if (counts->len > 0)
-            figure_note(drawing, "%s: %s (times not recorded).", kind->sentence, list);
     }
 }
 
 int figure_timeline(struct drawing *drawing, const struct results *results)
 {
     g_autoptr(GPtrArray) columns = g_ptr_array_new_with_free_func(column_free);
-    struct timeline_reading reading = {.columns = columns, .only = results->only};
+    struct timeline_reading reading = {.drawing = drawing, .columns = columns, .only = results->only};
     int status = EXIT_HELD;
     for (guint i = 0; i < results->directories->len && status == EXIT_HELD; i++) {
         reading.directory = results->directories->pdata[i];
@@ -188,19 +175,18 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
         return EXIT_USAGE;
     }
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
-    bool older = false;
     for (guint i = 0; i < columns->len; i++) {
         marks_complete(columns->pdata[i], results);
-        older = older || ((const struct timeline_column *)columns->pdata[i])->older;
         g_ptr_array_add(names, column_name(columns, columns->pdata[i]));
     }
-    losses_note(drawing, results, older);
+    g_autoptr(GArray) limits = limits_read(results);
     script_styles(drawing, results, names);
-    timeline_script(drawing, columns, names);
+    timeline_script(drawing, columns, names, limits);
     table_points(drawing->table, columns);
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     for (guint i = 0; i < results->variants->len; i++)
         runs[i] = shown_run_of(results, variant_at(results, i));
     shown_runs_tell(drawing, results, runs);
+    limits_note(drawing, limits);
     return EXIT_HELD;
 }

@@ -1,9 +1,9 @@
 /* Writes the gnuplot data with which `crashq plot` shows a result of `crashq tune`, the search for the best settings.
  * The figure has the optimised measure of each tried combination of settings (candidate), in the order of their
- * rank. */
+ * rank. Below it, rows of the scorecard compare the winner with the present settings. */
 #include <math.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/figure/question.h"
 
 enum { CANDIDATES_MAX = 20 };
 
@@ -51,6 +51,28 @@ static void heading_write(struct drawing *drawing, const GPtrArray *keys)
     script_take(drawing->script, "heading", axis_label(drawing, 'y', heading->str, ""));
 }
 
+static void winner_write(struct drawing *drawing, struct json_object *winner, const char *tuned, GArray *limits)
+{
+    const struct scorecard cards[] = {scorecard_read(winner), scorecard_read(field(winner, "present"))};
+    g_autoptr(GPtrArray) named = answer_paths(cards, G_N_ELEMENTS(cards), limits), paths = g_ptr_array_new();
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GArray) scores = g_array_new(FALSE, FALSE, sizeof(struct score));
+    text_index(names, "winner");
+    text_index(names, "present settings");
+    for (guint i = 0; i < named->len; i++) {
+        const struct score_row *row = score_row_at(named->pdata[i]);
+        if (row == NULL || g_str_equal(row->path, tuned) || isnan(cards->scores[row - score_rows].value.centre))
+            continue;
+        g_ptr_array_add(paths, named->pdata[i]);
+        for (size_t card = 0; card < G_N_ELEMENTS(cards); card++)
+            g_array_append_val(scores, cards[card].scores[row - score_rows]);
+    }
+    if (paths->len > 0)
+        score_panels_write(drawing, names, paths, &g_array_index(scores, struct score, 0), limits, false);
+    else
+        g_string_append(drawing->script, "panels = 0\n");
+}
+
 int figure_tune(struct drawing *drawing, const struct results *results)
 {
     struct json_object *result = results->trees->pdata[0], *winner = field(result, "winner");
@@ -89,8 +111,12 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     script_names(drawing, "remark", remarks);
     script_names(drawing, "entry", outcomes);
     heading_write(drawing, keys);
+    g_autoptr(GArray) limits = limits_read(results);
+    limits_draw(drawing, limits, 0, path, &ranking.axis);
+    winner_write(drawing, winner, path, limits);
+    limits_note(drawing, limits);
     script_take(drawing->script, "x_text", measure_title(drawing, 'x', path, &ranking.axis));
-    g_string_append_printf(drawing->script, "tested = %u\naxis = ", tested);
+    g_string_append_printf(drawing->script, "tested = %u\ntuned_axis = ", tested);
     script_axis(drawing->script, 'x', &ranking.axis);
     if (count > CANDIDATES_MAX)
         figure_note(drawing, "The figure shows the first %d of %u candidates.", CANDIDATES_MAX, count);

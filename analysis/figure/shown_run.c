@@ -2,8 +2,7 @@
  * each variant (a named configuration), but such a figure shows only one run of each variant. */
 #include <math.h>
 
-#include "analysis/figure/figure.h"
-#include "analysis/text/severity.h"
+#include "analysis/figure/question.h"
 
 struct shown_run shown_run_stored(const struct result_variant *variant)
 {
@@ -41,33 +40,17 @@ struct shown_run shown_run_of(const struct results *results, const struct result
     return run;
 }
 
-/* One run can mislead, so the figure says how many runs had the worst harm of a variant, unless all had it. */
+/* One run can mislead, so the figure says how many runs of a variant lost messages, unless all or none did. */
 static void standing_tell(struct drawing *drawing, const struct result_variant *variant, guint64 seed, bool named)
 {
-    const struct harm_kind *worst = NULL;
-    guint harmed = 0, all = 0;
-    bool shown = false;
-    for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
-        const GArray *runs = kind->path != NULL ? g_hash_table_lookup(variant->measures, kind->path) : NULL;
-        guint hits = 0;
-        bool here = false;
-        for (guint i = 0; runs != NULL && i < runs->len; i++) {
-            const struct run_value *run = &g_array_index(runs, struct run_value, i);
-            hits += run->value > 0;
-            here = here || (run->value > 0 && run->seed == seed);
-        }
-        if (hits == 0 || (worst != NULL && kind->severity <= worst->severity))
-            continue;
-        worst = kind;
-        harmed = hits;
-        all = runs->len;
-        shown = here;
-    }
-    if (harmed == all)
+    const char *path = score_rows[SCORE_LOST].path;
+    struct score lost = variant_score(variant, path);
+    if (lost.hits == 0 || lost.hits == (double)lost.value.count)
         return;
     g_autofree char *of = g_strconcat(named ? " of " : "", named ? figure_label(drawing, variant->label) : "", NULL);
-    g_autofree char *text = g_strdup_printf("%s in %u of the %u runs%s, %s this one.", worst->sentence, harmed, all, of,
-                                            shown ? "including" : "but not in");
+    g_autofree char *text =
+        g_strdup_printf("Messages were lost in %.0f of the %zu runs%s, %s this one.", lost.hits, lost.value.count, of,
+                        run_measure(variant, path, seed) > 0 ? "including" : "but not in");
     figure_note(drawing, "%s", text);
     g_string_append_printf(drawing->caption, " %s", text);
 }
@@ -111,22 +94,6 @@ double run_measure(const struct result_variant *variant, const char *path, guint
         if (g_array_index(values, struct run_value, i).seed == seed)
             return g_array_index(values, struct run_value, i).value;
     return NAN;
-}
-
-struct variant_run {
-    const struct result_variant *variant;
-    guint64 seed;
-};
-
-static double variant_run_read(const void *source, const char *path)
-{
-    const struct variant_run *run = source;
-    return run_measure(run->variant, path, run->seed);
-}
-
-double run_harm_amount(const struct result_variant *variant, const struct harm_kind *kind, guint64 seed)
-{
-    return harm_amount(kind, variant_run_read, &(struct variant_run){variant, seed});
 }
 
 /* The error rate covers only the publishes that asked for a confirm. */

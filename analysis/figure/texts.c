@@ -5,6 +5,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/text/say.h"
+#include "analysis/text/score_rows.h"
 #include "analysis/text/severity.h"
 #include "sim/scenario/stored_tree.h"
 
@@ -14,6 +15,7 @@ struct figure_texts *figure_texts_new(void)
 {
     struct figure_texts *texts = g_new0(struct figure_texts, 1);
     texts->labels = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    texts->faults = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     texts->shown = g_ptr_array_new_with_free_func(g_free);
     texts->variants = g_ptr_array_new_with_free_func(g_free);
     return texts;
@@ -27,6 +29,7 @@ void figure_texts_free(struct figure_texts *texts)
     g_free(texts->axes[0]);
     g_free(texts->axes[1]);
     g_hash_table_unref(texts->labels);
+    g_hash_table_unref(texts->faults);
     g_ptr_array_unref(texts->shown);
     g_ptr_array_unref(texts->variants);
     g_free(texts);
@@ -85,13 +88,14 @@ bool figure_label_is_known(const struct figure_texts *texts, const char *name)
            g_ptr_array_find_with_equal_func(texts->shown, name, g_str_equal, NULL);
 }
 
-/* NULL: the user has no label for it. */
+/* NULL: there is no label for it. */
 static const char *label_find(const struct drawing *drawing, const char *name)
 {
     if (drawing->texts == NULL || *name == '\0')
         return NULL;
     text_index(drawing->texts->shown, name);
-    return g_hash_table_lookup(drawing->texts->labels, name);
+    const char *label = g_hash_table_lookup(drawing->texts->labels, name);
+    return label != NULL ? label : g_hash_table_lookup(drawing->texts->faults, name);
 }
 
 const char *figure_label(const struct drawing *drawing, const char *name)
@@ -180,6 +184,17 @@ static GStrv subject_split(const char *path)
     return g_strv_length(parts) == 3 ? g_steal_pointer(&parts) : NULL;
 }
 
+/* The name in the scorecard, with the noun that an axis needs. The caller frees it. */
+static char *row_words(const struct score_row *row)
+{
+    bool adjective = row->shown != SHOWN_AS_WHOLE && strchr(row->name, ' ') == NULL;
+    return g_strconcat(row->name,
+                       g_str_has_prefix(row->path, "latency.") ? " latency"
+                       : adjective                             ? " messages"
+                                                               : "",
+                       NULL);
+}
+
 char *measure_words(const struct drawing *drawing, const char *path)
 {
     g_autofree char *name = measure_name(path);
@@ -190,12 +205,15 @@ char *measure_words(const struct drawing *drawing, const char *path)
     g_autofree char *own = NULL;
     if (subject != NULL)
         own = measure_words(drawing, subject[2]);
+    else if (score_row_at(path) != NULL)
+        own = row_words(score_row_at(path));
     else if (g_str_equal(name, path) && strchr(path, ' ') == NULL)
         own = path_words(path, measure_wordings);
     else /* an axis needs the word "messages", which a row of a table leaves out */
         own = g_strdup(harm != NULL && g_str_has_suffix(harm->noun, name) ? harm->noun : name);
     g_autoptr(GString) words = g_string_new(own);
     g_string_replace(words, "p999", "p99.9", 0);
+    g_string_replace(words, "completion latency", "end-to-end latency", 0);
     if (subject != NULL)
         g_string_append_printf(words, ": %s", subject[1]);
     return figure_phrase(drawing, words->str);

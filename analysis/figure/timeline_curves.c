@@ -3,7 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/figure/question.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
 
@@ -16,7 +16,17 @@ enum curve_form {
     FORM_LATENCY,
     FORM_SAMPLES
 }; /* steps; a line; no line, which would hide what lies between */
-enum { PANEL_CONFIRMED, PANEL_DELIVERED, PANEL_CONSUMED, PANEL_P50, PANEL_P99, PANEL_WAITING, PANELS };
+enum {
+    PANEL_CONFIRMED,
+    PANEL_DELIVERED,
+    PANEL_CONSUMED,
+    PANEL_P50,
+    PANEL_P99,
+    PANEL_COMPLETION_P50,
+    PANEL_COMPLETION_P99,
+    PANEL_WAITING,
+    PANELS
+};
 
 static const struct panel {
     const char *measures; /* a pattern of the paths that choose it */
@@ -29,15 +39,18 @@ static const struct panel {
     [PANEL_CONSUMED] = {"throughput.consumed", "processed messages per second", ROW_CONSUMED, FORM_RATE},
     [PANEL_P50] = {"latency.confirm.p50", NULL, ROW_P50, FORM_LATENCY},
     [PANEL_P99] = {"latency.confirm.p99", NULL, ROW_P99, FORM_LATENCY},
+    [PANEL_COMPLETION_P50] = {"latency.completion.p50", NULL, ROW_COMPLETION_P50, FORM_LATENCY},
+    [PANEL_COMPLETION_P99] = {"latency.completion.p99", NULL, ROW_COMPLETION_P99, FORM_LATENCY},
     [PANEL_WAITING] = {"queues.*.length_*", "messages waiting in queues", ROW_WAITING, FORM_SAMPLES},
 };
 
 struct curves {
     struct drawing *drawing;
     const GPtrArray *columns;
+    GArray *limits;
     double time_max, window, load_end, em_s;
     double most[ROW_VALUES]; /* of all variants; NAN: not measured */
-    bool lagging;            /* a variant has no confirms, or delivers much less with no outage in a lane */
+    bool limited;            /* a panel has the line of an expectation */
     double peak;             /* the highest rate above an axis; 0: there is none */
     double peak_factor;      /* that of its axis */
     GString *points, *marks;
@@ -58,12 +71,9 @@ static const double *values_at(const struct timeline_column *column, guint row)
 
 static void ranges_widen(struct curves *curves, const struct timeline_column *column)
 {
-    guint lagging = 0;
-    bool outage = false;
     for (guint i = 0; i < column->marks->len; i++) {
         const struct lane_mark *mark = &g_array_index(column->marks, struct lane_mark, i);
         curves->time_max = fmax(curves->time_max, mark->end);
-        outage = outage || mark->lane == LANE_DELIVERY;
     }
     if (column->rows->len > 1)
         curves->window = values_at(column, 1)[ROW_TIME];
@@ -73,8 +83,6 @@ static void ranges_widen(struct curves *curves, const struct timeline_column *co
             curves->time_max = fmax(curves->time_max, values[ROW_TIME] + curves->window);
         for (int value = 0; value < ROW_VALUES; value++)
             curves->most[value] = fmax(curves->most[value], values[value]);
-        lagging = values[ROW_CONFIRMED] > 2 * values[ROW_DELIVERED] ? lagging + 1 : 0;
-        curves->lagging = curves->lagging || (lagging > 2 && !outage) || column->unconfirmed;
     }
 }
 
@@ -96,6 +104,18 @@ static void ranges_find(struct curves *curves)
     curves->time_max *= censored != 0 ? 1.09 : 1;
 }
 
+/* The measure of the other panels is not what their curves show. */
+static bool panel_takes_limits(const struct panel *panel)
+{
+    return panel->value != ROW_DELIVERED && panel->value != ROW_WAITING;
+}
+
+/* Later latencies are only lower bounds. */
+static double repair_time(const struct timeline_column *column, const struct panel *panel)
+{
+    return panel->value >= ROW_COMPLETION_P50 ? column->completion_repair : column->repair;
+}
+
 /* A bit for each panel. Curves of several variants in a narrow figure leave out the panels that add little. */
 static guint panels_choose(const struct curves *curves, double ems)
 {
@@ -108,16 +128,22 @@ static guint panels_choose(const struct curves *curves, double ems)
         if (panel == PANELS)
             cli_say(stderr,
                     "crashq: warning: a timeline has no panel for %s, only for throughput.confirmed, delivered, "
-                    "throughput.consumed, confirm.p50, confirm.p99 and queues.NAME.length_max\n",
+                    "throughput.consumed, confirm.p50, confirm.p99, completion.p50, completion.p99 and "
+                    "queues.NAME.length_max\n",
                     *path);
     }
     if (chosen != 0)
         return chosen;
     bool confirms = curves->most[ROW_CONFIRMED] > 0, roomy = ems >= WIDE_EMS || curves->columns->len == 1;
-    if (confirms)
-        chosen |= 1U << PANEL_CONFIRMED | 1U << PANEL_P99;
-    if (roomy || curves->lagging || !confirms)
-        chosen |= 1U << (isnan(curves->most[ROW_DELIVERED]) ? PANEL_CONSUMED : PANEL_DELIVERED);
+    bool completions = !isnan(curves->most[ROW_COMPLETION_P99]);
+    chosen = 1U << PANEL_CONSUMED | (guint)confirms << PANEL_CONFIRMED | (guint)completions << PANEL_COMPLETION_P99;
+    if (confirms && (ems >= WIDE_EMS || !completions))
+        chosen |= 1U << PANEL_P99;
+    for (guint i = 0; i < curves->limits->len; i++)
+        for (guint panel = 0; panel < PANELS; panel++)
+            if (g_str_equal(panels[panel].measures, g_array_index(curves->limits, struct limit, i).path) &&
+                panel_takes_limits(&panels[panel]) && !isnan(curves->most[panels[panel].value]))
+                chosen |= 1U << panel;
     return chosen | (guint)(roomy && curves->most[ROW_WAITING] > 0) << PANEL_WAITING;
 }
 
@@ -142,7 +168,7 @@ static struct axis panel_axis(struct curves *curves, const struct panel *panel)
             const double *values = values_at(column, row);
             axis_value(&axis, values[panel->value]);
             axis.arrows[1] |=
-                !isnan(values[panel->value]) && values[ROW_TIME] + 0.999 * curves->window > column->repair;
+                !isnan(values[panel->value]) && values[ROW_TIME] + 0.999 * curves->window > repair_time(column, panel);
         }
     }
     return axis;
@@ -153,7 +179,7 @@ static struct axis panel_axis(struct curves *curves, const struct panel *panel)
 /* Marks the rows with the least and the greatest of each value among `count` rows, so no dip or peak is lost. */
 static void extremes_mark(const struct timeline_point *rows, guint count, bool *kept)
 {
-    static const int values[] = {ROW_CONFIRMED, ROW_P99, ROW_WAITING, ROW_DELIVERED};
+    static const int values[] = {ROW_CONFIRMED, ROW_P99, ROW_WAITING, ROW_CONSUMED, ROW_COMPLETION_P99};
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++) {
         guint least = 0, most = 0;
         for (guint row = 1; row < count; row++) {
@@ -192,7 +218,7 @@ static double exact_at(const struct curves *curves, const struct timeline_column
     if (row >= column->rows->len)
         return NAN;
     const double *values = values_at(column, row);
-    bool bound = panel->form == FORM_LATENCY && values[ROW_TIME] + 0.999 * curves->window > column->repair;
+    bool bound = panel->form == FORM_LATENCY && values[ROW_TIME] + 0.999 * curves->window > repair_time(column, panel);
     return bound ? NAN : values[panel->value];
 }
 
@@ -275,14 +301,15 @@ static void panel_write(struct curves *curves, const struct panel *panel, guint 
     struct drawing *drawing = curves->drawing;
     double peak = curves->peak;
     struct axis axis = panel_axis(curves, panel);
+    axis.linear = panel->form != FORM_LATENCY;
+    if (panel_takes_limits(panel))
+        curves->limited |= limits_draw(drawing, curves->limits, position, panel->measures, &axis);
     g_autofree char *words =
         panel->words != NULL ? g_strdup(figure_label(drawing, panel->words)) : measure_words(drawing, panel->measures);
     g_autofree char *caption = g_strdup_printf("form[%u] = %d; caption[%u]", position, (int)panel->form, position);
     g_autofree char *title = axis_title(drawing, only ? 'y' : 0, words, &axis);
     curves->peak_factor = curves->peak > peak ? axis.factor : curves->peak_factor;
-    bool replaced = only && drawing->texts != NULL && drawing->texts->axes[1] != NULL;
-    const char *when = panel->form == FORM_LATENCY && !replaced ? figure_label(drawing, "when confirmed") : "";
-    script_take(drawing->script, caption, g_strconcat(title, *when != '\0' ? ", " : "", when, NULL));
+    script_take(drawing->script, caption, g_steal_pointer(&title));
     g_string_append_printf(drawing->script, "axis[%u] = ", position);
     script_axis(drawing->script, 'y', &axis);
     for (guint i = 0; i < curves->columns->len; i++)
@@ -300,15 +327,16 @@ static void legend_write(struct drawing *drawing, const GPtrArray *names, bool r
     g_string_append_printf(drawing->script, "variants = %u; rates = %d\n", names->len, rates);
 }
 
-void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names)
+void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits)
 {
     GString *script = drawing->script;
     g_autoptr(GString) points = g_string_new(NULL), marks = g_string_new(NULL);
-    struct curves curves = {.drawing = drawing, .columns = columns, .window = 1, .points = points, .marks = marks};
+    struct curves curves = {
+        .drawing = drawing, .columns = columns, .limits = limits, .window = 1, .points = points, .marks = marks};
     double ems = (drawing->size.width_px > 0 ? drawing->size.width_px : 88 / 25.4 * 96) /
                  (drawing->size.font_px > 0 ? drawing->size.font_px : 8 * 96 / 72.0);
     ranges_find(&curves);
-    curves.em_s = lanes_script(drawing, columns, names, curves.time_max, ems);
+    curves.em_s = lanes_script(drawing, columns, names, limits, curves.time_max, ems);
     guint chosen = panels_choose(&curves, ems), count = (guint)__builtin_popcount(chosen);
     legend_write(drawing, names, chosen % (1U << PANEL_P50) != 0);
     struct axis time = {.unit = MEASURE_SECONDS};
@@ -326,6 +354,10 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GP
     g_string_append_printf(script, "$spots << END_OF_DATA\n0 0 1 0 1 0\n%sEND_OF_DATA\n", marks->str);
     g_autofree char *window = value_words(MEASURE_SECONDS, curves.window);
     g_string_append_printf(drawing->caption, " The curves have a value for each window of %s.", window);
+    if (chosen % (1U << PANEL_WAITING) >= 1U << PANEL_P50)
+        figure_note(drawing, "A latency is drawn when its wait ended.");
+    if (curves.limited)
+        figure_note(drawing, "Expectations apply to the whole run, not to each window.");
     g_autofree char *peak = rate_axis_words(curves.peak, curves.peak_factor);
     if (curves.peak > 0)
         figure_note(drawing, "Bursts above the axis reach %s.", peak);

@@ -115,6 +115,7 @@ static void open_score(const struct open_messages *open, uint64_t sequence, cons
         open_count(open, &counts->dropped, WITNESS_DROPPED, sequence, entry);
     } else {
         open_count(open, &counts->lost_total, WITNESS_LOST_TOTAL, sequence, entry);
+        timeline_mark(open->recorder->timeline, entry->intended_ns, MARK_LOST_TOTAL);
         if (end == LETTER_REMOVED)
             open_count(open, &counts->lost_by_rule, WITNESS_LOST_BY_RULE, sequence, entry);
     }

@@ -35,7 +35,7 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
                               .caption = g_string_truncate(caption, 0),
                               .refusal = g_string_truncate(refusal, 0)};
     /* One title, or one label of an axis, would not suit all figures of a page. */
-    drawing.texts = &(struct figure_texts){.labels = texts->labels, .shown = texts->shown};
+    drawing.texts = &(struct figure_texts){.labels = texts->labels, .faults = texts->faults, .shown = texts->shown};
     int status = kind->draw(&drawing, subject->results);
     if (status != EXIT_HELD) {
         subject_fail(subject, refusal->len > 0 ? EXIT_HELD : status);

@@ -266,8 +266,8 @@ static const char *kind_at(size_t index)
 static const char about[] =
     "Draws a figure of one or more results directories of 'crashq run', 'compare' or 'tune'. It needs gnuplot.\n"
     "\n"
-    "'crashq list plots' explains the kinds. Without --kind, it draws the trade-off or the differences of a\n"
-    "comparison, the distribution over many seeds, or the timeline of one run. plots/README.md shows an example of\n"
+    "Without --kind, it draws the rows of the scorecard that the answer names, with each expectation as a line,\n"
+    "or the timeline of one run. 'crashq list plots' explains the kinds. plots/README.md shows an example of\n"
     "each kind, and the files in plots/ set colours and layout.\n"
     "\n"
     "A trade-off has a panel for each measure and a row for each variant. If the first measure of --measure is a\n"

@@ -1,0 +1,58 @@
+/* Gives plain words to the faults that the scenario has not named: "n1 lost power" instead of "power-off1". */
+#include <string.h>
+
+#include "analysis/figure/figure.h"
+
+static const struct {
+    const char *action, *noun;
+    const char *verb; /* after a single target */
+} wordings[] = {
+    {"kill", "crash", "was killed"},
+    {"power-off", "power loss", "lost power"},
+    {"stop", "shutdown", "was shut down"},
+    {"pause", "freeze", "froze"},
+    {"stall", "stall", "stalled"},
+    {"disconnect", "lost connection", "was disconnected"},
+    {"cut", "cut link", NULL},
+    {"degrade", "poor network", NULL},
+    {"isolate", "isolation", "was isolated"},
+    {"corrupt", "damaged data", NULL},
+};
+
+/* `targets` can be empty. The caller frees the text. */
+static char *action_words(const char *action, const char *targets)
+{
+    size_t row = 0;
+    while (row < G_N_ELEMENTS(wordings) && !g_str_equal(wordings[row].action, action))
+        row++;
+    bool known = row < G_N_ELEMENTS(wordings);
+    if (known && wordings[row].verb != NULL && *targets != '\0' && strchr(targets, ' ') == NULL)
+        return g_strconcat(targets, " ", wordings[row].verb, NULL);
+    g_autofree char *noun = g_strdelimit(g_strdup(known ? wordings[row].noun : action), "-", ' ');
+    return g_strconcat(noun, *targets != '\0' ? ": " : "", targets, NULL);
+}
+
+/* A fault without a name gets its action and its position. NULL: this is another name. */
+static const char *action_in_name(const char *name)
+{
+    for (const struct fault_kind *const *kind = fault_kinds; *kind != NULL; kind++) {
+        const char *action = (*kind)->keys[0].name;
+        if (g_str_has_prefix(name, action) &&
+            g_ascii_string_to_unsigned(name + strlen(action), 10, 1, G_MAXUINT, NULL, NULL))
+            return action;
+    }
+    return NULL;
+}
+
+void fault_label_learn(const struct drawing *drawing, const struct csv_row *row)
+{
+    const char *name = row->texts[FAULTS_FAULT], *action = action_in_name(name);
+    const char *targets = row_added_text(row, "targets");
+    if (action == NULL || drawing->texts == NULL)
+        return;
+    g_autofree char *words = action_words(action, targets != NULL ? targets : "");
+    const char *earlier = g_hash_table_lookup(drawing->texts->faults, name);
+    bool same_targets = earlier == NULL || g_str_equal(earlier, words);
+    g_hash_table_insert(drawing->texts->faults, g_strdup(name),
+                        same_targets ? g_steal_pointer(&words) : action_words(action, ""));
+}

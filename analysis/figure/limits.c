@@ -1,0 +1,143 @@
+/* Reads the expectations of a result, and draws each as a labelled line in the panel of its measure. */
+#include <math.h>
+
+#include "analysis/figure/question.h"
+
+enum { LIMITS_MAX = 64 }; /* as the arrays in plots/style.gp */
+
+static void limit_clear(void *data)
+{
+    struct limit *limit = data;
+    g_free(limit->path);
+    g_ptr_array_unref(limit->variants);
+}
+
+static void limit_add(GArray *limits, struct json_object *expectation, const char *path, const char *variant)
+{
+    const char *text = field_text(expectation, "text");
+    for (guint i = 0; i < limits->len; i++) {
+        const struct limit *known = &g_array_index(limits, struct limit, i);
+        if (g_str_equal(known->path, path) && g_str_equal(known->text, text)) {
+            text_index(known->variants, variant);
+            return;
+        }
+    }
+    if (limits->len == LIMITS_MAX)
+        return;
+    double value = field_number(expectation, "limit");
+    struct limit limit = {g_strdup(path), text, fabs(value) <= STORED_NUMBER_MAX ? value : NAN,
+                          g_ptr_array_new_with_free_func(g_free), false};
+    text_index(limit.variants, variant);
+    g_array_append_val(limits, limit);
+}
+
+/* The short names `availability` and `max-outage` limit delivery too, unless it has an expectation of its own. The
+ * caller frees the path. NULL: the expectation has only one side. */
+static char *delivery_side(struct json_object *entry, struct json_object *expectation)
+{
+    g_autoptr(GRegex) publish = g_regex_new("\\.publish(?=\\.(uptime|longest)$)", G_REGEX_RAW, 0, NULL);
+    if (!g_regex_match_simple("(^|[. ])(availability|max-outage)[ :]", field_text(expectation, "text"), G_REGEX_RAW, 0))
+        return NULL;
+    char *path = g_regex_replace_literal(publish, field_text(expectation, "measure"), -1, 0, ".delivery", 0, NULL);
+    for (guint i = 0; path != NULL && i < field_count(entry, "expectations"); i++)
+        if (field_is(field_item(entry, "expectations", i), "measure", path))
+            g_clear_pointer(&path, g_free);
+    return path;
+}
+
+static void entry_read(GArray *limits, struct json_object *entry, const char *variant)
+{
+    struct json_object *expectation;
+    for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++) {
+        g_autofree char *delivery = delivery_side(entry, expectation);
+        limit_add(limits, expectation, field_text(expectation, "measure"), variant);
+        if (delivery != NULL)
+            limit_add(limits, expectation, delivery, variant);
+    }
+}
+
+/* The point of a combination of a sweep; otherwise the result of the variant. */
+static struct json_object *variant_entry(const struct results *results, const struct result_variant *variant)
+{
+    struct json_object *point;
+    for (guint i = 0; variant->texts != NULL && (point = field_item(variant->result, "points", i)) != NULL; i++) {
+        bool same = field_is(point, "variant", variant->texts[0]);
+        for (guint at = 1; same && variant->texts[at] != NULL; at++)
+            same = field_is(field(point, "values"), results->varied[at], variant->texts[at]);
+        if (same)
+            return point;
+    }
+    return variant->result;
+}
+
+GArray *limits_read(const struct results *results)
+{
+    GArray *limits = g_array_new(FALSE, FALSE, sizeof(struct limit));
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    g_array_set_clear_func(limits, limit_clear);
+    if (results->variants->len == 0) /* a tuning */
+        entry_read(limits, field(results->trees->pdata[0], "tune"), "");
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        const char *name = variant->texts != NULL ? variant->texts[0] : variant->label;
+        text_index(names, name);
+        entry_read(limits, variant_entry(results, variant), name);
+    }
+    for (guint i = 0; i < limits->len; i++)
+        if (g_array_index(limits, struct limit, i).variants->len >= names->len)
+            g_ptr_array_set_size(g_array_index(limits, struct limit, i).variants, 0);
+    return limits;
+}
+
+const struct limit *limit_take(GArray *limits, const char *path)
+{
+    for (guint i = 0; i < limits->len; i++) {
+        struct limit *limit = &g_array_index(limits, struct limit, i);
+        if (!limit->drawn && !isnan(limit->value) && g_str_equal(limit->path, path)) {
+            limit->drawn = true;
+            return limit;
+        }
+    }
+    return NULL;
+}
+
+static char *condition_words(const struct drawing *drawing, const struct limit *limit)
+{
+    g_autofree char *variants = figure_list(drawing, limit->variants);
+    return g_strconcat(figure_label(drawing, limit->text), limit->variants->len > 0 ? " for " : "", variants, NULL);
+}
+
+char *limit_words(const struct drawing *drawing, const struct limit *limit)
+{
+    g_autofree char *condition = condition_words(drawing, limit);
+    return g_strconcat(figure_label(drawing, "expected"), ": ", condition, NULL);
+}
+
+bool limits_draw(struct drawing *drawing, GArray *limits, guint panel, const char *path, struct axis *axis)
+{
+    bool any = false;
+    for (const struct limit *limit; (limit = limit_take(limits, path)) != NULL; any = true) {
+        axis_value(axis, limit->value);
+        g_string_append_printf(drawing->script, "limits = limits + 1; limit_panel[limits] = %u; ", panel);
+        script_number(g_string_append(drawing->script, "limit_at[limits] = "), limit->value);
+        script_take(g_string_append(drawing->script, "; "), "limit_text[limits]", limit_words(drawing, limit));
+    }
+    return any;
+}
+
+void limits_note(struct drawing *drawing, const GArray *limits)
+{
+    g_autoptr(GPtrArray) conditions = g_ptr_array_new_with_free_func(g_free);
+    const struct limit *all = (const void *)limits->data;
+    for (guint i = 0; i < limits->len; i++) {
+        bool drawn = false; /* on either side */
+        for (guint other = 0; other < limits->len; other++)
+            drawn = drawn || (all[other].drawn && g_str_equal(all[other].text, all[i].text));
+        g_autofree char *condition = condition_words(drawing, &all[i]);
+        if (!drawn)
+            text_index(conditions, condition);
+    }
+    g_autofree char *list = list_words(conditions);
+    if (conditions->len > 0 && drawing->measures == NULL)
+        figure_note(drawing, "Expected, but not drawn: %s.", list);
+}

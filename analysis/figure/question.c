@@ -1,0 +1,80 @@
+/* Chooses the measures of a figure. The ranking is that of the sentences, so a figure shows what the answer says. */
+#include "analysis/figure/question.h"
+
+#include <math.h>
+
+#include "analysis/result/score_ranking.h"
+
+struct score variant_score(const struct result_variant *variant, const char *path)
+{
+    const struct measure_row *row = NULL;
+    g_autofree char *problem = NULL;
+    g_autofree char *full = score_row_at(path) == NULL ? measure_find(path, &row, &problem) : NULL;
+    bool more_is_better =
+        score_row_at(path) != NULL ? score_row_at(path)->more_is_better : full != NULL && row->bare == BARE_AT_LEAST;
+    struct score score = {.value = result_interval(variant, path), .worst = NAN};
+    size_t count;
+    g_autofree double *values = result_values(variant, path, &count);
+    for (size_t i = 0; i < count; i++) {
+        score.hits += values[i] > 0;
+        score.worst = more_is_better ? fmin(score.worst, values[i]) : fmax(score.worst, values[i]);
+    }
+    return score;
+}
+
+GPtrArray *answer_paths(const struct scorecard *cards, guint count, const GArray *limits)
+{
+    static const enum score_id overview[] = {SCORE_LOST, SCORE_PUBLISH_OUTAGE, SCORE_END_TO_END_P99};
+    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
+    enum score_id rows[SCORE_ROWS];
+    size_t named = scores_ranked(cards, count, rows);
+    for (size_t i = 0; i < named; i++)
+        text_index(paths, score_rows[rows[i]].path);
+    for (size_t i = 0; i < G_N_ELEMENTS(overview) && (named == 0 || count == 1); i++)
+        text_index(paths, score_rows[overview[i]].path);
+    for (guint i = 0; i < limits->len; i++)
+        text_index(paths, g_array_index(limits, struct limit, i).path);
+    return paths;
+}
+
+bool any_variant_has(const struct results *results, const char *path)
+{
+    for (guint i = 0; i < results->variants->len; i++)
+        if (!isnan(result_interval(variant_at(results, i), path).centre))
+            return true;
+    return false;
+}
+
+/* They come from the runs, so they also suit a part of a sweep, or several results. The caller frees them. */
+static struct scorecard *cards_make(const struct results *results)
+{
+    struct scorecard *cards = g_new0(struct scorecard, results->variants->len + 1);
+    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
+        const char *path = figure_measure(results, score_rows[row].path);
+        for (guint i = 0; i < results->variants->len; i++) {
+            cards[i].scores[row] = variant_score(variant_at(results, i), path);
+            cards[i].runs = fmax(cards[i].runs, (double)cards[i].scores[row].value.count);
+        }
+    }
+    return cards;
+}
+
+GPtrArray *question_paths(const struct drawing *drawing, const struct results *results)
+{
+    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
+    for (GStrv path = drawing->measures; path != NULL && *path != NULL; path++)
+        g_ptr_array_add(paths, g_strdup(*path));
+    if (paths->len > 0)
+        return paths;
+    g_autofree struct scorecard *cards = cards_make(results);
+    g_autoptr(GArray) limits = limits_read(results);
+    g_autoptr(GPtrArray) named = answer_paths(cards, results->variants->len, limits);
+    for (guint i = 0; i < named->len; i++) {
+        const char *path = figure_measure(results, named->pdata[i]);
+        if (any_variant_has(results, path))
+            text_index(paths, path);
+    }
+    if (paths->len == 0)
+        text_index(paths, score_rows[SCORE_LOST].path);
+    return paths;
+}

@@ -1,0 +1,50 @@
+/* The question of a result, as figures show it: the rows of the scorecard that the answer names, and the limits that
+ * the expectations set. */
+#ifndef CRASHQ_FIGURE_QUESTION_H
+#define CRASHQ_FIGURE_QUESTION_H
+
+#include "analysis/figure/figure.h"
+#include "analysis/result/scorecard.h"
+
+/* ---- limits.c ---- */
+
+struct limit {
+    char *path;
+    const char *text;    /* the expectation; it belongs to the results */
+    double value;        /* NAN: no single number */
+    GPtrArray *variants; /* the names of those that have the expectation; empty: all do */
+    bool drawn;
+};
+
+/* Each struct limit of the variants that the figure shows. The caller frees the array. */
+GArray *limits_read(const struct results *results);
+/* The next limit of this measure that has a value, which then counts as drawn. NULL: there is none. */
+const struct limit *limit_take(GArray *limits, const char *path);
+/* "expected: lost = 0". The caller frees it. */
+char *limit_words(const struct drawing *drawing, const struct limit *limit);
+/* Gives a panel the lines of this measure, and widens its axis to them. Returns whether there are any. */
+bool limits_draw(struct drawing *drawing, GArray *limits, guint panel, const char *path, struct axis *axis);
+/* Names the expectations that have no line. */
+void limits_note(struct drawing *drawing, const GArray *limits);
+
+/* ---- question.c. The caller frees the lists of paths. ---- */
+
+bool any_variant_has(const struct results *results, const char *path);
+/* Of any measure. Its worst run is the one at the side that an expectation limits. */
+struct score variant_score(const struct result_variant *variant, const char *path);
+/* The measures that the answer about these cards names, and then the expected ones. */
+GPtrArray *answer_paths(const struct scorecard *cards, guint count, const GArray *limits);
+/* The paths of --measure, or else those of answer_paths() that have values. There is at least one. */
+GPtrArray *question_paths(const struct drawing *drawing, const struct results *results);
+
+/* ---- score_panels.c ---- */
+
+#define WORST_RUN_NOTE "A cross marks the worst run."
+bool worst_is_apart(const struct score *score); /* from the mean or median */
+
+/* Writes a panel for each path, with a row for each name, for `score_panels` in plots/style.gp. `scores` has all rows
+ * of the first panel, then those of the second. `alone`: the figure has no other panel. */
+void score_panels_write(struct drawing *drawing, const GPtrArray *names, const GPtrArray *paths,
+                        const struct score *scores, GArray *limits, bool alone);
+
+#endif

@@ -1,0 +1,68 @@
+/* Draws rows of a scorecard: a panel for each measure, in which each configuration has a mark, its interval and its
+ * value in words. An expectation usually applies to each run, so a mean alone could seem to meet one that failed. A
+ * panel with a limit therefore also marks the worst run. */
+#include <math.h>
+
+#include "analysis/figure/question.h"
+
+/* A measure outside the scorecard is rounded like a row with its unit. The caller frees the text. */
+static char *value_text(const struct score *score, enum measure_unit unit)
+{
+    struct scorecard card = {0};
+    enum score_id row = 0;
+    while (row < SCORE_FRAMES && score_rows[row].unit != unit)
+        row++;
+    card.scores[row] = *score;
+    return score_words(&card, row);
+}
+
+bool worst_is_apart(const struct score *score)
+{
+    return fabs(score->worst - score->value.centre) > 1e-6 * fabs(score->value.centre);
+}
+
+/* Returns whether it has marked a worst run. */
+static bool rows_write(GString *data, const struct score *scores, guint count, bool limited, struct axis *axis)
+{
+    bool marked = false;
+    for (const struct score *score = scores; score < scores + count; score++) {
+        struct interval value = interval_possible(axis->unit, score->value);
+        bool apart = limited && worst_is_apart(score);
+        axis_interval(axis, &value);
+        axis_value(axis, apart ? score->worst : NAN);
+        script_number(data, value.centre);
+        script_number(data, value.low);
+        script_number(data, value.high);
+        script_number(data, apart ? score->worst : NAN);
+        g_string_append_c(data, '\n');
+        marked = marked || apart;
+    }
+    return marked;
+}
+
+void score_panels_write(struct drawing *drawing, const GPtrArray *names, const GPtrArray *paths,
+                        const struct score *scores, GArray *limits, bool alone)
+{
+    GString *script = drawing->script;
+    g_autoptr(GString) data = g_string_new(NULL);
+    g_autoptr(GPtrArray) values = g_ptr_array_new_with_free_func(g_free);
+    bool worst = false;
+    script_names(drawing, "scored", names);
+    g_string_append_printf(script, "panels = %u\narray axis[panels]\narray caption[panels]\n", paths->len);
+    for (guint panel = 1; panel <= paths->len; panel++, scores += names->len) {
+        const char *path = paths->pdata[panel - 1];
+        struct axis axis = {.unit = measure_unit_at(path), .ticks = 5, .linear = true};
+        worst |= rows_write(data, scores, names->len, limits_draw(drawing, limits, panel, path, &axis), &axis);
+        for (guint i = 0; i < names->len; i++)
+            g_ptr_array_add(values, value_text(&scores[i], axis.unit));
+        drawing->bounded = drawing->bounded || axis.arrows[1];
+        g_autofree char *caption = g_strdup_printf("caption[%u]", panel);
+        script_take(script, caption, measure_title(drawing, alone && paths->len == 1 ? 'x' : 0, path, &axis));
+        g_string_append_printf(script, "axis[%u] = ", panel);
+        script_axis(script, 'x', &axis);
+    }
+    script_names(&(struct drawing){.script = script}, "score", values); /* without labels */
+    g_string_append_printf(script, "$scores << END_OF_DATA\n%sEND_OF_DATA\n", data->str);
+    if (worst)
+        figure_note(drawing, WORST_RUN_NOTE);
+}

@@ -1,0 +1,381 @@
+/* Draws the lanes above the curves of a timeline. A lane is the strip for one kind of event. It has a row for each
+ * configuration (variant) with such events, and for each expectation; the lane of the faults has one for each fault. */
+#include <math.h>
+
+#include "analysis/figure/question.h"
+#include "analysis/figure/timeline_marks.h"
+#include "analysis/measures/measures.h"
+#include "analysis/text/numbers.h"
+
+static const char *const lane_titles[LANE_COUNT] = {
+    [LANE_LOST] = "lost, sent at",     [LANE_UNPROCESSED] = "unprocessed, sent at", [LANE_REJECTED] = "rejected",
+    [LANE_PUBLISH] = "publish outage", [LANE_DELIVERY] = "delivery outage",         [LANE_ELECTION] = "election",
+};
+
+static bool lane_has_outages(enum mark_lane lane)
+{
+    return lane == LANE_PUBLISH || lane == LANE_DELIVERY;
+}
+
+enum { FAULT_ROWS = 8 };
+enum mark_form { MARK_POINT, MARK_BAR, MARK_BOUND, MARK_LIMIT }; /* a bound is a bar with an arrow */
+enum text_place { TEXT_LEFT = -1, TEXT_ABOVE, TEXT_RIGHT, TEXT_COLUMN };
+
+struct lanes_drawing {
+    struct drawing *drawing;
+    const GPtrArray *columns, *names;
+    GString *marks;
+    guint lane, rows; /* the present lane, from 1; the rows so far */
+    double time_max, em_s;
+    double right_s; /* the margin that a name can use */
+};
+
+struct lane_row {
+    guint series; /* the variant, from 1; 0: a fault or a limit */
+    const struct lane_mark *marks;
+    guint count;
+    enum mark_form form; /* of the last mark */
+};
+
+/* The numbers of events stand in a column at the right. The name of a fault stands beside its bars if there is room,
+ * and otherwise on a line of its own. */
+static enum text_place text_place(const struct lanes_drawing *shown, const struct lane_row *row, const char *text,
+                                  double *ret_time)
+{
+    double wide = (text_ems(text) + 0.7) * shown->em_s;
+    *ret_time = 0;
+    if (row->count == 0)
+        return wide <= shown->time_max ? TEXT_RIGHT : TEXT_ABOVE;
+    if (row->series > 0)
+        return TEXT_COLUMN;
+    *ret_time = row->marks[row->count - 1].end;
+    if (*ret_time + wide <= shown->time_max + shown->right_s)
+        return TEXT_RIGHT;
+    *ret_time = row->marks->begin;
+    return *ret_time >= wide ? TEXT_LEFT : TEXT_ABOVE;
+}
+
+/* Marks that a reader cannot tell apart are drawn as one. */
+static void row_write(struct lanes_drawing *shown, const struct lane_row *row, const char *text)
+{
+    GString *script = shown->drawing->script;
+    double time, drawn = -INFINITY, close = (row->form == MARK_POINT ? 0.3 : 0.05) * shown->em_s;
+    enum text_place place = text_place(shown, row, text, &time);
+    guint at = ++shown->rows;
+    g_string_append_printf(script, "row_lane[%u] = %u; row_side[%u] = %d; row_at[%u] = ", at, shown->lane, at,
+                           (int)place, at);
+    script_number(script, time);
+    g_string_append_printf(script, "; row_text[%u] = ", at);
+    script_string(script, text);
+    for (guint i = 0; i < row->count; i++) {
+        enum mark_form form = i + 1 == row->count ? row->form : MIN(row->form, MARK_BAR);
+        if (row->marks[i].end < drawn + close && form != MARK_BOUND)
+            continue;
+        drawn = row->marks[i].end;
+        g_string_append_printf(shown->marks, "%u ", shown->lane);
+        script_number(shown->marks, row->marks[i].begin);
+        script_number(shown->marks, row->marks[i].end);
+        g_string_append_printf(shown->marks, "%u %u %d\n", at, row->series, (int)form);
+    }
+    shown->drawing->bounded = shown->drawing->bounded || row->form == MARK_BOUND;
+}
+
+/* ---- faults ---- */
+
+struct fault_row {
+    const char *name;
+    GArray *spans;       /* struct lane_mark */
+    GPtrArray *variants; /* the names of those that had it at these times */
+};
+
+static void fault_row_clear(void *data)
+{
+    struct fault_row *row = data;
+    g_array_unref(row->spans);
+    g_ptr_array_unref(row->variants);
+}
+
+static GArray *fault_spans(const struct timeline_column *column, const char *name, double time_max)
+{
+    GArray *spans = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
+    for (guint i = 0; i < column->faults->len; i++) {
+        const struct timeline_fault *fault = &g_array_index(column->faults, struct timeline_fault, i);
+        struct lane_mark span = {.begin = fault->begin, .end = fmin(fmax(fault->end, fault->begin), time_max)};
+        if (g_str_equal(fault->name, name) && fault->begin <= time_max)
+            g_array_append_val(spans, span);
+    }
+    g_array_sort(spans, mark_order);
+    return spans;
+}
+
+static bool spans_look_alike(const GArray *spans, const GArray *others, double close)
+{
+    bool alike = spans->len == others->len;
+    for (guint i = 0; alike && i < spans->len; i++) {
+        struct lane_mark one = g_array_index(spans, struct lane_mark, i),
+                         other = g_array_index(others, struct lane_mark, i);
+        alike = fabs(one.begin - other.begin) <= close && fabs(one.end - other.end) <= close;
+    }
+    return alike;
+}
+
+/* Variants share the row of a fault that struck them at the same times. */
+static void fault_rows_add(const struct lanes_drawing *shown, GArray *rows, guint index)
+{
+    const struct timeline_column *column = shown->columns->pdata[index];
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < column->faults->len; i++) {
+        char *name = g_array_index(column->faults, struct timeline_fault, i).name;
+        g_autoptr(GArray) spans = g_hash_table_add(seen, name) ? fault_spans(column, name, shown->time_max) : NULL;
+        if (spans == NULL || spans->len == 0)
+            continue;
+        guint at = 0;
+        for (; at < rows->len; at++) {
+            const struct fault_row *row = &g_array_index(rows, struct fault_row, at);
+            if (g_str_equal(row->name, name) && spans_look_alike(row->spans, spans, 0.15 * shown->em_s))
+                break;
+        }
+        if (at == rows->len)
+            g_array_append_vals(rows, &(struct fault_row){name, g_array_ref(spans), g_ptr_array_new()}, 1);
+        g_ptr_array_add(g_array_index(rows, struct fault_row, at).variants, shown->names->pdata[index]);
+    }
+}
+
+/* Writes the time with any fault, for the shade. */
+static void shades_write(const struct lanes_drawing *shown, GArray *spans)
+{
+    GString *script = shown->drawing->script;
+    g_array_sort(spans, mark_order);
+    g_string_append(script, "$shades << END_OF_DATA\n-9 -9\n");
+    for (guint i = 0; i < spans->len;) {
+        struct lane_mark shade = g_array_index(spans, struct lane_mark, i);
+        for (i++; i < spans->len && g_array_index(spans, struct lane_mark, i).begin <= shade.end; i++)
+            shade.end = fmax(shade.end, g_array_index(spans, struct lane_mark, i).end);
+        script_number(script, shade.begin);
+        script_number(script, shade.end);
+        g_string_append_c(script, '\n');
+    }
+    g_string_append(script, "END_OF_DATA\n");
+}
+
+/* Names the variants that had the fault, or those that did not if they are fewer. The caller frees the text. */
+static char *fault_text(const struct lanes_drawing *shown, const struct fault_row *fault)
+{
+    const char *name = figure_label(shown->drawing, fault->name);
+    g_autoptr(GPtrArray) spared = g_ptr_array_new();
+    for (guint i = 0; i < shown->columns->len; i++)
+        if (!g_ptr_array_find(fault->variants, shown->names->pdata[i], NULL))
+            g_ptr_array_add(spared, shown->names->pdata[i]);
+    if (spared->len == 0)
+        return g_strdup(name);
+    bool most = spared->len < fault->variants->len;
+    g_autofree char *list = figure_list(shown->drawing, most ? spared : fault->variants);
+    return most ? g_strdup_printf("%s (except %s)", name, list) : g_strdup_printf("%s: %s", list, name);
+}
+
+static void faults_write(struct lanes_drawing *shown)
+{
+    g_autoptr(GArray) rows = g_array_new(FALSE, FALSE, sizeof(struct fault_row));
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
+    g_autoptr(GPtrArray) unnamed = g_ptr_array_new_with_free_func(g_free);
+    g_array_set_clear_func(rows, fault_row_clear);
+    for (guint i = 0; i < shown->columns->len; i++)
+        fault_rows_add(shown, rows, i);
+    for (guint i = 0; i < rows->len; i++) {
+        const struct fault_row *fault = &g_array_index(rows, struct fault_row, i);
+        const struct lane_mark *spans = &g_array_index(fault->spans, struct lane_mark, 0);
+        g_autofree char *text = fault_text(shown, fault);
+        g_autofree char *begin = value_words(MEASURE_SECONDS, spans->begin);
+        g_array_append_vals(all, spans, fault->spans->len);
+        if (i < FAULT_ROWS)
+            row_write(shown, &(struct lane_row){0, spans, fault->spans->len, MARK_BAR}, text);
+        else
+            g_ptr_array_add(unnamed, g_strdup_printf("%s at %s", text, begin));
+    }
+    shades_write(shown, all);
+    g_autofree char *list = names_words(unnamed, 4);
+    if (unnamed->len > 0)
+        figure_note(shown->drawing, "Further faults: %s.", list);
+}
+
+/* ---- events ---- */
+
+/* The length of the longest outage. Only one that lasts until the end of the load gets an arrow. */
+static char *outages_text(struct lane_row *row, const struct timeline_column *column, bool censored)
+{
+    const struct lane_mark *marks = row->marks;
+    guint at = 0;
+    for (guint i = 0; i < row->count; i++)
+        at = marks[i].end - marks[i].begin > marks[at].end - marks[at].begin ? i : at;
+    row->form = censored && !(marks[row->count - 1].end < 0.95 * column->load_end) ? MARK_BOUND : MARK_BAR;
+    g_autofree char *longest =
+        (censored ? value_words : rounded_words)(MEASURE_SECONDS, marks[at].end - marks[at].begin);
+    bool ended = row->form == MARK_BOUND && at + 1 < row->count;
+    return g_strconcat(censored && !ended ? "≥ " : "", longest, NULL);
+}
+
+/* Elections that have a mark each need no number. */
+static char *events_text(const struct lane_row *row, double em_s)
+{
+    double count = 0;
+    for (guint i = 0; i < row->count; i++)
+        count += row->marks[i].count;
+    bool apart = count == row->count;
+    for (guint i = 1; i < row->count; i++)
+        apart = apart && row->marks[i].begin - row->marks[i - 1].begin > 0.6 * em_s;
+    if (row->marks->lane == LANE_ELECTION && apart)
+        return g_strdup("");
+    return value_words(MEASURE_COUNT, count);
+}
+
+static char *unrecorded_text(const struct lanes_drawing *shown, guint index, enum mark_lane lane)
+{
+    const struct timeline_column *column = shown->columns->pdata[index];
+    g_autofree char *lost = value_words(MEASURE_COUNT, column->lost);
+    g_autofree char *name = figure_phrase(shown->drawing, shown->names->pdata[index]);
+    bool counted = lane == LANE_LOST && column->lost >= 0, several = shown->columns->len > 1;
+    return g_strconcat(several ? name : "", several ? ": " : "", counted ? lost : "not recorded",
+                       counted && column->lost > 0 ? ", time unknown" : "", NULL);
+}
+
+static void events_write(struct lanes_drawing *shown, guint index, enum mark_lane lane)
+{
+    const struct timeline_column *column = shown->columns->pdata[index];
+    g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
+    for (guint i = 0; i < column->marks->len; i++)
+        if (mark_at(column, i)->lane == lane)
+            g_array_append_vals(marks, mark_at(column, i), 1);
+    if (marks->len == 0 && lane_is_recorded(column, lane))
+        return;
+    struct lane_row row = {.series = index + 1, .marks = (const void *)marks->data, .count = marks->len};
+    g_autofree char *text = marks->len == 0           ? unrecorded_text(shown, index, lane)
+                            : !lane_has_outages(lane) ? events_text(&row, shown->em_s)
+                                                      : outages_text(&row, column, (column->censored >> lane & 1) != 0);
+    row_write(shown, &row, text);
+}
+
+/* The limit of an outage is a line of the permitted length, from the begin of the longest outage. */
+static void limits_write(struct lanes_drawing *shown, GArray *limits, enum mark_lane lane)
+{
+    enum score_id score = lane == LANE_LOST      ? SCORE_LOST
+                          : lane == LANE_PUBLISH ? SCORE_PUBLISH_OUTAGE
+                                                 : SCORE_DELIVERY_OUTAGE;
+    struct lane_mark longest = {0};
+    for (guint i = 0; i < shown->columns->len; i++) {
+        const struct timeline_column *column = shown->columns->pdata[i];
+        for (guint at = 0; at < column->marks->len; at++) {
+            const struct lane_mark *mark = mark_at(column, at);
+            longest = mark->lane == lane && mark->end - mark->begin > longest.end - longest.begin ? *mark : longest;
+        }
+    }
+    for (const struct limit *limit; (limit = limit_take(limits, score_rows[score].path)) != NULL;) {
+        g_autofree char *text = limit_words(shown->drawing, limit);
+        longest.end = fmin(longest.begin + limit->value, shown->time_max);
+        row_write(shown, &(struct lane_row){0, &longest, lane != LANE_LOST, MARK_LIMIT}, text);
+    }
+}
+
+/* ---- all lanes ---- */
+
+static bool columns_lack_outages(const GPtrArray *columns)
+{
+    for (guint i = 0; i < columns->len; i++) {
+        const struct timeline_column *column = columns->pdata[i];
+        guint counts[LANE_COUNT] = {0};
+        for (guint mark = 0; mark < column->marks->len; mark++)
+            counts[mark_at(column, mark)->lane]++;
+        if (counts[LANE_PUBLISH] == OUTAGES_LISTED || counts[LANE_DELIVERY] == OUTAGES_LISTED)
+            return true;
+    }
+    return false;
+}
+
+static void caption_write(GString *caption, const GPtrArray *columns, guint shown)
+{
+    guint older = 0, without_outages = 0;
+    double load_end = 0;
+    for (guint i = 0; i < columns->len; i++) {
+        const struct timeline_column *column = columns->pdata[i];
+        older += column->older;
+        without_outages += !lane_is_recorded(column, LANE_PUBLISH);
+        load_end = fmax(load_end, column->load_end);
+    }
+    g_string_append(caption, "The time with any fault is shaded.");
+    if ((shown & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
+        g_string_append(caption, " A lost or unprocessed message is marked at the time of its publish.");
+    if (shown != 0)
+        g_string_append(caption, " A lane shows only the variants that had its events; a mark is the first event of a "
+                                 "window. At the right: the number of events, or the longest outage.");
+    if ((shown & 1u << LANE_DELIVERY) != 0)
+        g_string_append(caption, " An outage of delivery lasts while any message waits too long, so it can include "
+                                 "deliveries of other messages.");
+    if (older > 0)
+        g_string_append_printf(
+            caption,
+            " %s not record when messages were lost, rejected or delivered, so the figure cannot "
+            "mark them. It shows processed messages%s.",
+            older == columns->len ? "This result of an earlier release does" : "The results of an earlier release do",
+            without_outages == older ? "; the outages and elections of this seed are not recorded either"
+                                     : ", outages rounded to windows, and only the elections of failovers");
+    if (columns_lack_outages(columns))
+        g_string_append_printf(caption, " The result keeps only the %d longest outages of each kind.", OUTAGES_LISTED);
+    g_autofree char *late = value_words(MEASURE_SECONDS, load_end);
+    if (load_end > 0)
+        g_string_append_printf(caption, " The load ends at %s.", late);
+}
+
+/* The room for the names of the lanes and for the ticks. A narrow figure wraps the names. */
+static double left_margin(const struct drawing *drawing, const GPtrArray *titles, double ems)
+{
+    double widest = 4.4;
+    for (guint i = 0; i < titles->len; i++) {
+        g_autofree char *title = figure_phrase(drawing, titles->pdata[i]);
+        g_auto(GStrv) words = g_strsplit(title, ems < 45 ? " " : "\n", -1);
+        for (guint word = 0; words[word] != NULL; word++)
+            widest = fmax(widest, text_ems(words[word]));
+    }
+    return fmin(widest + 0.9, 0.3 * ems);
+}
+
+double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits,
+                    double time_max, double ems)
+{
+    GString *script = drawing->script;
+    guint occurred = 0, untimed = 0, hidden = 1u << LANE_UNDELIVERED | 1u << LANE_UNPROCESSED;
+    for (guint i = 0; i < columns->len; i++) {
+        const struct timeline_column *column = columns->pdata[i];
+        for (guint mark = 0; mark < column->marks->len; mark++)
+            occurred |= 1u << mark_at(column, mark)->lane;
+        untimed += !lane_is_recorded(column, LANE_LOST);
+        hidden &= ~((guint)column->unprocessed << LANE_UNPROCESSED);
+    }
+    occurred &= ~hidden;
+    caption_write(drawing->caption, columns, occurred);
+    occurred |= untimed > 0 ? 1u << LANE_LOST : 0; /* without the lane, the run would seem to have lost nothing */
+    g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(g_free);
+    g_ptr_array_add(titles, g_strdup("faults"));
+    for (enum mark_lane lane = 0; lane < LANE_COUNT; lane++)
+        if ((occurred >> lane & 1) != 0)
+            g_ptr_array_add(titles, g_strdup(lane_titles[lane]));
+    script_names(drawing, "lane", titles);
+    double left = left_margin(drawing, titles, ems), right = occurred != 0 ? 4.9 : 1.1;
+    g_autoptr(GString) marks = g_string_new(NULL);
+    double em_s = time_max / fmax(ems - left - right, 1);
+    struct lanes_drawing shown = {drawing, columns, names, marks, 1, 0, time_max, em_s, (right - 0.3) * em_s};
+    script_number(g_string_append(script, "left = em * "), left);
+    script_number(g_string_append(script, "; right = em * "), right);
+    g_string_append_printf(script,
+                           "\nn = %u; array row_lane[n]; array row_side[n]; array row_at[n]; array row_text[n]\n",
+                           FAULT_ROWS + LANE_COUNT * columns->len + limits->len);
+    faults_write(&shown);
+    for (enum mark_lane lane = 0; lane < LANE_COUNT; lane++) {
+        shown.lane += occurred >> lane & 1;
+        for (guint i = 0; i < columns->len && (occurred >> lane & 1) != 0; i++)
+            events_write(&shown, i, lane);
+        if ((occurred >> lane & 1) != 0 && (lane == LANE_LOST || lane_has_outages(lane)))
+            limits_write(&shown, limits, lane);
+    }
+    g_string_append_printf(script, "rows = %u\n$marks << END_OF_DATA\n0 -9 -9 1 -1 0\n%sEND_OF_DATA\n", shown.rows,
+                           marks->str);
+    return shown.em_s;
+}
