@@ -9,13 +9,13 @@ static const struct {
 } wordings[] = {
     {"kill", "crash", "was killed"},
     {"power-off", "power loss", "lost power"},
-    {"stop", "shutdown", "was shut down"},
+    {"stop", "shutdown", "was stopped"},
     {"pause", "freeze", "froze"},
     {"stall", "stall", "stalled"},
     {"disconnect", "lost connection", "was disconnected"},
     {"cut", "cut link", NULL},
     {"degrade", "poor network", NULL},
-    {"isolate", "isolation", "was isolated"},
+    {"isolate", "isolation", "was cut off"},
     {"corrupt", "damaged data", NULL},
 };
 

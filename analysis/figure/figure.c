@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/measures/expect_plain.h"
 #include "analysis/text/severity.h"
 
 const struct figure_kind figure_kinds[] = {
@@ -75,13 +76,21 @@ static GStrv measures_split(const char *written)
     return g_strsplit(lines, "\n", -1);
 }
 
+char *figure_measure_find(const char *written, bool windowed, char **ret_problem)
+{
+    const struct measure_row *row;
+    g_autofree char *path = measure_find_as(written, windowed, &row, ret_problem);
+    g_autofree char *spelled = measure_spelled_out(written, windowed);
+    bool is_row = path != NULL && spelled != NULL && (!windowed || row->unit == MEASURE_COUNT);
+    return is_row ? plain_row_path(path) : g_steal_pointer(&path);
+}
+
 GStrv figure_measures_parse(const char *written, bool windowed)
 {
     g_auto(GStrv) paths = measures_split(written);
     for (guint i = 0; paths[i] != NULL; i++) {
-        const struct measure_row *row;
         g_autofree char *problem = NULL;
-        char *full = measure_find_as(paths[i], windowed, &row, &problem);
+        char *full = figure_measure_find(paths[i], windowed, &problem);
         if (full == NULL) {
             cli_say(stderr, "crashq: --measure: %s\n", problem);
             return NULL;

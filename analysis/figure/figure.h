@@ -72,6 +72,8 @@ int figure_tune(struct drawing *drawing, const struct results *results);
 bool variants_all_have(const struct results *results, const char *path);
 /* The measure to draw for a default path: results of earlier releases have outages only in whole windows. */
 const char *figure_measure(const struct results *results, const char *path);
+/* As measure_find_as(), but a short name such as `lost` is its row of the scorecard. */
+char *figure_measure_find(const char *written, bool windowed, char **ret_problem);
 /* The full paths of the measures of --measure. NULL: one does not exist; an error was printed. */
 GStrv figure_measures_parse(const char *written, bool windowed);
 

@@ -1,6 +1,7 @@
 /* Reads the expectations of a result, and draws each as a labelled line in the panel of its measure. */
 #include <math.h>
 
+#include "analysis/figure/lanes.h"
 #include "analysis/figure/question.h"
 
 enum { LIMITS_MAX = 64 }; /* as the arrays in plots/style.gp */
@@ -31,28 +32,33 @@ static void limit_add(GArray *limits, struct json_object *expectation, const cha
     g_array_append_val(limits, limit);
 }
 
-/* The short names `availability` and `max-outage` limit delivery too, unless it has an expectation of its own. The
- * caller frees the path. NULL: the expectation has only one side. */
-static char *delivery_side(struct json_object *entry, struct json_object *expectation)
+/* Whether the entry has an expectation that names the outages or the availability of delivery. */
+static bool delivery_is_named(struct json_object *entry)
 {
-    g_autoptr(GRegex) publish = g_regex_new("\\.publish(?=\\.(uptime|longest)$)", G_REGEX_RAW, 0, NULL);
-    if (!g_regex_match_simple("(^|[. ])(availability|max-outage)[ :]", field_text(expectation, "text"), G_REGEX_RAW, 0))
-        return NULL;
-    char *path = g_regex_replace_literal(publish, field_text(expectation, "measure"), -1, 0, ".delivery", 0, NULL);
-    for (guint i = 0; path != NULL && i < field_count(entry, "expectations"); i++)
-        if (field_is(field_item(entry, "expectations", i), "measure", path))
-            g_clear_pointer(&path, g_free);
-    return path;
+    struct json_object *expectation;
+    for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
+        if (g_regex_match_simple("(outage|availability)\\.delivery|delivery.outage", field_text(expectation, "text"),
+                                 G_REGEX_RAW, 0))
+            return true;
+    return false;
 }
 
+/* The short names `availability` and `max-outage` limit both sides, but the result stores only one measure. */
 static void entry_read(GArray *limits, struct json_object *entry, const char *variant)
 {
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++) {
-        g_autofree char *delivery = delivery_side(entry, expectation);
-        limit_add(limits, expectation, field_text(expectation, "measure"), variant);
-        if (delivery != NULL)
-            limit_add(limits, expectation, delivery, variant);
+        const char *path = field_text(expectation, "measure");
+        g_auto(GStrv) around =
+            g_regex_split_simple("(?:publish|delivery)(?=\\.(?:uptime|longest)$)", path, G_REGEX_RAW, 0);
+        bool sided = g_strv_length(around) == 2 && !delivery_is_named(entry) &&
+                     g_regex_match_simple("(^|\\.)(availability\\s>|max.outage\\s<)", field_text(expectation, "text"),
+                                          G_REGEX_RAW, 0);
+        for (guint side = 0; sided && side < G_N_ELEMENTS(sides); side++) {
+            g_autofree char *of_side = g_strjoinv(sides[side], around);
+            limit_add(limits, expectation, of_side, variant);
+        }
+        limit_add(limits, expectation, path, variant);
     }
 }
 

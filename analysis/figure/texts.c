@@ -38,9 +38,8 @@ void figure_texts_free(struct figure_texts *texts)
 /* NULL: there is no such measure. The caller frees it. */
 static char *measure_full_path(const char *name)
 {
-    const struct measure_row *row;
     g_autofree char *problem = NULL;
-    return measure_find(name, &row, &problem);
+    return figure_measure_find(name, false, &problem);
 }
 
 static void label_put(struct figure_texts *texts, const char *name, const char *text)
