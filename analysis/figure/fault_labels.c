@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "sim/scenario/keys.h"
 
 static const struct {
     const char *action, *noun;

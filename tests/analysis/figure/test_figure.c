@@ -125,7 +125,7 @@ static void paths_become_words(void **state)
     const char *const varied[] = {"queues.a.ship.every", "producers.web.rate", "producers.app.rate", NULL};
     words_are(setting_words(&drawing, varied, 0), "interval of replication");
     words_are(setting_words(&drawing, varied, 2), "publish rate of app");
-    words_are(measure_words(&drawing, "throughput.consumed"), "consumed messages per second");
+    words_are(measure_words(&drawing, "throughput.confirmed"), "confirmed messages per second");
     words_are(measure_words(&drawing, "queues.\"a.b\".latency.confirm.p999"), "confirm latency, p99.9: a.b");
 }
 
