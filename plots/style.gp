@@ -170,6 +170,6 @@ score_panels = 'set grid xtics lc rgb grid lw 0.6 lt 1; set border 1; set yrange
     .'plot '.score_row.'(low_x < 0 ? $1 : NaN):(i):(0):1:(i - 0.33):(i + 0.33) with boxxyerror fs solid 0.25 noborder fc rgb score_colour(i),' \
     .score_row.'1:(i):(low(1)):(high(1)) with xerrorbars pt 7 ps no_mark lw 1.1 lc rgb score_colour(i),' \
     .score_row.'(opens(1, 1) ? $1 : NaN):(i):(reach_x(1)):(0) with '.bound.' lc rgb score_colour(i),' \
-    .score_row.'4:(i) with points pt 2 ps 0.7 * size lw 1.1 lc rgb score_colour(i),' \
+    .score_row.'4:(i) with points pt 2 ps 1.1 * size lw 0.9 lc rgb "black",' \
     .score_row.'1:(i) with points pt score_mark(i) ps 0.8 * size lc rgb score_colour(i);' \
     .'unset label }'

@@ -19,7 +19,7 @@ fitting = larger(1, int((width - left - right + gap) / (7.5 * em + gap)))
 across = facets <= smaller(fitting, 4) ? facets : ceil(1.0 * row_length / ceil(1.0 * row_length / fitting))
 down = ceil(1.0 * facets / across)
 span = (width - left - right - (across - 1) * gap) / across
-panel = facets == 1 ? (panels == 1 ? 0.42 : panels == 2 ? 0.38 : 0.34) * smaller(width, 45 * em) : larger(6.5 * em, smaller(0.6 * span, 10 * em))
+panel = facets == 1 ? (panels == 1 ? 0.42 : panels == 2 ? 0.38 : panels == 3 ? 0.3 : 0.23) * smaller(width, 45 * em) : larger(6.5 * em, smaller(0.6 * span, 10 * em))
 
 each = heading_count / facets
 room = span + 0.6 * gap
@@ -81,7 +81,7 @@ do for [p = 1:panels] {
         plot for [i = 1:lines] $points using ($8 > 0 ? own(i) : NaN):(to_y($4)) with points pt 7 ps 1.3 * mark_size(1) + 0.6 * size lc rgb "#CCCCCC", \
              for [i = 1:lines] $points using (numeric && exact(4) ? own(i) : NaN):(to_y($4)) with lines lw 1.4 dt dashes(i) lc rgb colour(i), \
              for [i = 1:lines] $points using (own(i)):(to_y($4)):(own(i)):(own(i)):(to_y(low(4))):(to_y(high(4))) with xyerrorbars pt 7 ps no_mark lw 1 lc rgb colour(i), \
-             for [i = 1:lines] $worst using (own(i)):(to_y($4)) with points pt 2 ps 0.7 * size lc rgb colour(i), \
+             for [i = 1:lines] $worst using (own(i)):(to_y($4)) with points pt 2 ps 1.2 * size lc rgb colour(i), \
              for [side = -1:1:2] for [i = 1:lines] $points using (opens(4, side) ? own(i) : NaN):(to_y($4)):(0):(reach_y(side)) with @bound lc rgb colour(i), \
              for [i = 1:lines] for [layer = 1:3] $points using (layer == 1 || $7 == 0 ? own(i) : NaN):(to_y($4)) \
                  with points pt (layer == 3 ? open_mark(i) : entry_mark(i)) ps mark_size(i) lw 0.9 lc rgb (layer == 2 ? "white" : colour(i))

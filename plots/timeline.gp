@@ -31,7 +31,7 @@ do for [l = 1:lane_count] {
     do for [r = 1:rows] { if (row_lane[r] == l) { y = y + row_high(r); row_y[r] = y - (row_text[r] eq "" ? 0.425 : 0.575) * em } }
 }
 lanes_high = lane_top[lane_count + 1]
-top = legend_height + 0.5 * em; above = 1.9 * em + caption_extra; curves_high = (panels > 2 ? 5.0 : panels == 2 ? 5.2 : 8.0) * em
+top = legend_height + 0.5 * em; above = 1.9 * em + caption_extra; curves_high = (panels > 2 ? 5.0 : panels == 2 ? 6.5 : 8.0) * em
 height = top + lanes_high + panels * (above + curves_high) + limits_high(1, panels) + x_title_height(x_text)
 eval terminal
 

@@ -49,7 +49,7 @@ void fault_label_learn(const struct drawing *drawing, const struct csv_row *row)
 {
     const char *name = row->texts[FAULTS_FAULT], *action = action_in_name(name);
     const char *targets = row_added_text(row, "targets");
-    if (action == NULL || drawing->texts == NULL)
+    if (action == NULL || drawing->texts == NULL || drawing->texts->faults == NULL)
         return;
     g_autofree char *words = action_words(action, targets != NULL ? targets : "");
     const char *earlier = g_hash_table_lookup(drawing->texts->faults, name);

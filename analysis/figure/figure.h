@@ -15,7 +15,7 @@ struct figure_size {
 struct figure_texts {
     char *title, *axes[2]; /* the labels of x and y; NULL: the default */
     GHashTable *labels;    /* name -> text */
-    GHashTable *faults;    /* the same for the faults that the user has neither named nor labelled */
+    GHashTable *faults;    /* the same for faults that the user has neither named nor labelled; may be NULL */
     GPtrArray *variants;   /* their names, in the order of the scenario file */
     GPtrArray *shown;      /* after drawing: the names that the figure has looked up */
     bool labelled[2];      /* ... and whether it has one label for this axis */

@@ -5,8 +5,7 @@
 #include "analysis/figure/figure.h"
 #include "analysis/figure/lanes.h"
 #include "analysis/measures/measures.h"
-#include "analysis/result/result.h"
-#include "analysis/text/numbers.h"
+#include "analysis/result/scorecard.h"
 
 /* The rows that fit on a page. */
 enum { LANES_MAX = 14 };
@@ -148,14 +147,14 @@ static void bars_write(struct lanes *lanes, guint first)
     }
 }
 
-/* The share of the requests of a run that succeeded. A range is rounded outwards to fit beside its lane. */
+/* The availability of a run, as in its scorecard. A range is rounded outwards to fit beside its lane. */
 static char *share_words(const struct result_variant *variant, const char *side, guint64 seed)
 {
-    g_autofree char *path = g_strdup_printf("availability.%s.requests", side);
+    g_autofree char *path = g_strdup_printf("availability.%s.uptime", side);
     struct value_range range = result_range(variant, path, seed);
     double share = run_measure(variant, path, seed);
     if (range.censored == 0 || range.at_least == range.at_most)
-        return value_words(MEASURE_SHARE, share);
+        return isnan(share) ? g_strdup("") : rounded_words(MEASURE_SHARE, share);
     return g_strdup_printf("%.0f–%.0f %%", floor(100 * range.at_least), ceil(100 * fmin(range.at_most, 1)));
 }
 
@@ -174,24 +173,6 @@ static void legend_write(const struct lanes *lanes)
     for (const char *const *title = (const char *[]){"faults", "publishing", "delivery", NULL}; *title != NULL; title++)
         g_ptr_array_add(titles, (char *)(guintptr)*title);
     script_names(lanes->drawing, "lane", titles);
-}
-
-/* The shares mean nothing without their deadline, so it heads their column. Earlier results do not store it. */
-static void deadline_tell(struct drawing *drawing, const struct results *results)
-{
-    g_autoptr(GPtrArray) heads = g_ptr_array_new_with_free_func(g_free), all = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < results->variants->len; i++) {
-        double deadline = field_number(variant_at(results, i)->result, "summary.settings.deadline");
-        g_autofree char *words = isnan(deadline) ? g_strdup("the deadline") : value_words(MEASURE_SECONDS, deadline);
-        g_ptr_array_add(heads, isnan(deadline) ? g_strdup("in time") : g_strconcat("within ", words, NULL));
-        text_index(all, words);
-    }
-    script_names(drawing, "head", heads);
-    g_autofree char *text =
-        g_strdup_printf("Right: share of requests served within %s, even if they waited in an outage.",
-                        all->len == 1 ? (const char *)all->pdata[0] : "the deadline of the variant");
-    figure_note(drawing, "%s", text);
-    g_string_append_printf(drawing->caption, " %s", text);
 }
 
 int figure_availability(struct drawing *drawing, const struct results *results)
@@ -230,7 +211,8 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     script_axis(drawing->script, 'x', &lanes.axis);
     g_string_append_printf(drawing->caption, "Faults and outages.%s",
                            lanes.proved ? " An outage has the mark of the fault that is proved to cause it." : "");
-    deadline_tell(drawing, results);
+    script_take(drawing->script, "head", g_strdup(figure_label(drawing, "available")));
+    figure_note(drawing, "Right: share of the time without an outage.");
     shown_runs_tell(drawing, results, runs);
     return status == EXIT_HELD ? rows_check(drawing, names->len, LANES_MAX) : status;
 }

@@ -4,6 +4,7 @@
 
 #include "analysis/figure/lanes.h"
 #include "analysis/measures/measures.h"
+#include "analysis/result/scorecard.h"
 #include "analysis/text/numbers.h"
 
 enum { FAILOVERS_MAX = 50 }; /* the rows that fit on a page */
@@ -274,8 +275,9 @@ static void variant_write(struct failovers *failovers, const struct result_varia
 static char *time_words(const struct axis *axis, const char *lead, double seconds)
 {
     struct unit_scale scale = unit_scale_of(MEASURE_SECONDS, axis->factor > 0 ? 2 / axis->factor : 1);
-    g_autofree char *words =
-        axis->factor > 0 ? value_words(MEASURE_NUMBER, seconds * scale.factor) : value_words(MEASURE_SECONDS, seconds);
+    g_autofree char *words = axis->factor > 0 ? value_words(MEASURE_NUMBER, seconds * scale.factor)
+                             : *lead != '\0'  ? value_words(MEASURE_SECONDS, seconds)
+                                              : rounded_words(MEASURE_SECONDS, seconds);
     return g_strconcat(lead, words, axis->factor > 0 ? " " : NULL, scale.name, NULL);
 }
 

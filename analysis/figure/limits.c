@@ -1,7 +1,6 @@
 /* Reads the expectations of a result, and draws each as a labelled line in the panel of its measure. */
 #include <math.h>
 
-#include "analysis/figure/lanes.h"
 #include "analysis/figure/question.h"
 
 enum { LIMITS_MAX = 64 }; /* as the arrays in plots/style.gp */
@@ -13,21 +12,24 @@ static void limit_clear(void *data)
     g_ptr_array_unref(limit->variants);
 }
 
+/* The limits of one expectation share their list of variants. */
 static void limit_add(GArray *limits, struct json_object *expectation, const char *path, const char *variant)
 {
-    const char *text = field_text(expectation, "text");
+    struct limit limit = {.text = field_text(expectation, "text"), .value = field_number(expectation, "limit")};
     for (guint i = 0; i < limits->len; i++) {
         const struct limit *known = &g_array_index(limits, struct limit, i);
-        if (g_str_equal(known->path, path) && g_str_equal(known->text, text)) {
-            text_index(known->variants, variant);
+        if (!g_str_equal(known->text, limit.text))
+            continue;
+        limit.variants = known->variants;
+        text_index(limit.variants, variant);
+        if (g_str_equal(known->path, path))
             return;
-        }
     }
     if (limits->len == LIMITS_MAX)
         return;
-    double value = field_number(expectation, "limit");
-    struct limit limit = {g_strdup(path), text, fabs(value) <= STORED_NUMBER_MAX ? value : NAN,
-                          g_ptr_array_new_with_free_func(g_free), false};
+    limit.path = g_strdup(path);
+    limit.value = fabs(limit.value) <= STORED_NUMBER_MAX ? limit.value : NAN;
+    limit.variants = limit.variants != NULL ? g_ptr_array_ref(limit.variants) : g_ptr_array_new_with_free_func(g_free);
     text_index(limit.variants, variant);
     g_array_append_val(limits, limit);
 }
@@ -43,22 +45,29 @@ static bool delivery_is_named(struct json_object *entry)
     return false;
 }
 
-/* The short names `availability` and `max-outage` limit both sides, but the result stores only one measure. */
+/* Two short names limit both sides, but the result stores only the measure that decided. */
+static void sides_add(GArray *limits, struct json_object *entry, struct json_object *expectation, const char *variant)
+{
+    static const struct {
+        const char *pattern;
+        enum score_id publish; /* the row of delivery follows it */
+    } names[] = {{"(?<![^.])availability (?:>|at least|= 100)", SCORE_PUBLISH_AVAILABILITY},
+                 {"(?<![^.])max.outage (?:<|at most|= 0s?$)", SCORE_PUBLISH_OUTAGE}};
+    for (size_t i = 0; i < G_N_ELEMENTS(names) && !isnan(field_number(expectation, "limit")); i++) {
+        g_auto(GStrv) parts = g_regex_split_simple(names[i].pattern, field_text(expectation, "text"), G_REGEX_RAW, 0);
+        for (guint side = 0; g_strv_length(parts) > 1 && side < (delivery_is_named(entry) ? 1U : 2U); side++) {
+            g_autofree char *path = g_strconcat(parts[0], score_rows[names[i].publish + side].path, NULL);
+            limit_add(limits, expectation, path, variant);
+        }
+    }
+}
+
 static void entry_read(GArray *limits, struct json_object *entry, const char *variant)
 {
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++) {
-        const char *path = field_text(expectation, "measure");
-        g_auto(GStrv) around =
-            g_regex_split_simple("(?:publish|delivery)(?=\\.(?:uptime|longest)$)", path, G_REGEX_RAW, 0);
-        bool sided = g_strv_length(around) == 2 && !delivery_is_named(entry) &&
-                     g_regex_match_simple("(^|\\.)(availability\\s>|max.outage\\s<)", field_text(expectation, "text"),
-                                          G_REGEX_RAW, 0);
-        for (guint side = 0; sided && side < G_N_ELEMENTS(sides); side++) {
-            g_autofree char *of_side = g_strjoinv(sides[side], around);
-            limit_add(limits, expectation, of_side, variant);
-        }
-        limit_add(limits, expectation, path, variant);
+        sides_add(limits, entry, expectation, variant);
+        limit_add(limits, expectation, field_text(expectation, "measure"), variant);
     }
 }
 
@@ -107,15 +116,19 @@ const struct limit *limit_take(GArray *limits, const char *path)
     return NULL;
 }
 
-static char *condition_words(const struct drawing *drawing, const struct limit *limit)
+/* `text` is the expectation, or its end. */
+static char *condition_words(const struct drawing *drawing, const struct limit *limit, const char *text)
 {
     g_autofree char *variants = figure_list(drawing, limit->variants);
-    return g_strconcat(figure_label(drawing, limit->text), limit->variants->len > 0 ? " for " : "", variants, NULL);
+    return g_strconcat(figure_label(drawing, text), limit->variants->len > 0 ? " for " : "", variants, NULL);
 }
 
+/* The panel names the measure, so a plain comparison needs no name. A panel of latencies can have all percentiles. */
 char *limit_words(const struct drawing *drawing, const struct limit *limit)
 {
-    g_autofree char *condition = condition_words(drawing, limit);
+    g_auto(GStrv) parts =
+        g_regex_split_simple("^\\S+(?:\\.(?=p[0-9]+ )| = )|^\\S+ (?=[<>]|at )", limit->text, G_REGEX_RAW, 0);
+    g_autofree char *condition = condition_words(drawing, limit, g_strv_length(parts) == 2 ? parts[1] : limit->text);
     return g_strconcat(figure_label(drawing, "expected"), ": ", condition, NULL);
 }
 
@@ -139,11 +152,11 @@ void limits_note(struct drawing *drawing, const GArray *limits)
         bool drawn = false; /* on either side */
         for (guint other = 0; other < limits->len; other++)
             drawn = drawn || (all[other].drawn && g_str_equal(all[other].text, all[i].text));
-        g_autofree char *condition = condition_words(drawing, &all[i]);
+        g_autofree char *condition = condition_words(drawing, &all[i], all[i].text);
         if (!drawn)
             text_index(conditions, condition);
     }
     g_autofree char *list = list_words(conditions);
     if (conditions->len > 0 && drawing->measures == NULL)
-        figure_note(drawing, "Expected, but not drawn: %s.", list);
+        figure_note(drawing, "Expected: %s.", list);
 }

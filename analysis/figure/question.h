@@ -20,7 +20,7 @@ struct limit {
 GArray *limits_read(const struct results *results);
 /* The next limit of this measure that has a value, which then counts as drawn. NULL: there is none. */
 const struct limit *limit_take(GArray *limits, const char *path);
-/* "expected: lost = 0". The caller frees it. */
+/* "expected: at most 2s". The caller frees it. */
 char *limit_words(const struct drawing *drawing, const struct limit *limit);
 /* Gives a panel the lines of this measure, and widens its axis to them. Returns whether there are any. */
 bool limits_draw(struct drawing *drawing, GArray *limits, guint panel, const char *path, struct axis *axis);

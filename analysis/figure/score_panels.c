@@ -6,14 +6,14 @@
 #include "analysis/figure/question.h"
 
 /* A measure outside the scorecard is rounded like a row with its unit. The caller frees the text. */
-static char *value_text(const struct score *score, enum measure_unit unit)
+static char *value_text(const struct score *score, const char *path)
 {
     struct scorecard card = {0};
-    enum score_id row = 0;
-    while (row < SCORE_FRAMES && score_rows[row].unit != unit)
-        row++;
+    enum score_id row = score_row_at(path) != NULL ? (enum score_id)(score_row_at(path) - score_rows) : SCORE_FRAMES;
+    while (score_row_at(path) == NULL && row > 0 && score_rows[row].unit != measure_unit_at(path))
+        row--;
     card.scores[row] = *score;
-    return score_words(&card, row);
+    return score->value.of_median ? score_words(&card, row) : score_cell(&card, row); /* the former has a wide cell */
 }
 
 bool worst_is_apart(const struct score *score)
@@ -54,7 +54,7 @@ void score_panels_write(struct drawing *drawing, const GPtrArray *names, const G
         struct axis axis = {.unit = measure_unit_at(path), .ticks = 5, .linear = true};
         worst |= rows_write(data, scores, names->len, limits_draw(drawing, limits, panel, path, &axis), &axis);
         for (guint i = 0; i < names->len; i++)
-            g_ptr_array_add(values, value_text(&scores[i], axis.unit));
+            g_ptr_array_add(values, value_text(&scores[i], path));
         drawing->bounded = drawing->bounded || axis.arrows[1];
         g_autofree char *caption = g_strdup_printf("caption[%u]", panel);
         script_take(script, caption, measure_title(drawing, alone && paths->len == 1 ? 'x' : 0, path, &axis));

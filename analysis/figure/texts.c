@@ -94,7 +94,7 @@ static const char *label_find(const struct drawing *drawing, const char *name)
         return NULL;
     text_index(drawing->texts->shown, name);
     const char *label = g_hash_table_lookup(drawing->texts->labels, name);
-    return label != NULL ? label : g_hash_table_lookup(drawing->texts->faults, name);
+    return label != NULL || drawing->texts->faults == NULL ? label : g_hash_table_lookup(drawing->texts->faults, name);
 }
 
 const char *figure_label(const struct drawing *drawing, const char *name)

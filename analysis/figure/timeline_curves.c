@@ -50,6 +50,7 @@ struct curves {
     GArray *limits;
     double time_max, window, load_end, em_s;
     double most[ROW_VALUES]; /* of all variants; NAN: not measured */
+    bool refused;            /* a variant had an outage of publishing, or rejections */
     bool limited;            /* a panel has the line of an expectation */
     double peak;             /* the highest rate above an axis; 0: there is none */
     double peak_factor;      /* that of its axis */
@@ -74,6 +75,7 @@ static void ranges_widen(struct curves *curves, const struct timeline_column *co
     for (guint i = 0; i < column->marks->len; i++) {
         const struct lane_mark *mark = &g_array_index(column->marks, struct lane_mark, i);
         curves->time_max = fmax(curves->time_max, mark->end);
+        curves->refused = curves->refused || mark->lane == LANE_PUBLISH || mark->lane == LANE_REJECTED;
     }
     if (column->rows->len > 1)
         curves->window = values_at(column, 1)[ROW_TIME];
@@ -136,7 +138,9 @@ static guint panels_choose(const struct curves *curves, double ems)
         return chosen;
     bool confirms = curves->most[ROW_CONFIRMED] > 0, roomy = ems >= WIDE_EMS || curves->columns->len == 1;
     bool completions = !isnan(curves->most[ROW_COMPLETION_P99]);
-    chosen = 1U << PANEL_CONSUMED | (guint)confirms << PANEL_CONFIRMED | (guint)completions << PANEL_COMPLETION_P99;
+    chosen = 1U << PANEL_CONSUMED | (guint)completions << PANEL_COMPLETION_P99;
+    if (confirms && (ems >= WIDE_EMS || !completions || curves->refused))
+        chosen |= 1U << PANEL_CONFIRMED;
     if (confirms && (ems >= WIDE_EMS || !completions))
         chosen |= 1U << PANEL_P99;
     for (guint i = 0; i < curves->limits->len; i++)
@@ -355,7 +359,7 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GP
     g_autofree char *window = value_words(MEASURE_SECONDS, curves.window);
     g_string_append_printf(drawing->caption, " The curves have a value for each window of %s.", window);
     if (chosen % (1U << PANEL_WAITING) >= 1U << PANEL_P50)
-        figure_note(drawing, "A latency is drawn when its wait ended.");
+        figure_note(drawing, "Latencies are drawn at the end of the wait.");
     if (curves.limited)
         figure_note(drawing, "Expectations apply to the whole run, not to each window.");
     g_autofree char *peak = rate_axis_words(curves.peak, curves.peak_factor);
