@@ -6,7 +6,7 @@
 entry_colour(i) = i == unproved ? "#000000" : colour(i)
 eval measure_legend
 names = 0.0; do for [i = 1:3] { names = larger(names, smaller(wide(lane[i]), 0.3 * width)) }
-shares = 0.0; do for [i = 1:head_count] { shares = larger(shares, wide(head)) }
+shares = wide(head)
 do for [i = 1:share_count] { shares = larger(shares, wide(share[i])) }
 left = names + 1.0 * em; right = shares + 1.0 * em
 row_extra = 0.0; do for [i = 1:row_count] { row_extra = larger(row_extra, extra(row[i], page - left)) }
@@ -26,7 +26,7 @@ eval legend
 at(n) = row_extra + group * (int(n) / 3) + line * (1.75 + int(n) % 3)
 do for [i = 1:row_count] {
     set label 10 + i wrapped(row[i], page - left) at graph 0, first group * (i - 1) + 0.55 * line left front
-    if (i == 1 || head ne head) { set label 700 + i head at graph 1, first at(3 * i - 3) left offset screen 0.6 * em / width, 0 }
+    if (i == 1) { set label 700 + i head at graph 1, first at(3 * i - 3) left offset screen 0.6 * em / width, 0 }
     do for [k = 0:2] {
         n = 3 * (i - 1) + k
         set label 100 + n wrapped(lane[k + 1], names) at graph 0, first at(n) - 0.5 * extra(lane[k + 1], names) right offset screen -0.6 * em / width, 0

@@ -51,8 +51,8 @@ static void sides_add(GArray *limits, struct json_object *entry, struct json_obj
     static const struct {
         const char *pattern;
         enum score_id publish; /* the row of delivery follows it */
-    } names[] = {{"(?<![^.])availability (?:>|at least|= 100)", SCORE_PUBLISH_AVAILABILITY},
-                 {"(?<![^.])max.outage (?:<|at most|= 0s?$)", SCORE_PUBLISH_OUTAGE}};
+    } names[] = {{"(?<![^.])availability (?:>|at least|more|above|= 100)", SCORE_PUBLISH_AVAILABILITY},
+                 {"(?<![^.])max.outage (?:<|at most|less|below|= 0s?$)", SCORE_PUBLISH_OUTAGE}};
     for (size_t i = 0; i < G_N_ELEMENTS(names) && !isnan(field_number(expectation, "limit")); i++) {
         g_auto(GStrv) parts = g_regex_split_simple(names[i].pattern, field_text(expectation, "text"), G_REGEX_RAW, 0);
         for (guint side = 0; g_strv_length(parts) > 1 && side < (delivery_is_named(entry) ? 1U : 2U); side++) {

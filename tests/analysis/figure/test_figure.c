@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/figure/figure.h"
+#include "analysis/figure/question.h"
 
 #define LIVELY_S 30 /* the visible time */
 
@@ -25,7 +25,8 @@ static char *timeline_told(const struct timeline_fault *faults, guint count, con
     g_ptr_array_add(columns, &column);
     g_ptr_array_add(names, (char[]){"base"});
     struct drawing drawing = {.script = g_string_new(NULL), .caption = caption};
-    timeline_script(&drawing, columns, names);
+    g_autoptr(GArray) limits = g_array_new(FALSE, FALSE, sizeof(struct limit));
+    timeline_script(&drawing, columns, names, limits);
     return g_string_free(drawing.script, FALSE);
 }
 
