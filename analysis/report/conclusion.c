@@ -1,10 +1,9 @@
 /* Writes the answer of a comparison or a parameter sweep, from result.json alone: the reasons of the verdict, at most
- * three sentences, and the notes that limit them. An entry is one of the compared configurations. */
+ * three sentences, and the notes that limit them. An entry is one of the compared configurations.
+ *
+ * It recommends no entry. Settings that lose data look best in each row until the right fault strikes. */
 #include "analysis/report/report.h"
 
-#include <math.h>
-
-#include "analysis/figure/figure.h"
 #include "analysis/report/censored_note.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/reasons.h"
@@ -21,7 +20,7 @@ char *entry_reason(struct json_object *entry)
     return reason != NULL ? reason : g_strdup(stored + strspn(stored, G_CSET_A_2_Z " "));
 }
 
-/* "async and lazy (async: lost: 3 messages, expected 0)". The first entry speaks for those with other words. */
+/* "async and lazy: lost: 3 messages, expected 0". The first entry speaks for those with other words. */
 static char *group_reason(const GPtrArray *entries, const GPtrArray *group)
 {
     g_autofree char *names = entries_words(entries, group, "and"), *first = entry_words(entries, group->pdata[0]);
@@ -35,6 +34,8 @@ static char *group_reason(const GPtrArray *entries, const GPtrArray *group)
         return g_steal_pointer(&names);
     if (alike)
         return g_strdup_printf("%s: %s", names, reason);
+    if (result_outcome(group->pdata[0]) == OUTCOME_HELD)
+        return g_strconcat(names, " met all expectations", NULL);
     return g_strdup_printf("%s. With %s, %s", names, entries_form_grid(group) ? first : "the first", reason);
 }
 
@@ -63,52 +64,6 @@ static void verdict_add(struct report *report, const GPtrArray *entries)
 
 /* ---- the sentences ---- */
 
-static bool sets_a_fault(struct json_object *entry, const char *member)
-{
-    g_autoptr(GPtrArray) paths = field_keys(entry, member);
-    bool sets = false;
-    for (guint i = 0; i < paths->len; i++)
-        sets |= g_str_has_prefix(paths->pdata[i], "faults");
-    return sets;
-}
-
-/* A milder fault, or one that met no message, would make unsafe settings look best. */
-static bool is_fairly_tested(const GPtrArray *entries, struct json_object *entry)
-{
-    bool fair = result_outcome(entry) == OUTCOME_HELD && !(field_number(entry, "idle.queue_count") > 0) &&
-                !(field_number(entry, "struck.counted") < field_number(entry, "struck.of_runs")) &&
-                field(entry, "settings") != NULL && field(entry, "harm.erased") == NULL;
-    for (guint i = 0; i < entries->len; i++)
-        fair &= faults_are_alike(entry, entries->pdata[i]) && !sets_a_fault(entries->pdata[i], "settings");
-    return fair && !sets_a_fault(entry, "values");
-}
-
-/* A lower bound, or a larger loss that chance may explain, can hide that a card is behind. */
-static bool may_be_behind(const struct scorecard *own, const struct scorecard *other)
-{
-    bool behind = own->scores[SCORE_LOST].value.centre > other->scores[SCORE_LOST].value.centre;
-    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
-        struct interval value = own->scores[row].value;
-        behind |= score_gap(own, other, row) > 0 || isinf(range_high(value.centre, value.range));
-    }
-    return behind;
-}
-
-static void leaders_add(struct report *report, const GPtrArray *entries, const struct scorecard *cards)
-{
-    g_autoptr(GPtrArray) leaders = g_ptr_array_new();
-    for (guint i = 0; i < entries->len; i++) {
-        guint other = 0;
-        while (other < entries->len && !may_be_behind(&cards[i], &cards[other]))
-            other++;
-        if (other == entries->len && is_fairly_tested(entries, entries->pdata[i]))
-            g_ptr_array_add(leaders, entries->pdata[i]);
-    }
-    g_autofree char *names = entries_words(entries, leaders, "or");
-    if (leaders->len > 0 && entries_form_grid(leaders))
-        report_add(report, BLOCK_ANSWER, "No row of the scorecard speaks against %s.", names);
-}
-
 size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE_FINDINGS_MAX])
 {
     g_autofree struct scorecard *cards = entries_cards(entries);
@@ -120,20 +75,15 @@ size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE
 
 static void sentences_add(struct report *report, const GPtrArray *entries)
 {
-    g_autofree struct scorecard *cards = entries_cards(entries);
     struct score_finding findings[SCORE_FINDINGS_MAX];
     size_t count = entries_findings(entries, findings);
     bool differ = false;
     for (size_t i = 0; i < count; i++)
         differ |= findings[i].gap > 0;
     contrasts_add(report, entries, findings, count);
-    if (entries->len < 2 || count >= SENTENCES_MAX)
-        return;
-    if (!differ)
+    if (!differ && entries->len > 1)
         report_add(report, BLOCK_ANSWER, "The scorecards of the %ss show no clear difference%s.", entries_noun(entries),
-                   cards->runs < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
-    else if (cards->runs >= RUNS_FOR_INTERVALS)
-        leaders_add(report, entries, cards);
+                   scorecard_read(entries->pdata[0]).runs < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
 }
 
 /* ---- notes ---- */
@@ -233,9 +183,16 @@ static void evidence_add(struct report *report, const GPtrArray *entries, const 
     }
 }
 
-void evidence_answers_add(const struct subject *subject, const char *list)
+/* Faults that made some entry lose messages were no idle test. */
+void entries_notes_add(const struct subject *subject, const GPtrArray *entries)
 {
-    g_autoptr(GPtrArray) entries = entries_of(field(subject->result, list));
+    const char *lost = score_rows[SCORE_LOST].path;
+    guint idle = subject->report->blocks->len;
+    idle_answer_add(subject);
+    for (; idle < subject->report->blocks->len; idle++)
+        ((struct page_block *)subject->report->blocks->pdata[idle])->detail |=
+            entry_interval(entries_extreme(entries, lost, +1), lost).centre > 0;
+    precision_answer_add(subject);
     doubts_add(subject->report, entries, "doubts", NULL);
     for (guint i = 0; i < entries->len; i++)
         subject->report->unmodelled |= field_is(entries->pdata[i], "unmodelled", "true");

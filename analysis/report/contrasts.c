@@ -42,6 +42,8 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
     double whole = score_gap(&cards[finding->worse], &cards[finding->better], row);
     for (guint i = 0; i < contrast->all->len; i++) {
         double behind = score_gap(&cards[i], &cards[finding->better], row);
+        if (finding->drawback && 0.7 * behind > whole) /* it is about the entry that was ahead */
+            continue;
         if (whole == 0 ? cards[i].scores[row].value.centre > 0 : behind > (row == SCORE_LOST ? 0 : 0.7 * whole))
             g_ptr_array_add(contrast->behind, contrast->all->pdata[i]);
         else if (score_gap(&cards[finding->worse], &cards[i], row) > 0.9 * whole && whole > 0)
@@ -80,27 +82,44 @@ static char *separating_values(const GPtrArray *group, const GPtrArray *others, 
     return g_strjoinv(" or ", (char **)own->pdata);
 }
 
+/* "orders.fsync = never" for each. A key that the others lack mostly comes with another one: `brief` omits it. */
+static GPtrArray *separating_settings(const GPtrArray *group, const GPtrArray *others, bool brief)
+{
+    g_autoptr(GPtrArray) paths = field_keys(group->pdata[0], "settings");
+    GPtrArray *settings = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < paths->len && others->len > 0; i++) {
+        g_autofree char *values = separating_values(group, others, paths->pdata[i]);
+        g_autofree char *opposite = separating_values(others, group, paths->pdata[i]);
+        const char *key = setting_short(paths->pdata[i]);
+        if (values != NULL && !(brief && opposite == NULL && settings->len > 0))
+            g_ptr_array_add(settings, strlen(values) > VALUE_BYTES_MAX ? g_strconcat("its own ", key, NULL)
+                                                                       : g_strconcat(key, " = ", values, NULL));
+    }
+    return settings;
+}
+
+/* No single setting separates the groups if the harm needs several together. Then it takes the others one by one. */
+static void joint_settings_add(GPtrArray *settings, const GPtrArray *group, const GPtrArray *others)
+{
+    for (guint i = 0; i < others->len; i++) {
+        g_autoptr(GPtrArray) own = separating_settings(group, &(GPtrArray){&others->pdata[i], 1}, false);
+        for (guint at = 0; at < own->len; at++)
+            if (!g_ptr_array_find_with_equal_func(settings, own->pdata[at], g_str_equal, NULL))
+                g_ptr_array_add(settings, g_strdup(own->pdata[at]));
+    }
+}
+
 /* "async (orders.confirm-after = primary)", or "jobs.dispatch = random" for a variant with the name of its value. */
 static void group_append(GString *text, const struct contrast *contrast, bool behind, GHashTable *told)
 {
     const GPtrArray *group = behind ? contrast->behind : contrast->ahead;
-    const GPtrArray *others = behind ? contrast->ahead : contrast->behind;
-    g_autoptr(GPtrArray) paths = field_keys(group->pdata[0], "settings");
-    g_autoptr(GPtrArray) settings = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *names = entries_words(contrast->all, group, "or");
-    bool alike = false;
-    for (guint i = 0; i < paths->len && others->len > 0; i++) {
-        g_autofree char *values = separating_values(group, others, paths->pdata[i]);
-        const char *key = setting_short(paths->pdata[i]);
-        if (values == NULL)
-            continue;
-        alike = g_str_equal(values, names);
-        g_ptr_array_add(settings, strlen(values) > VALUE_BYTES_MAX ? g_strconcat("its own ", key, NULL)
-                                                                   : g_strconcat(key, " = ", values, NULL));
-    }
-    g_autofree char *list = names_words(settings, SETTINGS_MAX);
+    g_autoptr(GPtrArray) settings = separating_settings(group, behind ? contrast->ahead : contrast->behind, !behind);
+    if (behind && settings->len == 0)
+        joint_settings_add(settings, group, contrast->ahead);
+    g_autofree char *names = entries_words(contrast->all, group, "or"), *list = names_words(settings, SETTINGS_MAX);
+    g_autofree char *as_value = g_strconcat(" = ", names, NULL);
     bool news = settings->len > 0 && g_hash_table_add(told, g_strdup(names));
-    if (settings->len == 1 && alike)
+    if (settings->len == 1 && g_str_has_suffix(list, as_value))
         g_string_append(text, news && behind ? list : names);
     else
         g_string_append_printf(text, news ? "%s (%s)" : "%s", names, list);
@@ -149,7 +168,8 @@ static bool group_was_slow(const GPtrArray *group, enum score_id row)
 {
     bool slow = true;
     for (guint i = 0; i < group->len; i++)
-        slow &= field(field(field(entry_summary(group->pdata[i]), "harm"), score_rows[row].key), "slow_service") != NULL;
+        slow &=
+            field(field(field(entry_summary(group->pdata[i]), "harm"), score_rows[row].key), "slow_service") != NULL;
     return slow;
 }
 
@@ -243,13 +263,20 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
     harm_append(g_string_append(text, ", "), &contrast, &cards[finding->worse]);
     if (finding->row == SCORE_PUBLISH_OUTAGE)
         parts_append(text, &contrast);
+    if (finding->with_failures) {
+        amount_append(text, " (failed publishes: ", behind, SCORE_FAILED);
+        g_string_append_c(text, ')');
+    }
     if (finding->both_outages)
         amount_append(text, group_was_slow(behind, finding->row) ? " and delivery for " : " and delivery one of ",
                       behind, SCORE_DELIVERY_OUTAGE);
     char *reason = reason_words(&contrast);
     if (reason != NULL && g_hash_table_add(told, reason))
         g_string_append_printf(text, " because %s", reason);
-    if (ahead->len == 0)
+    bool only = ahead->len > 1 && behind->len + ahead->len == entries->len && !finding->both_outages &&
+                group_has_none(ahead, finding->row);
+    g_string_append(text, only ? ", against none with the others" : "");
+    if (ahead->len == 0 || only)
         return;
     amount_append(text, ", against ", ahead, finding->row);
     if (finding->both_outages && !(group_has_none(ahead, finding->row) && group_has_none(ahead, SCORE_DELIVERY_OUTAGE)))

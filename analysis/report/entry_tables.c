@@ -165,7 +165,7 @@ void entries_scorecard_add(const struct subject *subject, struct json_object *li
         scorecard_column_add(columns, name, entries->pdata[i]);
     }
     g_autofree char *names = names_words(faults, 3);
-    GString *caption = g_string_new(NULL);
+    GString *caption = g_string_new(field(subject->result, "shared_faults") != NULL ? "Without faults." : "");
     if (faults->len > 0)
         g_string_printf(caption, "Fault%s: %s.", plural_ending(faults->len), names);
     struct page_block *block =

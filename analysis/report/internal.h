@@ -15,12 +15,6 @@ bool entry_is_decided(struct json_object *entry);
 struct interval entry_interval(struct json_object *entry, const char *path);
 struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind);
 bool entry_has_stall(struct json_object *entry);
-/* The sentence of a harm that these entries have, as precise as they all allow. The caller frees it. */
-char *entries_harm_sentence(struct json_object *const *entries, guint count, const struct harm_kind *kind);
-/* "Service was slow, but did not stop: no message waited for more than 1.6 s." NULL: the outage was of another kind. */
-char *entry_slow_service(struct json_object *entry, const struct harm_kind *kind);
-/* The intervals are apart, and the values differ by over 2 %. */
-bool is_clearly_above(struct interval upper, struct interval lower);
 
 /* ---- report_check.c: reports on the model checker ---- */
 
@@ -57,6 +51,8 @@ char *entry_reason(struct json_object *entry);
 size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE_FINDINGS_MAX]);
 /* Tells them in at most SENTENCES_MAX statements. */
 void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count);
+/* What the runs did not test, and how far simulated values apply to the real broker. */
+void entries_notes_add(const struct subject *subject, const GPtrArray *entries);
 /* Of the first rows that the answer names, and of the measures below the scorecard. The caller frees the array. */
 GPtrArray *entries_main_paths(const GPtrArray *entries);
 

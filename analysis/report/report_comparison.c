@@ -168,9 +168,7 @@ void report_of_comparison(struct subject *subject)
     g_autoptr(GPtrArray) variants = entries_of(field(subject->result, "variants"));
     entries_conclude(subject->report, field(subject->result, "variants"));
     seeds_origin_add(subject, "seed");
-    idle_answer_add(subject);
-    precision_answer_add(subject);
-    evidence_answers_add(subject, "variants");
+    entries_notes_add(subject, variants);
     entries_scorecard_add(subject, field(subject->result, "variants"));
     if (subject->wishes.figures)
         figures_add(subject);

@@ -180,9 +180,7 @@ void report_of_sweep(struct subject *subject)
     origin_add(subject, "%u combinations", field_count(subject->result, "points"));
     seeds_origin_add(subject, "seed");
     entries_conclude(subject->report, field(subject->result, "points"));
-    idle_answer_add(subject);
-    precision_answer_add(subject);
-    evidence_answers_add(subject, "points");
+    entries_notes_add(subject, points);
     entries_scorecard_add(subject, field(subject->result, "points"));
     g_autoptr(GPtrArray) drawn = entries_main_paths(points), failed = entries_with_outcome(points, OUTCOME_FAILED);
     for (guint i = 0; i < MIN(drawn->len, FIGURES_MAX) && subject->wishes.figures; i++)

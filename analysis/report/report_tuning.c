@@ -120,7 +120,7 @@ static void untested_say(const struct subject *subject, struct json_object *winn
     guint count = 0;
     for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
         struct interval own = field_interval(candidate, "interval");
-        bool worse = maximize ? is_clearly_above(best, own) : is_clearly_above(own, best);
+        bool worse = maximize ? best.low > own.high : own.low > best.high;
         count += field_is(candidate, "outcome", "untested") && !worse;
     }
     if (count > 0)
@@ -160,7 +160,8 @@ static void answers_add(const struct subject *subject, struct json_object *winne
     g_autoptr(json_object) list = json_object_new_array();
     entry_append_as(list, field(winner, "present"), "the present settings");
     entry_append_as(list, winner, "the winner");
-    json_object_object_add(field_item(list, "", 0), "struck", json_object_get(field(subject->result, "struck")));
+    for (guint i = 0; i < 2; i++)
+        json_object_object_add(field_item(list, "", i), "struck", json_object_get(field(subject->result, "struck")));
     g_autoptr(GPtrArray) sides = entries_of(list);
     winner_say(subject, winner, path);
     drawbacks_say(subject, sides, path);
@@ -216,7 +217,6 @@ static void candidates_add(const struct subject *subject, const char *path)
     struct json_object *candidate, *result = subject->result;
     g_autoptr(GPtrArray) keys = field_keys(field_item(result, "candidates", 0), "values");
     g_autofree char *definition = measure_definition(path), *measure = measure_name(path);
-    g_autoptr(GString) more = g_string_new(NULL);
     guint most = field_count(result, "candidates") <= SHORT_TABLE_ROWS ? SHORT_TABLE_ROWS : SHOWN_OF_EACH_OUTCOME;
     report_add(report, BLOCK_SECTION, "Candidates");
     figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
@@ -236,14 +236,9 @@ static void candidates_add(const struct subject *subject, const char *path)
         cell_add(table, field_text(candidate, "runs"));
         cell_take(table, interval_words(path, field_interval(candidate, "interval"), false));
         cell_take(table, g_strconcat(shown, *reason != '\0' ? ": " : "", reason, NULL));
-        if (field_is(field_item(result, "candidates", i + 1), "outcome", outcome))
-            continue;
-        if (alike > most)
-            g_string_append_printf(more, "%s%u %s", more->len > 0 ? ", " : "", alike - most, outcome);
-        alike = 0;
+        if (!field_is(field_item(result, "candidates", i + 1), "outcome", outcome))
+            alike = 0;
     }
-    if (more->len > 0)
-        report_add(report, BLOCK_TEXT, "result.json also has the other candidates: %s.", more->str);
     report_labelled(report, BLOCK_TEXT, "runs", "%s; the full sweep has %s", field_text(result, "tune.runs_used"),
                     field_text(result, "tune.runs_of_sweep"));
     if (field(result, "winner") != NULL) /* otherwise their reasons are the answer */

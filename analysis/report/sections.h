@@ -32,8 +32,6 @@ void precision_answer_add(const struct subject *subject);
 /* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
  * of its variants or points. */
 void idle_answer_add(const struct subject *subject);
-/* conclusion.c: says how far the simulated values of the configurations in `list` apply to the real broker. */
-void evidence_answers_add(const struct subject *subject, const char *list);
 
 /* Of a variant or a point. The caller frees it. */
 char *entry_name(struct json_object *entry);

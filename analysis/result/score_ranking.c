@@ -9,6 +9,7 @@
 #define LEAST_RATIO 1.05 /* runs with little chance in them have intervals so narrow that anything separates them */
 #define LARGE_SECONDS 1.0
 #define LARGE_SHARE 0.01 /* of the messages */
+#define SMALL_GAP 0.1
 #define LARGE_GAP 0.5
 
 static const struct {
@@ -87,11 +88,11 @@ static struct score_finding extremes_of(const struct ranking *ranking, enum scor
     return finding;
 }
 
-/* Whether the difference only repeats another row: the p99 of messages that waited for the end of an outage, the
- * latency of lost messages, or messages that the other card has not left unfinished because it lost them. */
+/* Whether the difference only repeats another row: the latency of messages that waited for the end of an outage or
+ * were lost, or messages that the other card has not left unfinished because it lost them. */
 static bool is_echo(const struct scorecard *worse, const struct scorecard *better, enum score_id row)
 {
-    bool confirm = row == SCORE_CONFIRM_P99;
+    bool confirm = row == SCORE_CONFIRM_MEDIAN || row == SCORE_CONFIRM_P99;
     if (row == SCORE_UNFINISHED)
         return centre(worse, row) - centre(better, row) <=
                1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));
@@ -139,6 +140,9 @@ static void finding_add(struct ranking *ranking, struct score_finding finding)
         finding.row = SCORE_PUBLISH_OUTAGE;
         ranking->told[SCORE_DELIVERY_OUTAGE] = true;
     }
+    finding.with_failures = finding.row == SCORE_PUBLISH_OUTAGE && finding.gap > 0 && !ranking->told[SCORE_FAILED] &&
+                            score_gap(worse, better, SCORE_FAILED) > LARGE_GAP;
+    ranking->told[SCORE_FAILED] |= finding.with_failures;
     ranking->told[scales[finding.row].topic] = true;
     ranking->findings[ranking->found++] = finding;
 }
@@ -164,7 +168,7 @@ static void drawback_add(struct ranking *ranking)
     last->drawback = score_gap(&ranking->cards[ahead], &ranking->cards[last->better], last->row) > 0;
     struct score_finding drawback = widest_untold(ranking, ahead, ahead + 1);
     drawback.drawback = true;
-    if (!last->drawback && drawback.gap > 0)
+    if (!last->drawback && drawback.gap > SMALL_GAP)
         finding_add(ranking, drawback);
 }
 
@@ -211,6 +215,8 @@ size_t scores_ranked(const struct scorecard *cards, size_t count, enum score_id 
     size_t rows = 0;
     for (size_t i = 0, found = score_findings(cards, count, findings); i < found; i++) {
         ret_rows[rows++] = findings[i].row;
+        if (findings[i].with_failures)
+            ret_rows[rows++] = SCORE_FAILED;
         if (findings[i].both_outages)
             ret_rows[rows++] = SCORE_DELIVERY_OUTAGE;
     }

@@ -13,6 +13,7 @@ struct score_finding {
     size_t worse, better; /* indexes of cards */
     double gap;           /* 0: a harm that the cards share, of which these two have the most and the least */
     bool both_outages;    /* the row is the outage of publishing, and that of delivery differs in the same way */
+    bool with_failures;   /* the same for the failed publishes */
     bool drawback;        /* of the card that the earlier findings favour */
 };
 enum { SCORE_FINDINGS_MAX = 4 };

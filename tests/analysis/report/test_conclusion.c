@@ -30,7 +30,6 @@
 #define FAILS "'verdict': 'violated', 'expectations': [{'text': 'lost = 0', 'tested': true, 'got': '3'}],"
 #define PASSES "'expectations': [{'text': 'lost = 0', 'held': true}],"
 #define UNTESTED "'verdict': 'vacuous', 'vacuous': 'no fault struck',"
-#define ADVICE "No row of the scorecard speaks against"
 #define ALIKE "show no clear difference"
 
 /* The verdict, the statements, and then the notes. */
@@ -80,7 +79,7 @@ static void a_difference_needs_intervals_that_are_apart(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", ROW("confirm_median", 5, 4, 6)) VARIANT("b", ROW("confirm_median", 2, 1, 3)),
-                "With a, the median confirm took 5 s, against 2 s with b. " ADVICE " b.");
+                "With a, the median confirm took 5 s, against 2 s with b.");
     assert_says(VARIANT("a", ROW("confirm_median", 4, 3, 5)) VARIANT("b", ROW("confirm_median", 2, 1, 3)), ALIKE);
     assert_says(VARIANT("a", CONFIRM(101)) VARIANT("b", CONFIRM(100)), ALIKE);
 }
@@ -90,7 +89,6 @@ static void a_rare_loss_comes_before_a_long_outage(void **state)
     (void)state;
     const char *variants = VARIANT("a", OUTAGE(60)) VARIANT("b", ROW("lost", 0.1, -0.1, 0.3));
     assert_says(variants, "were lost, against none with a. But with a, publishing had an outage of 60 s");
-    assert_omits(variants, ADVICE);
 }
 
 static void a_small_loss_is_named_beside_a_large_one(void **state)
@@ -144,34 +142,12 @@ static void the_reason_of_one_loss_does_not_explain_another(void **state)
     assert_omits(EXPIRES VARIANT("b", "") VARIANT("c", EXACT("lost", 5)), "because");
 }
 
-static void advice_needs_a_pass_and_a_fair_test(void **state)
-{
-    (void)state;
-#define AGAINST_SLOW(members) VARIANT_WITH("a", members, CONFIRM(1)) VARIANT("b", CONFIRM(9))
-    assert_says(AGAINST_SLOW(""), ADVICE " a.");
-    assert_omits(AGAINST_SLOW(FAILS), ADVICE);
-    assert_omits(AGAINST_SLOW(UNTESTED), ADVICE);
-    assert_omits(AGAINST_SLOW("'idle': {'queue_count': 1},"), ADVICE);
-    assert_omits(AGAINST_SLOW("'struck': {'of_runs': 10, 'counted': 2},"), ADVICE);
-    assert_omits(AGAINST_SLOW("'struck': {'faults': [{'action': 'pause'}]},"), ADVICE);
-    assert_omits(AGAINST_SLOW("'settings': {'faults.death.restart': '1s'},"), ADVICE);
-    assert_omits(AGAINST_SLOW("'harm': {'erased': {'hits': 1}},"), ADVICE);
-}
-
-static void speed_does_not_decide_between_losses_that_the_runs_cannot_tell_apart(void **state)
-{
-    (void)state;
-    assert_omits(VARIANT("a", ROW("lost", 20, 0, 60) CONFIRM(1)) VARIANT("b", ROW("lost", 5, 0, 11) CONFIRM(9)),
-                 ADVICE);
-}
-
 static void a_lower_bound_can_lose_but_not_win(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", CUT("publish_outage", 26)) VARIANT("b", OUTAGE(10)),
                 "of at least 26 s, against 10 s with b.");
     assert_says(VARIANT("a", CUT("publish_outage", 2)) VARIANT("b", OUTAGE(10)), ALIKE);
-    assert_omits(VARIANT("a", CUT("publish_outage", 2) CONFIRM(1)) VARIANT("b", OUTAGE(10) CONFIRM(9)), ADVICE);
 }
 
 static void four_findings_fit_into_three_sentences(void **state)
@@ -243,8 +219,6 @@ int main(void)
         cmocka_unit_test(a_large_shared_harm_is_named_unless_a_stall_ordered_it),
         cmocka_unit_test(only_a_setting_that_separates_the_groups_is_a_reason),
         cmocka_unit_test(the_reason_of_one_loss_does_not_explain_another),
-        cmocka_unit_test(advice_needs_a_pass_and_a_fair_test),
-        cmocka_unit_test(speed_does_not_decide_between_losses_that_the_runs_cannot_tell_apart),
         cmocka_unit_test(a_lower_bound_can_lose_but_not_win),
         cmocka_unit_test(four_findings_fit_into_three_sentences),
         cmocka_unit_test(the_verdict_names_the_variants_that_decide_it),
