@@ -35,6 +35,15 @@ struct contrast {
     enum score_id row;
 };
 
+/* Combinations that form no grid have no short name, so one of them speaks for all. */
+static void group_narrow(GPtrArray *group, struct json_object *speaker)
+{
+    if (entries_form_grid(group))
+        return;
+    g_ptr_array_set_size(group, 0);
+    g_ptr_array_add(group, speaker);
+}
+
 /* Entries join the worst or the best one if they are nearly as far from the other. No loss may look safe. */
 static void groups_fill(struct contrast *contrast, const struct scorecard *cards, const struct score_finding *finding)
 {
@@ -49,6 +58,9 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
         else if (score_gap(&cards[finding->worse], &cards[i], row) > 0.9 * whole && whole > 0)
             g_ptr_array_add(contrast->ahead, contrast->all->pdata[i]);
     }
+    if (row != SCORE_LOST)
+        group_narrow(contrast->behind, contrast->worst);
+    group_narrow(contrast->ahead, contrast->best);
 }
 
 /* ---- who ---- */
@@ -273,7 +285,8 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
     char *reason = reason_words(&contrast);
     if (reason != NULL && g_hash_table_add(told, reason))
         g_string_append_printf(text, " because %s", reason);
-    bool only = ahead->len > 1 && behind->len + ahead->len == entries->len && !finding->both_outages &&
+    g_autoptr(GPtrArray) variants = entries_values(ahead, NULL);
+    bool only = variants->len > 1 && behind->len + ahead->len == entries->len && !finding->both_outages &&
                 group_has_none(ahead, finding->row);
     g_string_append(text, only ? ", against none with the others" : "");
     if (ahead->len == 0 || only)

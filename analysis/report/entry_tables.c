@@ -5,7 +5,7 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/scorecard_table.h"
 
-enum { POINT_COLUMNS_MAX = 4, POINT_LINES_MAX = 16, POINT_MEASURES_MAX = 3 };
+enum { POINT_COLUMNS_MAX = 4, POINT_LINES_MAX = 16, POINT_MEASURES_MAX = 2 };
 
 static void path_add(GPtrArray *paths, const char *path)
 {
@@ -47,9 +47,15 @@ GPtrArray *entries_main_paths(const GPtrArray *entries)
 {
     GPtrArray *paths = g_ptr_array_new();
     g_autofree struct scorecard *cards = entries_cards(entries);
+    struct json_object *first = entries->len > 0 ? entries->pdata[0] : NULL;
     enum score_id rows[SCORE_ROWS];
     for (size_t i = 0, count = scores_ranked(cards, entries->len, rows); i < MIN(count, POINT_MEASURES_MAX); i++)
         path_add(paths, score_rows[rows[i]].path);
+    for (guint i = 0; i < field_count(first, "expectations"); i++) {
+        const char *path = field_text(field_item(first, "expectations", i), "measure");
+        if (score_row_at(path) != NULL && entries_extreme(entries, path, +1) != entries_extreme(entries, path, -1))
+            path_add(paths, path);
+    }
     g_ptr_array_extend_and_steal(paths, further_paths(entries));
     return paths;
 }

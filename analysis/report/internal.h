@@ -53,7 +53,7 @@ size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE
 void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count);
 /* What the runs did not test, and how far simulated values apply to the real broker. */
 void entries_notes_add(const struct subject *subject, const GPtrArray *entries);
-/* Of the first rows that the answer names, and of the measures below the scorecard. The caller frees the array. */
+/* Of the first rows that the answer names, and of the expected measures. The caller frees the array. */
 GPtrArray *entries_main_paths(const GPtrArray *entries);
 
 #endif

@@ -93,6 +93,11 @@ static struct score_finding extremes_of(const struct ranking *ranking, enum scor
 static bool is_echo(const struct scorecard *worse, const struct scorecard *better, enum score_id row)
 {
     bool confirm = row == SCORE_CONFIRM_MEDIAN || row == SCORE_CONFIRM_P99;
+    if (row == SCORE_THROUGHPUT) /* it only had less to do, which does not come from waiting for confirms */
+        return 1.25 * centre(worse, row) > centre(worse, SCORE_OFFERED) &&
+               LEAST_RATIO * centre(worse, SCORE_OFFERED) < centre(better, SCORE_OFFERED) &&
+               score_gap(worse, better, SCORE_CONFIRM_MEDIAN) == 0 &&
+               score_gap(better, worse, SCORE_CONFIRM_MEDIAN) == 0;
     if (row == SCORE_UNFINISHED)
         return centre(worse, row) - centre(better, row) <=
                1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));

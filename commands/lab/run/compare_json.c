@@ -71,7 +71,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
     for (guint i = 0; i < comparing->experiments->len; i++)
         g_ptr_array_add(scenarios, (gpointer)((const struct experiment *)comparing->experiments->pdata[i])->scenario);
     struct settings *settings = settings_new(scenarios, comparing->base);
-    shared_faults_json(json, comparing->experiments);
+    shared_faults_json(json, scenarios);
     json_open(json, "variants", '[');
     for (guint variant = 0; variant < comparison->variants; variant++) {
         const struct experiment *experiment = comparing->experiments->pdata[variant];

@@ -28,8 +28,8 @@ char *compare_json(const struct comparing *comparing, const struct request *requ
 struct settings *settings_new(const GPtrArray *variants /* struct scenario */, const struct scenario *base);
 void settings_free(struct settings *settings);
 void settings_json(struct json *json, const struct settings *settings, guint variant);
-/* Nothing if the experiments differ in the actions or targets of their faults. */
-void shared_faults_json(struct json *json, const GPtrArray *experiments);
+/* Nothing if the variants differ in the actions or targets of their faults. */
+void shared_faults_json(struct json *json, const GPtrArray *variants);
 
 /* ---- determinism.c ----
  * --verify-determinism: runs the same scenario in two processes and compares all events. The processes have different

@@ -61,6 +61,14 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     json_close(json, '}');
 }
 
+static bool varies_faults(const struct scenario *point)
+{
+    bool varies = false;
+    for (uint32_t i = 0; i < point->varied_count; i++)
+        varies |= g_str_has_prefix(point->varied[i].path, "faults");
+    return varies;
+}
+
 char *sweep_json(const struct sweep *sweep, int status)
 {
     const struct experiment *first = sweep->experiments->pdata[0];
@@ -72,7 +80,8 @@ char *sweep_json(const struct sweep *sweep, int status)
     json_number(&json, "confidence", REPORT_CONFIDENCE);
     json_unsigned(&json, "measures_expected", sweep->expected);
     precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
-    shared_faults_json(&json, sweep->experiments);
+    if (!varies_faults(first->scenario))
+        shared_faults_json(&json, sweep->variants);
     struct settings *settings = settings_new(sweep->variants, sweep->base);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)

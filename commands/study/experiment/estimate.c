@@ -126,7 +126,7 @@ gboolean estimate_possible(const GPtrArray *scenarios)
 {
     g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < scenarios->len; i++)
-        paths_add_expected(paths, scenarios->pdata[i]);
+        paths_add_expected(paths, &(struct experiment){.scenario = scenarios->pdata[i]});
     if (paths->len > 0)
         return TRUE;
     cli_say(stderr, "crashq: --precision is about the measures in 'expect', but there is none with a single value: add "
