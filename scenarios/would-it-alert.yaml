@@ -19,4 +19,4 @@ faults:
   - {name: mailer-dies, at: 421s, kill: consumer mailer, restart: 90s}
   - {name: memory-full, at: 601s, alarm: n2, for: 90s}
   - {name: disks-hang, at: 781s, slow-disk: all, factor: 400000, for: 90s}
-expect: {lost: 0}
+expect: {lost: 0, expired: any}

@@ -306,7 +306,9 @@ static struct measure question_read(const struct question *question, GString *wo
     measure.range = expectation_range(question->scenario, expectation, question->run);
     if (is_about(expectation, "messages.lost"))
         return lost_read(question, measure, words);
-    if (first_term(expectation) != NULL)
+    bool described = is_about(expectation, MAX_OUTAGE) && !expectation_accepts(expectation, 0) &&
+                     (expectation->over == EXPECT_MEAN || verdict_of(question, measure) == OUTCOME_HELD);
+    if (first_term(expectation) != NULL && !described)
         measure = terms_read(question, first_term(expectation), words);
     if (expectation->plain && is_limit(expectation))
         *ret_omission = omissions_add(question, &measure, words);

@@ -17,4 +17,4 @@ consumers:
 faults: [{name: hang, at: 10s, stall: consumer scaler 1, for: 60s}]
 variants:
   unlimited: {expect: {lost: 0, queues.orders.availability.publish.max_outage: 35s..45s}}
-  prefetch-10: {consumers.scaler.prefetch: 10, expect: {alarms.memory: 0, max-outage: 0s}}
+  prefetch-10: {consumers.scaler.prefetch: 10, expect: {alarms.memory: 0, outage.publish.longest: 0s}}

@@ -21,8 +21,8 @@ void format_translate_file(struct tree_node *root, struct problems *problems);
 void format_translate_expect(struct tree_node *root, struct problems *problems);
 /* A copy with the meaning that the tree had in FORMAT_NARROW. The caller frees it. */
 struct tree_node *format_as_earlier(const struct tree_node *root);
-/* Makes the `expect` of a variant remove the shared expectations, except for those of a --set. Both can be NULL. */
-void format_expect_alone(struct tree_node *own, const struct tree_node *shared);
+/* Adds `off` to the `expect` of a variant for the shared expectations that it does not inherit in any format. */
+void format_variant_expect(struct tree_node *overlay, const struct tree_node *root);
 /* Translates a tree again after a --set, a variant or `vary` has changed it. */
 void format_translate_changes(struct tree_node *root, struct problems *problems);
 

@@ -36,6 +36,18 @@ static void names_translate(struct tree_node *expect, bool windowed)
     }
 }
 
+/* Makes a variant remove the shared expectations, except for those of a --set. */
+static void shared_remove(struct tree_node *own, const struct tree_node *shared, bool only_full_names)
+{
+    for (guint i = 0; own && shared && i < shared->items->len; i += 2) {
+        const struct tree_node *name = shared->items->pdata[i], *condition = shared->items->pdata[i + 1];
+        g_autofree char *full = measure_spelled_out(name->text, false);
+        if (tree_spelled(own, name->text) || (only_full_names && (full || g_str_equal(name->text, EXPECT_HARM_KEY))))
+            continue;
+        tree_put(own, name->text, condition->at.source != 0 ? tree_copy(condition) : tree_text(EXPECT_OFF, own->at));
+    }
+}
+
 void format_translate_expect(struct tree_node *root, struct problems *problems)
 {
     struct tree_node *shared = map_under(root, "expect"), *variants = map_under(root, "variants");
@@ -55,18 +67,29 @@ void format_translate_expect(struct tree_node *root, struct problems *problems)
         if (own != windowed && written && !tree_get(overlay, "expect"))
             tree_put(overlay, "expect", tree_copy(written));
         names_translate(map_under(overlay, "expect"), own);
-        format_expect_alone(map_under(overlay, "expect"), shared);
+        shared_remove(map_under(overlay, "expect"), shared, false);
     }
     tree_free(written);
 }
 
-void format_expect_alone(struct tree_node *own, const struct tree_node *shared)
+/* Whether a range such as `lost: 300..500` states the result of the scenario without variants. */
+static bool describes_base(const struct tree_node *shared)
 {
-    for (guint i = 0; own && shared && shared->kind == TREE_MAP && i < shared->items->len; i += 2) {
-        const struct tree_node *name = shared->items->pdata[i], *condition = shared->items->pdata[i + 1];
-        if (condition->at.source == 0 && !tree_spelled(own, name->text))
-            tree_put(own, name->text, tree_text(EXPECT_OFF, own->at));
+    for (guint i = 1; i < shared->items->len; i += 2) {
+        const struct tree_node *condition = shared->items->pdata[i];
+        if (condition->kind == TREE_TEXT && strstr(condition->text, "..") &&
+            g_ascii_strtod(condition->text, NULL) > 0 && !g_str_has_suffix(condition->text, "100%"))
+            return true;
     }
+    return false;
+}
+
+/* Files without `schema` rely on both cases, such as the questions that earlier releases shipped. */
+void format_variant_expect(struct tree_node *overlay, const struct tree_node *root)
+{
+    struct tree_node *own = map_under(overlay, "expect"), *shared = map_under(root, "expect");
+    if (own && shared && (own->items->len == 0 || describes_base(shared)))
+        shared_remove(own, shared, own->items->len > 0);
 }
 
 struct tree_node *format_as_earlier(const struct tree_node *root)

@@ -234,6 +234,7 @@ static struct tree_node *variant_merge(struct loading *loading, const struct tre
 {
     if (!variant_read(loading, root, name, overlay))
         return NULL;
+    format_variant_expect(overlay, root);
     for (uint32_t set = 0; sets && sets[set]; set++)
         if (!g_str_has_prefix(sets[set], SCENARIO_VARY))
             set_lay_over(overlay, sets[set], set + 1);

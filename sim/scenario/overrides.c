@@ -385,7 +385,7 @@ void set_lay_over(struct tree_node *overlay, const char *text, uint32_t source)
  * Some keys depend on others. A new `kind` of a detector removes its other keys. A new `replication` removes the keys
  * that belong to replication, but not `fsync` or `dispatch`, so that the comparison stays fair. Of alternative keys,
  * such as `rate` and `every`, the one in the overlay replaces the one in the file. An expectation is replaced as a
- * whole, and `off` removes it. An empty `expect` removes all. */
+ * whole, and `off` removes it. */
 
 /* Alternative keys, of which a mapping can have only one. */
 static const struct {
@@ -519,9 +519,6 @@ void overlay_expand(struct tree_node *overlay, const struct tree_node *file, str
             problem_add(problems, place_at(&walk, offset), "%s", problem);
         tree_free(walk.value);
     }
-    struct tree_node *expect = tree_get(overlay, "expect");
-    if (expect && expect->kind == TREE_MAP && expect->items->len == 0)
-        format_expect_alone(expect, tree_get(file, "expect"));
 }
 
 bool paths_equal(const char *one, const char *other)
