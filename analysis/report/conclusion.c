@@ -46,16 +46,18 @@ static void verdict_add(struct report *report, const GPtrArray *entries)
         if (field(entries->pdata[i], "verdict") != NULL)
             worst = outcome_worst(worst, result_outcome(entries->pdata[i]));
     g_autoptr(GPtrArray) deciding = entries_with_outcome(entries, worst);
-    g_autoptr(GPtrArray) unsure = entries_with_outcome(entries, OUTCOME_UNTESTED);
+    g_autoptr(GPtrArray) unsure = entries_with_outcome(entries, OUTCOME_UNTESTED), unjudged = g_ptr_array_new();
     for (guint i = deciding->len; i-- > 0;)
         if (worst == OUTCOME_HELD && field_count(deciding->pdata[i], "expectations") == 0)
-            g_ptr_array_remove_index(deciding, i);
+            g_ptr_array_insert(unjudged, 0, g_ptr_array_remove_index(deciding, i));
     if (deciding->len == 0 || (worst == OUTCOME_HELD && verdict_outcome(report->verdict) != OUTCOME_HELD))
         return;
+    g_autofree char *others = unjudged->len > 0 ? entries_words(entries, unjudged, "or") : NULL;
     bool apart = worst == OUTCOME_FAILED && deciding->len <= REASONS_MAX;
     for (guint i = 0; i < (apart ? deciding->len : 1); i++) {
         g_autofree char *reason = group_reason(entries, apart ? &(GPtrArray){&deciding->pdata[i], 1} : deciding);
-        report_labelled(report, BLOCK_TEXT, "verdict", "%s", reason);
+        report_labelled(report, BLOCK_TEXT, "verdict", others != NULL ? "%s; nothing is expected of %s" : "%s", reason,
+                        others);
     }
     g_autofree char *doubt = worst != OUTCOME_UNTESTED && unsure->len > 0 ? group_reason(entries, unsure) : NULL;
     if (doubt != NULL)

@@ -11,7 +11,7 @@
 /* ---- entries.c: reads the values of one entry ---- */
 
 bool entry_is_decided(struct json_object *entry);
-/* Of the row of the scorecard, the measure or the harm with this path. The centre is NAN if the result does not record it. */
+/* Of the row, the measure or the harm with this path. The centre is NAN if the result does not record it. */
 struct interval entry_interval(struct json_object *entry, const char *path);
 struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind);
 bool entry_has_stall(struct json_object *entry);

@@ -93,6 +93,10 @@ static struct score_finding extremes_of(const struct ranking *ranking, enum scor
 static bool is_echo(const struct scorecard *worse, const struct scorecard *better, enum score_id row)
 {
     bool confirm = row == SCORE_CONFIRM_MEDIAN || row == SCORE_CONFIRM_P99;
+    if (row == SCORE_THROUGHPUT &&
+        centre(worse, SCORE_LOST) - centre(better, SCORE_LOST) >
+            0.5 * (1 - centre(worse, row) / centre(better, row)) * centre(worse, SCORE_MESSAGES))
+        return true;             /* its losses make up most of the difference */
     if (row == SCORE_THROUGHPUT) /* it only had less to do, which does not come from waiting for confirms */
         return 1.25 * centre(worse, row) > centre(worse, SCORE_OFFERED) &&
                LEAST_RATIO * centre(worse, SCORE_OFFERED) < centre(better, SCORE_OFFERED) &&
@@ -152,16 +156,23 @@ static void finding_add(struct ranking *ranking, struct score_finding finding)
     ranking->findings[ranking->found++] = finding;
 }
 
-/* The card that is least behind in the first finding, and among equals in the next one. */
+static double lead_in(const struct ranking *ranking, size_t own, size_t other, enum score_id row)
+{
+    return score_gap(&ranking->cards[other], &ranking->cards[own], row) -
+           score_gap(&ranking->cards[own], &ranking->cards[other], row);
+}
+
+/* The card that leads in the first finding, among equals in the next one, and then in all rows together. */
 static size_t card_ahead(const struct ranking *ranking)
 {
     size_t ahead = ranking->findings[ranking->found - 1].better;
     for (size_t i = 0; i < ranking->count; i++) {
-        double lead = 0;
+        double lead = 0, sum = 0;
         for (size_t at = 0; at < ranking->found && lead == 0; at++)
-            lead = score_gap(&ranking->cards[ahead], &ranking->cards[i], ranking->findings[at].row) -
-                   score_gap(&ranking->cards[i], &ranking->cards[ahead], ranking->findings[at].row);
-        ahead = lead > 0 ? i : ahead;
+            lead = lead_in(ranking, i, ahead, ranking->findings[at].row);
+        for (enum score_id row = 0; row < SCORE_ROWS && lead == 0; row++)
+            sum += lead_in(ranking, i, ahead, row);
+        ahead = lead + sum > 0 ? i : ahead;
     }
     return ahead;
 }
@@ -186,7 +197,8 @@ static enum score_id shared_harm(const struct ranking *ranking)
         bool large = !ranking->told[harms[at]], time = score_rows[harms[at]].unit == MEASURE_SECONDS;
         for (const struct scorecard *card = ranking->cards; card < ranking->cards + ranking->count; card++)
             large &=
-                centre(card, harms[at]) >= (time ? LARGE_SECONDS : fmax(1, LARGE_SHARE * centre(card, SCORE_MESSAGES)));
+                centre(card, harms[at]) >=
+                (time ? LARGE_SECONDS : fmax(scales[harms[at]].trifle, LARGE_SHARE * centre(card, SCORE_MESSAGES)));
         if (large)
             return harms[at];
     }

@@ -168,7 +168,7 @@ static void the_verdict_names_the_variants_that_decide_it(void **state)
     assert_says(mixed, "Unsure: a: no fault struck");
     assert_says(mixed, "No run lost a message with b or c;");
     assert_says(VARIANT_WITH("a", UNTESTED, "") VARIANT_WITH("b", PASSES, ""), "UNSURE: a: no fault struck");
-    assert_says(VARIANT("a", "") VARIANT_WITH("b", PASSES, ""), "PASS: b: lost = 0");
+    assert_says(VARIANT("a", "") VARIANT_WITH("b", PASSES, ""), "PASS: b: lost = 0; nothing is expected of a");
     assert_omits(VARIANT("a", "") VARIANT("b", ""), "PASS");
 }
 
