@@ -235,7 +235,6 @@ void report_of_live_variants(struct subject *subject)
     if (count > 0)
         figure_add(subject, (struct figure_wish){.kind = "live", .lead = "Simulation and real broker.", .wide = true});
     variants_table_add(subject, entries);
-    report_last(subject->report)->detail = measured;
     report_add(subject->report, BLOCK_TEXT, "They agree if %s.", AGREEMENT_RULE)->detail = measured;
     live_commands_add(subject);
 }
