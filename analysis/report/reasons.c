@@ -79,6 +79,14 @@ static void doubts_append(GString *text, struct json_object *entry)
     const char *vacuous = field_text(entry, "vacuous");
     if (!g_str_has_prefix(field_text(field_item(entry, "program.undecided", 0), ""), vacuous))
         g_string_append(text, vacuous);
+    struct json_object *item;
+    for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
+        if (expectation_outcome(item) == OUTCOME_UNTESTED) {
+            if (field(item, "why") == NULL && field(item, "got") != NULL) /* then its value has the reason */
+                g_string_append_printf(clause_begin(text), "%.*s: %s", (int)strcspn(field_text(item, "text"), " :"),
+                                       field_text(item, "text"), field_text(item, "got"));
+            return;
+        }
 }
 
 static void passes_append(GString *text, struct json_object *entry)

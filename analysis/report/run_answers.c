@@ -80,6 +80,7 @@ struct answer {
     struct score scores[TOPICS];
     guint room;             /* for further sentences */
     enum severity severity; /* of the present topic */
+    char *cause;            /* of the previous topic, which is not repeated */
 };
 
 /* Takes the text, which can be NULL, and gives it a capital and a full stop. */
@@ -126,20 +127,23 @@ static bool topic_has_failed(const struct answer *answer, enum topic_id id)
     return false;
 }
 
-enum rank { RANK_NONE, RANK_FEW_MESSAGES, RANK_TIME, RANK_MESSAGES, RANK_FAILED };
+enum rank { RANK_NONE, RANK_FEW_MESSAGES, RANK_TIME, RANK_MESSAGES, RANK_LONG_TIME, RANK_FAILED };
 
-static enum rank topic_rank(const struct answer *answer, enum topic_id id)
+/* After a harm to messages, a long outage says more than another count. */
+static enum rank topic_rank(const struct answer *answer, enum topic_id id, enum topic_id told)
 {
     const struct score *score = &answer->scores[id];
-    if (!(score->hits > 0) || (id == UNFINISHED && field_is(answer->result, "summary.settings.keeps_messages", "true")))
+    if (!(score->hits > 0))
         return RANK_NONE;
     if (topic_has_failed(answer, id))
         return RANK_FAILED;
     if ((id == STUCK || id == DELIVERY || id == LATE_DELIVERIES) && harm_was_ordered(answer->result, topics[id].proofs))
         return RANK_NONE;
+    bool is_long = score->value.centre > field_number(answer->result, "time.load") / 10;
     if (id >= PUBLISHING)
-        return RANK_TIME;
-    bool few = id >= FAILED && score->value.centre < answer->card.scores[SCORE_MESSAGES].value.centre / 100;
+        return told < PUBLISHING && is_long ? RANK_LONG_TIME : RANK_TIME;
+    bool few = id >= UNFINISHED && topics[id].row != NO_ROW &&
+               score->value.centre < answer->card.scores[SCORE_MESSAGES].value.centre / 100;
     return few ? RANK_FEW_MESSAGES : RANK_MESSAGES;
 }
 
@@ -149,8 +153,9 @@ static bool topic_is_covered(const struct answer *answer, enum topic_id id, enum
     double amount = answer->scores[id].value.centre, other = answer->scores[told].value.centre;
     if (id >= PUBLISHING && told >= PUBLISHING)
         return id == told || amount < other * (told == PUBLISHING ? 2 : 0.1);
-    return id == told || (told == STUCK && (id == LATE_DELIVERIES || id == DELIVERY)) ||
-           (told == LOST && id == LETTERS_LOST && amount <= other);
+    if (told == STUCK && (id == LATE_DELIVERIES || id == DELIVERY))
+        return !(amount > 2 * summary_over(answer->result, "system.stuck_max").most);
+    return id == told || (told == LOST && id == LETTERS_LOST && amount <= other);
 }
 
 /* TOPICS stands for none. A time displaces an earlier one only if it is twice as long. */
@@ -159,7 +164,7 @@ static enum topic_id topic_after(const struct answer *answer, enum topic_id told
     enum topic_id best = TOPICS;
     enum rank best_rank = RANK_NONE;
     for (enum topic_id id = 0; id < TOPICS; id++) {
-        enum rank rank = topic_rank(answer, id);
+        enum rank rank = topic_rank(answer, id, told);
         if (rank == RANK_NONE || rank < best_rank || (told != TOPICS && topic_is_covered(answer, id, told)))
             continue;
         if (rank > best_rank ||
@@ -215,7 +220,7 @@ static void queue_append(GString *text, struct json_object *result, const char *
         g_string_append_printf(text, " (queue %s)", (const char *)harmed->pdata[0]);
 }
 
-static char *event_words(const struct answer *answer, enum topic_id id)
+static char *event_words(struct answer *answer, enum topic_id id)
 {
     GString *text = g_string_new(NULL);
     double hits = answer->scores[id].hits, runs = answer->card.runs;
@@ -224,8 +229,12 @@ static char *event_words(const struct answer *answer, enum topic_id id)
     (id < PUBLISHING ? count_append : time_append)(text, answer, id);
     queue_append(text, answer->result, topic_path(id));
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
-    g_autofree char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
-    return g_string_free(g_string_append(text, cause), FALSE);
+    char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
+    if (g_strcmp0(cause, answer->cause) != 0)
+        g_string_append(text, cause);
+    g_free(answer->cause);
+    answer->cause = cause;
+    return g_string_free(text, FALSE);
 }
 
 /* ---- why, and what to change. NULL: nothing is sure ---- */
@@ -303,6 +312,7 @@ void run_answers_add(const struct subject *subject, guint room)
     enum topic_id first = topic_after(&answer, TOPICS);
     topic_tell(&answer, first);
     topic_tell(&answer, topic_after(&answer, first));
+    g_free(answer.cause);
     if (first == TOPICS && result_outcome(result) != OUTCOME_FAILED && result_kind(result) != RESULT_REPLAY)
         sentence_take(&answer, g_strdup(harmless_words(&answer.card)));
     if (answer.card.runs > 1 && answer.scores[LOST].value.centre == 0 && answer.card.scores[SCORE_MESSAGES].hits > 0) {
