@@ -263,6 +263,8 @@ static char *unproved_clause(struct json_object *result)
 char *cause_clause(struct json_object *result, const char *const *kinds, double whole)
 {
     struct json_object *largest = largest_harm(result, kinds), *harm;
+    if (largest == NULL && *kinds != NULL && field(result, HARMS) != NULL) /* as for messages to no queue */
+        return g_strdup("");
     if (!is_proved(largest))
         return unproved_clause(result);
     g_autofree char *culprits = culprits_words(largest);

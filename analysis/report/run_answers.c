@@ -230,7 +230,7 @@ static char *event_words(struct answer *answer, enum topic_id id)
     queue_append(text, answer->result, topic_path(id));
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
     char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
-    if (g_strcmp0(cause, answer->cause) != 0)
+    if (id != DROPPED && g_strcmp0(cause, answer->cause) != 0)
         g_string_append(text, cause);
     g_free(answer->cause);
     answer->cause = cause;
