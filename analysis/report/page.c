@@ -103,7 +103,7 @@ void report_statement(struct report *report, enum statement_role role, const cha
     va_end(arguments);
     struct page_block *block = report_add(report, BLOCK_ANSWER, "%s", text);
     block->role = role;
-    if (report->concluded)
+    if (report->concluded || role == STATEMENT_NOTE)
         statement_demote(block);
 }
 

@@ -51,7 +51,7 @@ struct page_table {
 enum statement_role {
     STATEMENT_PLAIN,
     STATEMENT_CAVEAT, /* it limits the verdict */
-    /* The first word of these names their role. It gives way to a label in report_conclude(). */
+    /* The first word of these names their role. A label replaces it: that of a doubt in report_conclude(). */
     STATEMENT_NOTE,
     STATEMENT_DOUBT,
 };
@@ -90,7 +90,6 @@ struct report {
     bool verbose;         /* the terminal shows the details */
     bool concluded;       /* see report_conclude() */
     bool unmodelled;      /* a run met a rule of the real broker that crashq lacks */
-    unsigned severities;  /* a bit for each enum severity that occurred, if the statements do not have all */
 };
 
 struct report *report_new(void);

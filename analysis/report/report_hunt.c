@@ -75,10 +75,6 @@ static void answers_add(const struct subject *subject)
     if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject))
         report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
                    field_text(subject->result, "struck.of_runs"));
-    g_autofree char *bound = bound_sentence(subject->result, "a failure");
-    /* The seeds of a swarm are not independent. */
-    if (result_outcome(subject->result) == OUTCOME_HELD && !hunt_is_swarm(subject))
-        report_add(report, BLOCK_ANSWER, "%s", bound);
 }
 
 static void branches_add(const struct subject *subject)
@@ -213,6 +209,10 @@ void report_of_hunt(struct subject *subject)
     else
         harms_add(subject);
     reason_add(subject, failed, undecided, causes);
+    g_autofree char *bound = bound_sentence(subject->result, "a failure");
+    /* The seeds of a swarm are not independent. */
+    if (report_verdict(report) == &outcome_rows[OUTCOME_HELD] && !hunt_is_swarm(subject))
+        report_add(report, BLOCK_ANSWER, "%s", bound);
     idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

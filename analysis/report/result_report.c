@@ -378,12 +378,12 @@ static void tail_write(const struct subject *subject)
     if (report->unmodelled && result_outcome(subject->result) == OUTCOME_HELD)
         report_case(report, OUTCOME_SKIPPED, "doubtful for the real broker, which has a rule that crashq lacks",
                     "real broker");
-    /* A comparison is stored as held although a variant broke a promise. The page must not look green then. */
+    /* Earlier releases stored a comparison as held although a variant broke a promise. */
     if (result_outcome(subject->result) == OUTCOME_HELD && judgements_first(report->cases, OUTCOME_FAILED) != NULL) {
         g_free(report->verdict);
         report->verdict = g_strdup(outcome_rows[OUTCOME_FAILED].verdict);
-        report_labelled(report, BLOCK_TEXT, "verdict",
-                        "a variant broke a promise; the exit status is 0, because only 'expect' fails a comparison");
+        report_labelled(report, BLOCK_ANSWER, "note",
+                        "the exit status was 0, because only 'expect' failed a comparison");
     }
     report_rank(report);
 }

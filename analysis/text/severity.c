@@ -11,24 +11,17 @@
 #include "analysis/text/numbers.h"
 #include "models/base/check.h"
 
-static const struct {
-    const char *name; /* as a user writes it */
-    const char *words;
-} severities[] = {
-    [SEVERITY_NONE] = {"none", "none"},
-    [SEVERITY_UNAVAILABLE] = {"outage", "an outage"},
-    [SEVERITY_DELAYED] = {"delayed-messages", "delayed messages"},
-    [SEVERITY_DUPLICATED] = {"duplicates", "duplicates"},
-    [SEVERITY_REJECTED] = {"failed-publishes", "failed publishes"},
-    [SEVERITY_STUCK] = {"stuck-messages", "stuck messages"},
-    [SEVERITY_UNFINISHED] = {"unfinished-messages", "unfinished messages"},
-    [SEVERITY_LOST] = {"lost-messages", "lost messages"},
+/* As a user writes them. */
+static const char *const severity_names[] = {
+    [SEVERITY_NONE] = "none",
+    [SEVERITY_UNAVAILABLE] = "outage",
+    [SEVERITY_DELAYED] = "delayed-messages",
+    [SEVERITY_DUPLICATED] = "duplicates",
+    [SEVERITY_REJECTED] = "failed-publishes",
+    [SEVERITY_STUCK] = "stuck-messages",
+    [SEVERITY_UNFINISHED] = "unfinished-messages",
+    [SEVERITY_LOST] = "lost-messages",
 };
-
-const char *severity_words(enum severity severity)
-{
-    return severities[severity].words;
-}
 
 const struct harm_kind harm_kinds[HARM_KINDS] = {
     {"lost", SEVERITY_LOST, "messages lost between confirm and delivery", "Confirmed messages were lost",
@@ -135,7 +128,7 @@ const struct harm_name *harm_names(void)
         struct harm_name *own = &names[harm_name_of_kind(kind)], *all = &names[harm_name_of_severity(kind->severity)];
         own->unit = all->unit = harm_is_time(kind) ? MEASURE_SECONDS : MEASURE_COUNT;
         g_strlcpy(own->name, kind->key, sizeof own->name);
-        g_strlcpy(all->name, severities[kind->severity].name, sizeof all->name);
+        g_strlcpy(all->name, severity_names[kind->severity], sizeof all->name);
         g_strdelimit(own->name, "_", '-');
         own->line = kind->sentence;
     }

@@ -1,6 +1,5 @@
 /* Ranks the kinds of harm that clients can suffer, from outages up to lost messages, for reports and for the scenario's
- * `expect.harm`. The conclusion of a report begins with the worst harm that occurred, whether or not the configuration
- * permits it, and a result is green only without any. */
+ * `expect.harm`. */
 #ifndef CRASHQ_SEVERITY_H
 #define CRASHQ_SEVERITY_H
 
@@ -18,9 +17,6 @@ enum severity {
     SEVERITY_UNFINISHED,
     SEVERITY_LOST,
 };
-
-/* "lost messages" */
-const char *severity_words(enum severity severity);
 
 enum { HARM_KINDS = 21, HARM_PARTS_MAX = 6 };
 

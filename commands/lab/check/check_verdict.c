@@ -18,8 +18,9 @@ static char *property_untested(const struct checked *checked)
             properties_join(&wanted, properties_and(asked->properties, PROPERTIES(PROPERTY_DURABILITY)));
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if (properties_has(wanted, property) && checked->result.exercised[property] == 0)
-            return g_strdup_printf("no step of the search could have broken '%s' (%s)", property_name(property),
-                                   property_description(property));
+            return g_strdup_printf("no step of the search could have broken '%s' (%s). Add the clients or the "
+                                   "faults in 'check' that it needs",
+                                   property_name(property), property_description(property));
     return NULL;
 }
 

@@ -176,7 +176,7 @@ static void check_print(const struct checked *checked, const char *json, const c
     }
     for (uint32_t i = 0; i < result->trace_count; i++)
         if (lacks_fsync(checked, &result->traces[i]))
-            report_add(report, BLOCK_TEXT, "The queue confirms a message before it is on disk. Set 'fsync: each'.");
+            report_labelled(report, BLOCK_TEXT, "remedy", "The queue confirms a message before it is on disk. Set 'fsync: each'.");
     report_labelled(report, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
                      (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
         ->detail = true;

@@ -104,7 +104,8 @@ static char *hunt_vacuous(const struct hunt *hunt)
     if (hunt->struck.runs == 0)
         return NULL;
     if (fault >= 0)
-        return g_strdup_printf("the fault '%s' never struck", hunt_scenario(hunt)->faults[fault].name);
+        return g_strdup_printf("the fault '%s' never struck. 'crashq run' tells why",
+                               hunt_scenario(hunt)->faults[fault].name);
     if (hunt->testing > 0)
         return NULL;
     return g_strdup(hunt->untested != NULL ? hunt->untested

@@ -170,6 +170,8 @@ static guint64 property_judged(const struct experiment *experiment, enum propert
     return judged;
 }
 
+#define NOTHING_PUBLISHED "nothing was published. It needs a producer that sends within 'duration'"
+
 /* When a run ended, a liveness property was neither met nor overdue. */
 static char *vacuous_pending(const struct experiment *experiment)
 {
@@ -268,7 +270,7 @@ static char *vacuous_expectation(const struct experiment *experiment)
         if (result->gap != NULL)
             return g_strdup_printf("%s, so '%s' was not tested%s", result->gap, text, advice);
         if (result->verdict == OUTCOME_UNTESTED)
-            return g_strdup_printf("'%s' was not tested", text);
+            return g_strdup_printf("'%s' was not tested. It needs a run in which that measure gets a value", text);
     }
     return NULL;
 }
@@ -288,7 +290,7 @@ static char *experiment_vacuous(const struct experiment *experiment)
     if (reason == NULL && experiment->scenario->guest != NULL)
         return vacuous_guest(experiment);
     if (reason == NULL && messages_counted(experiment, "messages.attempted") == 0)
-        reason = g_strdup("nothing was published");
+        reason = g_strdup(NOTHING_PUBLISHED);
     if (reason == NULL)
         reason = vacuous_fault(experiment);
     if (reason == NULL)
@@ -304,7 +306,7 @@ char *run_untested(const struct experiment *experiment, const struct run_result 
     g_ptr_array_add(results, (gpointer)(guintptr)result);
     const struct experiment alone = {experiment->scenario, experiment->shape, results, .expectations = judged};
     if (messages_counted(&alone, "messages.attempted") == 0)
-        return g_strdup("nothing was published");
+        return g_strdup(NOTHING_PUBLISHED);
     char *reason = vacuous_promise(&alone, scenario_is_real(experiment->scenario));
     return reason != NULL ? reason : vacuous_expectation(&alone);
 }

@@ -49,8 +49,8 @@ static void happens(int64_t at_ms, enum history_kind kind, uint32_t value)
     live_log_add(history, &(struct history_event){.time_ns = at_ms * NS_PER_MS, .kind = kind, .value = value});
 }
 
-/* Ends the run. `lines` are the beginnings of the first statements of the conclusion, and end with NULL. */
-static void concludes(const char *set, const char *badge, const char *const *lines)
+/* Ends the run. `lines` are the beginnings of the first lines of the conclusion, and end with NULL. */
+static void concludes(const char *set, const char *const *lines)
 {
     struct scenario *scenario = loaded_with("duration: 10s\nqueues: {q: {durable: false}}\n"
                                             "producers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n"
@@ -66,11 +66,10 @@ static void concludes(const char *set, const char *badge, const char *const *lin
     g_autofree char *json = report_json(runs.experiment, runs.experiment->results->pdata[0], FALSE);
     struct report *report = report_of_json(json, (struct page_wishes){0});
     g_auto(GStrv) conclusion = report_conclusion(report);
-    g_autofree char *all = g_strjoinv("\n", conclusion), *shown = report_badge(report);
+    g_autofree char *all = g_strjoinv("\n", conclusion);
     for (guint i = 0; lines[i] != NULL; i++)
         if (conclusion[i] == NULL || !g_str_has_prefix(conclusion[i], lines[i]))
             fail_msg("statement %u is not '%s':\n%s", i + 1, lines[i], all);
-    assert_string_equal(shown, badge);
     report_free(report);
     live_runs_clear(&runs);
     scenario_free(scenario);
@@ -91,10 +90,9 @@ static void a_loss_leads_duplicates_and_outages(G_GNUC_UNUSED void **state)
     sees(5000, PRODUCER, OBSERVE_ANSWERED, 3);
     consumed(5000, 3);
     sees(5001, CONSUMER, OBSERVE_COMPLETED, 3);
-    concludes(NULL, "harm: lost messages, duplicates, an outage",
-              LINES("1 of 3 confirmed messages was lost.", "1 duplicate was processed.",
-                    "Publishing had an outage of 3 s from 2 s on. It overlaps death (kill n1); the cause was not",
-                    "Delivery had an outage of 3.501 s from 1.499 s on."));
+    concludes(NULL, LINES("1 of 3 confirmed messages was lost.", "1 duplicate was processed.",
+                          "Publishing had an outage of 3 s from 2 s on. It overlaps death (kill n1); the cause was not",
+                          "Delivery had an outage of 3.501 s from 1.499 s on."));
 }
 
 static void a_fault_between_messages_does_not_test_the_longest_outage(G_GNUC_UNUSED void **state)
@@ -105,14 +103,14 @@ static void a_fault_between_messages_does_not_test_the_longest_outage(G_GNUC_UNU
     happens(4500, HISTORY_FAULT_ENDS, NODE);
     published(9000, 9001, 2);
     consumed(9002, 2);
-    concludes("expect={max-outage: 1s}", "vacuous", LINES("Not fully tested: no message was due during a fault"));
+    concludes("expect={max-outage: 1s}", LINES("UNSURE: no message was due during a fault"));
 }
 
 static void a_fault_that_never_struck_tests_nothing(G_GNUC_UNUSED void **state)
 {
     published(500, 501, 1);
     consumed(502, 1);
-    concludes(NULL, "vacuous", LINES("Not fully tested: the fault 'death' never struck"));
+    concludes(NULL, LINES("UNSURE: the fault 'death' never struck"));
 }
 
 static void a_message_that_may_have_reached_its_delivery_limit_is_not_called_held(G_GNUC_UNUSED void **state)
@@ -121,9 +119,9 @@ static void a_message_that_may_have_reached_its_delivery_limit_is_not_called_hel
     sees(502, CONSUMER, OBSERVE_DELIVERED, 1);
     happens(1500, HISTORY_FAULT_BEGINS, NODE);
     happens(4500, HISTORY_FAULT_ENDS, NODE);
-    concludes("queues.q.delivery-limit=1", "harm: unfinished messages; vacuous",
-              LINES("1 message was discarded",
-                    "Not fully tested: seed 1 stopped at 10.000 s: it is unknown whether the broker has lost 1"));
+    concludes(
+        "queues.q.delivery-limit=1",
+        LINES("UNSURE: seed 1 stopped at 10.000 s: it is unknown whether the broker has lost 1", "1 message was"));
 }
 
 int main(void)

@@ -93,6 +93,7 @@ def test_the_programs_of_the_manual_get_their_verdicts(program, status):
         assert without_numbers(line) in without_numbers(done.stdout + done.stderr)
     told = crashq("report", "out/latest", "--as=text").stdout
     assert set(told.splitlines()) <= set(done.stdout.splitlines()) and told
+    told = crashq("report", "out/latest", "--verbose").stdout
     assert ("The story of message program.1/" in told) == (status == 1)
     result = stored("out/latest")
     assert result["program"]["lost_without_confirms"] == result["messages"]["missing"]
