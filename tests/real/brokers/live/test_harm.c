@@ -2,6 +2,7 @@
 #include "tests/sim/scenario/loaded.h"
 
 #include "analysis/report/report.h"
+#include "analysis/report/scorecard_table.h"
 #include "commands/study/experiment/experiment.h"
 #include "real/brokers/live/broker.h"
 #include "real/brokers/live/live.h"
@@ -50,7 +51,7 @@ static void happens(int64_t at_ms, enum history_kind kind, uint32_t value)
 }
 
 /* Ends the run. `lines` are the beginnings of the first lines of the conclusion, and end with NULL. */
-static void concludes(const char *set, const char *const *lines)
+static struct scorecard concludes(const char *set, const char *const *lines)
 {
     struct scenario *scenario = loaded_with("duration: 10s\nqueues: {q: {durable: false}}\n"
                                             "producers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q}}\n"
@@ -70,9 +71,11 @@ static void concludes(const char *set, const char *const *lines)
     for (guint i = 0; lines[i] != NULL; i++)
         if (conclusion[i] == NULL || !g_str_has_prefix(conclusion[i], lines[i]))
             fail_msg("statement %u is not '%s':\n%s", i + 1, lines[i], all);
+    struct scorecard card = g_array_index(report_scorecards(report), struct scorecard_column, 0).card;
     report_free(report);
     live_runs_clear(&runs);
     scenario_free(scenario);
+    return card;
 }
 
 #define LINES(...) ((const char *const[]){__VA_ARGS__, NULL})
@@ -90,9 +93,9 @@ static void a_loss_leads_duplicates_and_outages(G_GNUC_UNUSED void **state)
     sees(5000, PRODUCER, OBSERVE_ANSWERED, 3);
     consumed(5000, 3);
     sees(5001, CONSUMER, OBSERVE_COMPLETED, 3);
-    concludes(NULL, LINES("1 of 3 confirmed messages was lost.", "1 duplicate was processed.",
-                          "Publishing had an outage of 3 s from 2 s on. It overlaps death (kill n1); the cause was not",
-                          "Delivery had an outage of 3.501 s from 1.499 s on."));
+    struct scorecard card = concludes(NULL, LINES("1 message was lost", "1 duplicate was"));
+    assert_float_equal(card.scores[SCORE_PUBLISH_OUTAGE].worst, 3, 1e-6);
+    assert_float_equal(card.scores[SCORE_DELIVERY_OUTAGE].worst, 3.501, 1e-6);
 }
 
 static void a_fault_between_messages_does_not_test_the_longest_outage(G_GNUC_UNUSED void **state)
