@@ -33,6 +33,7 @@ struct contrast {
     GPtrArray *behind, *ahead; /* none is ahead in a harm that all share */
     struct json_object *worst, *best;
     enum score_id row;
+    bool leads, has_reason;
 };
 
 /* Combinations that form no grid have no short name, so one of them speaks for all. */
@@ -99,11 +100,18 @@ static GPtrArray *separating_settings(const GPtrArray *group, const GPtrArray *o
 {
     g_autoptr(GPtrArray) paths = field_keys(group->pdata[0], "settings");
     GPtrArray *settings = g_ptr_array_new_with_free_func(g_free);
+    bool shared = false; /* a value that the whole group has says more than alternatives */
     for (guint i = 0; i < paths->len && others->len > 0; i++) {
         g_autofree char *values = separating_values(group, others, paths->pdata[i]);
         g_autofree char *opposite = separating_values(others, group, paths->pdata[i]);
         const char *key = setting_short(paths->pdata[i]);
-        if (values != NULL && !(brief && opposite == NULL && settings->len > 0))
+        g_autoptr(GPtrArray) own = setting_values(group, paths->pdata[i]);
+        if (values == NULL || (shared && own->len > 1))
+            continue;
+        if (!shared && own->len == 1)
+            g_ptr_array_set_size(settings, 0);
+        shared |= own->len == 1;
+        if (!(brief && opposite == NULL && settings->len > 0))
             g_ptr_array_add(settings, strlen(values) > VALUE_BYTES_MAX ? g_strconcat("its own ", key, NULL)
                                                                        : g_strconcat(key, " = ", values, NULL));
     }
@@ -130,7 +138,10 @@ static void group_append(GString *text, const struct contrast *contrast, bool be
         joint_settings_add(settings, group, contrast->ahead);
     g_autofree char *names = entries_words(contrast->all, group, "or"), *list = names_words(settings, SETTINGS_MAX);
     g_autofree char *as_value = g_strconcat(" = ", names, NULL);
-    bool news = settings->len > 0 && g_hash_table_add(told, g_strdup(names));
+    bool explains = behind ? settings->len == 1 || !contrast->has_reason
+                           : settings->len == 1 && contrast->leads && !contrast->has_reason;
+    bool news = settings->len > 0 && explains && (contrast->leads || contrast->row != SCORE_FRAMES) &&
+                g_hash_table_add(told, g_strdup(names));
     if (settings->len == 1 && g_str_has_suffix(list, as_value))
         g_string_append(text, news && behind ? list : names);
     else
@@ -268,9 +279,16 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
                            const struct score_finding *finding, GHashTable *told)
 {
     g_autoptr(GPtrArray) behind = g_ptr_array_new(), ahead = g_ptr_array_new();
-    struct contrast contrast = {
-        entries, behind, ahead, entries->pdata[finding->worse], entries->pdata[finding->better], finding->row};
+    struct contrast contrast = {entries,
+                                behind,
+                                ahead,
+                                entries->pdata[finding->worse],
+                                entries->pdata[finding->better],
+                                finding->row,
+                                .leads = g_hash_table_size(told) == 0};
     groups_fill(&contrast, cards, finding);
+    char *reason = reason_words(&contrast);
+    contrast.has_reason = reason != NULL;
     group_append(text, &contrast, true, told);
     harm_append(g_string_append(text, ", "), &contrast, &cards[finding->worse]);
     if (finding->row == SCORE_PUBLISH_OUTAGE)
@@ -282,13 +300,10 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
     if (finding->both_outages)
         amount_append(text, group_was_slow(behind, finding->row) ? " and delivery for " : " and delivery one of ",
                       behind, SCORE_DELIVERY_OUTAGE);
-    char *reason = reason_words(&contrast);
     if (reason != NULL && g_hash_table_add(told, reason))
         g_string_append_printf(text, " because %s", reason);
-    g_autoptr(GPtrArray) variants = entries_values(ahead, NULL);
-    bool only = variants->len > 1 && behind->len + ahead->len == entries->len && !finding->both_outages &&
+    bool only = behind->len + ahead->len == entries->len && score_rows[finding->row].unit == MEASURE_COUNT &&
                 group_has_none(ahead, finding->row);
-    g_string_append(text, only ? ", against none with the others" : "");
     if (ahead->len == 0 || only)
         return;
     amount_append(text, ", against ", ahead, finding->row);
