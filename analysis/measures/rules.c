@@ -77,6 +77,15 @@ void rules_served(struct recorder *recorder, int64_t now_ns, const struct observ
     removal_undo(traffic_of(recorder, message->route), entry);
 }
 
+/* A message that a consumer rejects after each processing ends at the delivery limit. */
+static bool follows_rejection(const struct scenario *scenario, uint32_t queue, enum removal reason)
+{
+    for (uint32_t i = 0; reason == REMOVAL_EXHAUSTED && i < scenario->consumer_count; i++)
+        if (scenario->consumers[i].queue == queue && scenario->consumers[i].reject_ppm > 0)
+            return true;
+    return reason == REMOVAL_REJECTED;
+}
+
 /* A new leader, a restarted node or another active replica can remove the same message again. */
 void rules_removed(struct recorder *recorder, int64_t now_ns, const struct message *message, enum removal reason)
 {
@@ -96,6 +105,9 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
     if (!repeated && (!spare || reason == REMOVAL_EXHAUSTED))
         removal_count(traffic_of(recorder, message->route), causes[reason], now_ns, message);
     bool passes = reason != REMOVAL_PURGED && recorder_dead_letters(recorder, message->route);
+    bool processed = entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0; /* open_messages.c counts the others */
+    if (processed && !repeated && !spare && !passes && follows_rejection(recorder->scenario, message->route, reason))
+        traffic_of(recorder, message->route)->counts.dropped++;
     if (entry != NULL && !repeated && !passes &&
         (entry->flags & (LEDGER_ATTEMPTED | LEDGER_DELIVERED)) == LEDGER_ATTEMPTED)
         traffic_of(recorder, message->route)->counts.withdrawn++;

@@ -69,8 +69,9 @@ static void counts_derive(const struct old_run *run)
     derive(run, SCORE_FAILED, failed, failed);
     if (isnan(old_value(run, "messages.lost")))
         return;
-    double most = fmin(old_harm(run, "discarded"), fmax(0, old_value(run, "messages.removed.rejected")));
-    double least = old_value(run, "messages.dead_lettered") > 0 ? 0 : most;
+    double rejections = fmax(0, old_value(run, "messages.removed.rejected"));
+    double letters = fmax(0, old_value(run, "messages.dead_lettered"));
+    double most = fmin(old_harm(run, "discarded"), rejections), least = letters > 0 ? 0 : most;
     double removed = old_harm(run, "expired") + old_harm(run, "discarded");
     double gone = removed + old_harm(run, "lost") + old_harm(run, "lost_after_delivery") + old_harm(run, "undelivered");
     double pending = old_harm(run, "kept") + old_harm(run, "kept_unconfirmed") + old_harm(run, "unfinished") +
@@ -78,7 +79,7 @@ static void counts_derive(const struct old_run *run)
     pending = field_is(run->variant->result, "summary.settings.keeps_messages", "true") ? 0 : pending;
     derive(run, SCORE_LOST, gone - most, gone - least);
     derive(run, SCORE_LOST_BY_RULE, removed - most, removed - least);
-    derive(run, SCORE_DROPPED, least, most);
+    derive(run, SCORE_DROPPED, fmax(0, rejections - letters), fmax(most, rejections - letters));
     derive(run, SCORE_UNFINISHED, pending, pending);
 }
 
