@@ -45,7 +45,7 @@ function tableView({ caption, aligns, rows }) {
   const [head, ...body] = rows.map(({ marked, cells }, row) => html("tr", { class: marked ? "harm" : "" },
     ...cells.map((cell, column) => {
       const [value, ...remarks] = cell.split("\n");
-      return html(row === 0 ? "th" : "td", { class: aligns[column] === "n" ? "n" : "t" }, value,
+      return html(row === 0 && value ? "th" : "td", { class: aligns[column] === "n" ? "n" : "t" }, value,
         ...remarks.map((remark) => html("small", {}, remark)));
     })));
   return html("div", { class: "table" }, html("p", { class: "caption" }, caption),

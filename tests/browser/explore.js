@@ -80,7 +80,7 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
     assert.match(await yaml(page), /# slower than the producer/);
     await user.press(named(page, "Run 30 seeds"));
     await page.locator("#study img").waitFor();
-    assert.match(await page.locator("#study li").first().innerText(), /passive.* 30 runs/i);
+    assert.match(await page.locator("#study li").first().innerText(), /passive.* lost/i);
     assert.match(await page.locator("#study tbody tr").first().innerText(), /^lost\s+[\d.]+ ± [\d.]+/);
     assert.match(await downloaded(page, () => user.press(named(page, "Download SVG"))), /<svg/);
 
