@@ -165,7 +165,7 @@ void harm_judge(const struct scenario *scenario, struct expectation_result *resu
             continue;
         g_free(result->actual);
         result->actual = words->len == 0                               ? harmless_words(scenario, runs, count)
-                         : review.verdict == OUTCOME_HELD && count > 1 ? g_strdup("only permitted harm")
+                         : review.verdict == OUTCOME_HELD && count > 1 ? g_strdup("only the listed harm")
                                                                        : g_strdup(words->str);
         result->verdict = review.verdict;
         result->value = review.exceeded;

@@ -229,8 +229,8 @@ void property_results_add(const struct subject *subject)
     bool of_one = field_is(result, "summary.lists_of_one_run", "true");
     g_autoptr(GString) untested = g_string_new(NULL);
     struct page_table *table = report_table(subject->report,
-                                            of_one ? "Promised and held in the stored run, with the number of tests."
-                                                   : "Promised and held, with the number of tests.",
+                                            of_one ? "Promised and passed in the stored run, with the number of tests."
+                                                   : "Promised and passed, with the number of tests.",
                                             "k:property|n:tests|d:definition");
     report_last(subject->report)->detail = true;
     table->folds = true;

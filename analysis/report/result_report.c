@@ -320,6 +320,20 @@ static void gaps_add(const struct subject *subject)
         report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", stopped);
 }
 
+/* Earlier releases passed 'lost: 0' beside losses that it did not count. PASS would contradict the scorecard then. */
+static void narrow_pass_withdraw(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *gap = field_item(result, "summary.not_covered", 0), *entry;
+    for (guint i = 0; gap == NULL && (entry = field_item(result, result_entries_key(result), i)) != NULL; i++)
+        gap = field_item(entry, "not_covered", 0);
+    if (gap == NULL || verdict_outcome(subject->report->verdict) != OUTCOME_HELD)
+        return;
+    for (struct page_block *reason; (reason = report_find(subject->report, "verdict")) != NULL;)
+        g_ptr_array_remove(subject->report->blocks, reason);
+    report_labelled(subject->report, BLOCK_ANSWER, "note", "crashq %s passed '%s' without counting %s",
+                    field_text(result, "crashq"), field_text(gap, "expectation"), field_text(gap, "harm"));
+}
+
 /* Keeps the lines that can change a decision, and each of them once. */
 static void notes_prune(struct report *report)
 {
@@ -385,6 +399,7 @@ static void tail_write(const struct subject *subject)
         report_labelled(report, BLOCK_ANSWER, "note",
                         "the exit status was 0, because only 'expect' failed a comparison");
     }
+    narrow_pass_withdraw(subject);
     report_rank(report);
 }
 
