@@ -77,6 +77,8 @@ static void news_print(struct searching *searching, const char *const *labels)
     if (!searching->printed) {
         news->title = g_steal_pointer(&whole->title);
         news->origin = g_steal_pointer(&whole->origin);
+        news->stamp = g_steal_pointer(&whole->stamp);
+        news->verbose = true;
     }
     searching->printed = true;
     progress_end(&searching->progress);
@@ -176,7 +178,8 @@ static void check_print(const struct checked *checked, const char *json, const c
     }
     for (uint32_t i = 0; i < result->trace_count; i++)
         if (lacks_fsync(checked, &result->traces[i]))
-            report_labelled(report, BLOCK_TEXT, "remedy", "The queue confirms a message before it is on disk. Set 'fsync: each'.");
+            report_labelled(report, BLOCK_TEXT, "remedy",
+                            "The queue confirms a message before it is on disk. Set 'fsync: each'.");
     report_labelled(report, BLOCK_TEXT, "speed", "%.2f million transitions per second, in %.1f MB",
                      (double)result->transitions / checked->seconds / 1e6, (double)result->bytes / 1e6)
         ->detail = true;

@@ -109,6 +109,7 @@ struct report *report_of_prediction(const char *json)
     CHECK(subject.result != NULL);
     subject.report->title = g_strdup(field_text(subject.result, "scenario"));
     subject.report->origin = g_strdup("Prediction beside a stored measurement");
+    subject.report->verbose = true; /* the basis of the prediction is part of this answer */
     prediction_add(&subject);
     subject_close(&subject);
     return subject.report;

@@ -93,7 +93,8 @@ static void a_loss_leads_duplicates_and_outages(G_GNUC_UNUSED void **state)
     sees(5000, PRODUCER, OBSERVE_ANSWERED, 3);
     consumed(5000, 3);
     sees(5001, CONSUMER, OBSERVE_COMPLETED, 3);
-    struct scorecard card = concludes(NULL, LINES("1 message was lost", "1 duplicate was"));
+    struct scorecard card = concludes(NULL, LINES("1 message was lost"));
+    assert_float_equal(card.scores[SCORE_DUPLICATED].worst, 1, 0);
     assert_float_equal(card.scores[SCORE_PUBLISH_OUTAGE].worst, 3, 1e-6);
     assert_float_equal(card.scores[SCORE_DELIVERY_OUTAGE].worst, 3.501, 1e-6);
 }
