@@ -16,13 +16,13 @@
 
 const struct measure_short measure_shorts[] = {
     {"lost", "messages.lost", "messages.lost_total"},
-    {"missing", "messages.missing", "messages.missing, and those that were delivered and never processed"},
+    {"missing", "messages.missing", "messages.missing and those that were delivered and never processed"},
     {"expired", "messages.expired", NULL},
     {"dead-lettered", "messages.dead_lettered", NULL},
     {"duplicated", "messages.duplicated", NULL},
     {"reordered", "messages.reordered", NULL},
-    {"availability", "availability.publish.requests", "the lower of availability.publish.uptime and availability.delivery.uptime"},
-    {"max-outage", "outage.publish.longest", "the longer of outage.publish.longest and outage.delivery.longest"},
+    {"availability", "availability.publish.requests", "availability.publish.uptime or availability.delivery.uptime, whichever is lower"},
+    {"max-outage", "outage.publish.longest", "outage.publish.longest or outage.delivery.longest, whichever is longer"},
     {"confirm.", "latency.confirm.", NULL},
     {"delivery.", "latency.delivery.", NULL},
     {"completion.", "latency.completion.", NULL},
