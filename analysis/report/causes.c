@@ -71,7 +71,7 @@ static const struct {
 };
 
 /* Earlier releases stored no action. */
-char *fault_words(struct json_object *fault)
+char *struck_fault_words(struct json_object *fault)
 {
     const char *targets = field_text(fault, "targets");
     double start = field_number(fault, "start"), steps = start < 1 ? 1000 : 10;
@@ -93,7 +93,7 @@ static GPtrArray *faults_words(struct json_object *holder, bool with_stalls)
     struct json_object *fault;
     for (guint i = 0; (fault = field_item(holder, "faults", i)) != NULL; i++)
         if (with_stalls || !field_is(fault, "action", "stall"))
-            g_ptr_array_add(words, fault_words(fault));
+            g_ptr_array_add(words, struck_fault_words(fault));
     return words;
 }
 
@@ -241,7 +241,7 @@ static char *culprits_words(struct json_object *harm)
     g_autoptr(GPtrArray) words = faults_words(
         harm, has_only_stalls(harm) || (field(harm, "finding") != NULL && !field_is(harm, "finding", "needed")));
     if (field(harm, "aggravating") != NULL && !field_is(harm, "aggravating.action", "stall"))
-        g_ptr_array_add(words, fault_words(field(harm, "aggravating")));
+        g_ptr_array_add(words, struck_fault_words(field(harm, "aggravating")));
     return names_words(words, 3);
 }
 

@@ -4,7 +4,9 @@
 #define CRASHQ_ANALYSIS_REPORT_H
 
 #include "analysis/report/page.h"
+#include "analysis/report/reasons.h"
 #include "analysis/report/result_report.h"
+#include "analysis/report/run_answers.h"
 #include "analysis/result/result.h"
 #include "analysis/story/story.h"
 

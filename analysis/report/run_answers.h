@@ -19,7 +19,7 @@ void run_notes_add(const struct subject *subject);
 /* ---- causes.c. `kinds` are values of `of` in the proof, and end with NULL. The caller frees each text. ---- */
 
 /* "n1 lost power at 10 s", for an object with the members of fault_members_json() and `start`. */
-char *fault_words(struct json_object *fault);
+char *struck_fault_words(struct json_object *fault);
 /* Continues a sentence about a harm: " because n1 lost power at 10 s", or "". `whole` is its amount in the stored run;
  * NAN: the sentence is about the largest one alone. */
 char *cause_clause(struct json_object *result, const char *const *kinds, double whole);

@@ -21,7 +21,7 @@ static void warm_up_note_add(const struct subject *subject)
     struct json_object *early = field(subject->result, "summary.first_run.fault_in_warm_up");
     if (early == NULL)
         return;
-    g_autofree char *fault = fault_words(early);
+    g_autofree char *fault = struck_fault_words(early);
     note_add(subject, "Outages in the warm-up are not measured, and %s.", fault);
 }
 

@@ -1,6 +1,6 @@
 /* Proves which faults caused a loss in a stored comparison. `crashq compare` repeats no runs, so `crashq report` does
  * so for the loss that it explains. */
-#include "analysis/report/run_answers.h"
+#include "analysis/report/report.h"
 #include "analysis/result/result.h"
 #include "commands/lab/report/report.h"
 #include "commands/study/experiment/experiment.h"

@@ -4,7 +4,6 @@
 #include <json-c/json.h>
 
 #include "analysis/measures/agreement.h"
-#include "analysis/report/reasons.h"
 #include "analysis/report/sections.h"
 #include "models/base/check.h"
 
