@@ -346,7 +346,7 @@ double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPt
         const struct timeline_column *column = columns->pdata[i];
         for (guint mark = 0; mark < column->marks->len; mark++)
             occurred |= 1u << mark_at(column, mark)->lane;
-        untimed += !lane_is_recorded(column, LANE_LOST);
+        untimed += !lane_is_recorded(column, LANE_LOST) && column->lost != 0;
         hidden &= ~((guint)column->unprocessed << LANE_UNPROCESSED);
     }
     occurred &= ~hidden;
