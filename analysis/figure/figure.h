@@ -322,8 +322,8 @@ struct timeline_column {
     guint recorded;   /* bit per lane that the result records */
     bool older;       /* timeline.csv has no marks; `marks` has the outages and failovers of result.json, if any */
     guint censored;        /* bit per lane of outages whose last one was cut short */
-    double lost;      /* the row of the scorecard in this run; NAN: unknown */
-    bool unprocessed; /* some unprocessed messages have no mark as lost ones */
+    double lost;           /* the row of the scorecard in this run; NAN: unknown */
+    bool unprocessed;      /* some unprocessed messages have no mark as lost ones */
     bool unconfirmed; /* no publish asks for a confirm, so the rows have no rate of confirms */
     double load_end;
     double repair; /* later latencies are only lower bounds; INFINITY: all are exact */

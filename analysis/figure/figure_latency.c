@@ -144,7 +144,8 @@ static double mark_share(const struct latencies *latencies, guint mark, guint ro
     return 1 - pow(1 - latencies->share_max, 0.05 + 0.87 * place);
 }
 
-static void curve_row_write(const struct latencies *latencies, const char *variant, double share, double latency, bool exact)
+static void curve_row_write(const struct latencies *latencies, const char *variant, double share, double latency,
+                            bool exact)
 {
     GString *table = latencies->drawing->table;
     char digits[G_ASCII_DTOSTR_BUF_SIZE];
@@ -198,7 +199,7 @@ static void curve_write(struct latencies *latencies, const struct result_variant
 /* Adds "20 % with async" to the list, unless there are no such messages. */
 static void share_tell(GPtrArray *list, const struct latencies *latencies, double count, const char *variant)
 {
-    g_autofree char *share = value_words(MEASURE_SHARE, count / fmax(latencies->total, 1));
+    g_autofree char *share = rounded_words(MEASURE_SHARE, count / fmax(latencies->total, 1));
     if (count > 0)
         g_ptr_array_add(list, g_strdup_printf("%s with %s", share, figure_label(latencies->drawing, variant)));
 }
@@ -255,7 +256,8 @@ static int curves_write(struct latencies *latencies, const struct results *resul
             g_ptr_array_add(without, variant->label);
     }
     static const char *const leads[][2] = {{"Never arrived", "Still waiting at the end"},
-        {"Never confirmed", "Not yet confirmed at the end"}, {"Never processed", "Not yet processed at the end"}};
+                                           {"Never confirmed", "Not yet confirmed at the end"},
+                                           {"Never processed", "Not yet processed at the end"}};
     const char *const *lead = leads[latencies->panels > 1 ? 1 + latencies->panel : 0];
     list_note(drawing, lead[0], gone);
     list_note(drawing, lead[1], waiting);
@@ -330,7 +332,8 @@ static void axes_write(struct latencies *latencies, char letter)
     bool cdf = letter == 'x';
     const char *words = figure_label(drawing, cdf ? "share of messages" : "percentile");
     g_autofree char *caption = g_strdup_printf("caption[%u]", latencies->panel + 1);
-    script_take(drawing->script, cdf ? "x_text" : caption, measure_title(drawing, letter, latencies->kind, &latencies->axis));
+    script_take(drawing->script, cdf ? "x_text" : caption,
+                measure_title(drawing, letter, latencies->kind, &latencies->axis));
     script_take(drawing->script, cdf ? "y_text" : "x_text", axis_label(drawing, cdf ? 'y' : 'x', words, "%"));
     g_string_append_printf(drawing->script, "share_max%s = ", block_suffix(latencies));
     script_number(drawing->script, latencies->share_max);
@@ -347,7 +350,8 @@ static void percentile_limits_draw(struct latencies *latencies, const struct res
     }
 }
 
-static int panel_draw(struct drawing *drawing, const struct results *results, char letter, const char *measure, guint panel, guint panels)
+static int panel_draw(struct drawing *drawing, const struct results *results, char letter, const char *measure,
+                      guint panel, guint panels)
 {
     enum { VARIANTS_MAX = 8 };
     const char *dot = strrchr(measure, '.');
@@ -359,7 +363,9 @@ static int panel_draw(struct drawing *drawing, const struct results *results, ch
     g_autoptr(GArray) marks = g_array_new(FALSE, FALSE, sizeof(struct quantile));
     g_autoptr(GArray) samples = g_array_new(FALSE, FALSE, sizeof(struct spot));
     struct latencies latencies = {.drawing = drawing,
-                                  .kind = kind, .panel = panel, .panels = panels,
+                                  .kind = kind,
+                                  .panel = panel,
+                                  .panels = panels,
                                   .axis = {.unit = MEASURE_SECONDS, .ticks = 7},
                                   .curves = curves,
                                   .share_max = 0.9,
@@ -406,12 +412,14 @@ static int latencies_draw(struct drawing *drawing, const struct results *results
 {
     const char *measures[] = {score_rows[SCORE_CONFIRM_MEDIAN].path, score_rows[SCORE_END_TO_END_MEDIAN].path};
     bool confirms = any_variant_has(results, measures[0]), bounded = false;
-    bool single = letter == 'x' || drawing->measures != NULL || (drawing->texts != NULL && drawing->texts->axes[1] != NULL);
+    bool single =
+        letter == 'x' || drawing->measures != NULL || (drawing->texts != NULL && drawing->texts->axes[1] != NULL);
     guint panels = !single && confirms && any_variant_has(results, measures[1]) ? 2 : 1;
     int status = EXIT_HELD;
     measures[0] = drawing->measures != NULL ? drawing->measures[0] : measures[!confirms];
     g_string_append_printf(drawing->script, "panels = %u; array axis[panels]; array caption[panels]\n", panels);
-    g_string_append_printf(drawing->table, "variant,share,latency,low,high%s\n", panels > 1 ? ",completion,completion.low,completion.high" : "");
+    g_string_append_printf(drawing->table, "variant,share,latency,low,high%s\n",
+                           panels > 1 ? ",completion,completion.low,completion.high" : "");
     for (guint panel = 0; panel < panels && status == EXIT_HELD; panel++) {
         status = panel_draw(drawing, results, letter, measures[panel], panel, panels);
         drawing->bounded = bounded = bounded || drawing->bounded;

@@ -205,7 +205,8 @@ int figure_compare(struct drawing *drawing, const struct results *results)
     bool retested = !g_str_equal(base, stored);
     for (guint i = 0; i < paths->len && variant_find(results, base) != NULL; i++)
         retested |= differences_extend(differences, results, stored, paths->pdata[i]);
-    double tests = retested ? differences_rebase(differences, results, stored, base) : field_number(comparison, "differences_tested");
+    double tests = retested ? differences_rebase(differences, results, stored, base)
+                            : field_number(comparison, "differences_tested");
     g_autoptr(GPtrArray) chosen = g_ptr_array_new();
     for (guint i = 0; i < paths->len; i++)
         if (drawing->measures != NULL || differences_axis(differences, paths->pdata[i], names).values)

@@ -373,7 +373,7 @@ static void intervals_add(const struct subject *subject)
     report_add(subject->report, BLOCK_SECTION, "All %s runs", field_text(subject->result, "runs"))->detail = true;
     seeds_figure_add(subject);
     if (drawn)
-        figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Confirm latency by percentile."});
+        figure_add(subject, (struct figure_wish){.kind = "latency", .lead = "Latency by percentile."});
     g_autofree char *caption = intervals_caption("Measures over all runs", intervals);
     struct page_table *table = report_table(subject->report, caption, "k:measure|n:value|d:definition");
     for (guint i = 0; i < paths->len; i++) {

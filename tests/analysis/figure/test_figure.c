@@ -69,7 +69,7 @@ static void a_fault_that_repeats_keeps_its_row(void **state)
 static void a_burst_after_an_outage_does_not_flatten_the_rates(void **state)
 {
     (void)state;
-    struct timeline_point burst = {{[ROW_TIME] = 12, [ROW_OFFERED] = 200, [ROW_CONFIRMED] = 50000}};
+    struct timeline_point burst = {{[ROW_TIME] = 12, [ROW_OFFERED] = 200, [ROW_CONSUMED] = 50000}};
     g_autofree char *script = timeline_told(NULL, 0, &burst);
     has(script, "high_y = 1.0 * 424;");
     has(script, "reach 50000/s");
