@@ -51,10 +51,11 @@ static void heading_write(struct drawing *drawing, const GPtrArray *keys)
     script_take(drawing->script, "heading", axis_label(drawing, 'y', heading->str, ""));
 }
 
-static void winner_write(struct drawing *drawing, struct json_object *winner, const char *tuned, GArray *limits)
+static void winner_write(struct drawing *drawing, struct json_object *result, const char *tuned, GArray *limits)
 {
+    struct json_object *winner = field(result, "winner");
     const struct scorecard cards[] = {scorecard_read(winner), scorecard_read(field(winner, "present"))};
-    g_autoptr(GPtrArray) named = answer_paths(cards, G_N_ELEMENTS(cards), limits), paths = g_ptr_array_new();
+    g_autoptr(GPtrArray) named = answer_paths(cards, G_N_ELEMENTS(cards), result, limits), paths = g_ptr_array_new();
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GArray) scores = g_array_new(FALSE, FALSE, sizeof(struct score));
     text_index(names, "winner");
@@ -113,7 +114,7 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     heading_write(drawing, keys);
     g_autoptr(GArray) limits = limits_read(results);
     limits_draw(drawing, limits, 0, path, &ranking.axis);
-    winner_write(drawing, winner, path, limits);
+    winner_write(drawing, result, path, limits);
     limits_note(drawing, limits);
     script_take(drawing->script, "x_text", measure_title(drawing, 'x', path, &ranking.axis));
     g_string_append_printf(drawing->script, "tested = %u\ntuned_axis = ", tested);

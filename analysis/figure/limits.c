@@ -71,8 +71,7 @@ static void entry_read(GArray *limits, struct json_object *entry, const char *va
     }
 }
 
-/* The point of a combination of a sweep; otherwise the result of the variant. */
-static struct json_object *variant_entry(const struct results *results, const struct result_variant *variant)
+struct json_object *variant_entry(const struct results *results, const struct result_variant *variant)
 {
     struct json_object *point;
     for (guint i = 0; variant->texts != NULL && (point = field_item(variant->result, "points", i)) != NULL; i++) {

@@ -22,12 +22,23 @@ struct score variant_score(const struct result_variant *variant, const char *pat
     return score;
 }
 
-GPtrArray *answer_paths(const struct scorecard *cards, guint count, const GArray *limits)
+/* Whether the last finding is an outage of delivery that the scenario has ordered for all cards. */
+static bool ends_with_stall(const struct scorecard *cards, guint count, struct json_object *entry)
+{
+    struct score_finding findings[SCORE_FINDINGS_MAX];
+    size_t found = score_findings(cards, count, findings);
+    for (guint i = 0; found > 0 && i < field_count(entry, "struck.faults"); i++)
+        if (field_is(field_item(entry, "struck.faults", i), "action", "stall"))
+            return findings[found - 1].gap == 0 && findings[found - 1].row == SCORE_DELIVERY_OUTAGE;
+    return false;
+}
+
+GPtrArray *answer_paths(const struct scorecard *cards, guint count, struct json_object *entry, const GArray *limits)
 {
     static const enum score_id overview[] = {SCORE_LOST, SCORE_PUBLISH_OUTAGE, SCORE_END_TO_END_P99};
     GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
     enum score_id rows[SCORE_ROWS];
-    size_t named = scores_ranked(cards, count, rows);
+    size_t named = scores_ranked(cards, count, rows) - ends_with_stall(cards, count, entry);
     for (size_t i = 0; i < named; i++)
         text_index(paths, score_rows[rows[i]].path);
     for (size_t i = 0; i < G_N_ELEMENTS(overview) && (named == 0 || count == 1); i++)
@@ -68,7 +79,8 @@ GPtrArray *question_paths(const struct drawing *drawing, const struct results *r
         return paths;
     g_autofree struct scorecard *cards = cards_make(results);
     g_autoptr(GArray) limits = limits_read(results);
-    g_autoptr(GPtrArray) named = answer_paths(cards, results->variants->len, limits);
+    struct json_object *first = results->variants->len > 0 ? variant_entry(results, variant_at(results, 0)) : NULL;
+    g_autoptr(GPtrArray) named = answer_paths(cards, results->variants->len, first, limits);
     for (guint i = 0; i < named->len; i++) {
         const char *path = figure_measure(results, named->pdata[i]);
         if (any_variant_has(results, path))

@@ -16,6 +16,8 @@ struct limit {
     bool drawn;
 };
 
+/* The point of a combination of a sweep; otherwise the result of the variant. */
+struct json_object *variant_entry(const struct results *results, const struct result_variant *variant);
 /* Each struct limit of the variants that the figure shows. The caller frees the array. */
 GArray *limits_read(const struct results *results);
 /* The next limit of this measure that has a value, which then counts as drawn. NULL: there is none. */
@@ -32,8 +34,8 @@ void limits_note(struct drawing *drawing, const GArray *limits);
 bool any_variant_has(const struct results *results, const char *path);
 /* Of any measure. Its worst run is the one at the side that an expectation limits. */
 struct score variant_score(const struct result_variant *variant, const char *path);
-/* The measures that the answer about these cards names, and then the expected ones. */
-GPtrArray *answer_paths(const struct scorecard *cards, guint count, const GArray *limits);
+/* The measures that the answer about these cards names, and then the expected ones. `entry` has their faults. */
+GPtrArray *answer_paths(const struct scorecard *cards, guint count, struct json_object *entry, const GArray *limits);
 /* The paths of --measure, or else those of answer_paths() that have values. There is at least one. */
 GPtrArray *question_paths(const struct drawing *drawing, const struct results *results);
 
