@@ -253,7 +253,7 @@ exploreTest("30 seeds show progress, and can be cancelled", { file: "slow.yaml" 
 
 exploreTest("hostile names stay text", { file: "hostile.yaml" }, async (page) => {
   assert.equal(await page.locator("#question").textContent(), HOSTILE);
-  assert.ok((await page.locator(".side").first().textContent()).includes(HOSTILE));
+  assert.ok((await page.locator("#sides").textContent()).includes(HOSTILE));
   assert.equal(await page.locator("img, script:not([src])").count(), 0);
 });
 

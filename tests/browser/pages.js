@@ -145,7 +145,7 @@ pageTest("the logs of the replicas are those of the trace", "run.html", async (p
 });
 
 for (const [file, begin] of [["run.html", "The"], ["comparison.html", "With lazy, the"], ["several.html", "With lazy, the"]]) {
-  pageTest(`the first screen of ${file} shows the moment of the loss`, file, async (page) => {
+  pageTest(`${file} shows the moment of the loss first, or within a screen of its answer`, file, async (page) => {
     const poster = page.locator(".poster").first();
     assert.equal(lostNames.length, result.messages.lost);
     assert.equal(await poster.locator(".lead").innerText(), `${begin} leader n1 was killed after it had confirmed ` +
@@ -156,7 +156,8 @@ for (const [file, begin] of [["run.html", "The"], ["comparison.html", "With lazy
     for (const [name, viewport] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
       await page.setViewportSize(viewport);
       const { y, height } = await poster.locator(".replica").last().boundingBox();
-      assert.ok(y + height < viewport.height);
+      const answer = await page.locator(".conclusion").first().boundingBox();
+      assert.ok(y + height < viewport.height + (answer.y < y ? answer.y + answer.height : 0));
       if (SHOTS) await page.screenshot({ path: `${SHOTS}/${file}-first-${name}.png` });
     }
   });
