@@ -13,8 +13,8 @@ GPtrArray *expectation_paths(const struct scenario *scenario, const struct scena
 /* Where measures_witness() has an example of the failure. The caller frees it. */
 char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                const struct measures *run);
-/* The row of the scorecard that a short name with this narrow path means where one measure is needed: that of publishing,
- * if it has two. The caller frees the path. */
+/* The row of the scorecard that a short name with this narrow path means where one measure is needed: that of
+ * publishing, if it has two. The caller frees the path. */
 char *plain_row_path(const char *narrow);
 
 #endif

@@ -1,8 +1,8 @@
-/* Keeps an expectation of a scenario, such as `messages.lost: 0`, from passing only because its measure missed the harm. The
- * expectation is compared with a range: the lowest and highest value that the run leaves possible.
+/* Keeps an expectation of a scenario from passing only because its measure missed the harm. The expectation is compared
+ * with a range: the lowest and highest value that the run leaves possible.
  *
- * A blind spot widens the range. For example, `messages.lost` counts only confirmed messages, so it is 0 if the producer uses no
- * confirms. Harm that another expectation of the scenario covers is left to that expectation. */
+ * A blind spot widens the range. For example, `messages.lost` counts only confirmed messages, so it is 0 if the
+ * producer uses no confirms. Harm that another expectation of the scenario covers is left to that expectation. */
 #include <math.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Translates `expect` of formats 1 to 3. There, a short name stood for one narrow measure, and the `expect` of a variant
+/* Translates `expect` of formats 1 to 3. There, a short name was one narrow measure, and the `expect` of a variant
  * replaced the shared one. The translation says both in today's terms, so it can be stored again. */
 #include <string.h>
 
