@@ -54,7 +54,8 @@ static void row_write(GString *out, const struct page_table *table, guint row)
     for (gsize column = 0; column < table->aligns->len; column++) {
         g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
         gsize cell = row * table->aligns->len + column;
-        g_string_append_printf(out, "<%s class=\"%c", row == 0 ? "th scope=\"col\"" : "td",
+        bool heads = row == 0 && lines[0] != NULL; /* a screen reader would announce an empty head */
+        g_string_append_printf(out, "<%s class=\"%c", heads ? "th scope=\"col\"" : "td",
                                table->aligns->str[column] == 'd' ? 't' : table->aligns->str[column]);
         if (table->tones != NULL && cell < table->tones->len && table->tones->str[cell] != TONE_NONE)
             g_string_append_printf(out, " tone-%c", table->tones->str[cell]);
@@ -64,7 +65,7 @@ static void row_write(GString *out, const struct page_table *table, guint row)
             breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
             g_string_append(out, i > 0 ? "</small>" : "");
         }
-        g_string_append(out, row == 0 ? "</th>" : "</td>");
+        g_string_append(out, heads ? "</th>" : "</td>");
     }
     g_string_append(out, "</tr>\n");
 }
