@@ -160,8 +160,6 @@ double *result_values(const struct result_variant *variant, const char *path, si
 struct value_range result_range(const struct result_variant *variant, const char *path, guint64 seed);
 /* The mean over the seeds, or the median for percentiles, with its 95 % interval of possible values. */
 struct interval result_interval(const struct result_variant *variant, const char *path);
-/* Whether the mean or median of a measure differs between the variants. */
-bool results_differ(const struct results *results, const char *path);
 /* The largest number of seeds of a variant. */
 size_t results_seeds(const struct results *results);
 

@@ -459,18 +459,6 @@ struct interval result_interval(const struct result_variant *variant, const char
     return interval_possible(measure_unit_at(path), comparison_interval_within(path, values, NULL));
 }
 
-bool results_differ(const struct results *results, const char *path)
-{
-    double first = NAN;
-    for (guint i = 0; i < results->variants->len; i++) {
-        double value = result_interval(results->variants->pdata[i], path).centre;
-        if (value < first || value > first)
-            return true;
-        first = isnan(first) ? value : first;
-    }
-    return false;
-}
-
 size_t results_seeds(const struct results *results)
 {
     size_t seeds = 0;
