@@ -88,14 +88,14 @@ static void a_rare_loss_comes_before_a_long_outage(void **state)
 {
     (void)state;
     const char *variants = VARIANT("a", OUTAGE(60)) VARIANT("b", ROW("lost", 0.1, -0.1, 0.3));
-    assert_says(variants, "were lost, against none with a. But with a, publishing had an outage of 60 s");
+    assert_says(variants, "were lost. But with a, publishing had an outage of 60 s");
 }
 
 static void a_small_loss_is_named_beside_a_large_one(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", EXACT("lost", 900)) VARIANT("b", EXACT("lost", 1)) VARIANT("c", ""),
-                "With a or b, 1 to 900 messages per run were lost, against none with c.");
+                "With a or b, 1 to 900 messages per run were lost.");
 }
 
 static void a_trifle_does_not_come_before_a_long_wait(void **state)

@@ -86,7 +86,8 @@ static void a_violation_tells_its_own_story_beside_an_earlier_permitted_loss(voi
     g_autofree char *report =
         report_of(TWO_QUEUES "producers: {app: {queue: cache, rate: 20/s}, web: {queue: orders, rate: 20/s}}",
                   second_queue_promises_durability);
-    expect_text(report, "VIOLATED +durability +at 2.000000 s, message web.1/\\d+, queue orders", true);
+    expect_text(report, "(?s)\nFAIL  [^\n]*durability.* durability +at 2.000000 s, message web.1/\\d+, queue orders",
+                true);
     expect_text(report, "message web.1/\\d+ in orders is lost", true);
     expect_text(report, "published app|in cache is lost", false);
 }
@@ -128,7 +129,7 @@ static void a_torn_end_is_told_before_its_consequences(void **state)
                                         "producers: {web: {queue: orders, rate: 200/s}}\n"
                                         "faults: [{every: 500ms, power-off: n1, restart: 100ms}]",
                                         torn_ends_stay);
-    expect_text(report, "(?s)first failure\n  VIOLATED +recovery.*verdict  VIOLATED", true);
+    expect_text(report, "(?s)\nFAIL  [^\n]*recovery.*Expected: n1 cuts its log", true);
 }
 
 static int step_that_fails_once(struct node *node, const struct broker_input *in, struct broker_output *ret_outputs)
@@ -158,8 +159,8 @@ static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_di
     struct checked checked = {.scenario = scenario, .shape = shape, .seconds = 1};
     check_run(shape, &(struct check_options){.jobs = 1}, &checked.result);
     g_autofree char *report = printed_by(check_print, &checked);
-    expect_text(report, "(?s)published p.1/1.*deliver p.1 -> n1 +'publishes > 1' is false.*replay differs.*BUG", true);
-    expect_text(report, "BUG +a check in the code fails at .*test_violation.c:\\d+: 'publishes > 1'", true);
+    expect_text(report, "(?s)published p.1/1.*deliver p.1 -> n1 +'publishes > 1' is false.*replay differs", true);
+    expect_text(report, "FAIL +a check in the code fails at .*test_violation.c:\\d+: 'publishes > 1'", true);
     g_autofree char *json = checked_json(&checked, FALSE);
     expect_text(json, "\"verdict\": \"bug\"", true);
     check_result_clear(&checked.result);
