@@ -6,4 +6,4 @@ cluster: {nodes: 3}
 queues: {orders: {replication: quorum, fsync: never, unavailable: buffer}}
 producers: {web: {queue: orders, rate: 20/s}}
 consumers: {worker: {queue: orders, ack: manual}}
-expect: {lost: 0}
+expect: {messages.lost: 0}    # 'lost' would also count the work of a drawn TTL or limit
