@@ -233,6 +233,28 @@ static bool term_outweighs(const struct question *question, struct measure next,
     return worse && before != OUTCOME_HELD && question->expectation->over != EXPECT_MEAN;
 }
 
+/* A queue without consumers owes no delivery. If it has messages, the worst other queue stands for the run. */
+static struct measure term_measure(const struct question *question, const struct term *term)
+{
+    struct measure all = measure_beside(question, term->path), worst = {.value = NAN};
+    if (!g_str_equal(term->path, "availability.delivery.requests"))
+        return all;
+    if (isnan(value_beside(question, "availability.delivery.uptime")))
+        return worst;
+    bool unread = false;
+    for (uint32_t i = 0; i < question->scenario->queue_count; i++) {
+        g_autofree char *queue = measures_subject("queues", question->scenario->queues[i].name);
+        g_autofree char *path = g_strconcat(queue, ".", term->path, NULL);
+        g_autofree char *uptime = g_strconcat(queue, ".availability.delivery.uptime", NULL);
+        struct measure own = measures_get(question->run, path);
+        if (isnan(measures_get(question->run, uptime).value))
+            unread |= !isnan(own.value);
+        else if (isnan(worst.value) || own.value < worst.value)
+            worst = own;
+    }
+    return unread && !measures_path_is_of_a_queue(question->expectation->path) ? worst : all;
+}
+
 static struct measure terms_read(const struct question *question, const struct term *first, GString *words)
 {
     struct measure deciding = measure_beside(question, first->path);
@@ -240,7 +262,7 @@ static struct measure terms_read(const struct question *question, const struct t
     for (const struct term *term = first + 1; term < terms + G_N_ELEMENTS(terms); term++) {
         if (!term_counts(question, first, term))
             continue;
-        struct measure next = measure_beside(question, term->path);
+        struct measure next = term_measure(question, term);
         bool elsewhere = g_strcmp0(term->harm, "stuck") == 0 && next.value > 0 && amount_of(question, "stuck") == 0;
         if (!isnan(next.value) && !elsewhere && term_outweighs(question, next, deciding, term < first + SIDES)) {
             deciding = next;
