@@ -50,7 +50,7 @@ def test_a_program_gets_its_verdict_and_keeps_it_in_its_result(runs, name, mode,
     finding, words = FINDINGS[name]
     assert program[finding] == status, done.stdout
     for text in (done.stdout, crashq(folder, "report", f"{name}-{mode}", "--as=text").stdout):
-        assert any(words in line for line in text.splitlines() if not line.startswith("Note:")) == (status == 1)
+        assert any(words in line for line in text.splitlines() if line.startswith("FAIL ")) == (status == 1)
     again = crashq(folder, "replay", f"{name}-{mode}", "--json")
     assert (again.returncode, json.loads(again.stdout)["program"]) == (status, program)
 
