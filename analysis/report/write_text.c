@@ -274,7 +274,7 @@ static void labelled_write(GString *out, const GPtrArray *shown, struct screen s
     }
 }
 
-/* The conclusion first. A statement or a labelled line belongs to no section, so no heading hides it. */
+/* The conclusion first. No heading hides a statement, a labelled line or the scorecard. */
 static GPtrArray *blocks_shown(const struct report *report)
 {
     GPtrArray *shown = g_ptr_array_new();
@@ -287,7 +287,7 @@ static GPtrArray *blocks_shown(const struct report *report)
             hidden = left_out || block->kind == BLOCK_FOLDED;
         if (!left_out && block->kind == BLOCK_ANSWER && block->label == NULL)
             g_ptr_array_insert(shown, (gint)answers++, block);
-        else if (!left_out && (!hidden || block->label != NULL))
+        else if (!left_out && (!hidden || block->label != NULL || block_is_scorecard(block)))
             g_ptr_array_add(shown, block);
     }
     return shown;
