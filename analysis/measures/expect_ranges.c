@@ -11,6 +11,7 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
+#include "sim/scenario/formats.h"
 
 /* One expectation, and the run against which it is checked. */
 struct question {
@@ -189,6 +190,8 @@ static double outage_if_waited(const struct question *question, double longest_s
 {
     if (g_str_has_suffix(question->name, ".count"))
         return 1;
+    if (g_str_has_suffix(question->name, ".max_outage"))
+        return longest_s - seconds(question->scenario->deadline_ns);
     return g_str_has_suffix(question->name, ".total") ? total_s : longest_s;
 }
 
@@ -240,6 +243,26 @@ static double with_unmet_fault(const struct question *question, GString *why)
                                                                   : outage_if_waited(question, longest_s, longest_s);
 }
 
+/* A window succeeds if all of its messages went to partitions that work, and so it splits the outage of another one. */
+static double with_dead_partition(const struct question *question, GString *why)
+{
+    const struct scenario *scenario = question->scenario;
+    double longest_s = NAN;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        if (!scenario->queues[queue].is_log || scenario->queues[queue].partitions < 2 || !scope_has(question, queue))
+            continue;
+        g_autofree char *scope = queue_scope(scenario, queue);
+        double outage_s =
+            scope_value(&(struct question){.run = question->run, .scope = scope}, "outage.publish.longest");
+        if (!(outage_s > fmax(longest_s, 0)))
+            continue;
+        g_autofree char *length = value_words(MEASURE_SECONDS, longest_s = outage_s);
+        g_string_printf(why, "the windows of 'measures.deadline' hide an outage of %s in the partitions of %s", length,
+                        scenario->queues[queue].name);
+    }
+    return outage_if_waited(question, longest_s, longest_s);
+}
+
 /* Whether harm lowers this diluted measure. */
 static bool is_share_of_success(const char *name)
 {
@@ -283,7 +306,7 @@ double expectation_least_share(const struct scenario *scenario, const struct sce
     return with_rest_of_fault(&question, unused);
 }
 
-#define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count "
+#define OF_PUBLISHING " outage.publish.longest outage.publish.total outage.publish.count max-outage "
 
 static const struct blind_spot {
     const char *names; /* between spaces; "diluted": see measure_is_diluted() */
@@ -293,6 +316,7 @@ static const struct blind_spot {
     {" messages.lost messages.expired messages.kept ", without_any_confirm, true},
     {" messages.lost ", with_unconfirmed, false},
     {" messages.rejected ", with_given_up, false},
+    {" max-outage ", with_dead_partition, false},
     {" diluted ", with_rest_of_fault, false},
     {OF_PUBLISHING, with_downtime, false},
     {OF_PUBLISHING "outage.delivery.longest outage.delivery.total outage.delivery.count ", with_unmet_fault, true},
@@ -322,13 +346,15 @@ static char *spot_reason(const struct blind_spot *spot, struct question question
     return g_steal_pointer(&reason);
 }
 
+/* The failed windows stand for the time without service only as the max-outage of an earlier format. */
 char *expectation_blind_spot(const struct scenario *scenario, const struct scenario_expectation *expectation,
                              const struct measures *const *runs, const uint64_t *seeds, size_t count, char **ret_advice)
 {
     g_autofree char *scope = path_scope(expectation->path);
     g_autoptr(GString) advice = g_string_new(NULL);
     const struct question question = {scenario, expectation, NULL, scope, expectation->path + strlen(scope), advice};
-    const char *listed = measure_is_diluted(question.name) ? "diluted" : question.name;
+    bool windows = strstr(expectation->text, FORMAT_WINDOWED_OUTAGE) != NULL;
+    const char *listed = windows ? "max-outage" : measure_is_diluted(question.name) ? "diluted" : question.name;
     g_autofree char *name = g_strconcat(" ", listed, " ", NULL);
     char *reason = NULL;
     for (size_t i = 0; i < G_N_ELEMENTS(blind_spots) && reason == NULL; i++)

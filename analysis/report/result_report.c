@@ -7,6 +7,7 @@
 #include <json-c/json.h>
 
 #include "analysis/report/report.h"
+#include "analysis/result/expect_migration.h"
 #include "analysis/result/result.h"
 #include "analysis/result/scorecard.h"
 #include "models/base/check.h"
@@ -60,6 +61,7 @@ static void subject_open(struct subject *subject)
         subject->result = stored_json_tree(subject->directory, subject->status);
     if (subject->result != NULL && subject_has(subject, "scenario.yaml"))
         source_open(subject);
+    expectations_migrate(subject->result, subject->tree);
 }
 
 struct subject subject_inside(const struct subject *subject, const char *name)

@@ -8,6 +8,9 @@
 
 enum { FORMAT_NARROW = 3 }; /* the last one in which a short name in `expect` was one measure */
 #define EXPECT_OFF "off"    /* the condition that removes an expectation */
+/* The max-outage of such a format with measures.deadline. Unlike the measure's usual name, it is untested if the
+ * windows missed an outage. The spelling keeps that difference when the scenario is stored again. */
+#define FORMAT_WINDOWED_OUTAGE "availability.publish.\"max-outage\""
 
 /* Removes `schema`, and returns the format. If that is newer than this release, its problem replaces all others.
  * `root` is the tree of `text`, or NULL if this release cannot parse the text. */

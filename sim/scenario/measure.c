@@ -7,12 +7,11 @@
 #include <string.h>
 
 #include "sim/scenario/keys.h"
+#include "sim/scenario/formats.h"
 #include "sim/scenario/other_names.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/tables.h"
-
-#define WINDOWED_OUTAGE "availability.publish.max_outage"
 
 const struct measure_short measure_shorts[] = {
     {"lost", "messages.lost", "messages.lost_total"},
@@ -194,7 +193,7 @@ static char *unknown(const char *written, const GArray *parts)
 static char *spell_out(const char *written, bool windowed)
 {
     if (windowed && path_names_equal("max-outage", written))
-        return g_strdup(WINDOWED_OUTAGE);
+        return g_strdup(FORMAT_WINDOWED_OUTAGE);
     for (const struct measure_short *row = measure_shorts; row->name; row++) {
         if (path_names_equal(row->name, written))
             return g_strdup(row->path);

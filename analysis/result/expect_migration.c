@@ -1,0 +1,56 @@
+/* In a result of format 3 or lower, a short name such as `lost` was one narrow measure. Today it names a row of the
+ * scorecard, which can have another value, so reports show the full name. */
+#include "analysis/result/expect_migration.h"
+
+#include <string.h>
+
+#include <json-c/json.h>
+
+#include "analysis/result/result.h"
+#include "sim/scenario/formats.h"
+#include "sim/scenario/stored_tree.h"
+
+/* Whether max-outage counted failed windows in this result, variant or point. */
+static bool is_windowed(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)
+{
+    const char *name = field_text(entry, field(entry, "variant") != NULL ? "variant" : "name");
+    const struct tree_node *layers[] = {stored_tree_member(stored_tree_member(scenario, "variants"), name), scenario};
+    const char *deadline = field_text(field_member(field(entry, "values"), "measures.deadline"), "");
+    for (size_t i = 0; i < G_N_ELEMENTS(layers) && *deadline == '\0'; i++)
+        deadline = stored_tree_text(stored_tree_member(layers[i], "measures"), "deadline");
+    return !(outages_are_exact(result) || outages_are_exact(entry)) ||
+           (*deadline != '\0' && !g_str_equal(deadline, "auto"));
+}
+
+/* The name of a queue can contain a space, so each one may end the name of the measure. */
+static void name_migrate(struct json_object *expectation, bool windowed)
+{
+    const char *text = field_text(expectation, "text");
+    for (const char *rest = strpbrk(text, " :"); rest != NULL; rest = strpbrk(rest + 1, " :")) {
+        g_autofree char *name = g_strndup(text, (size_t)(rest - text));
+        g_autofree char *full = measure_spelled_out(name, windowed);
+        if (full == NULL)
+            continue;
+        g_autofree char *renamed = g_strconcat(full, rest, NULL);
+        json_object_object_add(expectation, "text", json_object_new_string(renamed));
+        return;
+    }
+}
+
+static void names_migrate(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)
+{
+    struct json_object *expectation;
+    for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
+        name_migrate(expectation, is_windowed(result, entry, scenario));
+}
+
+void expectations_migrate(struct json_object *result, const struct tree_node *scenario)
+{
+    if (result == NULL || stored_json_format(result) > FORMAT_NARROW)
+        return;
+    const char *list = result_kind(result) == RESULT_LIVE_VARIANTS ? "live_variants" : result_entries_key(result);
+    struct json_object *entry;
+    names_migrate(result, result, scenario);
+    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
+        names_migrate(result, entry, scenario);
+}
