@@ -289,7 +289,7 @@ static char *narrow_advice(const struct scenario *scenario, struct scenario_expe
     struct expectation_result result = expectation_judge(scenario, &narrow, runs, seeds, count);
     bool held = result.verdict == OUTCOME_HELD;
     result_clear(&result);
-    return held ? g_strdup_printf(". For the narrower test of crashq 0.5.0, expect '%s'", narrow.path) : NULL;
+    return held ? g_strdup_printf(". Release 0.5.0 passed this, because it tested only '%s'", narrow.path) : NULL;
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,

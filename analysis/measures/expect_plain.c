@@ -10,6 +10,7 @@
 #include "analysis/measures/expect_harm.h"
 
 #define AVAILABILITY "availability.publish.requests"
+#define LETTER_WAIT "outage.dead_letter_wait"
 #define MAX_OUTAGE "*outage*"
 
 /* The first two terms of a name are its rows of the scorecard. */
@@ -30,6 +31,7 @@ static const struct term {
     {MAX_OUTAGE, "outage.publish.longest_delay", " for single confirms", "publish_delay", "latency.confirm.max"},
     {MAX_OUTAGE, "outage.delivery.longest_delay", " for single deliveries", "delivery_delay", "latency.delivery.max"},
     {MAX_OUTAGE, "system.stuck_max", " for messages at a frozen consumer", "stuck", "system.stuck_max"},
+    {MAX_OUTAGE, LETTER_WAIT, " for dead letters", NULL, LETTER_WAIT},
 };
 enum { SIDES = 2 };
 
@@ -161,7 +163,7 @@ static double amount_left(const struct question *question, const char *const *ha
 /* `narrow` includes what logs have lost. Of that, the row lacks the records that were processed. */
 static struct measure lost_read(const struct question *question, struct measure narrow, GString *words)
 {
-    static const char *const faults[] = {"lost_after_delivery", "undelivered", NULL};
+    static const char *const faults[] = {"lost_after_delivery", "undelivered", "dead_letters_lost", NULL};
     static const char *const rules[] = {"expired",
                                         "discarded",
                                         "messages.lost_by_rule",
@@ -198,8 +200,19 @@ static const struct term *first_term(const struct scenario_expectation *expectat
     return NULL;
 }
 
+/* A queue that passes expired messages on delays them on purpose. */
+static bool letters_should_flow(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (scenario->queues[i].rules.dead_letters && scenario_queue_expires(&scenario->queues[i]))
+            return false;
+    return scenario->has_dead_letters;
+}
+
 static bool term_counts(const struct question *question, const struct term *first, const struct term *term)
 {
+    if (g_str_equal(term->path, LETTER_WAIT) && !letters_should_flow(question->scenario))
+        return false;
     return g_str_equal(term->of, first->of) && (term < first + SIDES || is_limit(question->expectation)) &&
            !is_left(question, term->harm, term->named_by);
 }
@@ -228,8 +241,9 @@ static bool term_outweighs(const struct question *question, struct measure next,
 {
     bool worse = is_side && (next.unit == MEASURE_SHARE ? next.value < so_far.value : next.value > so_far.value);
     enum outcome_kind verdict = verdict_of(question, next), before = verdict_of(question, so_far);
+    bool far_worse = verdict == OUTCOME_FAILED && next.unit == MEASURE_SHARE && 1 - next.value > 2 * (1 - so_far.value);
     if (is_limit(question->expectation))
-        return verdict > before || (verdict == before && worse);
+        return verdict > before || (verdict == before && (worse || far_worse));
     return worse && before != OUTCOME_HELD && question->expectation->over != EXPECT_MEAN;
 }
 

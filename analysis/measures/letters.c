@@ -3,6 +3,8 @@
  * stay for each queue that it enters. */
 #include "analysis/measures/letters.h"
 
+#include "analysis/measures/rules.h"
+
 struct stay {
     struct stay *next;
     struct ledger_entry *entry;
@@ -340,6 +342,8 @@ void letters_close(struct recorder *recorder, GArray *lost)
             if (end == LETTER_KEPT || end == LETTER_LOST)
                 traffic_witness(producer->traffic, end == LETTER_KEPT ? WITNESS_LETTER_KEPT : WITNESS_LETTER_LOST,
                                 journey->noted_ns, &message);
+            if (end == LETTER_LOST)
+                rules_letter_gone(recorder, producer, journey->noted_ns, &message, false);
             if (end == LETTER_LOST && lost != NULL)
                 g_array_append_val(lost, message);
         }

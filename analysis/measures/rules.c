@@ -77,13 +77,39 @@ void rules_served(struct recorder *recorder, int64_t now_ns, const struct observ
     removal_undo(traffic_of(recorder, message->route), entry);
 }
 
-/* A message that a consumer rejects after each processing ends at the delivery limit. */
-static bool follows_rejection(const struct scenario *scenario, uint32_t queue, enum removal reason)
+/* With `reject.probability`, a message counts as processed before its rejection. So open_messages.c never sees it. */
+static bool rejects_after_processing(const struct scenario *scenario, uint32_t queue)
 {
-    for (uint32_t i = 0; reason == REMOVAL_EXHAUSTED && i < scenario->consumer_count; i++)
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
         if (scenario->consumers[i].queue == queue && scenario->consumers[i].reject_ppm > 0)
             return true;
-    return reason == REMOVAL_REJECTED;
+    return false;
+}
+
+void rules_letter_gone(const struct recorder *recorder, const struct producer_record *producer, int64_t now_ns,
+                       const struct message *letter, bool by_rule)
+{
+    const struct ledger_entry *entry = ledger_find(producer->ledger, letter->sequence);
+    if ((entry != NULL && (entry->flags & LEDGER_COMPLETED) == 0) ||
+        !rejects_after_processing(recorder->scenario, producer->queue))
+        return;
+    producer->traffic->counts.lost_total++;
+    producer->traffic->counts.lost_by_rule += by_rule;
+    traffic_witness(producer->traffic, WITNESS_LOST_TOTAL, now_ns, letter);
+}
+
+/* Scores a processed message that leaves its last queue. Repeated rejections end at the delivery limit. */
+static void removal_score(struct recorder *recorder, int64_t now_ns, const struct message *message, enum removal reason)
+{
+    const struct producer_record *producer = recorder_record(recorder, message);
+    if (producer == NULL || producer->ledger == NULL)
+        return;
+    const struct ledger_entry *entry = ledger_find(producer->ledger, message->sequence);
+    if (reason == REMOVAL_REJECTED ||
+        (reason == REMOVAL_EXHAUSTED && rejects_after_processing(recorder->scenario, message->route)))
+        producer->traffic->counts.dropped += entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0;
+    else if (message_deaths(message) > 0)
+        rules_letter_gone(recorder, producer, now_ns, message, true);
 }
 
 /* A new leader, a restarted node or another active replica can remove the same message again. */
@@ -105,9 +131,8 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
     if (!repeated && (!spare || reason == REMOVAL_EXHAUSTED))
         removal_count(traffic_of(recorder, message->route), causes[reason], now_ns, message);
     bool passes = reason != REMOVAL_PURGED && recorder_dead_letters(recorder, message->route);
-    bool processed = entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0; /* open_messages.c counts the others */
-    if (processed && !repeated && !spare && !passes && follows_rejection(recorder->scenario, message->route, reason))
-        traffic_of(recorder, message->route)->counts.dropped++;
+    if (!repeated && !spare && !passes)
+        removal_score(recorder, now_ns, message, reason);
     if (entry != NULL && !repeated && !passes &&
         (entry->flags & (LEDGER_ATTEMPTED | LEDGER_DELIVERED)) == LEDGER_ATTEMPTED)
         traffic_of(recorder, message->route)->counts.withdrawn++;

@@ -19,5 +19,8 @@ void rules_observed(struct recorder *recorder, int64_t now_ns, const struct obse
 void rules_crashed(struct recorder *recorder, int64_t now_ns, uint32_t node);
 /* The first delivery of a message from a queue with priorities. */
 void rules_waited(struct queue_traffic *traffic, uint8_t priority, int64_t wait_ns);
+/* The dead letter of a message that a consumer has processed and rejected is in no queue, so the message is lost. */
+void rules_letter_gone(const struct recorder *recorder, const struct producer_record *producer, int64_t now_ns,
+                       const struct message *letter, bool by_rule);
 
 #endif

@@ -92,9 +92,14 @@ static void doubts_append(GString *text, struct json_object *entry)
 static void passes_append(GString *text, struct json_object *entry)
 {
     struct json_object *item;
-    for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)
-        if (field_is(item, "held", "true"))
-            g_string_append(clause_begin(text), field_text(item, "text"));
+    for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++) {
+        if (!field_is(item, "held", "true"))
+            continue;
+        g_string_append(clause_begin(text), field_text(item, "text"));
+        if (field_is(item, "measure", "messages.lost") && field_number(item, "actual") == 0 &&
+            field_number(entry, "scorecard.lost.worst") > field_number(item, "limit"))
+            g_string_append(text, " (only between confirm and delivery; 'lost' counts all losses)");
+    }
 }
 
 char *verdict_reason(struct json_object *entry)

@@ -42,8 +42,8 @@ static const struct topic {
     {SCORE_UNFINISHED, "unfinished", "message", "unfinished at the end", "messages\\.(pending|kept|missing|abandoned)",
      .proofs = {"unfinished", "in_progress", "kept", "kept_unconfirmed"}},
     {NO_ROW, "stuck", "message", "stuck at a consumer", "stuck(_max)?$", {"stuck"}},
-    {SCORE_FAILED, "rejected", "message", "rejected or never confirmed", "messages\\.(failed|rejected|unanswered)",
-     .proofs = {"rejected", "unanswered"}},
+    {SCORE_FAILED, "rejected", "message", "rejected or never confirmed",
+     "messages\\.(failed|rejected|unanswered)|requests$", .proofs = {"rejected", "unanswered"}},
     {SCORE_DUPLICATED, "duplicated", "duplicate", "processed", "duplicated$", {"duplicated"}},
     {SCORE_DROPPED, "discarded", "message", "rejected for good by a consumer", "dropped$", {NULL}},
     {SCORE_PUBLISH_OUTAGE, "publish_outage", "publishing", "had an outage of", "\\.(publish|confirm)\\.|^failover",
@@ -296,11 +296,17 @@ static void topic_tell(struct answer *answer, enum topic_id id)
     sentence_take(answer, id == LOST ? remedy_words(answer->result) : timeout_key_words(answer->result, id));
 }
 
-static const char *harmless_words(const struct scorecard *card)
+static char *harmless_words(const struct answer *answer)
 {
-    if (card->scores[SCORE_MESSAGES].value.centre == 0)
-        return "no message was published";
-    return isnan(card->scores[SCORE_LOST].value.centre) ? "losses were not measured" : "no message was lost";
+    if (answer->card.scores[SCORE_MESSAGES].value.centre == 0)
+        return g_strdup("no message was published");
+    if (isnan(answer->scores[LOST].value.centre))
+        return g_strdup("losses were not measured");
+    double slowest = summary_over(answer->result, "latency.completion.max").most;
+    g_autofree char *time = rounded_words(MEASURE_SECONDS, slowest);
+    return slowest > field_number(answer->result, "summary.settings.deadline")
+               ? g_strdup_printf("no message was lost, but the slowest took %s from end to end", time)
+               : g_strdup("no message was lost");
 }
 
 void run_answers_add(const struct subject *subject, guint room)
@@ -314,7 +320,7 @@ void run_answers_add(const struct subject *subject, guint room)
     topic_tell(&answer, topic_after(&answer, first));
     g_free(answer.cause);
     if (first == TOPICS && result_outcome(result) != OUTCOME_FAILED && result_kind(result) != RESULT_REPLAY)
-        sentence_take(&answer, g_strdup(harmless_words(&answer.card)));
+        sentence_take(&answer, harmless_words(&answer));
     if (answer.card.runs > 1 && answer.scores[LOST].value.centre == 0 && answer.card.scores[SCORE_MESSAGES].hits > 0) {
         g_autofree char *bound = bound_sentence(result, "a loss");
         report_add(answer.report, BLOCK_ANSWER, "%s", bound)->detail = answer.room == 0;

@@ -1,6 +1,7 @@
 /* Judges the runs of an experiment: violated, vacuous or held. */
 #include "commands/study/experiment/runs.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "analysis/measures/censored_words.h"
@@ -269,8 +270,12 @@ static char *vacuous_expectation(const struct experiment *experiment)
         const char *advice = result->advice != NULL ? result->advice : "";
         if (result->gap != NULL)
             return g_strdup_printf("%s, so '%s' was not tested%s", result->gap, text, advice);
-        if (result->verdict == OUTCOME_UNTESTED)
-            return g_strdup_printf("'%s' was not tested. It needs a run in which that measure gets a value", text);
+        if (result->verdict != OUTCOME_UNTESTED)
+            continue;
+        bool lacks_traffic =
+            isnan(result->value) && result->expectation->plain && !scenario_is_real(experiment->scenario);
+        return g_strdup_printf("'%s' was not tested%s", text,
+                               lacks_traffic ? ". It needs messages that are routed, confirmed and consumed" : "");
     }
     return NULL;
 }
