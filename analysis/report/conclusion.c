@@ -185,15 +185,33 @@ static void evidence_add(struct report *report, const GPtrArray *entries, const 
     }
 }
 
+/* Such an entry looks safe in the scorecard only because its consumers were quick. Returns whether there is one. */
+static bool near_losses_add(struct report *report, const GPtrArray *entries)
+{
+    g_autoptr(GPtrArray) lucky = g_ptr_array_new();
+    for (guint i = 0; i < entries->len; i++)
+        if (field(durability_finding(entries->pdata[i]), "message") != NULL &&
+            field_number(entries->pdata[i], "scorecard.lost.hits") == 0)
+            g_ptr_array_add(lucky, entries->pdata[i]);
+    if (lucky->len == 0)
+        return false;
+    g_autofree char *names = entries_words(entries, lucky, "or");
+    report_labelled(report, BLOCK_ANSWER, "note",
+                    "With %s, the broker did not keep every confirmed message, so a slower consumer could lose some.",
+                    names);
+    return true;
+}
+
 /* Faults that made some entry lose messages were no idle test. */
 void entries_notes_add(const struct subject *subject, const GPtrArray *entries)
 {
     const char *lost = score_rows[SCORE_LOST].path;
+    bool warned = near_losses_add(subject->report, entries);
     guint idle = subject->report->blocks->len;
     idle_answer_add(subject);
     for (; idle < subject->report->blocks->len; idle++)
         ((struct page_block *)subject->report->blocks->pdata[idle])->detail |=
-            entry_interval(entries_extreme(entries, lost, +1), lost).centre > 0;
+            warned || entry_interval(entries_extreme(entries, lost, +1), lost).centre > 0;
     precision_answer_add(subject);
     doubts_add(subject->report, entries, "doubts", NULL);
     for (guint i = 0; i < entries->len; i++)

@@ -33,7 +33,8 @@ struct contrast {
     GPtrArray *behind, *ahead; /* none is ahead in a harm that all share */
     struct json_object *worst, *best;
     enum score_id row;
-    bool leads, has_reason;
+    bool leads;      /* it is the first one */
+    bool has_reason; /* one that makes a list of settings unnecessary */
 };
 
 /* Combinations that form no grid have no short name, so one of them speaks for all. */
@@ -52,8 +53,6 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
     double whole = score_gap(&cards[finding->worse], &cards[finding->better], row);
     for (guint i = 0; i < contrast->all->len; i++) {
         double behind = score_gap(&cards[i], &cards[finding->better], row);
-        if (finding->drawback && 0.7 * behind > whole) /* it is about the entry that was ahead */
-            continue;
         if (whole == 0 ? cards[i].scores[row].value.centre > 0 : behind > (row == SCORE_LOST ? 0 : 0.7 * whole))
             g_ptr_array_add(contrast->behind, contrast->all->pdata[i]);
         else if (score_gap(&cards[finding->worse], &cards[i], row) > 0.9 * whole && whole > 0)
@@ -191,8 +190,7 @@ static bool group_was_slow(const GPtrArray *group, enum score_id row)
 {
     bool slow = true;
     for (guint i = 0; i < group->len; i++)
-        slow &=
-            field(field(field(entry_summary(group->pdata[i]), "harm"), score_rows[row].key), "slow_service") != NULL;
+        slow &= outage_was_slow(group->pdata[i], row);
     return slow;
 }
 
@@ -250,7 +248,7 @@ static char *backlog_reason(struct json_object *entry)
     bool behind = card.scores[SCORE_THROUGHPUT].value.centre < 0.9 * card.scores[SCORE_OFFERED].value.centre;
     behind &= card.scores[SCORE_LOST].hits + card.scores[SCORE_DROPPED].hits + card.scores[SCORE_FAILED].hits == 0;
     return behind && card.scores[SCORE_PUBLISH_OUTAGE].hits == 0
-               ? g_strdup("messages arrived faster than they were processed")
+               ? g_strdup("messages arrived faster than the consumers took them")
                : NULL;
 }
 
@@ -266,6 +264,8 @@ static char *reason_words(const struct contrast *contrast)
     enum score_id row = contrast->row;
     if (row == SCORE_LOST || row == SCORE_DUPLICATED)
         return common_reason(contrast->behind, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
+    if (row == SCORE_PUBLISH_OUTAGE)
+        return wait_reason(contrast, publishing_reason_words);
     if (row == SCORE_END_TO_END_P99)
         return wait_reason(contrast, stuck_reason);
     bool slow = row == SCORE_DELIVERY_OUTAGE && group_was_slow(contrast->behind, row);
@@ -288,7 +288,7 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
                                 .leads = g_hash_table_size(told) == 0};
     groups_fill(&contrast, cards, finding);
     char *reason = reason_words(&contrast);
-    contrast.has_reason = reason != NULL;
+    contrast.has_reason = reason != NULL && score_rows[finding->row].unit == MEASURE_COUNT;
     group_append(text, &contrast, true, told);
     harm_append(g_string_append(text, ", "), &contrast, &cards[finding->worse]);
     if (finding->row == SCORE_PUBLISH_OUTAGE)
@@ -310,6 +310,9 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
     if (finding->both_outages && !(group_has_none(ahead, finding->row) && group_has_none(ahead, SCORE_DELIVERY_OUTAGE)))
         amount_append(text, " and ", ahead, SCORE_DELIVERY_OUTAGE);
     group_append(g_string_append(text, " with "), &contrast, false, told);
+    char *other = finding->row == SCORE_LOST ? common_reason(ahead, loss_reason_words) : NULL;
+    if (other != NULL && g_hash_table_add(told, other))
+        g_string_append_printf(text, ", where %s", other);
 }
 
 void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count)

@@ -96,8 +96,11 @@ static void passes_append(GString *text, struct json_object *entry)
         if (!field_is(item, "held", "true"))
             continue;
         g_string_append(clause_begin(text), field_text(item, "text"));
-        if (field_is(item, "measure", "messages.lost") && field_number(item, "actual") == 0 &&
-            field_number(entry, "scorecard.lost.worst") > field_number(item, "limit"))
+        bool beside_loss = field_number(item, "limit") == 0 && field_number(item, "actual") == 0 &&
+                           field_number(entry, "scorecard.lost.value") > 0;
+        if (beside_loss && field_is(item, "measure", "messages.lost_total"))
+            g_string_append(text, " (apart from losses that another expectation permits)");
+        if (beside_loss && field_is(item, "measure", "messages.lost"))
             g_string_append(text, " (only between confirm and delivery; 'lost' counts all losses)");
     }
 }
@@ -158,4 +161,17 @@ char *duplicate_reason_words(struct json_object *entry)
 {
     bool copies = field_is(entry_summary(entry), "reasons.duplicates", "no-dedupe");
     return copies ? g_strdup("each replica delivers a copy, and the consumers have no 'dedupe'") : NULL;
+}
+
+char *publishing_reason_words(struct json_object *entry)
+{
+    bool lacks = field_is(entry_summary(entry), "reasons.publishing", "no-majority");
+    return lacks ? g_strdup("the queue had no majority of its replicas") : NULL;
+}
+
+bool outage_was_slow(struct json_object *entry, enum score_id row)
+{
+    struct json_object *summary = entry_summary(entry);
+    return field(field(field(summary, "harm"), score_rows[row].key), "slow_service") != NULL ||
+           (row == SCORE_DELIVERY_OUTAGE && field_is(summary, "reasons.delivery", "backlog"));
 }

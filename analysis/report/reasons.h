@@ -4,6 +4,8 @@
 #ifndef CRASHQ_REPORT_REASONS_H
 #define CRASHQ_REPORT_REASONS_H
 
+#include "analysis/text/score_rows.h"
+
 struct json_object;
 
 /* What follows PASS, FAIL or UNSURE: "lost: 261 messages, expected 0". NULL: it passed, and expects nothing. It reads
@@ -15,6 +17,9 @@ char *failover_parts_words(struct json_object *entry);
 /* These can follow "because": "the leader confirmed messages before a follower had them". */
 char *loss_reason_words(struct json_object *entry);
 char *duplicate_reason_words(struct json_object *entry);
+char *publishing_reason_words(struct json_object *entry);
+/* Whether messages kept flowing during the longest outage of this row, but late. */
+bool outage_was_slow(struct json_object *entry, enum score_id row);
 
 /* The value that an item of `expectations` got. */
 char *expectation_value_words(struct json_object *expectation);

@@ -196,7 +196,7 @@ static void time_append(GString *text, const struct answer *answer, enum topic_i
     g_autofree char *longest = rounded_words(MEASURE_SECONDS, score->worst);
     double count = field_number(answer->result, id == DELIVERY ? "outage.delivery.count" : "outage.publish.count");
     g_string_append_printf(text, "%s ", topics[id].noun);
-    if (field(topic_harm(answer, id), "slow_service") != NULL)
+    if (topics[id].row != NO_ROW && outage_was_slow(answer->result, topics[id].row))
         g_string_append(text, "was too slow for");
     else if (topics[id].row != NO_ROW && answer->card.runs == 1 && count > 1)
         g_string_append_printf(text, "had %.0f outages, the longest of", count);
@@ -261,6 +261,7 @@ static char *reason_words(const struct answer *answer, enum topic_id id)
         return g_strconcat(answer->card.runs > 1 ? "on average, it took " : "it took ", parts, NULL);
     char *reason = id == LOST         ? loss_reason_words(answer->result)
                    : id == DUPLICATED ? duplicate_reason_words(answer->result)
+                   : id == PUBLISHING ? publishing_reason_words(answer->result)
                                       : NULL;
     return reason != NULL ? reason : circumstance_words(answer->result, id);
 }

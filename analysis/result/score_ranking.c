@@ -6,7 +6,7 @@
 
 #include <math.h>
 
-#define LEAST_RATIO 1.05 /* runs with little chance in them have intervals so narrow that anything separates them */
+#define LEAST_RATIO 1.1 /* a smaller difference can vanish in two digits, however narrow the intervals are */
 #define LARGE_SECONDS 1.0
 #define LARGE_SHARE 0.01 /* of the messages */
 #define SMALL_GAP 0.1

@@ -64,7 +64,7 @@ static char *bounds_words(enum measure_unit unit, struct value_range range)
                       : g_strdup("unknown");
 }
 
-/* The interval is left out if it lies within the last digit. That of a median is not symmetric. */
+/* The interval is left out if it lies within the last digit. It has two ends if it is not symmetric. */
 static char *estimate_words(enum measure_unit unit, struct interval value, bool with_interval)
 {
     if (is_bound(value) && !isnan(value.centre))
@@ -74,13 +74,16 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
     int decimals = unit == MEASURE_COUNT ? decimals_for(centre, 2) : rounding.decimals;
     if (!isfinite(centre) || !isfinite(half) || half < pow(10, -decimals))
         return rounded_words(unit, value.centre);
-    if (value.of_median && with_interval) {
-        double low = value.low * rounding.factor, high = value.high * rounding.factor;
-        return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit, decimals_for(low, 2), low,
-                               decimals_for(high, 2), high);
-    }
     if (unit != MEASURE_SHARE && !value.of_median)
         decimals = MIN(decimals, MAX(decimals_for(half, 1), decimals_for(centre, 1)));
+    struct interval possible = interval_possible(unit, value);
+    if (with_interval && (value.of_median || possible.low > value.low || possible.high < value.high)) {
+        value = possible;
+        double low = value.low * rounding.factor, high = value.high * rounding.factor;
+        return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit,
+                               unit == MEASURE_SHARE ? decimals : decimals_for(low, 2), low, decimals_for(high, 2),
+                               high);
+    }
     return with_interval ? g_strdup_printf("%.*f ± %.*f%s", decimals, centre, decimals, half, rounding.unit)
                          : g_strdup_printf("%.*f%s", decimals, centre, rounding.unit);
 }

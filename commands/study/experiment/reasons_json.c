@@ -93,6 +93,36 @@ static void failover_json(struct json *json, const struct experiment *experiment
     json_close(json, '}');
 }
 
+/* ---- outages without a failover. NULL: the reason is not known ---- */
+
+static const char *publishing_reason(const struct scenario *scenario, const struct run_result *run)
+{
+    double down_s = result_value(run, "availability.service.by_cause.no_majority") * result_value(run, "time.load");
+    bool mostly = scenario->queue_count == 1 && down_s > result_value(run, "outage.publish.total") / 2;
+    return mostly && scenario->queues[0].quorum && scenario->node_count > 1 && !scenario->has_logs ? "no-majority"
+                                                                                                   : NULL;
+}
+
+/* In a log, one partition can stand still while the others deliver. */
+static const char *delivery_reason(const struct scenario *scenario, const struct run_result *run)
+{
+    double outage_s = result_value(run, "outage.delivery.longest");
+    double stop_s = result_value(run, "availability.delivery.max_gap") + result_value(run, "outage.publish.longest");
+    return !scenario->has_logs && outage_s > in_seconds(scenario->deadline_ns) && outage_s > 4 * stop_s ? "backlog"
+                                                                                                        : NULL;
+}
+
+/* Writes the reason if each run has it. */
+static void outage_json(struct json *json, const char *key, const struct experiment *experiment,
+                        const char *(*reason_of)(const struct scenario *scenario, const struct run_result *run))
+{
+    const char *reason = NULL;
+    for (guint i = 0; i < experiment->results->len && (i == 0 || reason != NULL); i++)
+        reason = reason_of(experiment->scenario, experiment->results->pdata[i]);
+    if (reason != NULL)
+        json_string(json, key, reason);
+}
+
 /* ---- one queue in one run ---- */
 
 struct queue_run {
@@ -326,6 +356,8 @@ void reasons_json(struct json *json, const struct experiment *experiment)
 {
     json_open(json, "reasons", '{');
     failover_json(json, experiment);
+    outage_json(json, "publishing", experiment, publishing_reason);
+    outage_json(json, "delivery", experiment, delivery_reason);
     if (experiment->scenario->guest == NULL) /* a real program chooses its own settings */
         loss_json(json, experiment);
     if (duplicates_are_copies(experiment))

@@ -49,6 +49,7 @@ static void an_interval_limits_the_digits(void **state)
 {
     (void)state;
     assert_words(cell_of(SCORE_LOST, (struct interval){0.533, 0.076, .high = 0.99}), "0.5 ± 0.5");
+    assert_words(cell_of(SCORE_LOST, (struct interval){0.2, -0.1, .high = 0.5}), "0.2 (0–0.50)");
     assert_words(cell_of(SCORE_PUBLISH_OUTAGE, (struct interval){3.86, 3.3, .high = 4.42}), "3.9 ± 0.6 s");
     struct interval median = {2.68, 2.41, 5.12, .of_median = true};
     assert_words(cell_of(SCORE_CONFIRM_P99, median), "2.7 s (2.4–5.1)");
