@@ -31,6 +31,8 @@ static const struct term {
     {MAX_OUTAGE, "outage.publish.longest_delay", " for single confirms", "publish_delay", "latency.confirm.max"},
     {MAX_OUTAGE, "outage.delivery.longest_delay", " for single deliveries", "delivery_delay", "latency.delivery.max"},
     {MAX_OUTAGE, "system.stuck_max", " for messages at a frozen consumer", "stuck", "system.stuck_max"},
+    {MAX_OUTAGE, "outage.consumer_wait", " for messages at a frozen or slowed consumer", "stuck",
+     "outage.consumer_wait system.stuck_max outage.delivery.longest latency.completion.max"},
     {MAX_OUTAGE, LETTER_WAIT, " for dead letters", NULL, LETTER_WAIT},
 };
 enum { SIDES = 2 };
@@ -50,6 +52,7 @@ static const struct omission {
     {"latency.*", "rejected", "rejected", "messages.failed"},
     {ARRIVALS, "expired", "removed before a delivery", RULES " messages.lost_total"},
     {ARRIVALS, "messages.unroutable", "without a route", "messages.missing messages.lost*"},
+    {ARRIVALS, "messages.pending", "in a queue without consumers", "messages.kept* messages.missing"},
     {ARRIVALS, "dead_letters_lost", "lost as dead letters", "messages.lost_total"},
     {"latency.completion.*", "messages.dead_letters_kept", "waiting as dead letters", "messages.dead_lettered"},
 };
@@ -135,9 +138,32 @@ static bool is_left(const struct question *question, const char *harm, const cha
     return is_named(question, named_by) || (harm != NULL && is_named(question, kind != NULL ? kind->path : harm));
 }
 
+/* The other pending messages make a latency a range, or are dead letters. A single such queue has no latency at all. */
+static double pending_without_consumers(const struct question *question)
+{
+    const struct scenario *scenario = question->scenario;
+    if (scenario->guest != NULL || scenario->consumer_count == 0 ||
+        measures_path_is_of_a_queue(question->expectation->path))
+        return 0;
+    g_autofree bool *consumed = g_new0(bool, scenario->queue_count);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        consumed[scenario->consumers[i].queue] = true;
+    double sum = 0;
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        if (consumed[i] || scenario->queues[i].rules.dead_letters)
+            continue;
+        g_autofree char *queue = measures_subject("queues", scenario->queues[i].name);
+        g_autofree char *path = g_strconcat(queue, ".messages.pending", NULL);
+        sum += fmax(0, measures_get(question->run, path).value);
+    }
+    return sum;
+}
+
 /* Only the whole run tells unanswered publishes from those that asked for no answer, so it bounds those of a queue. */
 static double amount_of(const struct question *question, const char *harm)
 {
+    if (g_str_equal(harm, "messages.pending"))
+        return pending_without_consumers(question);
     if (g_str_equal(harm, "messages.unroutable")) /* a returned message is among the rejected ones */
         return fmax(0, value_beside(question, harm) - fmax(0, value_beside(question, "messages.returned")));
     if (strchr(harm, '.') != NULL)
@@ -277,7 +303,8 @@ static struct measure terms_read(const struct question *question, const struct t
         if (!term_counts(question, first, term))
             continue;
         struct measure next = term_measure(question, term);
-        bool elsewhere = g_strcmp0(term->harm, "stuck") == 0 && next.value > 0 && amount_of(question, "stuck") == 0;
+        bool elsewhere =
+            g_str_equal(term->path, "system.stuck_max") && next.value > 0 && amount_of(question, "stuck") == 0;
         if (!isnan(next.value) && !elsewhere && term_outweighs(question, next, deciding, term < first + SIDES)) {
             deciding = next;
             chosen = term;

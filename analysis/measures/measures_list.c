@@ -235,6 +235,7 @@ static bool row_is_visible(const struct measure_row *row, enum recorder_view vie
                                           "messages.in_progress",
                                           "messages.stuck",
                                           "system.stuck_max",
+                                          "outage.consumer_wait",
                                           NULL};
     return view == VIEW_ALL || row_is_among(row, of_clients) || (view != VIEW_CLIENTS && row_is_among(row, of_rest));
 }

@@ -44,6 +44,9 @@ double measured_outage_time(const struct measured_run *run);
 double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
+/* stuck.c */
+double measured_consumer_wait(const struct measured_run *run);
+
 /* delays.c */
 double measured_delayed(const struct measured_run *run);
 double measured_wait_length(const struct measured_run *run);

@@ -151,6 +151,7 @@ struct queue_traffic {
     bool ranked;   /* the queue has priorities */
     struct message_counts counts;
 
+    int64_t consumer_wait_ns;                   /* the longest one of a message at a hindered consumer */
     int64_t letter_wait_ns;                     /* the longest one of its dead letters; 0: none was delivered */
     struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
     struct availability_report availability[2]; /* of publishing and of delivery; computed at the end of the run */
@@ -230,6 +231,8 @@ struct producer_record {
     bool without_confirms;                 /* the producer does not use confirms */
     uint32_t hangs;                        /* of a consumer: active faults that keep it from working */
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
+    uint32_t hindrances;                   /* the same, with the faults that only slow it down */
+    int64_t hindered_ns, relieved_ns;
     struct consumer_work work;             /* of a consumer */
     struct replica_work from[NODES_MAX];   /* ... of an active queue, by node */
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */

@@ -1,19 +1,29 @@
 /* Measures stuck messages. A message is stuck if it waits for longer than the deadline at a consumer that hangs, or in
  * the socket of that consumer. The wait ends when the consumer resumes, or when the broker takes the message back. */
+#include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
-/* A slow consumer still works, and the broker notices a dead process or a reset at once. */
-static bool fault_hangs(const struct scenario_fault *fault)
+/* It freezes a consumer or slows it down. The broker notices a dead process or a reset at once. */
+static bool fault_hinders(const struct scenario_fault *fault)
 {
-    return fault->kind->scope == FAULT_OF_ACTORS && fault->kind->slows == FAULT_SLOWS_NOTHING &&
-           fault->kind->ends_with != NULL && (fault_effects(fault) & FAULT_CRASHES) == 0;
+    return fault->kind->scope == FAULT_OF_ACTORS && fault->kind->ends_with != NULL &&
+           (fault_effects(fault) & FAULT_CRASHES) == 0;
 }
 
 void stuck_fault(struct recorder *recorder, const struct history_event *event)
 {
-    if (event->actor < recorder->nodes + recorder->producing || !fault_hangs(&recorder->scenario->faults[event->fault]))
+    const struct scenario_fault *fault = &recorder->scenario->faults[event->fault];
+    if (event->actor < recorder->nodes + recorder->producing || !fault_hinders(fault))
         return;
     struct producer_record *consumer = &recorder->producers[event->actor - recorder->nodes];
+    if (event->kind == HISTORY_FAULT_ENDS) {
+        consumer->hindrances--;
+        consumer->relieved_ns = event->time_ns;
+    } else if (consumer->hindrances++ == 0) {
+        consumer->hindered_ns = event->time_ns;
+    }
+    if (fault->kind->slows != FAULT_SLOWS_NOTHING)
+        return;
     if (event->kind == HISTORY_FAULT_ENDS) {
         consumer->hangs--;
         consumer->resumed_ns = event->time_ns;
@@ -30,6 +40,12 @@ void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struc
     if (client >= recorder->clients || (entry->flags & LEDGER_COMPLETED) != 0)
         return;
     const struct producer_record *consumer = &recorder->producers[client];
+    int64_t relieved_ns = consumer->hindrances > 0 ? now_ns : consumer->relieved_ns;
+    if (relieved_ns <= holder.since_ns)
+        return;
+    int64_t hindered_ns =
+        relieved_ns - MAX(holder.since_ns, MAX(consumer->hindered_ns, recorder->scenario->warm_up_ns));
+    traffic->consumer_wait_ns = MAX(traffic->consumer_wait_ns, hindered_ns);
     int64_t since_ns = MAX(holder.since_ns, consumer->hung_ns);
     int64_t waited_ns = (consumer->hangs > 0 ? now_ns : consumer->resumed_ns) - since_ns;
     if (waited_ns <= recorder->scenario->deadline_ns)
@@ -85,4 +101,10 @@ void stuck_release(struct recorder *recorder, struct queue_traffic *traffic, str
         stuck_judge(recorder, traffic, entry, unread->holder, message, now_ns);
         g_hash_table_remove(recorder->unread, unread);
     }
+}
+
+double measured_consumer_wait(const struct measured_run *run)
+{
+    int64_t wait_ns = run->traffic->consumer_wait_ns;
+    return wait_ns >= run->traffic->serving.min_length_ns ? seconds(wait_ns) : 0;
 }

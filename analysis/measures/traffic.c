@@ -57,6 +57,7 @@ void traffic_merge(struct queue_traffic *traffic, const struct queue_traffic *ot
         all->connections_lost += other->continuity[side].connections_lost;
     }
     traffic->serving.min_length_ns = MAX(traffic->serving.min_length_ns, other->serving.min_length_ns);
+    traffic->consumer_wait_ns = MAX(traffic->consumer_wait_ns, other->consumer_wait_ns);
     traffic->letter_wait_ns = MAX(traffic->letter_wait_ns, other->letter_wait_ns);
     for (int state = 0; state < SERVICE_STATES; state++)
         traffic->service_ns[state] += other->service_ns[state];

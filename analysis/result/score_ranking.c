@@ -105,6 +105,9 @@ static bool is_echo(const struct scorecard *worse, const struct scorecard *bette
     if (row == SCORE_UNFINISHED)
         return centre(worse, row) - centre(better, row) <=
                1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));
+    if (row == SCORE_END_TO_END_MEDIAN)
+        return score_gap(worse, better, SCORE_PUBLISH_OUTAGE) > 0 && centre(worse, SCORE_PUBLISH_AVAILABILITY) < 0.5 &&
+               centre(worse, SCORE_PUBLISH_OUTAGE) > centre(worse, row);
     if (!confirm && row != SCORE_END_TO_END_P99)
         return false;
     for (enum score_id outage = SCORE_PUBLISH_OUTAGE; outage <= SCORE_DELIVERY_OUTAGE; outage++)

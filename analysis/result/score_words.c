@@ -76,9 +76,8 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
         return rounded_words(unit, value.centre);
     if (unit != MEASURE_SHARE && !value.of_median)
         decimals = MIN(decimals, MAX(decimals_for(half, 1), decimals_for(centre, 1)));
-    struct interval possible = interval_possible(unit, value);
-    if (with_interval && (value.of_median || possible.low > value.low || possible.high < value.high)) {
-        value = possible;
+    value = interval_possible(unit, value);
+    if (with_interval && (value.of_median || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
         double low = value.low * rounding.factor, high = value.high * rounding.factor;
         return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit,
                                unit == MEASURE_SHARE ? decimals : decimals_for(low, 2), low, decimals_for(high, 2),

@@ -239,10 +239,11 @@ static unsigned node_gaps(const struct queue_run *of)
 static unsigned rule_gaps(const struct queue_run *of)
 {
     const struct scenario_queue *queue = &of->scenario->queues[of->queue];
+    if (queue->rules.dead_letters) /* its own rules pass messages on */
+        return gap_if(queue_value(of, "messages.removed.purged") > 0 ? GAP_UNKNOWN : GAP_DEAD_LETTER, true);
     return gap_if(queue->is_log ? GAP_RETENTION : GAP_TTL, queue_value(of, "messages.removed.ttl") > 0) |
            gap_if(queue->is_log ? GAP_RETENTION : GAP_LENGTH, queue_value(of, "messages.removed.max_length") > 0) |
-           gap_if(GAP_DELIVERY_LIMIT, queue_value(of, "messages.exhausted") > 0) |
-           gap_if(GAP_UNKNOWN, queue->rules.dead_letters);
+           gap_if(GAP_DELIVERY_LIMIT, queue_value(of, "messages.exhausted") > 0);
 }
 
 static unsigned or_unknown(unsigned gaps)
