@@ -233,7 +233,7 @@ bool harm_was_ordered(struct json_object *result, const char *const *kinds)
 /* A stall beside other faults only builds the backlog that these hit. "": there is no cause to name. */
 static char *culprits_words(struct json_object *harm)
 {
-    if (field_count(harm, "too_slow") > 0) {
+    if (field_count(harm, "too_slow") == 1) { /* several together can also be a symptom, such as of lost frames */
         GString *text = g_string_new(NULL);
         resources_append(text, harm);
         return g_string_free(text, FALSE);

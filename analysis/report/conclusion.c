@@ -195,10 +195,11 @@ static bool near_losses_add(struct report *report, const GPtrArray *entries)
             g_ptr_array_add(lucky, entries->pdata[i]);
     if (lucky->len == 0)
         return false;
+    bool split = lucky->len == 1 && field_number(lucky->pdata[0], "runs_with.two_primaries.hits") > 0;
     g_autofree char *names = entries_words(entries, lucky, "or");
     report_labelled(report, BLOCK_ANSWER, "note",
-                    "With %s, the broker did not keep every confirmed message, so a slower consumer could lose some.",
-                    names);
+                    "With %s, %sthe broker did not keep every confirmed message, so a slower consumer could lose some.",
+                    names, split ? "two leaders worked at once, and " : "");
     return true;
 }
 

@@ -264,7 +264,8 @@ static char *reason_words(const struct contrast *contrast)
     enum score_id row = contrast->row;
     if (row == SCORE_LOST || row == SCORE_DUPLICATED)
         return common_reason(contrast->behind, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
-    if (row == SCORE_PUBLISH_OUTAGE)
+    bool deposed = field_is(entry_summary(contrast->worst), "reasons.publishing", "false-suspicion");
+    if (row == SCORE_PUBLISH_OUTAGE || (row == SCORE_DELIVERY_OUTAGE && deposed))
         return wait_reason(contrast, publishing_reason_words);
     if (row == SCORE_END_TO_END_P99)
         return wait_reason(contrast, stuck_reason);

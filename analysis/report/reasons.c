@@ -165,8 +165,13 @@ char *duplicate_reason_words(struct json_object *entry)
 
 char *publishing_reason_words(struct json_object *entry)
 {
-    bool lacks = field_is(entry_summary(entry), "reasons.publishing", "no-majority");
-    return lacks ? g_strdup("the queue had no majority of its replicas") : NULL;
+    static const char *const reasons[][2] = {{"no-majority", "the queue had no majority of its replicas"},
+                                             {"follower", "confirms waited for a follower that had stopped"},
+                                             {"false-suspicion", "failure detectors deposed a healthy leader"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
+        if (field_is(entry_summary(entry), "reasons.publishing", reasons[i][0]))
+            return g_strdup(reasons[i][1]);
+    return NULL;
 }
 
 bool outage_was_slow(struct json_object *entry, enum score_id row)

@@ -283,8 +283,13 @@ static char *timeout_key_words(struct json_object *result, enum topic_id id)
     bool of_delivery = field_is(timeout, "of", "delivery");
     if (timeout == NULL || !(id == PUBLISHING || (id == DELIVERY && of_delivery)))
         return NULL;
-    return g_strdup_printf("%s waited for '%s' (%s)", of_delivery ? "delivery" : "publishing",
-                           field_text(timeout, "key"), field_text(timeout, "value"));
+    /* The proof shortens the key in all groups of clients, and stores the path of the first one. */
+    g_auto(GStrv) parts =
+        g_regex_split_simple("^(producers|consumers)\\.(?:\"[^\"]*\"|[^.]*)\\.", field_text(timeout, "key"), 0, 0);
+    g_autofree char *key = g_strv_length(parts) == 3 ? g_strdup_printf("'%s' of the %s", parts[2], parts[1])
+                                                     : g_strdup_printf("'%s'", field_text(timeout, "key"));
+    return g_strdup_printf("%s waited for %s (%s)", of_delivery ? "delivery" : "publishing", key,
+                           field_text(timeout, "value"));
 }
 
 static void topic_tell(struct answer *answer, enum topic_id id)

@@ -64,7 +64,7 @@ static char *bounds_words(enum measure_unit unit, struct value_range range)
                       : g_strdup("unknown");
 }
 
-/* The interval is left out if it lies within the last digit. It has two ends if it is not symmetric. */
+/* The interval is left out if it lies within the last digit. It has two ends if it is far from symmetric. */
 static char *estimate_words(enum measure_unit unit, struct interval value, bool with_interval)
 {
     if (is_bound(value) && !isnan(value.centre))
@@ -75,9 +75,11 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
     if (!isfinite(centre) || !isfinite(half) || half < pow(10, -decimals))
         return rounded_words(unit, value.centre);
     if (unit != MEASURE_SHARE && !value.of_median)
-        decimals = MIN(decimals, MAX(decimals_for(half, 1), decimals_for(centre, 1)));
+        decimals = MIN(decimals, MAX(decimals_for(half / 3, 1), decimals_for(centre, 1)));
     value = interval_possible(unit, value);
-    if (with_interval && (value.of_median || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
+    half = fmax(value.high - value.centre, value.centre - value.low) * rounding.factor;
+    if (with_interval &&
+        ((value.of_median && half > centre / 4) || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
         double low = value.low * rounding.factor, high = value.high * rounding.factor;
         return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit,
                                unit == MEASURE_SHARE ? decimals : decimals_for(low, 2), low, decimals_for(high, 2),

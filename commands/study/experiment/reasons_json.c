@@ -95,12 +95,36 @@ static void failover_json(struct json *json, const struct experiment *experiment
 
 /* ---- outages without a failover. NULL: the reason is not known ---- */
 
+/* Whether the only fault of the run stopped or froze one node. */
+static bool one_node_stopped(const struct scenario *scenario, const GArray *spans)
+{
+    if (spans->len != 1)
+        return false;
+    const struct fault_span *span = &g_array_index(spans, struct fault_span, 0);
+    const struct scenario_fault *fault = &scenario->faults[span->fault];
+    return span->target_count == 1 && span->targets[0].actor < scenario->node_count &&
+           ((fault_effects(fault) & FAULT_CRASHES) != 0 || g_str_equal(fault->kind->keys[0].name, "pause"));
+}
+
 static const char *publishing_reason(const struct scenario *scenario, const struct run_result *run)
 {
+    double outage_s = result_value(run, "outage.publish.longest");
+    if (scenario->queue_count != 1 || scenario->has_logs || !(outage_s > 0))
+        return NULL;
+    const struct scenario_queue *queue = &scenario->queues[0];
+    g_autofree char *changes = queue_measure_path(scenario, 0, "leader_changes");
+    if (run->measures->fault_spans->len == 0)
+        return result_value(run, changes) > 0 && result_value(run, "detector.mistakes") > 0 ? "false-suspicion" : NULL;
     double down_s = result_value(run, "availability.service.by_cause.no_majority") * result_value(run, "time.load");
-    bool mostly = scenario->queue_count == 1 && down_s > result_value(run, "outage.publish.total") / 2;
-    return mostly && scenario->queues[0].quorum && scenario->node_count > 1 && !scenario->has_logs ? "no-majority"
-                                                                                                   : NULL;
+    if (queue->quorum)
+        return scenario->node_count > 1 && down_s > result_value(run, "outage.publish.total") / 2 ? "no-majority"
+                                                                                                  : NULL;
+    bool waits = queue->replication == REPLICATION_PASSIVE && queue->confirm_after == CONFIRM_AFTER_ALL;
+    bool leader_served = result_value(run, changes) == 0 && result_value(run, "availability.service.up") == 1 &&
+                         result_value(run, "outage.delivery.longest") < outage_s / 2;
+    bool at_fault = one_node_stopped(scenario, run->measures->fault_spans) &&
+                    result_value(run, "outage.publish.count") == 1 && result_value(run, "messages.rejected") == 0;
+    return waits && leader_served && at_fault ? "follower" : NULL;
 }
 
 /* In a log, one partition can stand still while the others deliver. */
