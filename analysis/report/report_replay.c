@@ -193,5 +193,5 @@ void report_of_replay(struct subject *subject)
     if (!field_is(subject->result, "identical", "true"))
         events_add(subject, "recorded");
     events_add(subject, "replayed");
-    next_command_add(subject, "trace", "", "");
+    next_command_add(subject, "trace", "", run_telling_message(subject->result));
 }
