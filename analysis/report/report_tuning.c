@@ -81,6 +81,19 @@ static void drawbacks_say(const struct subject *subject, const GPtrArray *sides,
     contrasts_add(subject->report, sides, findings, kept);
 }
 
+/* In `expect`, 'max-outage' and 'availability' cover publishing and delivery, but a goal is one row. */
+static void one_side_say(const struct subject *subject, const char *path)
+{
+    static const enum score_id sides[][2] = {{SCORE_PUBLISH_OUTAGE, SCORE_DELIVERY_OUTAGE},
+                                             {SCORE_PUBLISH_AVAILABILITY, SCORE_DELIVERY_AVAILABILITY}};
+    for (size_t i = 0; i < G_N_ELEMENTS(sides); i++) {
+        const char *publishing = score_rows[sides[i][0]].path, *delivery = score_rows[sides[i][1]].path;
+        if (g_str_has_suffix(path, publishing))
+            SAY(subject, "The goal covers only publishing. For delivery, use --%s %.*s%s.",
+                field_text(subject->result, "tune.goal"), (int)(strlen(path) - strlen(publishing)), path, delivery);
+    }
+}
+
 /* The candidates that the real broker or client refuses, with the first few reasons. */
 static void excluded_say(const struct subject *subject)
 {
@@ -166,6 +179,7 @@ static void answers_add(const struct subject *subject, struct json_object *winne
     winner_say(subject, winner, path);
     drawbacks_say(subject, sides, path);
     report_conclude(subject->report);
+    one_side_say(subject, path);
     untested_say(subject, winner);
     limits_say(subject, winner);
     rivals_say(subject, winner);
