@@ -57,7 +57,7 @@ judge_hunt() { # program, program without the bug, seconds, seconds after which 
     return 0
   elif [ -n "$seed" ]; then
     echo "seed $seed fails without any bug"
-  elif grep -q '^[0-9]* of [1-9][0-9]* .*failed' "$out"; then
+  elif grep -qE '[0-9]+ of [1-9][0-9]* seeds failed' "$out"; then
     echo "nothing, $time"
     return 1
   else
