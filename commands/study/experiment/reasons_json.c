@@ -12,6 +12,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/loss_gaps.h"
 #include "commands/study/experiment/experiment.h"
+#include "sim/scenario/keys.h"
 
 /* ---- the parts of a failover ---- */
 
