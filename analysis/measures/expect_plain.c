@@ -373,7 +373,9 @@ static struct measure question_read(const struct question *question, GString *wo
                      (expectation->over == EXPECT_MEAN || verdict_of(question, measure) == OUTCOME_HELD);
     if (first_term(expectation) != NULL && !described)
         measure = terms_read(question, first_term(expectation), words);
-    if (expectation->plain && is_limit(expectation))
+    /* If the run ended in an outage, the missing answers may still come in time. */
+    bool cut_short = is_about(expectation, MAX_OUTAGE) && verdict_of(question, measure) == OUTCOME_UNTESTED;
+    if (expectation->plain && is_limit(expectation) && !cut_short)
         *ret_omission = omissions_add(question, &measure, words);
     return measure;
 }
