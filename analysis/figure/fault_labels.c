@@ -2,22 +2,18 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/fault_clause.h"
 #include "sim/scenario/keys.h"
 
 static const struct {
     const char *action, *noun;
-    const char *verb; /* after a single target */
+    bool as_clause; /* with a single target */
 } wordings[] = {
-    {"kill", "crash", "was killed"},
-    {"power-off", "power loss", "lost power"},
-    {"stop", "shutdown", "was stopped"},
-    {"pause", "freeze", "froze"},
-    {"stall", "stall", "stalled"},
-    {"disconnect", "lost connection", "was disconnected"},
-    {"cut", "cut link", NULL},
-    {"degrade", "poor network", NULL},
-    {"isolate", "isolation", "was cut off"},
-    {"corrupt", "damaged data", NULL},
+    {"kill", "crash", true},        {"power-off", "power loss", true},
+    {"stop", "shutdown", true},     {"pause", "freeze", true},
+    {"stall", "stall", true},       {"disconnect", "lost connection", true},
+    {"cut", "cut link", false},     {"degrade", "poor network", false},
+    {"isolate", "isolation", true}, {"corrupt", "damaged data", false},
 };
 
 /* `targets` can be empty. The caller frees the text. */
@@ -27,8 +23,8 @@ static char *action_words(const char *action, const char *targets)
     while (row < G_N_ELEMENTS(wordings) && !g_str_equal(wordings[row].action, action))
         row++;
     bool known = row < G_N_ELEMENTS(wordings);
-    if (known && wordings[row].verb != NULL && *targets != '\0' && strchr(targets, ' ') == NULL)
-        return g_strconcat(targets, " ", wordings[row].verb, NULL);
+    if (known && wordings[row].as_clause && *targets != '\0' && strchr(targets, ' ') == NULL)
+        return fault_clause(action, targets);
     g_autofree char *noun = g_strdelimit(g_strdup(known ? wordings[row].noun : action), "-", ' ');
     return g_strconcat(noun, *targets != '\0' ? ": " : "", targets, NULL);
 }

@@ -149,6 +149,18 @@ static bool scope_has_producer_without_confirms(const struct question *question)
     return scenario->guest != NULL; /* it chooses for each message */
 }
 
+/* The harm to a dead letter counts for the queue to which it was published. */
+static double with_dead_letters(const struct question *question, GString *why)
+{
+    if (!question->expectation->plain || *question->scope == '\0' ||
+        !(scope_value(question, "messages.dead_letters_received") > 0) ||
+        scope_value(question, "messages.attempted") > 0)
+        return NAN;
+    g_string_assign(why, "dead letters count for their first queue");
+    g_string_assign(question->advice, ". Expect it of that queue, or of the whole run");
+    return g_str_equal(question->name, "messages.lost") ? INFINITY : measures_get(question->run, question->name).value;
+}
+
 static double without_any_confirm(const struct question *question, GString *why)
 {
     if (question->expectation->plain && g_str_equal(question->name, "messages.lost") &&
@@ -313,6 +325,7 @@ static const struct blind_spot {
     double (*most)(const struct question *question, GString *why);
     bool of_all_runs; /* one run without it tests the expectation */
 } blind_spots[] = {
+    {" messages.lost messages.missing messages.duplicated ", with_dead_letters, false},
     {" messages.lost messages.expired messages.kept ", without_any_confirm, true},
     {" messages.lost ", with_unconfirmed, false},
     {" messages.rejected ", with_given_up, false},

@@ -3,6 +3,7 @@
 #include "analysis/report/report.h"
 #include "analysis/report/run_answers.h"
 #include "analysis/result/scorecard.h"
+#include "analysis/text/fault_clause.h"
 #include "sim/scenario/setting_names.h"
 
 #include <math.h>
@@ -45,43 +46,14 @@ static char *amount_words(struct json_object *harm, const char *key)
 
 /* ---- faults ---- */
 
-static const struct {
-    const char *action, *before, *one, *several; /* the words around its targets; several NULL: as for one */
-} verbs[] = {
-    {"kill", "", "was killed", "were killed"},
-    {"power-off", "", "lost power", NULL},
-    {"stop", "", "was stopped", "were stopped"},
-    {"rolling-restart", "", "was restarted", "were restarted"},
-    {"pause", "", "froze", NULL},
-    {"stall", "", "stalled", NULL},
-    {"disconnect", "", "was disconnected", "were disconnected"},
-    {"isolate", "", "was cut off", "were cut off"},
-    {"cut", "", "was cut", "were cut"},
-    {"partition", "the partition ", "began", NULL},
-    {"degrade", "", "was degraded", "were degraded"},
-    {"slow-cpu", "", "slowed down", NULL},
-    {"slow-disk", "the disk of ", "slowed down", NULL},
-    {"full-disk", "the disk of ", "filled up", NULL},
-    {"disk-error", "the disk of ", "failed", NULL},
-    {"corrupt", "the disk of ", "was damaged", NULL},
-    {"clock-jump", "the clock of ", "jumped", NULL},
-    {"clock-drift", "the clock of ", "began to drift", NULL},
-    {"alarm", "", "raised a memory alarm", NULL},
-    {"overload", "the rate of ", "changed", NULL},
-};
-
 /* Earlier releases stored no action. */
 char *struck_fault_words(struct json_object *fault)
 {
-    const char *targets = field_text(fault, "targets");
     double start = field_number(fault, "start"), steps = start < 1 ? 1000 : 10;
     g_autofree char *time = g_strdup_printf("at %.10g s", round(start * steps) / steps);
-    for (size_t i = 0; i < G_N_ELEMENTS(verbs) && *targets != '\0'; i++) {
-        bool several = strchr(targets, ',') != NULL && verbs[i].several != NULL;
-        if (field_is(fault, "action", verbs[i].action))
-            return g_strdup_printf("%s%s %s %s", verbs[i].before, targets, several ? verbs[i].several : verbs[i].one,
-                                   time);
-    }
+    g_autofree char *clause = fault_clause(field_text(fault, "action"), field_text(fault, "targets"));
+    if (clause != NULL)
+        return g_strconcat(clause, " ", time, NULL);
     return g_strdup_printf("the fault '%s' struck %s",
                            field_text(fault, field(fault, "name") != NULL ? "name" : "fault"), time);
 }

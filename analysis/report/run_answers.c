@@ -208,7 +208,7 @@ static void time_append(GString *text, const struct answer *answer, enum topic_i
         g_string_append_printf(text, " %s%s", mean, answer->card.runs > 1 ? " on average" : "");
 }
 
-/* Names the queue if it is the only one of several that has the harm. */
+/* Names the queue if it is the only one of several that has the harm. Its dead letters can suffer elsewhere. */
 static void queue_append(GString *text, struct json_object *result, const char *path)
 {
     g_autoptr(GPtrArray) names = field_keys(result, "queues"), harmed = g_ptr_array_new();
@@ -216,6 +216,7 @@ static void queue_append(GString *text, struct json_object *result, const char *
         if (summary_of_queue(result, names->pdata[i], path).hits > 0)
             g_ptr_array_add(harmed, names->pdata[i]);
     if (names->len > 1 && harmed->len == 1 &&
+        summary_of_queue(result, harmed->pdata[0], "messages.dead_lettered").hits == 0 &&
         summary_of_queue(result, harmed->pdata[0], path).sum == summary_over(result, path).sum)
         g_string_append_printf(text, " (queue %s)", (const char *)harmed->pdata[0]);
 }

@@ -1,0 +1,8 @@
+/* Says in plain words what a fault did, for answers and figures. */
+#ifndef CRASHQ_FAULT_CLAUSE_H
+#define CRASHQ_FAULT_CLAUSE_H
+
+/* "n1 lost power", which the caller frees. NULL: there is no target, or the action has no words. */
+char *fault_clause(const char *action, const char *targets);
+
+#endif
