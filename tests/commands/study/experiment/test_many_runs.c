@@ -131,7 +131,8 @@ static void a_comparison_has_all_details_of_the_runs_that_it_reports(void **stat
 static void only_the_reported_runs_of_a_scenario_have_a_timeline(void **state)
 {
     (void)state;
-    GPtrArray *owner, *scenarios = scenarios_expecting("", "variants: {b: {expect: {completion.max: < 95ms}}}\n", &owner);
+    GPtrArray *owner;
+    GPtrArray *scenarios = scenarios_expecting("", "variants: {b: {expect: {completion.max: < 95ms}}}\n", &owner);
     struct experiment *experiment = experiment_run(scenarios->pdata[0], 1, 4, 1, TRUE);
     for (guint i = 0; i < 4; i++) {
         const struct run_result *result = experiment->results->pdata[i];
