@@ -300,8 +300,8 @@ static void report_write(GString *out, const struct report *report)
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
         if (has_intervals(block->table.scorecards))
-            g_string_prepend(notes, "Means ± their 95 % confidence interval; for latencies, medians with "
-                                    "that interval in brackets. ");
+            g_string_prepend(
+                notes, "Means (medians for latencies), with their 95 % confidence interval after ± or in brackets. ");
         g_autofree char *study = study_words(report, block);
         g_autofree char *caption =
             g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);

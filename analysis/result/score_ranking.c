@@ -7,6 +7,7 @@
 #include <math.h>
 
 #define LEAST_RATIO 1.1 /* a smaller difference can vanish in two digits, however narrow the intervals are */
+#define ENOUGH_RUNS 6   /* for the interval of a median */
 #define LARGE_SECONDS 1.0
 #define LARGE_SHARE 0.01 /* of the messages */
 #define SMALL_GAP 0.1
@@ -49,7 +50,8 @@ static bool is_above(const struct scorecard *upper, const struct scorecard *lowe
         return least > most;
     if (score_rows[row].more_is_better)
         return isnan(low->value.high) && least > 1.25 * most;
-    return 2 * high->hits > upper->runs && least > (isnan(low->value.high) ? 1.25 : 2) * fmax(most, low->worst);
+    return upper->runs < ENOUGH_RUNS && 2 * high->hits > upper->runs &&
+           least > (isnan(low->value.high) ? 1.25 : 2) * fmax(most, low->worst);
 }
 
 double score_gap(const struct scorecard *own, const struct scorecard *other, enum score_id row)

@@ -79,7 +79,7 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
     value = interval_possible(unit, value);
     half = fmax(value.high - value.centre, value.centre - value.low) * rounding.factor;
     if (with_interval &&
-        ((value.of_median && half > centre / 4) || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
+        ((value.of_median && half > centre / 2) || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
         double low = value.low * rounding.factor, high = value.high * rounding.factor;
         return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit,
                                unit == MEASURE_SHARE ? decimals : decimals_for(low, 2), low, decimals_for(high, 2),
