@@ -79,7 +79,7 @@ static void a_difference_needs_intervals_that_are_apart(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", ROW("confirm_median", 5, 4, 6)) VARIANT("b", ROW("confirm_median", 2, 1, 3)),
-                "With a, the median confirm took 5 s, against 2 s with b.");
+                "With a, the median confirm took 5.0 s, against 2.0 s with b.");
     assert_says(VARIANT("a", ROW("confirm_median", 4, 3, 5)) VARIANT("b", ROW("confirm_median", 2, 1, 3)), ALIKE);
     assert_says(VARIANT("a", CONFIRM(101)) VARIANT("b", CONFIRM(100)), ALIKE);
 }
