@@ -98,11 +98,11 @@ static void what_an_expectation_got_has_its_unit(void **state)
 {
     (void)state;
     char x[] = "x", recovery[] = "failover.recovery";
-    got((struct scenario_expectation){.path = x}, 1, "500 ms");
-    got((struct scenario_expectation){.path = recovery, .list = EXPECT_ALL}, 1, "1.5 s");
-    got((struct scenario_expectation){.path = recovery, .list = EXPECT_COUNT}, 1, "1");
+    got((struct scenario_expectation){.path = x, .text = x}, 1, "500 ms");
+    got((struct scenario_expectation){.path = recovery, .text = recovery, .list = EXPECT_ALL}, 1, "1.5 s");
+    got((struct scenario_expectation){.path = recovery, .text = recovery, .list = EXPECT_COUNT}, 1, "1");
     struct scenario_expectation mean = {
-        .path = x, .over = EXPECT_MEAN, .condition = CONDITION_NEAR, .low = 0.5, .high = 1};
+        .path = x, .text = x, .over = EXPECT_MEAN, .condition = CONDITION_NEAR, .low = 0.5, .high = 1};
     got(mean, 1, "500 ms in a single run, too few for a mean: add --runs 30");
     got(mean, 2, "500 ms");
 }
