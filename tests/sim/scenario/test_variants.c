@@ -97,7 +97,7 @@ static void a_path_is_a_key_of_a_variant(void **state)
     assert_int_equal(scenario->producers[0].interval.a, 10 * NS_PER_MS);
     assert_int_equal(scenario->fault_count, 2);
     assert_int_equal(scenario->faults[0].at.a, 5 * NS_PER_S);
-    assert_int_equal(scenario->expectation_count, 1);
+    assert_int_equal(scenario->expectation_count, 2);
     g_ptr_array_unref(scenarios);
 }
 
@@ -137,12 +137,13 @@ static void lists_are_replaced(void **state)
     g_ptr_array_unref(scenarios);
 }
 
-static void expectations_are_replaced_as_a_whole(void **state)
+static void an_expectation_replaces_only_that_of_its_name(void **state)
 {
     (void)state;
     GPtrArray *scenarios = shop_with("{expect: {lost: 0}}", NULL);
-    assert_int_equal(variant_of(scenarios)->expectation_count, 1);
-    assert_string_equal(variant_of(scenarios)->expectations[0].text, "lost = 0");
+    assert_int_equal(variant_of(scenarios)->expectation_count, 2);
+    assert_string_equal(variant_of(scenarios)->expectations[0].text, "duplicated = 0");
+    assert_string_equal(variant_of(scenarios)->expectations[1].text, "lost = 0");
     assert_int_equal(((const struct scenario *)g_ptr_array_index(scenarios, 0))->expectation_count, 2);
     g_ptr_array_unref(scenarios);
 }
@@ -432,7 +433,7 @@ int main(void)
         cmocka_unit_test(a_wrong_path_in_a_variant_is_reported_at_its_part),
         cmocka_unit_test(an_empty_overlay_is_the_scenario),
         cmocka_unit_test(lists_are_replaced),
-        cmocka_unit_test(expectations_are_replaced_as_a_whole),
+        cmocka_unit_test(an_expectation_replaces_only_that_of_its_name),
         cmocka_unit_test(queues_keep_their_order_and_new_ones_follow),
         cmocka_unit_test(a_new_replication_resets_what_belongs_to_it),
         cmocka_unit_test(the_same_replication_again_resets_nothing),
