@@ -191,7 +191,8 @@ static bool queues_are_gone(const struct scenario *scenario, const struct measur
     uint32_t wiped = 0;
     for (guint i = 0; scenario->broker.name != NULL && run->fault_spans != NULL && i < run->fault_spans->len; i++) {
         const struct fault_span *span = &g_array_index(run->fault_spans, struct fault_span, i);
-        for (uint32_t at = 0; scenario->faults[span->fault].wipe && at < MIN(span->target_count, SPAN_TARGETS); at++)
+        bool surely = scenario->faults[span->fault].wipe && scenario->faults[span->fault].wipe_ppm == 0;
+        for (uint32_t at = 0; surely && at < MIN(span->target_count, SPAN_TARGETS); at++)
             wiped |= span->targets[at].actor < scenario->node_count ? 1U << span->targets[at].actor : 0;
     }
     for (uint32_t i = 0; wiped != 0 && i < scenario->queue_count; i++) {

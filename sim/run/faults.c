@@ -121,7 +121,7 @@ static void fault_ended(struct simulator *sim, uint64_t index)
         pending_disk_speed(sim, target.actor, PPM, sim->scenario->faults[target.fault].factor_ppm);
     fault_record(sim, HISTORY_FAULT_ENDS, &target);
     sim->faults[target.fault].quiet_until_ns = ns_later(sim->now_ns, sim->scenario->faults[target.fault].gap_ns);
-    if (sim->scenario->faults[target.fault].renews)
+    if (sim->scenario->faults[target.fault].renews && sim->faults[target.fault].active == 0)
         fault_renew(sim, target.fault);
 }
 
@@ -141,10 +141,10 @@ void fault_ends_later(struct simulator *sim, uint32_t fault, uint32_t actor, uin
 {
     const struct scenario_fault *scenario = &sim->scenario->faults[fault];
     const struct host_slot *host = &sim->host_slots[actor];
-    bool link = scenario->kind->scope != FAULT_OF_ACTORS;
+    bool at_once = scenario->kind->scope != FAULT_OF_ACTORS || scenario->together; /* all targets heal */
     if (!scenario->ends)
         return;
-    uint64_t target = link ? 0 : digest_u64(host->identity, host->identity); /* all links heal at the same time */
+    uint64_t target = at_once ? 0 : digest_u64(host->identity, host->identity);
     int64_t length_ns = variate_at(&scenario->length, fault_draw(sim, fault, ASK_LENGTH, target));
     uint64_t index = fault_target_find(sim, fault, actor, other);
     if (index < sim->targets.count)
@@ -483,7 +483,7 @@ void fault_draw_loss(struct simulator *sim, uint32_t fault, struct action *actio
 /* Chooses the part of the disk that survives the crash of a node. */
 static void fault_draw_image(struct simulator *sim, uint32_t fault, struct action *action)
 {
-    if (sim->scenario->faults[fault].wipe || scenario_is_in_memory(sim->scenario))
+    if (fault_wipes(&sim->scenario->faults[fault], sim->options.seed, sim->now_ns) || scenario_is_in_memory(sim->scenario))
         action->torn = TORN_WIPED;
     else if (action->power)
         fault_draw_loss(sim, fault, action);

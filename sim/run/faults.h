@@ -6,7 +6,7 @@
 
 /* The random decisions of a fault, apart from its times. */
 enum fault_question {
-    ASK_TARGETS, ASK_OTHERS, ASK_LENGTH, ASK_KEPT, ASK_TORN, ASK_IN_FLIGHT, ASK_KEEP, ASK_COUNT, ASK_SWARM
+    ASK_TARGETS, ASK_OTHERS, ASK_LENGTH, ASK_KEPT, ASK_TORN, ASK_IN_FLIGHT, ASK_KEEP, ASK_COUNT, ASK_SWARM, ASK_WIPE
 };
 /* A random number that depends only on the seed, the fault, the number of its occurrences, the decision and `target`,
  * which identifies the target. */

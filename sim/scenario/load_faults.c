@@ -25,6 +25,14 @@ static void enumerate(GString *list, const char *name, bool last, const char *an
     g_string_append_printf(list, "%s%s", list->len == 0 ? "" : last ? and : ", ", name);
 }
 
+static bool kind_has(const struct fault_kind *kind, const char *name)
+{
+    for (const struct key *key = kind->keys + 1; key->name; key++)
+        if (key->place == IN_FAULT && g_str_equal(key->name, name))
+            return true;
+    return g_strcmp0(kind->ends_with, name) == 0;
+}
+
 static void kind_missing(struct loading *loading, const struct tree_node *map)
 {
     g_autoptr(GString) all = g_string_new(NULL);
@@ -47,6 +55,25 @@ static void interval_check(struct loading *loading, const struct tree_node *node
         problem_add(&loading->problems, node->at, "'%s' must be above 0", name);
 }
 
+/* Reads the targets of `failures`, which must suit the kind of its parts. For links, `all` means those between nodes. */
+static void failures_read(struct loading *loading, const struct tree_node *map, struct scenario_fault *fault)
+{
+    const struct tree_node *given = tree_get(map, "of");
+    struct scenario_fault part;
+    fault->kind->part(loading->scenario, fault, 0, &part);
+    bool links = part.kind->scope == FAULT_OF_LINK;
+    struct tree_node *all = tree_text(links ? "all <-> all" : "all", map->at);
+    fault_target_read(loading, !given || g_strcmp0(given->text, "all") == 0 ? all : given, &part);
+    tree_free(all);
+    fault->target = part.target;
+    fault->other = part.other;
+    fault->one_way = part.one_way;
+    if (part.wipe && selector_is_client(&part.target))
+        only_with(loading, map, "wipe", false, "a client has no disk: remove 'wipe'");
+    else if (part.wipe)
+        only_with(loading, map, "wipe", kind_has(part.kind, "disk"), "'wipe' needs 'kind: kill' or 'kind: power-off'");
+}
+
 /* Reads the keys of `failures` or `chaos`. */
 static void random_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
 {
@@ -54,15 +81,11 @@ static void random_read(struct loading *loading, const struct tree_node *node, s
     if (!bind_is_map(loading, node, action->name))
         return;
     bind_fields(loading, action->inner, node, fault);
-    const struct tree_node *targets = tree_get(node, "of"), *mtbf = tree_get(node, "mtbf");
-    struct scenario_fault part;
+    const struct tree_node *mtbf = tree_get(node, "mtbf");
     if (mtbf)
         interval_check(loading, mtbf, "mtbf", &fault->at);
-    if (!targets || !key_find(action->inner, "of"))
-        return;
-    fault->kind->part(loading->scenario, fault, 0, &part); /* the targets must suit the kind of its parts */
-    fault_target_read(loading, targets, &part);
-    fault->target = part.target;
+    if (key_find(action->inner, "of"))
+        failures_read(loading, node, fault);
 }
 
 static bool kind_read(struct loading *loading, const struct tree_node *map, struct scenario_fault *fault)
@@ -96,13 +119,19 @@ static int64_t least(const struct variate *time)
     return bounded ? time->a : time->kind == VARIATE_EMPIRICAL ? time->table[0] : 0;
 }
 
+static int64_t faults_end_ns(const struct scenario *scenario)
+{
+    return scenario->horizon_ns > 0 ? scenario->horizon_ns : scenario->duration_ns;
+}
+
 static void within_load(struct loading *loading, struct place at, int64_t ns, bool end_too)
 {
-    int64_t end = loading->scenario->duration_ns;
+    int64_t end = faults_end_ns(loading->scenario);
     if (ns < end || (end_too && ns == end))
         return;
     g_autofree char *text = duration_text(end);
-    problem_add(&loading->problems, at, "this time is after the end of the load phase (%s)", text);
+    problem_add(&loading->problems, at, "this time is after the end of the %s (%s)",
+ loading->scenario->horizon_ns > 0 ? "horizon" : "load phase", text);
 }
 
 static void at_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
@@ -122,7 +151,7 @@ static void period_read(struct loading *loading, const struct tree_node *map, st
 {
     const struct tree_node *from = tree_get(map, "from"), *until = tree_get(map, "until");
     fault->recurring = true;
-    fault->until_ns = loading->scenario->duration_ns;
+    fault->until_ns = faults_end_ns(loading->scenario);
     if (from && bind_duration(loading, from, "from", &fault->from_ns))
         within_load(loading, from->at, fault->from_ns, false);
     if (until && bind_duration(loading, until, "until", &fault->until_ns))
@@ -182,14 +211,6 @@ static void time_read(struct loading *loading, const struct tree_node *map, stru
 }
 
 /* ---- the keys that only some kinds have ---- */
-
-static bool kind_has(const struct fault_kind *kind, const char *name)
-{
-    for (const struct key *key = kind->keys + 1; key->name; key++)
-        if (key->place == IN_FAULT && g_str_equal(key->name, name))
-            return true;
-    return g_strcmp0(kind->ends_with, name) == 0;
-}
 
 /* "kill and power-off" of `disk`; empty if no kind has a key of this name. Caller frees. */
 static char *kinds_with(const char *name)
@@ -303,19 +324,25 @@ static void name_read(struct loading *loading, const struct tree_node *map, GHas
 
 /* ---- random faults ---- */
 
-/* "chaos1 kill", "failures1 n2" or "failures1 worker.2": the name of the random fault, and the action of this part, or
+/* "n2" or "worker.2". NULL: the selector does not name a single node or client. */
+static char *member_name(const struct scenario *scenario, const struct scenario_selector *target)
+{
+    if (target->kind == SELECT_NODES && bits_count((uint16_t)target->nodes) == 1)
+        return g_strdup(scenario->nodes[__builtin_ctzll(target->nodes)].name);
+    if (!selector_is_client(target) || target->member == 0)
+        return NULL;
+    return g_strdup_printf("%s.%u",
+                           target->kind == SELECT_PRODUCER ? scenario->producers[target->client].name
+                                                           : scenario->consumers[target->client].name,
+                           target->member);
+}
+
+/* "chaos1 kill", "failures1 n2" or "failures1 n1 to n2": the name of the random fault, and the action of this part, or
  * its target if it has only one. */
 static char *part_name(const struct scenario *scenario, const char *random, const struct scenario_fault *part)
 {
-    const struct scenario_selector *target = &part->target;
-    if (target->kind == SELECT_NODES && bits_count((uint16_t)target->nodes) == 1)
-        return g_strdup_printf("%s %s", random, scenario->nodes[__builtin_ctzll(target->nodes)].name);
-    if (selector_is_client(target))
-        return g_strdup_printf("%s %s.%u", random,
-                               target->kind == SELECT_PRODUCER ? scenario->producers[target->client].name
-                                                               : scenario->consumers[target->client].name,
-                               target->member);
-    return g_strdup_printf("%s %s", random, part->kind->keys[0].name);
+    g_autofree char *target = member_name(scenario, &part->target), *other = member_name(scenario, &part->other);
+    return g_strconcat(random, " ", target ? target : part->kind->keys[0].name, other ? " to " : NULL, other, NULL);
 }
 
 static struct scenario_fault *fault_append(struct scenario *scenario)

@@ -386,6 +386,7 @@ struct scenario_fault {
     bool recurring;     /* `every`; otherwise it strikes once */
     bool one_way;       /* links: only from target to other */
     bool wipe;          /* kill, power-off: the disk is lost */
+    uint32_t wipe_ppm;  /* ... failures: only in this share of the occurrences, see fault_wipes(); 0: in all */
     bool keeps_written; /* power-off, in the prediction of a live run: data without an fsync survives */
     uint8_t damage;     /* corrupt: 1 + enum damage_kind; 0: any */
     bool hits_last;     /* ... the last synced record; otherwise any */
@@ -409,6 +410,7 @@ struct scenario_fault {
     int64_t gap_ns;                 /* ... between the restart of a node and the next node; chaos: `quiet` */
     int64_t grace_ns;               /* stop of the program: from SIGTERM to SIGKILL */
     bool renews;                    /* failures: the next interval begins when the fault ends */
+    bool together;                  /* ... all targets fail and return at the same times */
     bool keep_majority, swarm;      /* chaos */
     uint32_t weights[FAULT_WEIGHTS_MAX]; /* chaos: by action */
     struct scenario_place place;
@@ -419,6 +421,9 @@ static inline uint8_t fault_effects(const struct scenario_fault *fault)
 {
     return fault->kind->ways ? fault->kind->ways[fault->how]->effects : fault->kind->effects;
 }
+
+/* Whether the occurrence of a fault that begins at this time destroys the disks of its targets. */
+bool fault_wipes(const struct scenario_fault *fault, uint64_t seed, int64_t begin_ns);
 
 /* Whether the fault signals the processes of the real program: kill, stop or pause. */
 static inline bool fault_signals_program(const struct scenario_fault *fault)
@@ -452,6 +457,7 @@ struct scenario_expectation {
     uint8_t list;      /* enum scenario_expect_list */
     uint8_t condition; /* enum scenario_condition */
     bool plain;        /* written with a short name, which can cover more than `path`: see expect_plain.c */
+    bool bare;         /* written without `every-run` or `mean`, so the runs can be pooled: see expect_pooled.c */
     double low, high;  /* BETWEEN; NEAR: value and the half-width allowed, absolute */
     double *permits;   /* EXPECT_HARM: by scenario_tables.harms, the most that is permitted; NAN: not named */
 };
@@ -519,6 +525,7 @@ struct scenario {
     uint8_t model; /* its row in sim/world/models.c */
     uint64_t seed;
     int64_t duration_ns, warm_up_ns, drain_ns;
+    int64_t horizon_ns; /* the period to estimate from episodes of failures; 0: an ordinary run */
     bool heal; /* drain.heal: all (true) or none */
     int64_t window_ns, deadline_ns; /* measures */
     bool sets_deadline;             /* otherwise deadline_ns is the default */

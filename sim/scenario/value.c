@@ -37,6 +37,10 @@ static const struct unit durations[] = {{"ns", 1},
                                         {"hours", 3600 * NS_PER_S},
                                         {"d", 86400 * NS_PER_S},
                                         {"days", 86400 * NS_PER_S},
+                                        {"w", 86400 * NS_PER_S * 7},
+                                        {"weeks", 86400 * NS_PER_S * 7},
+                                        {"y", 86400 * NS_PER_S * 365},
+                                        {"years", 86400 * NS_PER_S * 365},
                                         {NULL, 0}};
 static const struct unit sizes[] = {{"B", 1},     {"KiB", 1024}, {"MiB", 1024 * 1024}, {"GiB", 1024 * 1024 * 1024},
                                     {"kB", 1000}, {"KB", 1000},  {"MB", 1000 * 1000},  {"GB", 1000 * 1000 * 1000},
@@ -162,7 +166,7 @@ static char *duration_part(const char *text, const char **at, uint64_t *above, i
         return wrong(text, "a duration: write units, such as 1m30s");
     const struct unit *unit = duration_unit(at);
     if (!unit)
-        return wrong(text, "a duration: use ns, us, ms, s, m (minutes), h or d");
+        return wrong(text, "a duration: use ns, us, ms, s, m (minutes), h, d, w or y");
     if (unit->factor >= *above)
         return wrong(text, "a duration: larger units come first, such as 1m30s");
     uint64_t ns;

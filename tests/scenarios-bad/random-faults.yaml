@@ -12,3 +12,6 @@ faults:
   - {failures: {of: consumer worker, kind: power-off}}
   - {failures: {of: n4, mtbf: 0s, kind: explode}}
   - {failures: {}, restart: 3s, from: 70s}
+  - {failures: {kind: pause, wipe: 5%}}
+  - {failures: {of: consumer worker, wipe: 5%}}
+  - {failures: {kind: cut, of: n1}}

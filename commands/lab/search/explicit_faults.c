@@ -139,6 +139,18 @@ static struct tree_node *targets_node(const struct world_shape *shape, const str
     return tree_text(links ? link : target, nowhere);
 }
 
+/* The same for a part of `failures`. Only its key `of` can name several links, or several clients. */
+static struct tree_node *failed_node(const struct world_shape *shape, const struct strike *strike,
+                                     const struct tree_node *of)
+{
+    const struct scenario_fault *fault = &shape->scenario->faults[strike->fault];
+    gboolean links = fault->kind->scope == FAULT_OF_LINK && strike->targets > 1;
+    if (links && g_strcmp0(of->text, "all") == 0)
+        return tree_text("all <-> all", nowhere);
+    gboolean clients = fault->together && !shape_is_node(shape, strike->actor);
+    return targets_node(shape, strike, fault->kind, links || clients ? of : NULL);
+}
+
 /* Adds the keys that the fault has in the scenario, except its name, its times and its action. */
 static void others_add(struct tree_node *map, const struct tree_node *written, const char *action)
 {
@@ -165,11 +177,11 @@ static void time_add(struct tree_node *map, const struct strike *strike, const s
 const struct fault_kind *explicit_kind(const struct scenario_fault *fault)
 {
     const struct fault_kind *kind = fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
-    gboolean as_written = fault->random == NULL && kind == fault->kind;
-    return !as_written && kind == &fault_cut ? &fault_partition : kind; /* it cuts a node off from all others */
+    gboolean cuts_off = fault->random == &fault_chaos && kind == &fault_cut; /* a node from all others */
+    return cuts_off ? &fault_partition : kind;
 }
 
-static struct tree_node *strike_node(const struct world_shape *shape, const struct strike *strike)
+static struct tree_node *strike_node(const struct world_shape *shape, guint64 seed, const struct strike *strike)
 {
     const struct scenario_fault *fault = &shape->scenario->faults[strike->fault];
     const struct tree_node *list = tree_get(shape->scenario->tree, "faults");
@@ -179,9 +191,14 @@ static struct tree_node *strike_node(const struct world_shape *shape, const stru
     const char *action = kind->keys[0].name;
     struct tree_node *map = tree_collection(TREE_MAP, nowhere);
     time_add(map, strike, written);
-    tree_put(map, action, targets_node(shape, strike, kind, as_written ? tree_get(written, action) : NULL));
+    if (fault->renews)
+        tree_put(map, action, failed_node(shape, strike, tree_get(tree_get(written, "failures"), "of")));
+    else
+        tree_put(map, action, targets_node(shape, strike, kind, as_written ? tree_get(written, action) : NULL));
     if (as_written)
         others_add(map, written, action);
+    else if (fault_wipes(fault, seed, strike->begin_ns))
+        tree_put(map, "disk", tree_text("wipe", nowhere));
     if (fault->ends && kind->ends_with != NULL && strike->end_ns >= 0 &&
         (!as_written || fault->length.kind != VARIATE_CONSTANT)) {
         g_autofree char *length = duration_text(strike->end_ns - strike->begin_ns);
@@ -209,7 +226,7 @@ GPtrArray *explicit_faults(struct world_shape *shape, guint64 seed, int64_t unti
     for (guint i = 0; i < strikes.list->len; i++) {
         const struct strike *strike = &g_array_index(strikes.list, struct strike, i);
         if (strike->begin_ns <= until_ns)
-            g_ptr_array_add(faults, strike_node(shape, strike));
+            g_ptr_array_add(faults, strike_node(shape, seed, strike));
     }
     g_array_unref(strikes.list);
     g_free(strikes.triggered_ns);

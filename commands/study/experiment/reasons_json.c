@@ -214,7 +214,7 @@ static struct strikes strikes_of(const struct queue_run *of)
             strikes.count++;
             strikes.crashed |= (fault_effects(fault) & FAULT_CRASHES) != 0 ? replica : 0;
             strikes.powerless |= (fault_effects(fault) & FAULT_LOSES_POWER) != 0 ? replica : 0;
-            strikes.wiped |= fault->wipe ? replica : 0;
+            strikes.wiped |= fault_wipes(fault, of->run->seed, span->begin_ns) ? replica : 0;
             strikes.damaged |= fault->kind->disk != FAULT_SPARES_DISK ? replica : 0;
         }
     }

@@ -31,7 +31,7 @@ struct judge {
     struct unseen *unseen;         /* by queue */
     struct derived_queue *derived; /* by queue */
     bool *exposed;                 /* by queue, see exposure_find() */
-    uint64_t gone;                 /* as in struct live_log */
+    uint64_t gone, seed;           /* as in struct live_log */
     uint32_t striking;             /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     uint64_t answers;
     int64_t now_ns;
@@ -289,7 +289,7 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
                                      change->actor, NULL);
     event->fault = change->fault;
     event->peer = change->value == change->actor ? UINT32_MAX : change->value;
-    event->value = fault->wipe;
+    event->value = fault_wipes(fault, judge->seed, change->time_ns);
 }
 
 /* The deliveries that a message lacks to pass the limit. If the first one that was seen had the flag `redelivered`, an
@@ -473,6 +473,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
                           .is_virtual = log->is_virtual,
                           .exposed = exposure_find(shape, log),
                           .gone = log->gone,
+                          .seed = log->seed,
                           .tally = tally_new(shape),
                           .recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count),
                           .views = g_new0(struct link_view, views),

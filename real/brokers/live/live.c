@@ -396,6 +396,7 @@ void live_run(const struct live_plan *plan, struct live_log *log)
     stream_seed(&run->cluster.boots, plan->seed, DRAW_BOOT, 0);
     log->by_library = plan->broker->client_run != NULL && plan->program == NULL;
     log->is_virtual = plan->is_virtual;
+    log->seed = plan->seed;
     if (!run_boot(run))
         return;
     for (uint32_t node = 0; log->is_virtual && node < run->cluster.scenario->node_count; node++)

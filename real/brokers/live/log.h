@@ -66,6 +66,7 @@ struct live_log {
     _Atomic int64_t reached_ns; /* see live_progress_ns() */
     _Atomic uint64_t count;
     uint64_t capacity;
+    uint64_t seed;
     size_t bytes;                 /* of its mapping */
     char failure[600];            /* why the run has no result */
     uint32_t culprit;             /* the node that `failure` is about, from 1; 0: none */

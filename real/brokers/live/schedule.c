@@ -25,7 +25,8 @@ struct hit {
 struct course { /* of one fault */
     struct stream times, picks;
     int64_t due_ns;
-    int64_t rested_ns; /* the end of its last hit, plus its gap */
+    int64_t rested_ns;          /* the end of its last hit, plus its gap */
+    int64_t struck_ns, ends_ns; /* of its latest occurrence */
     uint32_t hits;
     uint32_t turns;    /* bit per node that a rolling restart has yet to hit */
     uint64_t awaited;  /* `when`: the events that must still happen */
@@ -58,6 +59,8 @@ static void schedule_log(const struct schedule *schedule, enum history_kind kind
 {
     struct history_event event = {
         .time_ns = schedule_now(schedule), .kind = kind, .fault = hit->fault, .actor = hit->actor, .value = hit->other};
+    if (kind == HISTORY_FAULT_BEGINS && schedule->scenario->faults[hit->fault].wipe_ppm > 0)
+        event.time_ns = schedule->courses[hit->fault].struck_ns; /* readers repeat fault_wipes() */
     live_log_add(schedule->cluster->log, &event);
     if (schedule->cluster->beside != NULL)
         beside_fault_tell(schedule->cluster->beside, &event);
@@ -175,7 +178,8 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
         return;
     bool graceful = fault_applied(fault) == &fault_stop &&
                     (hit->actor < schedule->scenario->node_count || cluster->log->by_library);
-    cluster->members[hit->actor].wipes |= fault->wipe;
+    cluster->members[hit->actor].wipes |=
+        fault_wipes(fault, cluster->plan->seed, schedule->courses[hit->fault].struck_ns);
     if (fault_applied(fault) == &fault_power_off)
         cluster_power_off(cluster, hit->actor);
     else if (fault->target.program)
@@ -352,7 +356,10 @@ static int64_t fault_end_ns(struct schedule *schedule, uint32_t index)
     const struct scenario_fault *fault = &schedule->scenario->faults[index];
     if (!fault->ends)
         return fault->kind->ends_with == NULL ? 0 : NS_NEVER;
-    return ns_later(schedule_now(schedule), variate_at(&fault->length, stream_next(&schedule->courses[index].picks)));
+    struct course *course = &schedule->courses[index];
+    if (!fault->together || course->hits == 0)
+        course->ends_ns = ns_later(schedule_now(schedule), variate_at(&fault->length, stream_next(&course->picks)));
+    return course->ends_ns;
 }
 
 static void hit_add(struct schedule *schedule, struct hit hit)
@@ -443,6 +450,7 @@ static void fault_strike(struct schedule *schedule, uint32_t index)
             skipped.other = actor_strike(schedule, index, actor);
     }
     turn_take(schedule, index);
+    course->struck_ns = schedule_now(schedule);
     skipped.other = choice.leaderless ? SKIP_NO_LEADER : skipped.other;
     if (course->hits == 0)
         schedule_log(schedule, HISTORY_FAULT_SKIPPED, &skipped);
@@ -491,7 +499,7 @@ static void hits_end(struct schedule *schedule, int64_t until_ns)
         schedule_log(schedule, HISTORY_FAULT_ENDS, &hit);
         schedule->courses[hit.fault].hits--;
         schedule->courses[hit.fault].rested_ns = ns_later(schedule_now(schedule), fault->gap_ns);
-        if (fault->renews)
+        if (fault->renews && schedule->courses[hit.fault].hits == 0)
             course_plan(schedule, hit.fault, schedule_now(schedule));
     }
     if (schedule->hits->len < before)

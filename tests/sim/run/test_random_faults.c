@@ -16,7 +16,7 @@
 struct struck { /* one target of a fault */
     int64_t begin_ns, end_ns;
     char action[16];
-    uint32_t actor;
+    uint32_t actor, other;
 };
 
 struct days {
@@ -32,6 +32,7 @@ static void days_event(void *context, const struct history_event *event)
         assert_true(record->count < TARGETS_MAX);
         struct struck *struck = &record->struck[record->count++];
         *struck = (struct struck){.begin_ns = event->time_ns, .end_ns = NS_NEVER, .actor = event->actor};
+        struck->other = event->value;
         const char *name = record->scenario->faults[event->fault].name;
         g_strlcpy(struck->action, strrchr(name, ' ') + 1, sizeof struck->action);
     }
@@ -132,6 +133,34 @@ static void a_repaired_target_works_for_the_whole_time_until_its_next_failure(vo
     g_free(record);
 }
 
+static void a_rack_fails_and_returns_as_one_at_its_own_rate(void **state)
+{
+    (void)state;
+    struct days *record = run_long("{failures: {of: [n1, n3], together: true, mtbf: 18m, mttr: 6m}}", 3);
+    assert_in_range(record->count / 2, 150, 210);
+    for (const struct struck *pair = record->struck; pair < record->struck + record->count; pair += 2) {
+        assert_int_equal(pair[0].actor, 0);
+        assert_int_equal(pair[1].actor, 2);
+        assert_int_equal(pair[0].begin_ns, pair[1].begin_ns);
+        assert_int_equal(pair[0].end_ns, pair[1].end_ns);
+    }
+    g_free(record);
+}
+
+static void each_link_fails_at_the_given_rate(void **state)
+{
+    (void)state;
+    struct days *record = run_long("{failures: {kind: cut, of: all <-> producer p, mtbf: 18m, mttr: 6m}}", 2);
+    uint32_t first = 0;
+    for (uint32_t i = 0; i < record->count; i++) {
+        assert_int_equal(record->struck[i].other, 2);
+        first += record->struck[i].actor == 0;
+    }
+    assert_in_range(first, 150, 210);
+    assert_in_range(record->count - first, 150, 210);
+    g_free(record);
+}
+
 /* ---- chaos ---- */
 
 static void chaos_is_quiet_after_each_fault(void **state)
@@ -229,6 +258,8 @@ int main(void)
         cmocka_unit_test(failures_have_the_given_mean_times),
         cmocka_unit_test(another_node_does_not_change_the_failures_of_the_first),
         cmocka_unit_test(a_repaired_target_works_for_the_whole_time_until_its_next_failure),
+        cmocka_unit_test(a_rack_fails_and_returns_as_one_at_its_own_rate),
+        cmocka_unit_test(each_link_fails_at_the_given_rate),
         cmocka_unit_test(chaos_is_quiet_after_each_fault),
         cmocka_unit_test(chaos_draws_actions_by_their_weights),
         cmocka_unit_test(chaos_can_keep_a_majority),

@@ -212,6 +212,8 @@ static inline void assert_faults_equal(const struct scenario_fault *a, const str
     assert_int_equal(a->in_flight, b->in_flight);
     assert_ptr_equal(a->random, b->random);
     assert_int_equal(a->entry, b->entry);
+    assert_int_equal(a->wipe_ppm, b->wipe_ppm);
+    assert_int_equal(a->together, b->together);
     assert_int_equal(a->renews << 2 | a->keep_majority << 1 | a->swarm,
                      b->renews << 2 | b->keep_majority << 1 | b->swarm);
     assert_variates_equal(&a->at, &b->at);

@@ -28,6 +28,8 @@ static void durations_are_exact_in_every_unit(void **state)
     assert_int_equal(duration("1.5h"), 5400000000000);
     assert_int_equal(duration("30d"), 2592000000000000);
     assert_int_equal(duration("36500d"), DURATION_MAX_NS);
+    assert_int_equal(duration("100y"), DURATION_MAX_NS);
+    assert_int_equal(duration("1 year 2w"), duration("379d"));
 }
 
 static void durations_add_up_and_take_words(void **state)
