@@ -50,10 +50,10 @@ static void caption_write(struct drawing *drawing, const struct swept *swept)
     g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
     if (base != NULL)
         g_string_append_printf(drawing->caption, "Differences to %s, seed by seed. ", base);
-    if (*lines != '\0')
-        g_string_append_printf(drawing->caption, "Lines: %s. ", lines);
+    if (*lines != '\0' && !g_str_equal(lines, "variant")) /* the legend names the variants */
+        g_string_append_printf(drawing->caption, "The lines differ in %s. ", lines);
     if (*facets != '\0')
-        g_string_append_printf(drawing->caption, "Panels: %s. ", facets);
+        g_string_append_printf(drawing->caption, "The panels differ in %s. ", facets);
     means_caption(drawing, swept->results);
     if (results_seeds(swept->results) == 1) {
         drawing->bare = false;

@@ -8,8 +8,12 @@
 #include "analysis/text/numbers.h"
 
 static const char *const lane_titles[LANE_COUNT] = {
-    [LANE_LOST] = "lost, sent at",     [LANE_UNPROCESSED] = "unprocessed, sent at", [LANE_REJECTED] = "rejected",
-    [LANE_PUBLISH] = "publish outage", [LANE_DELIVERY] = "delivery outage",         [LANE_ELECTION] = "election",
+    [LANE_LOST] = "lost",
+    [LANE_UNPROCESSED] = "unprocessed",
+    [LANE_REJECTED] = "rejected",
+    [LANE_PUBLISH] = "publish outage",
+    [LANE_DELIVERY] = "delivery outage",
+    [LANE_ELECTION] = "election",
 };
 
 static bool lane_has_outages(enum mark_lane lane)
@@ -301,8 +305,6 @@ static void caption_write(GString *caption, const GPtrArray *columns, guint show
         load_end = fmax(load_end, column->load_end);
     }
     g_string_append(caption, "The time with any fault is shaded.");
-    if ((shown & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
-        g_string_append(caption, " A lost or unprocessed message is marked at the time of its publish.");
     if (shown != 0)
         g_string_append(caption, " A lane shows only the variants that had its events; a mark is the first event of a "
                                  "window. At the right: the number of events, or the longest outage.");
@@ -351,6 +353,8 @@ double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPt
     }
     occurred &= ~hidden;
     caption_write(drawing->caption, columns, occurred);
+    if ((occurred & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
+        figure_note(drawing, "A lost or unprocessed message is marked at the time of its publish.");
     occurred |= untimed > 0 ? 1u << LANE_LOST : 0; /* without the lane, the run would seem to have lost nothing */
     g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(titles, g_strdup("faults"));

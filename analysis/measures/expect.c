@@ -10,6 +10,7 @@
 #include "analysis/measures/censored_words.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_plain.h"
+#include "analysis/measures/expect_pooled.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/numbers.h"
@@ -261,6 +262,10 @@ static struct expectation_result expectation_judge(const struct scenario *scenar
     struct expectation_result result = {.expectation = expectation, .value = NAN, .half_width = NAN, .seed = seeds[0]};
     CHECK(expectation->list != EXPECT_VALUE || g_str_has_prefix(expectation->path, "program.") ||
           measures_get(runs[0], expectation->path).path != NULL);
+    if (expectation_is_pooled(scenario, expectation, runs, count)) {
+        pooled_judge(scenario, &result, runs, seeds, count);
+        return result;
+    }
     decided_by(&result, expectation->path);
     if (expectation->list == EXPECT_HARM)
         harm_judge(scenario, &result, runs, seeds, count);

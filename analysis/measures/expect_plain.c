@@ -295,6 +295,22 @@ static struct measure term_measure(const struct question *question, const struct
     return unread && !measures_path_is_of_a_queue(question->expectation->path) ? worst : all;
 }
 
+struct measure expectation_term(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                const struct measures *run, const char *path, const char **ret_words)
+{
+    const struct term *term = terms;
+    while (!g_str_equal(term->path, name_of(path)))
+        term++;
+    *ret_words = term->words;
+    return term_measure(&(struct question){scenario, expectation, run}, term);
+}
+
+bool expectation_permits_downtime(const struct scenario_expectation *expectation)
+{
+    return is_about(expectation, AVAILABILITY) && expectation->low > 0 && expectation->low < 1 &&
+           (expectation->condition == CONDITION_AT_LEAST || expectation->condition == CONDITION_MORE);
+}
+
 static struct measure terms_read(const struct question *question, const struct term *first, GString *words)
 {
     struct measure deciding = measure_beside(question, first->path);

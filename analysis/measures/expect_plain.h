@@ -10,6 +10,11 @@ struct measure expectation_deciding(const struct scenario *scenario, const struc
                                     const struct measures *run, GString *words);
 /* The paths of the measures that must each meet the condition. */
 GPtrArray *expectation_paths(const struct scenario *scenario, const struct scenario_expectation *expectation);
+/* One of them, for a short name that has several. *ret_words is as `words` above. */
+struct measure expectation_term(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                                const struct measures *run, const char *path, const char **ret_words);
+/* Whether it is a least `availability` below 100 %. */
+bool expectation_permits_downtime(const struct scenario_expectation *expectation);
 /* Where measures_witness() has an example of the failure. The caller frees it. */
 char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                const struct measures *run);

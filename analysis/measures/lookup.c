@@ -110,6 +110,8 @@ const GArray *measures_failed_windows(const struct measures *measures, uint32_t 
 
 const struct witness *measures_witness(const struct measures *measures, const char *path)
 {
+    if (measures->witnesses == NULL) /* compact */
+        return NULL;
     g_autofree char *beginning = g_strdup(path);
     for (;;) {
         const struct witness *witness = g_hash_table_lookup(measures->witnesses, beginning);

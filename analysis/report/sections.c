@@ -20,6 +20,17 @@ static void description_remove(GString *svg)
         g_string_erase(svg, begin - svg->str, end + strlen("</desc>") - begin);
 }
 
+/* The notes stand in the picture, just above its caption. */
+static void caption_drop(GString *caption, const GPtrArray *notes)
+{
+    g_string_prepend_c(caption, ' ');
+    for (guint i = 0; i < notes->len; i++) {
+        g_autofree char *sentence = g_strconcat(" ", notes->pdata[i], NULL);
+        g_string_replace(caption, sentence, "", 1);
+    }
+    g_string_erase(caption, 0, (gssize)strspn(caption->str, " "));
+}
+
 /* NULL: `refusal` has the reason, or the subject has failed. */
 static GString *svg_draw(const struct subject *subject, const struct figure_wish *wish, double width_px,
                          const struct figure_texts *texts, GString *caption, GString *refusal)
@@ -27,9 +38,11 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
     const struct figure_kind *kind = figure_kind_find(wish->kind);
     char *measures[] = {(char *)wish->measure, NULL};
     g_autoptr(GString) script = g_string_new(NULL), table = g_string_new(NULL);
+    g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free);
     struct drawing drawing = {.size.width_px = width_px,
                               .measures = wish->measure != NULL ? measures : NULL,
                               .coarse = true,
+                              .notes = notes,
                               .script = script,
                               .table = table,
                               .caption = g_string_truncate(caption, 0),
@@ -49,6 +62,7 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
         return NULL;
     }
     description_remove(svg);
+    caption_drop(caption, notes);
     if (svg->len <= SVG_BYTES_MAX)
         return g_steal_pointer(&svg);
     g_string_assign(refusal, "it has too many marks for a page");

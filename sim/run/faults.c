@@ -483,7 +483,8 @@ void fault_draw_loss(struct simulator *sim, uint32_t fault, struct action *actio
 /* Chooses the part of the disk that survives the crash of a node. */
 static void fault_draw_image(struct simulator *sim, uint32_t fault, struct action *action)
 {
-    if (fault_wipes(&sim->scenario->faults[fault], sim->options.seed, sim->now_ns) || scenario_is_in_memory(sim->scenario))
+    if (fault_wipes(&sim->scenario->faults[fault], sim->options.seed, sim->now_ns) ||
+        scenario_is_in_memory(sim->scenario))
         action->torn = TORN_WIPED;
     else if (action->power)
         fault_draw_loss(sim, fault, action);

@@ -201,6 +201,7 @@ struct subject {
     enum measure_unit unit;
     enum measure_bare bare;
     enum scenario_expect_list list;
+    bool has_forms; /* `every-run` or `mean` */
 };
 
 /* The comparison that reports show for a value that was written without one. */
@@ -229,6 +230,7 @@ static struct scenario_expectation *expectation_add(struct loading *loading, con
         .list = (uint8_t)subject->list,
         .condition = condition->kind,
         .plain = full != NULL,
+        .bare = !subject->has_forms,
         .low = condition->low,
         .high = condition->high,
     };
@@ -403,7 +405,8 @@ static void expectation_read(struct loading *loading, const struct tree_node *na
     subject.unit = subject.list == EXPECT_COUNT ? MEASURE_COUNT : row->unit;
     subject.bare = subject.list == EXPECT_COUNT ? BARE_EXACTLY : row->bare;
     reference_check(loading, path, name->at);
-    if (node->kind == TREE_MAP)
+    subject.has_forms = node->kind == TREE_MAP;
+    if (subject.has_forms)
         judge_read(loading, &subject, node);
     else
         condition_bind(loading, &subject, EXPECT_EVERY_RUN, node);

@@ -55,7 +55,7 @@ static void interval_check(struct loading *loading, const struct tree_node *node
         problem_add(&loading->problems, node->at, "'%s' must be above 0", name);
 }
 
-/* Reads the targets of `failures`, which must suit the kind of its parts. For links, `all` means those between nodes. */
+/* Reads the targets of `failures`, which must suit the kind of its parts. `all` links are those between nodes. */
 static void failures_read(struct loading *loading, const struct tree_node *map, struct scenario_fault *fault)
 {
     const struct tree_node *given = tree_get(map, "of");

@@ -93,7 +93,7 @@ char *tune_failure(const struct experiment *experiment, gboolean complete)
     }
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (one->verdict == OUTCOME_FAILED && one->expectation->over == EXPECT_EVERY_RUN)
+        if (one->verdict == OUTCOME_FAILED && one->expectation->over == EXPECT_EVERY_RUN && !one->pooled)
             return g_strdup_printf("'%s' got %s in seed %" G_GUINT64_FORMAT, one->expectation->text, one->actual,
                                    one->seed);
         if (one->verdict == OUTCOME_FAILED && complete)

@@ -14,7 +14,7 @@ static void json_witness(struct json *json, const struct experiment *experiment,
                          const struct expectation_result *result)
 {
     const struct witness *witness = report_witness(experiment, result);
-    if (result->verdict == OUTCOME_FAILED && result->expectation->over == EXPECT_EVERY_RUN)
+    if (result->verdict == OUTCOME_FAILED && result->expectation->over == EXPECT_EVERY_RUN && !result->pooled)
         json_unsigned(json, "seed", result->seed);
     json_number(json, "at", witness == NULL ? NAN : (double)witness->time_ns / (double)NS_PER_S);
     json_open(json, "messages", '[');
@@ -51,7 +51,7 @@ void expectations_json(struct json *json, const struct experiment *experiment)
             json_string(json, "why", result->gap);
         if (result->gap != NULL || result->advice != NULL)
             json_string(json, "advice", result->advice != NULL && *result->advice != '\0' ? result->advice + 2 : NULL);
-        if (result->expectation->over == EXPECT_MEAN)
+        if (result->expectation->over == EXPECT_MEAN || result->pooled)
             json_number(json, "half_width", result->half_width);
         json_witness(json, experiment, result);
         json_close(json, '}');

@@ -120,6 +120,7 @@ struct run_detail {
     const struct measure_names *names; /* with them, the measures are compact */
     bool latencies, beginning, idle_ends;
     struct step_sorts *sorts;
+    _Atomic gint64 *underway;
 };
 
 static struct run_result *run_simulated(const struct world_shape *shape, guint64 seed, gboolean may_cut,
@@ -143,7 +144,7 @@ static struct run_result *run_simulated(const struct world_shape *shape, guint64
         result->program_verdict = guest_judge.begin(shape, observer.recorder);
         options.sink = observer_sink_with_guest;
     }
-    const struct engine_limits limits = {events_max, NS_NEVER, may_cut, detail.idle_ends};
+    const struct engine_limits limits = {events_max, NS_NEVER, may_cut, detail.idle_ends, detail.underway};
     struct engine_end end = detail.beginning
                                 ? beginning_simulate(shape, &options, limits, observer.recorder, &result->beginning)
                                 : engine_simulate(shape, &options, limits);
@@ -297,6 +298,7 @@ struct series {
      * hours, so it is stopped at `cut_ns`. */
     bool single;
     gint64 cut_ns;
+    _Atomic gint64 *underway; /* of the runner, or NULL */
 };
 
 static struct experiment *task_experiment(const struct series *series, const struct task *task)
@@ -319,6 +321,7 @@ static void *series_perform(void *context, const struct task *task)
     struct run_detail detail = {
         .names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
         .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX && experiment->scenario->varied_count == 0,
+        .underway = series->underway,
         .beginning = series->single && !compact && experiment->scenario->fault_count > 0};
     bool may_cut = series->single || scenario_is_real(experiment->scenario);
     struct run_result *result =
@@ -349,6 +352,15 @@ static char *series_progress(G_GNUC_UNUSED void *series, guint64 done, guint64 w
     return real_progress(g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, whole));
 }
 
+static const char *series_shortcut(const struct series *series)
+{
+    const struct scenario *scenario = task_experiment(series, &(struct task){0})->scenario;
+    for (uint32_t i = 0; i < scenario->fault_count && !scenario_is_real(scenario); i++)
+        if (scenario->faults[i].renews)
+            return "this will take long. To estimate a year from its failures alone, add --set horizon=1y";
+    return NULL;
+}
+
 static struct work series_work(struct series *series, guint64 seed, guint64 seeds)
 {
     bool real = scenario_is_real(task_experiment(series, &(struct task){0})->scenario);
@@ -369,6 +381,8 @@ static struct work series_work(struct series *series, guint64 seed, guint64 seed
 static guint64 series_extend(struct series *series, guint64 seeds, guint64 wanted, struct runner *runner)
 {
     struct work work = series_work(series, series->first + seeds, wanted - seeds);
+    series->underway = &runner->underway;
+    work.shortcut = series_shortcut(series);
     seeds += runner_run(runner, &work) / work.parts;
     progress_end(&runner->progress);
     for (guint i = 0; i < work.parts; i++)

@@ -54,7 +54,7 @@ static bool a_mean_fails(const struct experiment *experiment)
 {
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *one = &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (one->verdict == OUTCOME_FAILED && one->expectation->over == EXPECT_MEAN)
+        if (one->verdict == OUTCOME_FAILED && (one->expectation->over == EXPECT_MEAN || one->pooled))
             return true;
     }
     return false;

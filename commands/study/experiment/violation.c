@@ -86,7 +86,7 @@ static const struct witness *open_witness(const struct measures *measures, const
 const struct witness *report_witness(const struct experiment *experiment, const struct expectation_result *result)
 {
     const struct run_result *first = experiment->results->pdata[0];
-    if (result->verdict != OUTCOME_FAILED || result->expectation->over != EXPECT_EVERY_RUN)
+    if (result->verdict != OUTCOME_FAILED || result->expectation->over != EXPECT_EVERY_RUN || result->pooled)
         return NULL;
     const struct run_result *run = experiment->results->pdata[result->seed - first->seed];
     g_autofree char *path = expectation_witness_path(experiment->scenario, result->expectation, run->measures);

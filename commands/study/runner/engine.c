@@ -5,11 +5,13 @@
 
 #include "commands/cli/cli.h"
 #include "models/base/check.h"
+#include "models/base/intmath.h"
 #include "models/base/units.h"
 
 /* A run checks for an interrupt after this many events, which take some hundredths of a second. */
 #define SLICE_EVENTS 50000u
-#define SLICE_NS NS_PER_S /* heartbeats do not count as events, so time is limited as well */
+#define SLICE_NS NS_PER_S    /* heartbeats do not count as events, so time is limited as well */
+#define SLICES_PER_REPORT 16 /* all threads write to the same counter */
 
 char *run_stopped(const struct simulator *sim)
 {
@@ -28,12 +30,23 @@ static struct simulator_tables *thread_tables(void)
     return g_private_get(&tables);
 }
 
+static gint64 steps_done(const struct simulator *sim)
+{
+    int64_t duration_ns = world_shape(simulator_world(sim))->scenario->duration_ns;
+    return intmath_mul_div(MIN(simulator_now(sim), duration_ns), TASK_STEPS, duration_ns);
+}
+
 /* SIMULATOR_RUNNING: a limit has stopped the run. */
 static enum simulator_status slices_run(struct simulator *sim, struct engine_limits limits)
 {
     enum simulator_status status = SIMULATOR_RUNNING;
     int64_t until_ns = simulator_now(sim) / SLICE_NS * SLICE_NS;
-    while (status == SIMULATOR_RUNNING && !(limits.may_cut && cli_interrupted())) {
+    gint64 reported = 0;
+    for (guint slices = 0; status == SIMULATOR_RUNNING && !(limits.may_cut && cli_interrupted()); slices++) {
+        if (limits.underway != NULL && slices % SLICES_PER_REPORT == 0) {
+            *limits.underway += steps_done(sim) - reported;
+            reported = steps_done(sim);
+        }
         guint64 before = simulator_totals(sim)->events;
         if (before >= limits.events)
             break;
@@ -47,6 +60,8 @@ static enum simulator_status slices_run(struct simulator *sim, struct engine_lim
             status = simulator_end_if_idle(sim);
         until_ns += SLICE_NS;
     }
+    if (limits.underway != NULL)
+        *limits.underway -= reported;
     return status;
 }
 

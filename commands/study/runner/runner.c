@@ -110,6 +110,18 @@ static gpointer pool_thread(gpointer data)
     return NULL;
 }
 
+static void shortcut_tell(struct runner *runner, const struct work *work, guint64 steps, guint64 all_steps)
+{
+    enum { PACE_KNOWN_S = 1, LONG_S = 120 };
+    double elapsed_s = (double)(g_get_monotonic_time() - runner->progress.began_us) / G_USEC_PER_SEC;
+    if (work->shortcut == NULL || runner->advised || runner->progress.quiet || elapsed_s < PACE_KNOWN_S ||
+        elapsed_s * (double)all_steps < (elapsed_s + LONG_S) * (double)steps || steps == 0)
+        return;
+    runner->advised = true;
+    progress_end(&runner->progress);
+    cli_say(stderr, "crashq: %s\n", work->shortcut);
+}
+
 /* Called with the mutex. Stored records take no time, so only the performed tasks give the pace. */
 static void pool_show(const struct pool *pool)
 {
@@ -119,8 +131,11 @@ static void pool_show(const struct pool *pool)
     g_autofree char *text = work->progress != NULL
                                 ? work->progress(work->context, done, whole)
                                 : g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, whole);
-    progress_show(&runner->progress, runner->performed, whole == RUNNER_ENDLESS ? 0 : runner->performed + whole - done,
-                  text);
+    guint64 steps = runner->performed * TASK_STEPS + (guint64)runner->underway, all_steps;
+    if (whole == RUNNER_ENDLESS || !g_uint64_checked_mul(&all_steps, runner->performed + whole - done, TASK_STEPS))
+        all_steps = 0;
+    shortcut_tell(runner, work, steps, all_steps);
+    progress_show(&runner->progress, steps, all_steps, text);
     if (!cli_interrupted() || work->cuts || runner->progress.quiet || runner->told)
         return;
     runner->told = true;

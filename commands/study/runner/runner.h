@@ -41,18 +41,21 @@ struct work {
     char *(*progress)(void *context, guint64 done, guint64 whole); /* the runner frees the text */
     GDestroyNotify free;                                           /* optional: frees a record that is not accepted */
 
-    guint64 certain; /* so many first tasks also begin after the deadline */
-    bool punctual;   /* a task begins only if twice the usual length would end before the deadline */
-    bool cuts;       /* an interrupt stops the current tasks, so the user need not wait for them */
+    const char *shortcut; /* optional: tells the user of a long work how to get the answer sooner */
+    guint64 certain;      /* so many first tasks also begin after the deadline */
+    bool punctual;        /* a task begins only if twice the usual length would end before the deadline */
+    bool cuts;            /* an interrupt stops the current tasks, so the user need not wait for them */
 };
 
 #define RUNNER_ENDLESS G_MAXUINT64
+#define TASK_STEPS 1000000
 
 struct runner {
     guint jobs;               /* 0: all cores */
     gint64 deadline_us;       /* of g_get_monotonic_time(); 0: none */
     guint64 expected;         /* for the progress: `done` at the end of the command, or RUNNER_ENDLESS */
     guint64 done, performed;  /* tasks of all works; the latter excludes stored records */
+    _Atomic gint64 underway;  /* how far the current tasks have come, in TASK_STEPS; see engine_limits */
     bool keeps_records;       /* of a complete result too, so that --resume can add more */
     struct progress progress; /* the command ends it before it prints */
 
@@ -60,7 +63,7 @@ struct runner {
     GSList *journals, *slurm_directories; /* of each runner_open(), the latest first */
     guint64 asked;
     gint64 spent_us;
-    bool resumes, told;
+    bool resumes, told, advised;
 };
 
 /* From now on, an interrupt ends the current work instead of the process. */
@@ -85,8 +88,9 @@ int runner_shard(const struct study *study, const char *directory, guint jobs, s
 struct engine_limits {
     guint64 events; /* a run stops after about so many */
     int64_t last_ns;
-    bool may_cut;   /* an interrupt stops it */
-    bool idle_ends; /* see simulator_end_if_idle(). Only a run without a violation ends so */
+    bool may_cut;             /* an interrupt stops it */
+    bool idle_ends;           /* see simulator_end_if_idle(). Only a run without a violation ends so */
+    _Atomic gint64 *underway; /* optional: includes the simulated share of the load phase while the run lasts */
 };
 
 struct engine_end {

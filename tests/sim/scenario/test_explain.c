@@ -132,7 +132,7 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "min-in-sync") || g_str_equal(key->name, "deliver-after") ||
                             g_str_equal(key->name, "fall-back-after") || g_str_equal(key->name, "dead-letter") ||
                             g_strcmp0(key->with, "quorum") == 0 || g_str_equal(key->name, "overflow") ||
-                            g_strcmp0(key->with, "passive") == 0 ||
+                            g_strcmp0(key->with, "passive") == 0 || g_str_equal(key->name, "horizon") ||
                             g_str_equal(key->name, "failover") || g_str_equal(key->name, "controllers") ||
                             g_str_equal(key->name, "acks") || g_str_equal(key->name, "idempotent") ||
                             (key->place == IN_QUEUE && g_str_equal(key->name, "kind")) ||
