@@ -2,6 +2,7 @@
  * write_*.c render it as text, HTML and other formats. */
 #include "analysis/report/page.h"
 
+#include "analysis/result/result.h"
 #include "sim/scenario/text_file.h"
 
 static void block_free(void *data)
@@ -43,6 +44,7 @@ void report_free(void *report)
     g_free(own->stamp);
     g_free(own->runs);
     g_free(own->verdict);
+    stored_json_free(own->estimates);
     g_ptr_array_unref(own->blocks);
     g_array_unref(own->cases);
     g_free(own);

@@ -90,6 +90,8 @@ struct report {
     bool verbose;         /* the terminal shows the details */
     bool concluded;       /* see report_conclude() */
     bool unmodelled;      /* a run met a rule of the real broker that crashq lacks */
+
+    struct json_object *estimates; /* of a horizon: the values behind its tables; otherwise NULL */
 };
 
 struct report *report_new(void);
@@ -158,7 +160,7 @@ bool page_html(GString *out, const GPtrArray *reports);
 bool page_markdown(GString *out, const GPtrArray *reports);
 bool page_latex(GString *out, const GPtrArray *reports);
 bool page_junit(GString *out, const GPtrArray *reports);
-bool page_csv(GString *out, const GPtrArray *reports); /* each has report_scorecards() */
+bool page_csv(GString *out, const GPtrArray *reports); /* each has report_scorecards() or `estimates` */
 /* Prints a report as page_text() writes it, and frees it. A terminal also gets colours and wrapped lines. Title, origin
  * and verdict can be NULL. */
 void report_print(struct report *report);

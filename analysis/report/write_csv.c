@@ -2,6 +2,7 @@
  * rounded for people. A value that the runs cut short has only its bounds, so no spreadsheet takes it for exact. */
 #include <math.h>
 
+#include "analysis/report/period_tables.h"
 #include "analysis/report/scorecard_table.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/numbers.h"
@@ -23,11 +24,16 @@ static void number_write(GString *out, double number)
         g_string_append(out, g_ascii_formatd(digits, sizeof digits, "%.10g", number));
 }
 
+static const char *plain_unit_name(enum measure_unit unit)
+{
+    return unit == MEASURE_SECONDS ? "s" : unit == MEASURE_SHARE ? "share" : "messages";
+}
+
 static const char *unit_name(enum score_id row)
 {
     if (score_rows[row].unit == MEASURE_NUMBER)
         return row == SCORE_FRAMES ? "frames" : "messages/s";
-    return score_rows[row].unit == MEASURE_SECONDS ? "s" : score_rows[row].unit == MEASURE_SHARE ? "share" : "messages";
+    return plain_unit_name(score_rows[row].unit);
 }
 
 static void row_write(GString *out, const char *title, const struct scorecard_column *column, enum score_id row)
@@ -46,13 +52,30 @@ static void row_write(GString *out, const char *title, const struct scorecard_co
     g_string_append_c(out, '\n');
 }
 
+/* What no episode showed has only its interval. */
+static void estimate_write(GString *out, const char *title, struct json_object *estimate)
+{
+    for (enum period_id row = 0; row < PERIOD_ROWS; row++) {
+        text_write(out, title);
+        text_write(out, field_text(estimate, "name"));
+        g_string_append_printf(out, "%s,%s,mean", period_rows[row].key, plain_unit_name(period_rows[row].unit));
+        number_write(out, field_number(estimate, "episodes"));
+        number_write(out, period_number(estimate, row, "hits") > 0 ? period_number(estimate, row, "value") : NAN);
+        number_write(out, period_number(estimate, row, "low"));
+        number_write(out, period_number(estimate, row, "high"));
+        g_string_append(out, ",,\n");
+    }
+}
+
 bool page_csv(GString *out, const GPtrArray *reports)
 {
     g_string_append(out, "scenario,configuration,row,unit,statistic,runs,value,low,high,at_least,at_most\n");
     for (guint i = 0; i < reports->len; i++) {
         const struct report *report = reports->pdata[i];
         const GArray *columns = report_scorecards(report);
-        for (guint column = 0; column < columns->len; column++)
+        for (guint entry = 0; entry < field_count(report->estimates, ""); entry++)
+            estimate_write(out, report->title, field_item(report->estimates, "", entry));
+        for (guint column = 0; columns != NULL && column < columns->len; column++)
             for (enum score_id row = 0; row < SCORE_ROWS; row++)
                 row_write(out, report->title, &g_array_index(columns, struct scorecard_column, column), row);
     }

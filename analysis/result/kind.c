@@ -19,6 +19,7 @@ static const char *const kind_names[RESULT_KINDS] = {
     [RESULT_LIVE] = "live",
     [RESULT_LIVE_VARIANTS] = "live-variants",
     [RESULT_PREDICTION] = "prediction",
+    [RESULT_HORIZON] = "horizon",
 };
 
 const char *result_kind_name(enum result_kind kind)

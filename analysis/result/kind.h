@@ -19,6 +19,7 @@ enum result_kind {
     RESULT_LIVE,
     RESULT_LIVE_VARIANTS,
     RESULT_PREDICTION,
+    RESULT_HORIZON,
     RESULT_KINDS
 };
 

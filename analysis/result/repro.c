@@ -267,6 +267,9 @@ static gboolean directory_repeats(const char *directory)
     else if (kind == RESULT_COMPARISON)
         cli_say(stderr, "crashq: %s/%s/repro.yaml is missing. Restore the file, or repeat the comparison\n", directory,
                 field_text(field_item(result, "variants", 0), "name"));
+    else if (kind == RESULT_HORIZON)
+        cli_say(stderr, "crashq: %s holds an estimate. Run one of its examples first: crashq run %s/EXAMPLE.yaml\n",
+                directory, directory);
     else if (kind == RESULT_HUNT)
         cli_say(stderr, "crashq: %s holds a hunt without a reduced run. Run a seed first: crashq run FILE --seed N\n",
                 directory);

@@ -349,7 +349,7 @@ static int result_read(struct results *results, const char *directory)
         return comparison_read(results, directory, tree);
     if ((kind == RESULT_RUN || kind == RESULT_LIVE) && field(tree, "messages.attempted") != NULL)
         return run_read(results, directory, tree);
-    if (kind == RESULT_TUNING) /* its candidates have no runs, so they are no variants */
+    if (kind == RESULT_TUNING || kind == RESULT_HORIZON) /* their entries have no runs, so they are no variants */
         return EXIT_HELD;
     if (kind == RESULT_AUDIT)
         cli_say(stderr, "crashq: to draw a case of this audit, run it first: crashq run %s/CASE.yaml\n", directory);

@@ -24,13 +24,20 @@ struct scenario *cli_load(const char *file, const struct input_options *input, i
     return scenario;
 }
 
+bool cli_has_runs(const struct scenario *scenario)
+{
+    if (scenario->horizon_ns > 0)
+        cli_say(stderr, "%s: " HORIZON_HAS_NO_RUNS "\n", scenario->file);
+    return scenario->horizon_ns == 0;
+}
+
 bool cli_simulates(const struct scenario *scenario, const char *reason)
 {
     for (uint32_t i = 0; i < scenario->point_count; i++)
         if (!cli_simulates(scenario->points[i], reason))
             return false;
     if (scenario->broker.name == NULL)
-        return true;
+        return cli_has_runs(scenario);
     cli_say(stderr, "crashq: %s. Use 'crashq %s' with --broker %s, or simulate with --set %snone\n", reason,
             broker_is_built_in(scenario->broker.name) ? "hunt' or 'compare" : "test", scenario->broker.name,
             SET_BROKER);

@@ -50,7 +50,12 @@ struct request {
 
 /* Loads a scenario and prints its problems. NULL: it was not loaded; *ret_status is the exit status. */
 struct scenario *cli_load(const char *file, const struct input_options *input, int *ret_status);
-/* For a command without real brokers. False: the scenario names one, and an error with this `reason` was printed. */
+/* For a command that makes single runs. False: the scenario has a horizon, and an error was printed. */
+bool cli_has_runs(const struct scenario *scenario);
+#define HORIZON_HAS_NO_RUNS                                                                                            \
+    "a scenario with 'horizon' has no single run. Estimate it with 'crashq run' and use an example from the result, "  \
+    "or remove the key"
+/* The same for a command without real brokers. If the scenario names one, the error has this `reason`. */
 bool cli_simulates(const struct scenario *scenario, const char *reason);
 /* Returns --seed, or else the seed of the scenario. */
 guint64 request_seed(const struct request *request, const struct scenario *scenario);

@@ -137,7 +137,7 @@ static void scenario_read(struct loading *loading, const struct tree_node *writt
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
     bool fills = loading->filled || (!loading->bare && (scenario->profile || !loading->problems.point));
-    if (valid && (scenario->broker.name || fills))
+    if (valid && (scenario->broker.name || scenario->horizon_ns > 0 || fills))
         scenario->tree = explain_fill(scenario, root);
     if (valid && !loading->bare && scenario->profile)
         scenario->evidence = evidence_find(scenario, root, scenario->tree, loading->served);
@@ -174,8 +174,8 @@ static struct scenario *scenario_bind(struct loading *loading, const struct tree
     return loading->scenario;
 }
 
-/* Adds a scenario for each combination of `vary`. Nothing prints a point, so it keeps its tree only for a real broker:
- * if it names one, or if it is among the first, for which a result offers one. */
+/* Adds a scenario for each combination of `vary`. Nothing prints a point, so it keeps its tree only for a horizon, or
+ * for a real broker: if it names one, or if it is among the first, for which a result offers one. */
 static void points_load(struct loading *loading, const struct tree_node *root, const struct dimensions *dimensions,
                         struct scenario *scenario)
 {
@@ -193,7 +193,7 @@ static void points_load(struct loading *loading, const struct tree_node *root, c
         scenario_read(loading, tree);
         problems_drop_consequences(&loading->problems, before);
         loading->problems.point = NULL;
-        if (!loading->scenario->broker.name && scenario->point_count >= POINT_TREES_MAX)
+        if (!loading->scenario->broker.name && loading->scenario->horizon_ns == 0 && scenario->point_count >= POINT_TREES_MAX)
             g_clear_pointer(&loading->scenario->tree, tree_free);
         scenario_end(loading);
         tree_free(tree);

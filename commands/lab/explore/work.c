@@ -148,6 +148,12 @@ static bool work_load(struct page_work *work)
         failure_send("A scenario from an address cannot use a real broker.");
         return false;
     }
+    for (guint i = 0; work->scenarios != NULL && i < work->scenarios->len; i++) {
+        if (((const struct scenario *)work->scenarios->pdata[i])->horizon_ns > 0) {
+            failure_send("This page shows runs, and " HORIZON_HAS_NO_RUNS ".");
+            return false;
+        }
+    }
     if (work->scenarios != NULL) {
         sides_choose(work);
         return true;

@@ -9,6 +9,7 @@
 #include "commands/lab/run/internal.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/folder.h"
+#include "commands/study/horizon/horizon.h"
 #include "commands/study/shards/shards.h"
 #include "sim/scenario/load.h"
 
@@ -235,6 +236,25 @@ static int variants_prepare(GPtrArray *chosen, GPtrArray *owned, const struct sc
     return request->seeds.runs < 2 || !seed_options_finish(&request->seeds) ? EXIT_USAGE : EXIT_HELD;
 }
 
+static int compare_chosen(GPtrArray *chosen, GPtrArray *owned, struct request *request, struct resume *resume)
+{
+    const struct scenario *base = resume->base;
+    const char *file = request->input.files->pdata[0];
+    guint64 seed = request_seed(request, base);
+    for (guint i = 0; i < chosen->len; i++) {
+        if (!horizon_is_asked(chosen->pdata[i]))
+            continue;
+        g_autofree char *directory = compare_directory(request, base->name, seed);
+        return horizon_run(&(struct horizon_study){"compare", request, resume, chosen, NULL}, directory);
+    }
+    if (request->seeds.precision > 0 && !estimate_possible(chosen))
+        return EXIT_USAGE;
+    int status = variants_prepare(chosen, owned, base, request);
+    if (status != EXIT_HELD)
+        return status;
+    return (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, request, base, seed, resume);
+}
+
 static int compare_file(struct request *request)
 {
     const char *file = request->input.files->pdata[0];
@@ -247,14 +267,9 @@ static int compare_file(struct request *request)
     const struct scenario *base = scenarios->pdata[0];
     g_autoptr(GPtrArray) chosen = g_ptr_array_new(), owned = g_ptr_array_new_with_free_func(scenario_unref);
     int status = EXIT_USAGE;
-    guint64 seed = request_seed(request, base);
     struct resume resume = {.command = "compare", .base = base};
-    if (variants_choose(scenarios, request->input.only, chosen) && versions_stay(file, &request->input) &&
-        (request->seeds.precision <= 0 || estimate_possible(chosen)))
-        status = variants_prepare(chosen, owned, base, request);
-    if (status == EXIT_HELD)
-        status =
-            (base->point_count > 0 ? compare_sweep : compare_scenarios)(chosen, file, request, base, seed, &resume);
+    if (variants_choose(scenarios, request->input.only, chosen) && versions_stay(file, &request->input))
+        status = compare_chosen(chosen, owned, request, &resume);
     resume_end(&resume, status);
     g_ptr_array_unref(scenarios);
     return status;

@@ -7,6 +7,7 @@
 #include "commands/study/folder/folder.h"
 #include "commands/lab/run/internal.h"
 #include "commands/lab/search/search.h"
+#include "commands/study/horizon/horizon.h"
 #include "commands/study/shards/shards.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
@@ -72,6 +73,13 @@ static int run_sweep(const GPtrArray *scenarios, const char *file, const struct 
     return sweep_run(&sweep, directory);
 }
 
+static int run_horizon(const GPtrArray *scenarios, const struct request *request, guint64 seed, struct resume *resume)
+{
+    g_autofree char *suffix = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
+    g_autofree char *directory = result_directory(request, resume->base->name, suffix);
+    return horizon_run(&(struct horizon_study){"run", request, resume, scenarios, NULL}, directory);
+}
+
 static int run_deterministic(const struct scenario *scenario, const char *file, const struct request *request,
                              guint64 seed)
 {
@@ -109,6 +117,8 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
         cli_print(text);
         return EXIT_HELD;
     }
+    if ((options->show_faults || options->verify_determinism) && !cli_has_runs(scenario))
+        return EXIT_USAGE;
     if (options->show_faults)
         return run_show_faults(scenario, seed);
     if (options->verify_determinism && varies) {
@@ -120,10 +130,10 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
         return run_deterministic(scenario, file, request, seed);
     g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
     g_ptr_array_add(scenarios, scenario);
-    if (request->seeds.precision > 0 && !estimate_possible(scenarios))
+    if (request->seeds.precision > 0 && !horizon_is_asked(scenario) && !estimate_possible(scenarios))
         return EXIT_USAGE;
     resume->base = scenario;
-    int status = (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
+    int status = horizon_is_asked(scenario) ? run_horizon(scenarios, request, seed, resume) : (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
     if (status == EXIT_HELD && request->input.only == NULL && tree_get(scenario->source, "variants") != NULL)
         cli_say(stderr, "crashq: note: no variant of this scenario was run. Use 'crashq compare', or --only NAME\n");
     return status;
@@ -169,7 +179,7 @@ static int run_files(const struct run_options *options)
     for (guint i = 0; i < request->input.files->len; i++) {
         int loaded;
         struct scenario *scenario = cli_load(request->input.files->pdata[i], &request->input, &loaded);
-        if (scenario != NULL)
+        if (scenario != NULL && !horizon_is_asked(scenario))
             loaded = real_adopt(&scenario, &loading);
         g_ptr_array_add(scenarios, scenario);
         status = exit_worst(status, loaded);

@@ -4,6 +4,7 @@
 #include "analysis/result/result.h"
 #include "analysis/result/json.h"
 #include "commands/cli/cli.h"
+#include "commands/study/horizon/horizon.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/problem.h"
 #include "sim/scenario/text_file.h"
@@ -140,6 +141,12 @@ static int file_judge(const char *path, const char *const *sets, GPtrArray **ret
             continue;
         g_ptr_array_unref(*ret_problems);
         *ret_problems = one_problem(file, problem, false);
+        return EXIT_USAGE;
+    }
+    g_autoptr(GPtrArray) refusals = scenarios != NULL ? horizon_problems(scenarios, sets) : NULL;
+    if (refusals != NULL && refusals->len > 0) {
+        g_ptr_array_unref(*ret_problems);
+        *ret_problems = g_steal_pointer(&refusals);
         return EXIT_USAGE;
     }
     return scenarios != NULL || served_validate(file, trees, sets, ret_problems) ? EXIT_HELD : EXIT_USAGE;

@@ -316,7 +316,7 @@ static int hunt_file(const struct hunt_options *options)
         cli_say(stderr, "crashq: a hunt on a real broker has no 'vary': choose each value with --set PATH=VALUE\n");
         status = EXIT_USAGE;
     } else {
-        status = real_adopt(&scenario, &options->request);
+        status = cli_has_runs(scenario) ? real_adopt(&scenario, &options->request) : EXIT_USAGE;
     }
     if (status == EXIT_HELD)
         status = hunt_scenario(scenario, options);
@@ -369,7 +369,10 @@ static int hunt_fixed_keys(const struct hunt_options *options)
     if (!simulates)
         cli_say(stderr, "crashq: --swarm draws settings that only the simulator has. Remove it: with --broker, a hunt "
                         "draws the faults if the scenario has none\n");
-    int status = simulates ? hunt_swarm(options, &swarm) : EXIT_USAGE;
+    bool has_runs = tree_get(fixed, "horizon") == NULL;
+    if (!has_runs)
+        cli_say(stderr, "%s: " HORIZON_HAS_NO_RUNS "\n", swarm.file);
+    int status = simulates && has_runs ? hunt_swarm(options, &swarm) : EXIT_USAGE;
     tree_free(fixed);
     return status;
 }

@@ -5,6 +5,7 @@
 #include "commands/cli/cli.h"
 #include "commands/lab/tune/tune.h"
 #include "commands/study/folder/folder.h"
+#include "commands/study/horizon/horizon.h"
 #include "sim/scenario/load.h"
 
 #define RUNS_USUAL 30u
@@ -136,9 +137,7 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
     g_autofree char *problem = NULL, *found = measure_find(written, &row, &problem);
     g_autofree char *of_short = found != NULL ? measure_spelled_out(written, false) : NULL;
     g_autofree char *path = of_short != NULL ? plain_row_path(found) : g_strdup(found);
-    if (scenario->point_count == 0)
-        cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
-    else if (path == NULL)
+    if (path == NULL)
         cli_say(stderr, "crashq: %s: %s\n", option, problem);
     else if (measure_list(row) != MEASURE_ONE)
         cli_say(stderr,
@@ -161,14 +160,46 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
     return EXIT_USAGE;
 }
 
+static int tune_horizon(struct scenario *scenario, const struct tune_options *options)
+{
+    const struct request *request = &options->request;
+    g_autoptr(GPtrArray) variants = g_ptr_array_new(), refusals = g_ptr_array_new_with_free_func(g_free);
+    g_ptr_array_add(variants, scenario);
+    for (uint32_t i = 0; i < scenario->point_count; i++)
+        g_ptr_array_add(refusals, tune_refusal(&(struct tune){.scenario = scenario}, scenario->points[i]));
+    bool maximize = options->maximize != NULL;
+    struct horizon_goal goal = {maximize ? options->maximize : options->minimize, maximize, (char **)refusals->pdata};
+    g_autofree char *suffix = g_strdup_printf("tune-%" G_GUINT64_FORMAT, request_seed(request, scenario));
+    g_autofree char *directory = result_directory(request, scenario->name, suffix);
+    struct resume resume = {.base = scenario};
+    int status = horizon_run(&(struct horizon_study){"tune", request, &resume, variants, &goal}, directory);
+    resume_end(&resume, status);
+    return status;
+}
+
+static int tune_loaded(struct scenario *scenario, const struct tune_options *options)
+{
+    int goals = (options->minimize != NULL) + (options->maximize != NULL);
+    bool estimates = horizon_is_asked(scenario);
+    if (goals > 1 || (goals == 0 && !estimates))
+        cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
+                        "for other measures belong in 'expect'\n");
+    else if (!estimates && !cli_simulates(scenario, "'tune' has only the simulator, because it needs hundreds of runs"))
+        return EXIT_USAGE;
+    else if (scenario->point_count == 0)
+        cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
+    else if (goals == 0 && scenario->points[0]->expectation_count == 0)
+        cli_say(stderr, "crashq: tune needs a target: add for example --set expect.availability=99.95%%\n");
+    else
+        return estimates ? tune_horizon(scenario, options) : tune_scenario(scenario, options);
+    return EXIT_USAGE;
+}
+
 static gboolean tune_arguments_valid(const struct tune_options *options)
 {
     const struct request *request = &options->request;
     if (request->input.files->len != 1)
         cli_say(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
-    else if ((options->minimize == NULL) == (options->maximize == NULL))
-        cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
-                        "for other measures belong in 'expect'\n");
     else if (request->seeds.runs < RUNS_MIN)
         cli_say(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);
     else
@@ -184,9 +215,7 @@ static int tune_main(const void *parsed)
     struct scenario *scenario =
         tune_arguments_valid(options) ? cli_load(request->input.files->pdata[0], &request->input, &status) : NULL;
     if (scenario != NULL)
-        status = cli_simulates(scenario, "'tune' has only the simulator, because it needs hundreds of runs")
-                     ? tune_scenario(scenario, options)
-                     : EXIT_USAGE;
+        status = tune_loaded(scenario, options);
     scenario_free(scenario);
     return status;
 }
@@ -197,6 +226,9 @@ static const char about[] =
     "change, with the real broker's names if the scenario has a profile.\n"
     "\n"
     "  crashq tune mine.yaml --vary cluster.detector.timeout=500ms,1s,2s,5s --minimize max-outage\n"
+    "\n"
+    "With 'horizon:' in the scenario, it estimates that period for each candidate. The goal can then be a varied\n"
+    "path, and is by default the fewest nodes.\n"
     "\n"
     "The exit status is 1 if no candidate qualifies, or 3 if none could be tested.";
 

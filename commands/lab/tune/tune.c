@@ -121,8 +121,7 @@ static gboolean lack_is_given(const struct tune *tune, const char *lack)
     return given;
 }
 
-/* Why the real broker or client does not accept a candidate; NULL: it does. */
-static char *candidate_refusal(const struct tune *tune, const struct scenario *point)
+char *tune_refusal(const struct tune *tune, const struct scenario *point)
 {
     struct scenario named = tune_named(tune, point);
     const char *lack = evidence_lack(point);
@@ -155,7 +154,7 @@ static void contender_judge(struct tune *tune, struct contender *contender, stru
         judgement_add(tune->judgements, OUTCOME_BUG, NULL, NULL);
     if (complete && vacuous == NULL)
         vacuous = value_doubt(tune, experiment);
-    contender->reason = candidate_refusal(tune, experiment->scenario);
+    contender->reason = tune_refusal(tune, experiment->scenario);
     contender->excluded = contender->reason != NULL;
     if (contender->reason == NULL && !stopped)
         contender->reason = tune_failure(experiment, complete);

@@ -53,6 +53,9 @@ int live_variants_load(struct live_variants *variants, const struct input_option
     for (guint i = 0; names != NULL && names[i] != NULL; i++)
         if (!variant_choose(variants, g_strstrip(names[i])))
             return EXIT_USAGE;
+    for (guint i = 0; i < variants->chosen->len; i++)
+        if (!cli_has_runs(variants->chosen->pdata[i]))
+            return EXIT_USAGE;
     if (variants->chosen->len > 0)
         return EXIT_HELD;
     cli_say(stderr, "crashq: --variants found none. Add them to the scenario under 'variants:'\n");

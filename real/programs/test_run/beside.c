@@ -45,6 +45,8 @@ struct scenario *beside_scenario_load(const char *file, const struct tree_node *
     struct scenario *scenario = scenario_load_served(file != NULL ? file : "crashq", root, sets, &problems);
     if (scenario == NULL)
         cli_problems_print(problems);
+    else if (!cli_has_runs(scenario))
+        g_clear_pointer(&scenario, scenario_free);
     tree_free(root);
     return scenario;
 }

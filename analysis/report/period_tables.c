@@ -1,0 +1,215 @@
+/* The scorecard of a period and its causes, as tables. One configuration gets a line for each row, and several get a
+ * line each. */
+#include "analysis/report/period_tables.h"
+
+#include <math.h>
+
+#include "analysis/result/scorecard.h"
+
+enum { BRIEF_ESTIMATES_MAX = 6 };
+#define DAY_S 86400.0
+#define NINES_MAX 9 /* result.json has no more digits */
+
+double period_number(struct json_object *estimate, enum period_id row, const char *part)
+{
+    return field_number(field(field(estimate, "period"), period_rows[row].key), part);
+}
+
+static struct unit_scale scale_of(enum period_id row, double size)
+{
+    static const struct unit_scale times[] = {{1 / DAY_S, " d"}, {1 / 3600.0, " h"}, {1 / 60.0, " min"}};
+    if (period_rows[row].unit != MEASURE_SECONDS)
+        return period_rows[row].unit == MEASURE_SHARE ? (struct unit_scale){100, " %"} : (struct unit_scale){1, ""};
+    for (size_t i = 0; i < G_N_ELEMENTS(times); i++)
+        if (size * times[i].factor >= 2)
+            return times[i];
+    return (struct unit_scale){1, " s"};
+}
+
+/* Two significant digits; of an availability, those of its rest. */
+static char *digits_words(enum period_id row, double number)
+{
+    if (!isfinite(number))
+        return g_strdup("unknown");
+    if (row >= PERIOD_COSTS)
+        number = fmin(number, 100 - pow(10, 2 - NINES_MAX));
+    double telling = row >= PERIOD_COSTS ? 100 - number : number;
+    if (row < PERIOD_COSTS && number < 1e-4)
+        return g_strdup_printf("%.1g", number);
+    double decimals = fmin(1 - floor(log10(telling / 0.995)), NINES_MAX - 2), step = pow(10, -decimals);
+    return g_strdup_printf("%.*f", (int)fmax(0, decimals), round(number / step) * step);
+}
+
+char *period_number_words(enum period_id row, double number)
+{
+    struct unit_scale scale = scale_of(row, number);
+    g_autofree char *digits = digits_words(row, number * scale.factor);
+    return g_strconcat(digits, scale.name, NULL);
+}
+
+static char *total_cell(struct json_object *total, enum period_id row)
+{
+    if (field_number(total, "value") == 0 && row < PERIOD_COSTS)
+        return g_strdup("none seen");
+    double factor = scale_of(row, field_number(total, "value")).factor;
+    g_autofree char *value = period_number_words(row, field_number(total, "value"));
+    g_autofree char *low = digits_words(row, field_number(total, "low") * factor);
+    g_autofree char *high = digits_words(row, field_number(total, "high") * factor);
+    return g_str_equal(low, high) ? g_steal_pointer(&value) : g_strdup_printf("%s (%s to %s)", value, low, high);
+}
+
+char *period_cell(struct json_object *estimate, enum period_id row)
+{
+    if (field(estimate, "period") == NULL)
+        return g_strdup("no figure");
+    if ((row == PERIOD_LOSS || row == PERIOD_LOST) && field_is(estimate, "loss_promise.complete", "true"))
+        return g_strdup("none, as promised");
+    bool rises = row >= PERIOD_COSTS;
+    double bound = period_number(estimate, row, rises ? "low" : "high");
+    if (period_number(estimate, row, "value") != rises || period_rows[row].unit == MEASURE_COUNT)
+        return total_cell(field(field(estimate, "period"), period_rows[row].key), row);
+    g_autofree char *words = period_number_words(row, bound);
+    return g_strconcat(rises ? "at least " : "none seen, up to ", words, NULL);
+}
+
+char *horizon_words(struct json_object *estimate)
+{
+    double horizon_s = field_number(estimate, "horizon"), years = horizon_s / DAY_S / 365;
+    if (years == floor(years))
+        return years == 1 ? g_strdup("a year") : g_strdup_printf("%.0f years", years);
+    return horizon_s > DAY_S ? g_strdup_printf("%g days", horizon_s / DAY_S)
+                             : g_strdup_printf("%g h", horizon_s / 3600);
+}
+
+/* Rounded down, so that 99.989 % has no four nines. */
+static char *nines_cell(struct json_object *estimate)
+{
+    double share = period_number(estimate, PERIOD_AVAILABILITY, "value");
+    double shown = share == 1 ? period_number(estimate, PERIOD_AVAILABILITY, "low") : share;
+    double nines = floor(10 * fmin(fabs(log10(1 - shown)), NINES_MAX)) / 10;
+    return isnan(share) ? g_strdup("") : g_strdup_printf("%s%.1f", share == 1 ? "> " : "", nines);
+}
+
+static bool row_is_shown(struct json_object *result, enum period_id row)
+{
+    struct json_object *estimate;
+    bool shown = row != PERIOD_FAILED;
+    for (guint i = 0; (estimate = field_item(result, "estimates", i)) != NULL; i++)
+        shown |= period_number(estimate, row, "hits") > 0;
+    return shown;
+}
+
+static void single_add(const struct subject *subject, struct json_object *estimate)
+{
+    g_autofree char *span = horizon_words(estimate), *head = g_strdup_printf("k:in %s|t:mean (95 %% interval)", span);
+    g_autofree char *share = period_cell(estimate, PERIOD_AVAILABILITY), *nines = nines_cell(estimate);
+    struct page_table *table = report_table(subject->report, "", head);
+    cell_add(table, period_rows[PERIOD_AVAILABILITY].name);
+    cell_take(table, g_strdup_printf("%s, %s nines", share, nines));
+    for (enum period_id row = 0; row < PERIOD_COSTS; row++) {
+        if (!row_is_shown(subject->result, row))
+            continue;
+        cell_add(table, period_rows[row].name);
+        cell_take(table, period_cell(estimate, row));
+    }
+}
+
+static bool cause_matters(struct json_object *estimate, struct json_object *cause, double least_share)
+{
+    bool matters = false;
+    for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++)
+        matters |= field_number(field(cause, period_rows[row].key), "value") >
+                   least_share * period_number(estimate, row, "value");
+    return matters;
+}
+
+/* The short answer leaves out the causes below a hundredth of the downtime. */
+static void causes_table_add(const struct subject *subject, struct json_object *estimate, const char *caption)
+{
+    struct page_table *table =
+        report_table(subject->report, caption, "k:downtime by cause|n:times|n:publishing|n:delivery|t:example");
+    bool brief = !subject->wishes.verbose && !subject->wishes.stories;
+    struct json_object *cause;
+    for (guint i = 0; (cause = field_item(estimate, "causes", i)) != NULL; i++) {
+        if (!cause_matters(estimate, cause, brief ? 0.01 : 0))
+            continue;
+        double times = field_number(cause, "episodes");
+        cell_add(table, field_text(cause, "name"));
+        cell_take(table, isnan(times) ? g_strdup("") : digits_words(PERIOD_LOST, times));
+        for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++)
+            cell_take(table, total_cell(field(cause, period_rows[row].key), row));
+        cell_add(table, field_text(cause, "example"));
+    }
+}
+
+static struct page_table *lines_begin(const struct subject *subject, const char *caption)
+{
+    struct page_table *table = report_table(subject->report, caption, "");
+    column_add(table, 'k', "");
+    return table;
+}
+
+static void downtimes_add(const struct subject *subject)
+{
+    struct json_object *estimate = field_item(subject->result, "estimates", 0);
+    g_autoptr(GPtrArray) paths = field_keys(estimate, "values");
+    g_autofree char *varied = list_words(paths);
+    g_autofree char *caption = g_strconcat("Means with 95 % intervals", paths->len > 0 ? ", by " : "", varied, NULL);
+    struct page_table *table = lines_begin(subject, caption);
+    bool judged = report_find(subject->report, "verdict") != NULL;
+    if (judged)
+        column_add(table, 't', "verdict");
+    column_add(table, 'n', period_rows[PERIOD_AVAILABILITY].name);
+    column_add(table, 'n', "nines");
+    column_add(table, 'n', period_rows[PERIOD_PUBLISH_DOWNTIME].name);
+    column_add(table, 'n', period_rows[PERIOD_DELIVERY_DOWNTIME].name);
+    for (guint i = 0; (estimate = field_item(subject->result, "estimates", i)) != NULL; i++) {
+        double share = period_number(estimate, PERIOD_AVAILABILITY, "value");
+        cell_add(table, field_text(estimate, "name"));
+        if (judged)
+            cell_add(table,
+                     field(estimate, "excluded") != NULL ? "excluded" : outcome_rows[result_outcome(estimate)].shown);
+        cell_take(table, share < 1 ? period_number_words(PERIOD_AVAILABILITY, share)
+                                   : period_cell(estimate, PERIOD_AVAILABILITY));
+        cell_take(table, nines_cell(estimate));
+        cell_take(table, period_cell(estimate, PERIOD_PUBLISH_DOWNTIME));
+        cell_take(table, period_cell(estimate, PERIOD_DELIVERY_DOWNTIME));
+        row_mark(table, result_outcome(estimate) == OUTCOME_FAILED);
+    }
+}
+
+static void rows_add(const struct subject *subject, enum period_id first, enum period_id last)
+{
+    struct page_table *table = lines_begin(subject, "");
+    struct json_object *estimate;
+    report_last(subject->report)->detail = field_count(subject->result, "estimates") > BRIEF_ESTIMATES_MAX;
+    for (enum period_id row = first; row <= last; row++)
+        column_add(table, 'n', period_rows[row].name);
+    for (guint i = 0; (estimate = field_item(subject->result, "estimates", i)) != NULL; i++) {
+        if (field(estimate, "period") == NULL)
+            continue;
+        cell_add(table, field_text(estimate, "name"));
+        for (enum period_id row = first; row <= last; row++)
+            cell_take(table, period_cell(estimate, row));
+    }
+}
+
+void period_tables_add(const struct subject *subject)
+{
+    struct json_object *estimate = field_item(subject->result, "estimates", 0);
+    bool single = field_count(subject->result, "estimates") == 1;
+    if (single && field(estimate, "period") == NULL)
+        return;
+    report_add(subject->report, BLOCK_SECTION, "Scorecard of the period");
+    if (single) {
+        single_add(subject, estimate);
+    } else {
+        downtimes_add(subject);
+        rows_add(subject, PERIOD_LONG_OUTAGE, PERIOD_LOSS);
+        rows_add(subject, PERIOD_LOST,
+                 row_is_shown(subject->result, PERIOD_FAILED) ? PERIOD_FAILED : PERIOD_DUPLICATED);
+    }
+    report_add(subject->report, BLOCK_SECTION, "Causes")->detail = !single;
+    for (guint i = 0; (estimate = field_item(subject->result, "estimates", i)) != NULL; i++)
+        causes_table_add(subject, estimate, single ? "" : field_text(estimate, "name"));
+}

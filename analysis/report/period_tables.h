@@ -1,0 +1,16 @@
+/* Lays out the `estimates` of a result with a horizon. The caller frees each char*. */
+#ifndef CRASHQ_PERIOD_TABLES_H
+#define CRASHQ_PERIOD_TABLES_H
+
+#include "analysis/report/result_report.h"
+#include "analysis/text/period_rows.h"
+
+/* `part` is "value", "low", "high" or "hits". */
+double period_number(struct json_object *estimate, enum period_id row, const char *part);
+char *period_number_words(enum period_id row, double number); /* "3.8 min", "99.9993 %" */
+/* "3.8 min (3.1 to 4.6)", "below 0.8 %" or "none seen" */
+char *period_cell(struct json_object *estimate, enum period_id row);
+char *horizon_words(struct json_object *estimate); /* "a year", "30 days" */
+void period_tables_add(const struct subject *subject);
+
+#endif

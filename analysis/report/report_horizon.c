@@ -1,0 +1,274 @@
+/* Builds the report of a scenario with `horizon`: the verdict, the sentences, and what the figures assume. A run has
+ * one entry in `estimates`, and a comparison, a sweep or a tuning has several. */
+#include <json-c/json.h>
+#include <math.h>
+
+#include "analysis/report/period_tables.h"
+#include "sim/scenario/evidence.h"
+
+static struct json_object *estimate_at(const struct subject *subject, guint index)
+{
+    return field_item(subject->result, "estimates", index);
+}
+
+static bool is_single(const struct subject *subject)
+{
+    return estimate_at(subject, 1) == NULL;
+}
+
+/* "quorum", or "cluster.nodes = 5" */
+static char *estimate_words(struct json_object *estimate)
+{
+    g_autoptr(GPtrArray) paths = field_keys(estimate, "values");
+    bool unnamed = paths->len > 0 && field_is(estimate, "variant", "base");
+    GString *text = g_string_new(unnamed ? "" : field_text(estimate, "variant"));
+    for (guint i = 0; i < paths->len; i++)
+        g_string_append_printf(text, "%s%s = %s", text->len > 0 ? ", " : "", (const char *)paths->pdata[i],
+                               field_text(field_member(field(estimate, "values"), paths->pdata[i]), ""));
+    return g_string_free(text, FALSE);
+}
+
+/* ---- the verdict ---- */
+
+static char *expectation_words(struct json_object *estimate, struct json_object *expectation)
+{
+    enum period_id row = 0;
+    while (row + 1 < PERIOD_ROWS && !field_is(expectation, "row", period_rows[row].key))
+        row++;
+    g_autofree char *value = period_cell(estimate, row);
+    return g_strdup_printf("%s: %s", field_text(expectation, "text"), value);
+}
+
+/* The first expectation with the outcome of its estimate. */
+static struct json_object *deciding_expectation(struct json_object *estimate)
+{
+    struct json_object *expectation;
+    for (guint i = 0; (expectation = field_item(estimate, "expectations", i)) != NULL; i++)
+        if (result_outcome(expectation) == result_outcome(estimate))
+            break;
+    return expectation;
+}
+
+/* The winner, or else the first estimate with the outcome of the result. */
+static struct json_object *deciding_estimate(const struct subject *subject)
+{
+    struct json_object *estimate;
+    guint64 winner;
+    if (field_whole(subject->result, "winner", 0, G_MAXUINT, &winner))
+        return estimate_at(subject, (guint)winner);
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+        if (result_outcome(estimate) == result_outcome(subject->result))
+            break;
+    return estimate;
+}
+
+static void verdict_add(const struct subject *subject)
+{
+    struct json_object *deciding = deciding_estimate(subject), *estimate, *expectation;
+    guint all = 0, alike = 0, expectations = 0;
+    for (; (estimate = estimate_at(subject, all)) != NULL; all++) {
+        alike += result_outcome(estimate) == result_outcome(subject->result);
+        for (guint i = 0; (expectation = field_item(estimate, "expectations", i)) != NULL; i++, expectations++) {
+            g_autofree char *words = expectation_words(estimate, expectation);
+            if (!field_is(subject->result, "command", "tune"))
+                report_case(subject->report, result_outcome(expectation), words, "%s: %s", field_text(estimate, "name"),
+                            field_text(expectation, "text"));
+        }
+    }
+    expectation = deciding_expectation(deciding);
+    g_autofree char *name = estimate_words(deciding), *words = expectation_words(deciding, expectation);
+    enum outcome_kind outcome = result_outcome(subject->result);
+    if (is_single(subject) && field(deciding, "no_figure") != NULL)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "the period cannot be estimated");
+    else if (is_single(subject) && expectation != NULL)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", words);
+    else if (outcome == OUTCOME_HELD && expectations > 0)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u meet the expectations", alike, all);
+    else if (outcome != OUTCOME_HELD)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u, first %s: %s", alike, all, name,
+                        field(deciding, "no_figure") != NULL ? "no figure" : field_text(expectation, "text"));
+}
+
+/* ---- the sentences ---- */
+
+static enum period_id worse_side(struct json_object *estimate)
+{
+    return period_number(estimate, PERIOD_DELIVERY_DOWNTIME, "value") >
+                   period_number(estimate, PERIOD_PUBLISH_DOWNTIME, "value")
+               ? PERIOD_DELIVERY_DOWNTIME
+               : PERIOD_PUBLISH_DOWNTIME;
+}
+
+static double cause_share(struct json_object *estimate, struct json_object *cause)
+{
+    enum period_id side = worse_side(estimate);
+    return field_number(field(cause, period_rows[side].key), "value") / period_number(estimate, side, "value");
+}
+
+/* NULL: there is no downtime. */
+static struct json_object *main_cause(struct json_object *estimate)
+{
+    struct json_object *largest = NULL, *cause;
+    for (guint i = 0; (cause = field_item(estimate, "causes", i)) != NULL; i++)
+        if (cause_share(estimate, cause) > fmax(0, cause_share(estimate, largest)))
+            largest = cause;
+    return largest;
+}
+
+/* "With quorum, ", or "" if there is no other. */
+static char *opening_words(const struct subject *subject, struct json_object *estimate)
+{
+    g_autofree char *name = estimate_words(estimate);
+    return is_single(subject) ? g_strdup("") : g_strdup_printf("With %s, ", name);
+}
+
+G_GNUC_PRINTF(3, 4)
+static void sentence_add(const struct subject *subject, struct json_object *estimate, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments), *opening = opening_words(subject, estimate);
+    va_end(arguments);
+    char *sentence = report_add(subject->report, BLOCK_ANSWER, "%s%s.", opening, text)->text;
+    *sentence = g_ascii_toupper(*sentence);
+}
+
+static void downtime_tell(const struct subject *subject, struct json_object *estimate)
+{
+    enum period_id side = worse_side(estimate);
+    struct json_object *cause = main_cause(estimate);
+    g_autofree char *time = period_number_words(side, period_number(estimate, side, "value"));
+    g_autofree char *span = horizon_words(estimate);
+    if (cause == NULL)
+        sentence_add(subject, estimate, "no episode had an outage");
+    else
+        sentence_add(subject, estimate, "%s stops for %s in %s, %.0f %% of it by '%s'",
+                     side == PERIOD_PUBLISH_DOWNTIME ? "publishing" : "delivery", time, span,
+                     100 * cause_share(estimate, cause), field_text(cause, "name"));
+}
+
+/* The estimate with the highest value of `sign` times the row. NULL: none has figures. */
+static struct json_object *extreme_estimate(const struct subject *subject, enum period_id row, double sign)
+{
+    struct json_object *best = NULL, *estimate;
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+        if (sign * period_number(estimate, row, "value") > fmax(-DBL_MAX, sign * period_number(best, row, "value")))
+            best = estimate;
+    return best;
+}
+
+static void loss_tell(const struct subject *subject, struct json_object *estimate)
+{
+    double chance = period_number(estimate, PERIOD_LOSS, "value");
+    g_autofree char *words = period_number_words(PERIOD_LOSS, chance), *span = horizon_words(estimate);
+    if (chance > 0)
+        sentence_add(subject, estimate, "the chance of losing messages in %s is %s (see %s)", span, words,
+                     field_text(estimate, "period.lost.example"));
+}
+
+static void winner_tell(const struct subject *subject, struct json_object *winner)
+{
+    g_autofree char *name = estimate_words(winner);
+    const char *goal = field_text_or_null(subject->result, "goal");
+    const char *extreme = field_is(subject->result, "maximize", "true") ? "highest" : "lowest";
+    report_add(subject->report, BLOCK_ANSWER, "Choose %s: of those that pass, it has the %s %s.", name, extreme,
+               goal != NULL ? goal : "number of nodes");
+}
+
+/* Says what would decide the first estimate that is open. Returns it, or NULL. */
+static struct json_object *open_tell(const struct subject *subject)
+{
+    struct json_object *estimate;
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++) {
+        struct json_object *expectation = deciding_expectation(estimate);
+        if (field(estimate, "no_figure") != NULL)
+            sentence_add(subject, estimate, "there is no figure, because %s", field_text(estimate, "no_figure"));
+        else if (result_outcome(estimate) != OUTCOME_UNTESTED)
+            continue;
+        else if (field_is(expectation, "provable", "true"))
+            sentence_add(subject, estimate, "the limit of %s episodes leaves '%s' open: try --runs %s",
+                         field_text(estimate, "episodes"), field_text(expectation, "text"),
+                         field_text(estimate, "episodes"));
+        else
+            sentence_add(subject, estimate, "no sample can prove '%s': expect a limit that permits a little",
+                         field_text(expectation, "text"));
+        break;
+    }
+    return estimate;
+}
+
+/* Returns the file of the most telling example, or "". */
+static const char *sentences_add(const struct subject *subject)
+{
+    bool chosen = field(subject->result, "winner") != NULL;
+    struct json_object *best = chosen ? deciding_estimate(subject) : extreme_estimate(subject, PERIOD_AVAILABILITY, 1);
+    struct json_object *worst = chosen ? best : extreme_estimate(subject, PERIOD_AVAILABILITY, -1), *open = NULL;
+    if (chosen)
+        winner_tell(subject, best);
+    loss_tell(subject, chosen ? best : extreme_estimate(subject, PERIOD_LOSS, 1));
+    if (!chosen && best != NULL)
+        downtime_tell(subject, best);
+    if (!chosen || field_number(subject->result, "undecided") > 0)
+        open = open_tell(subject);
+    if (open == NULL &&
+        period_number(worst, PERIOD_AVAILABILITY, "high") < period_number(best, PERIOD_AVAILABILITY, "low"))
+        downtime_tell(subject, worst);
+    return field_text(field(open, "example") != NULL ? open : main_cause(worst), "example");
+}
+
+static void assumptions_add(const struct subject *subject)
+{
+    struct json_object *estimate;
+    double by_samples = 0;
+    bool independent = false;
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++) {
+        independent |= field_is(estimate, "independent", "true") && field(estimate, "period") != NULL;
+        if (field_number(estimate, "loss_promise.share") > 0)
+            by_samples = fmax(by_samples, field_number(estimate, "loss_promise.chance_without"));
+        if (field(estimate, "excluded") != NULL)
+            report_labelled(subject->report, BLOCK_ANSWER, "note", "excluded: %s", field_text(estimate, "excluded"));
+        if (field(estimate, "evidence") != NULL && !field_is(estimate, "evidence", EVIDENCE_NO_PROFILE))
+            report_labelled(subject->report, BLOCK_ANSWER, "evidence", "%s", field_text(estimate, "evidence"));
+    }
+    g_autofree char *bound = period_number_words(PERIOD_LOSS, by_samples);
+    if (independent)
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "assumes that nodes fail independently; for a rack or a zone, add 'together: true'");
+    if (by_samples > 0)
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "the chance of a loss trusts promised durability; samples alone permit up to %s", bound);
+}
+
+static GString *horizon_command(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    const char *command = field_is(result, "command", "tune")      ? "tune"
+                          : field_is(result, "command", "compare") ? "compare"
+                                                                   : "run";
+    GString *line = command_begin(subject, command, field_text_or_null(result, "only"));
+    command_add(line, "--runs", field_text(result, "first_episodes"));
+    if (field(result, "goal") != NULL)
+        command_add(line, field_is(result, "maximize", "true") ? "--maximize" : "--minimize",
+                    field_text(result, "goal"));
+    if (!g_str_equal(command, "tune"))
+        g_string_append_printf(line, " --precision %.7g%%", 100 * field_number(result, "wanted_precision"));
+    return line;
+}
+
+void report_of_horizon(struct subject *subject)
+{
+    struct json_object *estimate;
+    double episodes = 0;
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+        episodes += field_number(estimate, "episodes");
+    origin_add(subject, "%.0f episode%s", episodes, plural_ending(episodes));
+    seeds_origin_add(subject, "seed");
+    subject->report->estimates = json_object_get(field(subject->result, "estimates"));
+    verdict_add(subject);
+    const char *example = sentences_add(subject);
+    assumptions_add(subject);
+    period_tables_add(subject);
+    repeat_add(subject, horizon_command(subject));
+    if (*example != '\0')
+        next_command_add(subject, "run", example, "");
+}

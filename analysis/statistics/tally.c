@@ -1,0 +1,65 @@
+/* Adds up the weighted costs of episodes (episodes.h), and gives the sum an interval.
+ *
+ * Costs are skewed, and a normal interval from few hits is too narrow. So the ends are quantiles of a gamma
+ * distribution, and the upper one assumes one more hit of the largest size, as for a weighted sum of Poisson counts. */
+#include "analysis/statistics/episodes.h"
+
+#include <math.h>
+
+#define NORMAL_975 1.959964
+
+void cost_tally_add(struct cost_tally *tally, double weight, double pool_weight, double cost)
+{
+    double term = weight * cost;
+    tally->picks++;
+    tally->hits += cost > 0;
+    tally->hit_weights += cost > 0 ? weight : 0;
+    tally->sum += term;
+    tally->squares += term * term;
+    tally->pool_squares += term * pool_weight * cost;
+    tally->largest = MAX(tally->largest, term);
+}
+
+static double tally_variance(const struct cost_tally *tally)
+{
+    double picks = tally->picks;
+    return picks < 2 ? tally->squares : MAX(0, tally->squares - tally->sum * tally->sum / picks) / (picks - 1) / picks;
+}
+
+/* How far the mean would move with one more hit of the largest size. */
+static double tally_step(const struct cost_tally *tally)
+{
+    return tally->hits == 0 ? 0 : MAX(0, tally->largest - tally->sum / tally->picks) / tally->picks;
+}
+
+double tally_uncertainty(const struct cost_tally *tally)
+{
+    return tally_variance(tally) + tally_step(tally) * tally_step(tally);
+}
+
+double tally_unseen(const struct cost_tally *tally, const struct stratum *stratum)
+{
+    double share = 1 - pow(0.05, 1.0 / MAX(tally->picks, 1));
+    return tally->hits > 0 ? 0 : MIN(stratum->episodes, stratum->weight_max * share);
+}
+
+/* The cube root of a gamma variate is nearly normal (Wilson and Hilferty). */
+static double gamma_quantile(double mean, double variance, double deviations)
+{
+    double spread = mean > 0 ? MIN(1, sqrt(variance) / mean) / 3 : 0;
+    return mean * pow(1 - spread * spread + deviations * spread, 3);
+}
+
+struct total tallies_total(const struct cost_tally *tallies, guint count)
+{
+    double mean = 0, variance = 0, step = 0;
+    for (const struct cost_tally *tally = tallies; tally < tallies + count; tally++) {
+        if (tally->hits == 0)
+            continue;
+        mean += tally->sum / tally->picks;
+        variance += tally_variance(tally) + tally->pool_squares / tally->picks;
+        step = MAX(step, tally_step(tally));
+    }
+    return (struct total){mean, gamma_quantile(mean, variance, -NORMAL_975),
+                          gamma_quantile(mean + step, variance + step * step, NORMAL_975)};
+}

@@ -1,0 +1,25 @@
+/* The table of the rows of a period. docs/reference/horizon.md defines them. */
+#include "analysis/text/period_rows.h"
+
+#include <glib.h>
+
+const struct period_row period_rows[PERIOD_ROWS] = {
+    {"publish_downtime", "downtime, publishing", MEASURE_SECONDS, "outage.publish.total", NULL},
+    {"delivery_downtime", "downtime, delivery", MEASURE_SECONDS, "outage.delivery.total", NULL},
+    {"long_outage_chance", "chance of outage > 1 min", MEASURE_SHARE, NULL, NULL},
+    {"loss_chance", "chance of a loss", MEASURE_SHARE, NULL, NULL},
+    {"lost", "lost", MEASURE_COUNT, "messages.lost_total", "messages.lost"},
+    {"duplicated", "duplicated", MEASURE_COUNT, "messages.duplicated", NULL},
+    {"failed_publishes", "failed publishes", MEASURE_COUNT, "messages.failed", NULL},
+    {"publish_availability", "availability, publishing", MEASURE_SHARE, "availability.publish.uptime", NULL},
+    {"delivery_availability", "availability, delivery", MEASURE_SHARE, "availability.delivery.uptime", NULL},
+    {"availability", "availability", MEASURE_SHARE, NULL, "availability.publish.requests"},
+};
+
+enum period_id period_row_of(const char *path, bool plain)
+{
+    for (enum period_id row = 0; path != NULL && row < PERIOD_ROWS; row++)
+        if (g_strcmp0(period_rows[row].path, path) == 0 || (plain && g_strcmp0(period_rows[row].short_path, path) == 0))
+            return row;
+    return PERIOD_ROWS;
+}

@@ -1,0 +1,185 @@
+/* Reads from a scenario what an estimate needs: its sources of failures, the time in which it settles, and the limits
+ * that only a long outage reaches. */
+#include "commands/study/horizon/internal.h"
+
+#include <math.h>
+
+#include "sim/scenario/logs.h"
+
+#define GAP_MESSAGES 20 /* of each producer, so that a gap shows whether it is served */
+#define GAP_LEAST_S 10
+
+const struct tree_node *fault_written(const struct scenario *scenario, guint entry)
+{
+    return tree_get(scenario->tree, "faults")->items->pdata[entry];
+}
+
+double producer_steady_rate(const struct scenario_producer *producer)
+{
+    bool steady = producer->messages == 0 && producer->arrivals <= ARRIVALS_PERIODIC;
+    return steady ? producer->count / in_seconds(MAX(1, variate_mean(&producer->interval))) : 0;
+}
+
+/* Only nodes count as units. A role has none, because it is known only in a run. */
+static guint64 fault_units(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    bool of_nodes = fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER;
+    if (!of_nodes || (fault_effects(fault) & (FAULT_CRASHES | FAULT_SILENCES)) == 0)
+        return 0;
+    if (fault->target.kind == SELECT_ALL_NODES)
+        return (UINT64_C(1) << scenario->node_count) - 1;
+    return fault->target.kind == SELECT_NODES ? fault->target.nodes : 0;
+}
+
+/* Failures come at random times, so they meet maintenance as often as if that came at random times too. */
+static struct failure_source source_of(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    struct failure_source source = {.entry = fault->entry,
+                                    .mtbf_s = in_seconds(variate_mean(&fault->at)),
+                                    .repair = fault->ends ? fault->length : variate_constant(0),
+                                    .wipe = fault->wipe_ppm > 0 ? fault->wipe_ppm / 1e6 : fault->wipe,
+                                    .units = fault_units(scenario, fault),
+                                    .in_turn = fault->kind->in_turn,
+                                    .turn_gap_s = fault->kind->in_turn ? in_seconds(fault->gap_ns) : 0};
+    double turns = source.in_turn ? __builtin_popcountll(source.units) : 1;
+    double length_s = turns * in_seconds(variate_mean(&source.repair)) + (turns - 1) * source.turn_gap_s;
+    if (!fault->renews)
+        source.mtbf_s = fmax(source.mtbf_s - length_s, FLT_MIN);
+    return source;
+}
+
+static void group_add(GArray *groups, guint64 nodes)
+{
+    for (guint i = 0; i < groups->len; i++)
+        if (g_array_index(groups, guint64, i) == nodes)
+            return;
+    g_array_append_val(groups, nodes);
+}
+
+/* Returns the number of disks that each queue can lose and keep a majority. */
+static guint groups_find(const struct scenario *scenario, GArray *groups)
+{
+    guint tolerated = NODES_MAX;
+    for (uint32_t i = 0; i < scenario_queue_total(scenario); i++) {
+        group_add(groups, scenario->queues[i].replicas);
+        tolerated = MIN(tolerated, (guint)(__builtin_popcount(scenario->queues[i].replicas) - 1) / 2);
+    }
+    if (scenario->controllers > 0)
+        group_add(groups, ((UINT64_C(1) << scenario->controllers) - 1) << scenario_brokers(scenario));
+    return tolerated;
+}
+
+static double settle_time_s(const struct scenario *scenario)
+{
+    double backoff_s = 0, least_s = GAP_LEAST_S;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        double rate = producer_steady_rate(&scenario->producers[i]);
+        backoff_s = fmax(backoff_s, in_seconds(scenario->producers[i].backoff_max_ns));
+        least_s = fmax(least_s, rate > 0 ? GAP_MESSAGES / rate : 0);
+    }
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        backoff_s = fmax(backoff_s, in_seconds(scenario->consumers[i].backoff_max_ns));
+    double boot_s = in_seconds(variate_mean(&scenario->boot_time));
+    return fmax(least_s, scenario_timeout_longest_s(scenario, false) + backoff_s + boot_s);
+}
+
+static void limit_add(struct design *design, const char *key, double after_s)
+{
+    if (after_s > 0 && isfinite(after_s))
+        g_array_append_vals(design->limits, &(struct backlog_limit){key, after_s}, 1);
+}
+
+/* Returns the bytes that enter the queue in a second. */
+static double queue_limits_add(struct design *design, uint32_t number)
+{
+    const struct scenario *scenario = design->scenario;
+    const struct scenario_queue *queue = &scenario->queues[number];
+    double rate = 0, bytes = 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        double own = scenario_producer_enters(producer, number) ? producer_steady_rate(producer) : 0;
+        rate += own;
+        bytes += own * producer->size_bytes;
+    }
+    if (rate == 0)
+        return 0;
+    limit_add(design, "ttl", queue->rules.has_ttl ? in_seconds(queue->rules.ttl_ns) : 0);
+    limit_add(design, "max-length", queue->rules.has_max_length ? (double)queue->rules.max_length / rate : 0);
+    limit_add(design, "max-bytes", queue->rules.has_max_bytes ? (double)queue->rules.max_bytes / bytes : 0);
+    limit_add(design, "retention", in_seconds(queue->retention_ns));
+    limit_add(design, "retention", (double)queue->retention_bytes * queue_partitions(queue) / bytes);
+    return bytes;
+}
+
+static void limits_find(struct design *design)
+{
+    const struct scenario *scenario = design->scenario;
+    double bytes = 0;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        bytes += queue_limits_add(design, i);
+    limit_add(design, "memory", (double)scenario->alarms.memory_bytes / bytes);
+    limit_add(design, "capacity", (double)scenario->alarms.disk_bytes / bytes);
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        double rate = producer_steady_rate(producer);
+        double attempt_s = in_seconds(producer->retry_timeout_ns) + in_seconds(producer->backoff_max_ns);
+        design->rate += rate;
+        design->buffer_s = fmax(design->buffer_s, rate > 0 ? producer->in_flight_max / rate * producer->count : 0);
+        limit_add(design, "ttl", producer->has_ttl ? in_seconds(producer->ttl_ns) : 0);
+        limit_add(design, "deadline", in_seconds(producer->deadline_ns));
+        limit_add(design, "attempts", producer->attempts_max * attempt_s);
+    }
+}
+
+struct design design_of(const struct scenario *scenario)
+{
+    struct design design = {.scenario = scenario,
+                            .sources = g_array_new(FALSE, FALSE, sizeof(struct failure_source)),
+                            .groups = g_array_new(FALSE, FALSE, sizeof(guint64)),
+                            .limits = g_array_new(FALSE, FALSE, sizeof(struct backlog_limit))};
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        struct failure_source source = source_of(scenario, &scenario->faults[i]);
+        g_array_append_val(design.sources, source);
+    }
+    guint tolerated = groups_find(scenario, design.groups);
+    design.model = (struct failure_model){.sources = (void *)design.sources->data,
+                                          .source_count = design.sources->len,
+                                          .groups = (void *)design.groups->data,
+                                          .group_count = design.groups->len,
+                                          .wipes_tolerated = tolerated,
+                                          .settle_s = settle_time_s(scenario),
+                                          .horizon_s = in_seconds(scenario->horizon_ns)};
+    limits_find(&design);
+    return design;
+}
+
+void design_clear(struct design *design)
+{
+    g_array_unref(design->sources);
+    g_array_unref(design->groups);
+    g_array_unref(design->limits);
+}
+
+/* `durability` covers only confirmed messages that no rule and no automatic acknowledgement has removed. */
+bool shape_excludes_loss(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool excludes = !scenario->has_dead_letters;
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        const struct scenario_queue *queue = &scenario->queues[i];
+        bool gives_up = queue->delivery_limit > 0 && queue->delivery_limit <= scenario->fault_count;
+        excludes &= properties_has(shape->oracle_queue[i].promised, PROPERTY_DURABILITY) && !gives_up &&
+                    !scenario_queue_expires(queue) && !queue->confirms_early && queue->retention_ns == 0 &&
+                    queue->retention_bytes == 0;
+    }
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        excludes &= scenario->producers[i].confirms;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        bool skips = scenario->queues[consumer->queue].is_log
+                         ? consumer->member.commits_by_timer || consumer->member.resets_to_latest
+                         : consumer->auto_ack;
+        excludes &= !skips && consumer->reject_ppm == 0 && consumer->poison_every == 0;
+    }
+    return excludes;
+}

@@ -1,0 +1,326 @@
+/* Finds the cost of one episode from runs with short gaps (script.c), and tests that it may.
+ *
+ * A gap is lengthened until the system is steady in its last third. If it is then served, the rest of the gap costs
+ * nothing. Otherwise the gap is stalled, and its rest is downtime. A stall has further effects that grow with its
+ * length, such as a backlog or expired messages. A second run with longer stalls measures their slope:
+ *
+ *     cost |                        . the real length
+ *          |          o  .  '
+ *          |    o  '  second run
+ *          |    first run, beyond each limit that the real stall reaches
+ *          +--------------------------- length of the stalls */
+#include "commands/study/horizon/internal.h"
+
+#include <math.h>
+
+#include "analysis/measures/timeline.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/logs.h"
+
+enum { SIDES = 2, TRIES_MAX = 6, PROBE_STRETCH = 4 };
+enum { COUNT_NOISE = 5 }; /* two runs of an episode can differ by a few messages by chance */
+#define TREND_S 0.1       /* a smaller change of the latency within a third of a gap is no trend */
+
+struct gap_reading {
+    double stalled[SIDES]; /* the share of its last third in outages */
+    double busy_s;         /* from its begin to the end of its last outage */
+    bool unsteady;
+};
+
+struct reading { /* of one run */
+    struct episode_cost cost;
+    struct gap_reading gaps[GAPS_MAX];
+    double stalled_s, cut_s; /* what the run has of the stalled gaps, and what it lacks */
+};
+
+static bool is_stalled(const struct gap_reading *gap)
+{
+    return gap->stalled[0] > 0 || gap->stalled[1] > 0;
+}
+
+static double gap_cut_s(const struct script *script, guint gap)
+{
+    return isfinite(script->real_s[gap]) ? script->real_s[gap] - script->kept_s[gap] : 0;
+}
+
+/* ---- one run ---- */
+
+/* An outage that begins late in a gap and outlasts it belongs to the next failure. */
+static void outage_read(const struct script *script, const struct outage *outage, guint side, struct reading *reading)
+{
+    double start_s = in_seconds(outage->start_ns), stop_s = in_seconds(outage->end_ns), real_s = stop_s - start_s;
+    for (guint gap = 0; gap < script->gaps; gap++) {
+        double end_s = script_gap_end_s(script, gap), third_s = script->kept_s[gap] / 3;
+        if (gap + 1 == script->gaps)
+            third_s = script->design->model.settle_s / 3;
+        if (stop_s > end_s && start_s > end_s - third_s / 2)
+            continue;
+        double share = fmax(0, fmin(stop_s, end_s) - fmax(start_s, end_s - third_s)) / third_s;
+        struct gap_reading *seen = &reading->gaps[gap];
+        seen->stalled[side] += share;
+        seen->busy_s = fmax(seen->busy_s, fmin(stop_s, end_s) - (end_s - script->kept_s[gap]));
+        reading->cost.of[PERIOD_PUBLISH_DOWNTIME + side] += share * gap_cut_s(script, gap);
+        real_s += share > 0.5 ? gap_cut_s(script, gap) : 0;
+    }
+    if (real_s > LONG_OUTAGE_S)
+        reading->cost.of[PERIOD_LONG_OUTAGE] = 1;
+}
+
+/* The least latency in the windows of this time, which shows a backlog. NAN: nothing was processed. */
+static double backlog_s(const struct scenario *scenario, const GArray *timeline, double end_s, double length_s)
+{
+    double row_s = in_seconds(timeline_row_ns(scenario)), least_s = NAN;
+    for (guint row = (guint)ceil((end_s - length_s) / row_s); row + 1 <= end_s / row_s && row < timeline->len; row++) {
+        int64_t latency_ns = g_array_index(timeline, struct timeline_row, row).completion_p99_ns;
+        least_s = fmin(least_s, latency_ns >= 0 ? in_seconds(latency_ns) : NAN);
+    }
+    return least_s;
+}
+
+/* A shrinking backlog will end an outage, and a growing one will begin one. */
+static bool gap_will_change(const struct script *script, guint gap, bool stalled, const struct scenario *scenario,
+                            const GArray *timeline)
+{
+    double end_s = script_gap_end_s(script, gap), third_s = script->kept_s[gap] / 3, thirds_s[3];
+    for (guint i = 0; i < 3; i++)
+        thirds_s[i] = backlog_s(scenario, timeline, end_s - (2 - i) * third_s, third_s);
+    if (stalled)
+        return thirds_s[2] < thirds_s[1] - TREND_S || (isnan(thirds_s[1]) && !isnan(thirds_s[2]));
+    return thirds_s[2] > thirds_s[1] + TREND_S && thirds_s[1] > thirds_s[0] + TREND_S;
+}
+
+static void measures_read(const struct script *script, const struct scenario *scenario, const struct measures *measures,
+                          struct reading *reading)
+{
+    for (enum period_id row = 0; row < PERIOD_COSTS; row++)
+        if (period_rows[row].path != NULL)
+            reading->cost.of[row] = fmax(0, measures_get(measures, period_rows[row].path).value);
+    for (guint side = 0; side < SIDES; side++) {
+        const GArray *outages = measures_outages(measures, OUTAGES_OF_ALL, side == 1);
+        for (guint i = 0; i < outages->len; i++)
+            outage_read(script, &g_array_index(outages, struct outage, i), side, reading);
+    }
+    for (guint gap = 0; gap < script->gaps; gap++) {
+        struct gap_reading *seen = &reading->gaps[gap];
+        if (isinf(script->real_s[gap]))
+            seen->unsteady = is_stalled(seen);
+        else if (gap_cut_s(script, gap) > 0)
+            seen->unsteady = gap_will_change(script, gap, is_stalled(seen), scenario, measures->timeline);
+        reading->stalled_s += is_stalled(seen) ? script->kept_s[gap] : 0;
+        reading->cut_s += is_stalled(seen) ? gap_cut_s(script, gap) : 0;
+    }
+}
+
+static bool followers_are_in_sync(const struct scenario *scenario, const struct world *world)
+{
+    for (uint16_t queue = 0; queue < (uint16_t)scenario_queue_total(scenario); queue++) {
+        if (scenario->queues[queue].replication != REPLICATION_PASSIVE)
+            continue;
+        uint32_t leader = world_primary(world, queue);
+        if (leader == UINT32_MAX || world_queue(world, leader, queue).in_sync != scenario->queues[queue].replicas)
+            return false;
+    }
+    return true;
+}
+
+/* Active replicas have no in-sync set. When the queue is idle, they must hold equally many messages. */
+static bool active_replicas_agree(const struct scenario *scenario, const struct world *world)
+{
+    for (uint16_t queue = 0; queue < (uint16_t)scenario->queue_count; queue++) {
+        uint64_t least = UINT64_MAX, most = 0;
+        for (uint32_t left = scenario->queues[queue].replicas; left != 0; left &= left - 1) {
+            struct queue_view view = world_queue(world, (uint32_t)__builtin_ctz(left), queue);
+            least = MIN(least, view.ready + view.unacknowledged);
+            most = MAX(most, view.ready + view.unacknowledged);
+        }
+        if (scenario->queues[queue].replication == REPLICATION_ACTIVE && least < most)
+            return false;
+    }
+    return true;
+}
+
+static void shape_simulate(const struct script *script, const struct world_shape *shape, struct reading *reading)
+{
+    const struct scenario *scenario = shape->scenario;
+    struct recorder *recorder = recorder_new(scenario, shape->node_count, shape->client_count);
+    struct simulator *sim = engine_begin(
+        shape, &(struct simulator_options){.seed = scenario->seed, .sink = recorder_sink, .sink_context = recorder});
+    struct engine_limits limits = {.events = G_MAXUINT64, .last_ns = scenario->duration_ns - 1, .may_cut = true};
+    struct engine_end end = engine_continue(sim, limits);
+    bool in_sync = end.failure == NULL && followers_are_in_sync(scenario, simulator_world(sim));
+    limits.last_ns = NS_NEVER;
+    if (end.limited)
+        end = engine_continue(sim, limits);
+    if (properties_any(end.totals.violated)) {
+        reading->cost.flaw = FLAW_VIOLATED;
+    } else if (end.limited || end.failure != NULL) {
+        reading->cost.flaw = end.broken ? FLAW_BUG : FLAW_STOPPED;
+    } else {
+        struct measures *measures = recorder_measures(recorder, &end.totals);
+        measures_read(script, scenario, measures, reading);
+        reading->gaps[script->gaps - 1].unsteady |= !in_sync || !active_replicas_agree(scenario, simulator_world(sim));
+        measures_free(measures);
+    }
+    g_free(end.failure);
+    simulator_free(sim);
+    recorder_free(recorder);
+}
+
+static void script_simulate(const struct script *script, bool whole, struct reading *ret)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct tree_node *tree = script_tree(script, whole);
+    struct scenario *scenario = scenario_load_bare(script->design->scenario->file, tree, NULL, &problems);
+    tree_free(tree);
+    *ret = (struct reading){.cost.flaw = scenario == NULL ? FLAW_STOPPED : FLAW_NONE};
+    if (scenario == NULL)
+        return;
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    ret->cost.promised = shape_excludes_loss(shape);
+    shape_simulate(script, shape, ret);
+    shape_free(shape);
+    scenario_free(scenario);
+}
+
+/* ---- longer gaps ---- */
+
+static void gap_lengthen(struct script *script, guint gap, double length_s)
+{
+    script->kept_s[gap] = fmin(script->real_s[gap], fmax(script->kept_s[gap], length_s));
+}
+
+/* Simulates the script, and lengthens its gaps until each ends steadily, and the last one with a healed system. */
+static void script_settle(struct script *script, struct reading *ret)
+{
+    guint tries[GAPS_MAX] = {0};
+    for (;;) {
+        script_simulate(script, true, ret);
+        guint first = 0;
+        while (first < script->gaps && !ret->gaps[first].unsteady)
+            first++;
+        if (first == script->gaps)
+            return;
+        if (++tries[first] == TRIES_MAX) {
+            ret->cost.flaw = isfinite(script->real_s[first]) ? FLAW_GAPS_MATTER
+                             : is_stalled(&ret->gaps[first]) ? FLAW_OUTAGE_STAYS
+                                                             : FLAW_REPLICA_STAYS_BEHIND;
+            return;
+        }
+        gap_lengthen(script, first, 2 * script->kept_s[first] + (first > 0 ? ret->stalled_s / 2 : 0));
+    }
+}
+
+/* The stalls grow in proportion to their cuts, so that one slope leads to all real lengths. The gaps after them get
+ * room for the larger backlog. */
+static void stalls_lengthen(struct script *script, const struct reading *reading, double more_s)
+{
+    double growth = 1 + fmin(more_s, reading->cut_s) / reading->stalled_s;
+    bool follows = false;
+    for (guint gap = 1; gap < script->gaps; gap++) {
+        const struct gap_reading *seen = &reading->gaps[gap];
+        if (is_stalled(seen))
+            gap_lengthen(script, gap, script->kept_s[gap] + more_s * gap_cut_s(script, gap) / reading->cut_s);
+        else if (follows)
+            gap_lengthen(script, gap, 1.5 * growth * seen->busy_s);
+        follows |= is_stalled(seen);
+    }
+}
+
+/* How much longer the stalls must be to pass each limit that the real ones reach. */
+static double limits_lack_s(const struct design *design, const struct reading *reading)
+{
+    double lack_s = 0;
+    for (guint i = 0; i < design->limits->len; i++) {
+        double after_s = g_array_index(design->limits, struct backlog_limit, i).after_s;
+        if (after_s < reading->stalled_s + reading->cut_s && after_s * design->rate <= OUTAGE_MESSAGES_MAX)
+            lack_s = fmax(lack_s, after_s + design->model.settle_s / 2 - reading->stalled_s);
+    }
+    return lack_s;
+}
+
+static bool cost_grows(const struct reading *before, const struct reading *after, enum period_id row)
+{
+    return period_rows[row].unit == MEASURE_SECONDS ||
+           (before->cost.of[row] > 0 && after->cost.of[row] > before->cost.of[row] + COUNT_NOISE);
+}
+
+static bool stalls_agree(const struct script *script, const struct reading *before, const struct reading *after)
+{
+    for (guint gap = 0; gap < script->gaps; gap++)
+        for (guint side = 0; side < SIDES && gap_cut_s(script, gap) > 0; side++)
+            if (is_stalled(&before->gaps[gap]) != is_stalled(&after->gaps[gap]) ||
+                fabs(before->gaps[gap].stalled[side] - after->gaps[gap].stalled[side]) > 0.5)
+                return false;
+    return before->cut_s > after->cut_s;
+}
+
+/* Each cost already has the cuts as downtime, so only the further effects remain as the difference. */
+static struct episode_cost cost_extrapolate(const struct reading *before, const struct reading *after)
+{
+    struct episode_cost cost = after->cost;
+    double steps = after->cut_s / (before->cut_s - after->cut_s);
+    for (enum period_id row = 0; row < PERIOD_COSTS; row++)
+        if (cost_grows(before, after, row))
+            cost.of[row] = fmax(0, cost.of[row] + steps * (after->cost.of[row] - before->cost.of[row]));
+    return cost;
+}
+
+static struct episode_cost script_cost(struct script *script)
+{
+    const struct design *design = script->design;
+    struct reading before, after;
+    script_settle(script, &after);
+    for (guint tries = 1; after.cost.flaw == FLAW_NONE && after.cut_s > 0; tries++) {
+        if (tries > TRIES_MAX)
+            return (struct episode_cost){.flaw = FLAW_GAPS_MATTER};
+        before = after;
+        double lack_s = limits_lack_s(design, &before);
+        stalls_lengthen(script, &before, 2 * design->model.settle_s + (lack_s > 0 ? lack_s : before.stalled_s));
+        script_settle(script, &after);
+        bool may_level_off =
+            before.stalled_s < design->buffer_s && tries < TRIES_MAX &&
+            (cost_grows(&before, &after, PERIOD_DUPLICATED) || cost_grows(&before, &after, PERIOD_LOST));
+        if (lack_s == 0 && !may_level_off && stalls_agree(script, &before, &after))
+            return cost_extrapolate(&before, &after);
+    }
+    return after.cost;
+}
+
+/* The counts of a run include its warm-up. */
+static void warm_up_deduct(const struct script *script, struct episode_cost *cost)
+{
+    struct reading warm_up;
+    if (cost->of[PERIOD_LOST] + cost->of[PERIOD_DUPLICATED] + cost->of[PERIOD_FAILED] == 0)
+        return;
+    script_simulate(script, false, &warm_up);
+    for (enum period_id row = PERIOD_LOST; row <= PERIOD_FAILED; row++)
+        cost->of[row] = fmax(0, cost->of[row] - warm_up.cost.of[row]);
+}
+
+/* The two runs have the same events until the first cut. After it, chance alone can add about one more failover. */
+static enum episode_flaw gaps_probe(struct script *script, const struct episode_cost *cost)
+{
+    struct script longer;
+    script_begin(&longer, script->design, script->episode, PROBE_STRETCH);
+    struct episode_cost other = script_cost(&longer);
+    for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++)
+        if (other.flaw == FLAW_NONE && other.of[row] > 2 * (cost->of[row] + script->design->model.settle_s))
+            other.flaw = FLAW_GAPS_MATTER;
+    if (other.flaw != FLAW_NONE)
+        *script = longer;
+    return other.flaw;
+}
+
+struct episode_cost episode_run(const struct design *design, const struct episode *episode, bool probes,
+                                struct script *ret_script)
+{
+    script_begin(ret_script, design, episode, episode->count > 0 ? 1 : PROBE_STRETCH);
+    struct episode_cost cost = script_cost(ret_script);
+    warm_up_deduct(ret_script, &cost);
+    cost.of[PERIOD_LOSS] = cost.of[PERIOD_LOST] > 0;
+    for (enum period_id row = 0; episode->count == 0 && row < PERIOD_COSTS; row++)
+        cost.of[row] *= design->model.settle_s / ret_script->kept_s[1];
+    if (probes && cost.flaw == FLAW_NONE)
+        cost.flaw = gaps_probe(ret_script, &cost);
+    return cost;
+}

@@ -1,0 +1,134 @@
+/* The steps of an estimate: read the failures of a scenario, simulate single episodes, add them up, and write them. */
+#ifndef CRASHQ_HORIZON_INTERNAL_H
+#define CRASHQ_HORIZON_INTERNAL_H
+
+#include "analysis/statistics/episodes.h"
+#include "commands/study/horizon/horizon.h"
+#include "sim/scenario/tree.h"
+
+/* ---- design.c ---- */
+
+struct backlog_limit { /* a setting that acts only after a long outage */
+    const char *key;
+    double after_s;
+};
+
+struct design { /* what an estimate needs to know of a scenario */
+    const struct scenario *scenario;
+    struct failure_model model; /* source i is fault i. Quiet gaps are cut to about `settle_s` */
+    GArray *sources, *groups;
+    GArray *limits;  /* struct backlog_limit */
+    double rate;     /* messages per second */
+    double buffer_s; /* after an outage of this length, the producers have their most messages in flight */
+};
+
+#define OUTAGE_MESSAGES_MAX 200000 /* no outage is simulated for longer to reach a limit */
+
+struct design design_of(const struct scenario *scenario);
+void design_clear(struct design *design);
+double producer_steady_rate(const struct scenario_producer *producer); /* 0: it ends, or has no rate */
+const struct tree_node *fault_written(const struct scenario *scenario, guint entry);
+/* Whether the configuration excludes each kind of loss under the faults of this shape. */
+bool shape_excludes_loss(const struct world_shape *shape);
+
+/* ---- script.c ---- */
+
+enum { GAPS_MAX = 2 * EPISODE_FAILURES_MAX + 1 };
+
+struct script { /* an episode with its gaps cut. Gap i ends with moment i, and the last gap with the load */
+    const struct design *design;
+    const struct episode *episode;
+    guint gaps;
+    double moments_s[GAPS_MAX];
+    double real_s[GAPS_MAX]; /* INFINITY for the first and the last one */
+    double kept_s[GAPS_MAX];
+    guint earlier[NODES_MAX], earlier_count; /* sources that fail before the first gap */
+};
+
+/* `stretch` multiplies the usual length of the gaps between failures and repairs. */
+void script_begin(struct script *script, const struct design *design, const struct episode *episode, double stretch);
+double script_gap_end_s(const struct script *script, guint gap);
+double script_warm_up_s(const struct script *script);
+/* An ordinary scenario. Unless it is `whole`, it ends before the episode. The caller frees it. */
+struct tree_node *script_tree(const struct script *script, bool whole);
+
+/* ---- episode_run.c ---- */
+
+enum episode_flaw { /* why an episode permits no estimate */
+                    FLAW_NONE,
+                    FLAW_OUTAGE_STAYS,
+                    FLAW_REPLICA_STAYS_BEHIND,
+                    FLAW_GAPS_MATTER,
+                    FLAW_STOPPED,
+                    FLAW_VIOLATED,
+                    FLAW_BUG,
+                    FLAWS,
+};
+
+struct episode_cost {
+    double of[PERIOD_COSTS];
+    enum episode_flaw flaw;
+    bool promised; /* see shape_excludes_loss() */
+};
+
+/* `probes`: it also tries longer gaps where all seems quiet. `ret_script` is the last one that was simulated. After an
+ * interrupt, the cost means nothing. */
+struct episode_cost episode_run(const struct design *design, const struct episode *episode, bool probes,
+                                struct script *ret_script);
+
+/* ---- period.c ---- */
+
+struct pick {
+    guint stratum, number;
+};
+
+struct sample { /* the picks of a stratum */
+    struct stratum stratum;
+    struct cost_tally tallies[PERIOD_COSTS];
+    guint planned;
+    bool promised;
+    double worst[PERIOD_COSTS];
+    guint worst_number[PERIOD_COSTS];
+};
+
+struct period { /* the estimate for one configuration */
+    struct design design;
+    struct episode_pool *pool; /* only from period_open() until its examples are made */
+    struct sample *samples;    /* by stratum; the last one has the times without a failure */
+    guint sample_count;
+    GArray *picks; /* struct pick: all that are planned, in their order */
+    guint done;
+    enum episode_flaw flaw; /* of the last pick that is done */
+};
+
+/* Draws the pool, and plans at least so many picks. */
+void period_open(struct period *period, guint64 seed, guint picks);
+void period_clear(struct period *period);
+struct episode_cost period_run(const struct period *period, struct pick pick, struct episode *ret_episode,
+                               struct script *ret_script);
+void period_accept(struct period *period, const struct episode_cost *cost); /* of the next pick */
+/* Plans further picks, unless the expectations are decided and the downtime is precise enough. */
+void period_plan(struct period *period, double precision, guint limit);
+/* Only what the picks of `count` samples have shown. */
+struct total samples_total(const struct sample *samples, guint count, enum period_id cost);
+struct total period_total(const struct period *period, enum period_id row);
+guint period_hits(const struct period *period, enum period_id row);
+double period_loss_by_samples(const struct period *period); /* the upper bound of its chance without any promise */
+bool period_is_promised(const struct period *period);       /* in all strata */
+enum outcome_kind period_judge(const struct period *period, const struct scenario_expectation *expectation);
+/* False: it demands perfection, which no sample can show. */
+bool period_can_show(const struct scenario_expectation *expectation);
+enum outcome_kind period_outcome(const struct period *period);
+
+/* ---- period_json.c ---- */
+
+struct example_files {
+    GArray *files; /* struct result_file */
+    GPtrArray *recordings;
+    const char *prefix; /* of their names */
+};
+
+/* Writes the members of an entry of `estimates`, and adds its examples. */
+void period_json(struct json *json, const struct period *period, const struct example_files *examples);
+
+#endif

@@ -1,0 +1,232 @@
+/* Writes the estimate of one configuration into result.json, and its telling episodes as ordinary scenarios. */
+#include "commands/study/horizon/internal.h"
+
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/keys.h"
+#include "sim/scenario/yaml_tree.h"
+
+static const struct {
+    const char *key, *text;
+} flaws[FLAWS] = {
+    [FLAW_OUTAGE_STAYS] = {"outage_stays", "the service does not return although nothing is down"},
+    [FLAW_REPLICA_STAYS_BEHIND] = {"replica_stays_behind",
+                                   "a replica does not catch up after its repair, so failures add up over time"},
+    [FLAW_GAPS_MATTER] = {"gaps_matter", "an episode has another result when its quiet gaps are longer"},
+    [FLAW_STOPPED] = {"stopped", "an episode exceeds a limit of the simulator"},
+    [FLAW_VIOLATED] = {"violated", "a promised property broke in an episode"},
+    [FLAW_BUG] = {"bug", "an internal check of crashq failed in an episode"},
+};
+
+struct writing {
+    struct json *json;
+    const struct period *period;
+    const struct example_files *examples;
+};
+
+/* The journal has only costs, so the episode runs again for the lengths of its gaps. */
+static void example_json(const struct writing *writing, struct pick pick, const char *key)
+{
+    struct episode episode;
+    struct script script;
+    period_run(writing->period, pick, &episode, &script);
+    struct tree_node *tree = script_tree(&script, true);
+    char *file = g_strconcat(writing->examples->prefix, key, ".yaml", NULL);
+    g_autofree char *name = g_strdup_printf("%s, %s", writing->period->design.scenario->name, key);
+    g_autofree char *about =
+        g_strdup_printf("An episode of %.0f s from the first failure to the last repair, with its quiet gaps cut.%s",
+                        script.moments_s[script.gaps - 2],
+                        script.earlier_count > 0 ? " The faults in the warm-up only move leaders and clients." : "");
+    tree_put(tree, "name", tree_text(name, tree->at));
+    tree_put(tree, "description", tree_text(about, tree->at));
+    recordings_take(writing->examples->recordings, writing->period->design.scenario, tree);
+    json_string(writing->json, "example", file);
+    result_files_add(writing->examples->files, file, tree_yaml_short(tree));
+    tree_free(tree);
+}
+
+/* The worst episode of the stratum that adds most to one of these costs. Nothing if none has any. */
+static void worst_json(const struct writing *writing, guint first, guint count, enum period_id cost,
+                       enum period_id last_cost, const char *key)
+{
+    struct pick worst = {0};
+    double most = 0;
+    for (; cost <= last_cost; cost++) {
+        for (guint i = first; i < first + count; i++) {
+            const struct sample *sample = &writing->period->samples[i];
+            double part = samples_total(sample, 1, cost).value;
+            if (part > most)
+                worst = (struct pick){i, sample->worst_number[cost]};
+            most = fmax(most, part);
+        }
+    }
+    if (most > 0)
+        example_json(writing, worst, key);
+}
+
+static void total_open(struct json *json, enum period_id row, struct total total)
+{
+    json_open(json, period_rows[row].key, '{');
+    json_number(json, "value", total.value);
+    json_number(json, "low", total.low);
+    json_number(json, "high", total.high);
+}
+
+static void rows_json(const struct writing *writing)
+{
+    static const char *const examples[PERIOD_ROWS] = {[PERIOD_LONG_OUTAGE] = "long-outage",
+                                                      [PERIOD_LOST] = "lost",
+                                                      [PERIOD_DUPLICATED] = "duplicated",
+                                                      [PERIOD_FAILED] = "failed-publishes"};
+    const struct period *period = writing->period;
+    json_open(writing->json, "period", '{');
+    for (enum period_id row = 0; row < PERIOD_ROWS; row++) {
+        total_open(writing->json, row, period_total(period, row));
+        json_unsigned(writing->json, "hits", period_hits(period, row));
+        if (examples[row] != NULL)
+            worst_json(writing, 0, period->sample_count, row, row, examples[row]);
+        json_close(writing->json, '}');
+    }
+    json_close(writing->json, '}');
+}
+
+static void promise_json(struct json *json, const struct period *period)
+{
+    double all = 0, promised = 0;
+    for (guint i = 0; i + 1 < period->sample_count; i++) {
+        all += period->samples[i].stratum.episodes;
+        promised += period->samples[i].promised ? period->samples[i].stratum.episodes : 0;
+    }
+    json_open(json, "loss_promise", '{');
+    json_bool(json, "complete", period_is_promised(period));
+    json_number(json, "share", promised / all);
+    json_number(json, "chance_without", period_loss_by_samples(period));
+    json_close(json, '}');
+}
+
+static char *cause_key(const struct period *period, guint index)
+{
+    static const char *const depths[] = {"overlap", "majority-down", "all-down"};
+    const struct stratum *stratum = &period->samples[index].stratum;
+    if (index + 1 == period->sample_count)
+        return g_strdup("no-failure");
+    return stratum->overlaps ? g_strdup(depths[stratum->depth]) : g_strdup_printf("fault%u", stratum->entry + 1);
+}
+
+/* The user's name of an entry of `faults`, or else what it does. */
+static char *entry_words(const struct scenario *scenario, guint entry)
+{
+    const struct tree_node *written = fault_written(scenario, entry), *name = tree_get(written, "name");
+    const struct scenario_fault *fault = scenario->faults;
+    while (fault->entry != entry)
+        fault++;
+    const char *action = fault->kind->keys[0].name;
+    g_autofree char *usual = g_strdup_printf("%s%u", fault->renews ? "failures" : action, entry + 1);
+    if (!g_str_equal(name->text, usual))
+        return g_strdup(name->text);
+    if (!fault->renews)
+        return g_strconcat("regular ", action, NULL);
+    g_autofree char *of = tree_inline(tree_get(tree_get(written, "failures"), "of"));
+    if (fault->together)
+        return g_strdup_printf("common %s of %s", action, of);
+    return g_str_equal(of, "all") ? g_strconcat("single ", action, NULL) : g_strdup_printf("%s of %s", action, of);
+}
+
+static char *cause_words(const struct period *period, guint index)
+{
+    static const char *const depths[] = {"overlap, majority up", "overlap, majority down", "overlap, all down"};
+    const struct stratum *stratum = &period->samples[index].stratum;
+    if (index + 1 == period->sample_count)
+        return g_strdup("no failure");
+    return stratum->overlaps ? g_strdup(depths[stratum->depth]) : entry_words(period->design.scenario, stratum->entry);
+}
+
+/* Returns the number of its strata, which follow each other. */
+static guint cause_json(const struct writing *writing, guint first)
+{
+    const struct period *period = writing->period;
+    g_autofree char *key = cause_key(period, first), *name = cause_words(period, first);
+    double episodes = 0;
+    guint count = 0;
+    for (; first + count < period->sample_count; count++) {
+        g_autofree char *next = cause_key(period, first + count);
+        if (!g_str_equal(next, key))
+            break;
+        episodes += period->samples[first + count].stratum.episodes;
+    }
+    json_open(writing->json, NULL, '{');
+    json_string(writing->json, "key", key);
+    json_string(writing->json, "name", name);
+    json_number(writing->json, "episodes", first + count < period->sample_count ? episodes : NAN);
+    for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++) {
+        total_open(writing->json, row, samples_total(&period->samples[first], count, row));
+        json_close(writing->json, '}');
+    }
+    worst_json(writing, first, count, PERIOD_PUBLISH_DOWNTIME, PERIOD_DELIVERY_DOWNTIME, key);
+    json_close(writing->json, '}');
+    return count;
+}
+
+static void verdicts_json(struct json *json, const struct period *period)
+{
+    const struct scenario *scenario = period->design.scenario;
+    double target = NAN;
+    json_string(json, "verdict", outcome_rows[period_outcome(period)].verdict);
+    json_open(json, "expectations", '[');
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const struct scenario_expectation *expectation = &scenario->expectations[i];
+        enum period_id row = period_row_of(expectation->path, expectation->plain);
+        if (row == PERIOD_AVAILABILITY && expectation_accepts(expectation, 1))
+            target = expectation->low;
+        json_open(json, NULL, '{');
+        json_string(json, "text", expectation->text);
+        json_string(json, "row", period_rows[row].key);
+        json_string(json, "verdict", outcome_rows[period_judge(period, expectation)].verdict);
+        json_bool(json, "provable", period_can_show(expectation));
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    json_number(json, "target", target);
+}
+
+static void configuration_json(struct json *json, const struct scenario *scenario)
+{
+    g_autoptr(GString) name = g_string_new(scenario->varied_count > 0 ? scenario->variant : scenario_variant(scenario));
+    g_autofree char *evidence = evidence_text(scenario);
+    bool independent = scenario->node_count > 1;
+    json_open(json, "values", '{');
+    for (uint32_t i = 0; i < scenario->varied_count; i++) {
+        json_string(json, scenario->varied[i].path, scenario->varied[i].value);
+        g_string_append_printf(name, "%s%s", name->len > 0 ? ", " : "", scenario->varied[i].value);
+    }
+    json_close(json, '}');
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        independent &= !scenario->faults[i].together || scenario->faults[i].target.kind >= SELECT_PRODUCER;
+    json_string(json, "name", name->str);
+    json_string(json, "variant", scenario_variant(scenario));
+    json_string(json, "evidence", evidence);
+    json_number(json, "horizon", in_seconds(scenario->horizon_ns));
+    json_bool(json, "independent", independent);
+}
+
+void period_json(struct json *json, const struct period *period, const struct example_files *examples)
+{
+    const struct writing writing = {json, period, examples};
+    configuration_json(json, period->design.scenario);
+    json_unsigned(json, "episodes", period->done);
+    verdicts_json(json, period);
+    json_string(json, "no_figure", flaws[period->flaw].text);
+    if (period->flaw != FLAW_NONE) {
+        json_string(json, "flaw", flaws[period->flaw].key);
+        example_json(&writing, g_array_index(period->picks, struct pick, period->done - 1), "no-figure");
+        return;
+    }
+    rows_json(&writing);
+    promise_json(json, period);
+    json_open(json, "causes", '[');
+    for (guint first = 0; first < period->sample_count;)
+        first += cause_json(&writing, first);
+    json_close(json, ']');
+}

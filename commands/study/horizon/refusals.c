@@ -1,0 +1,168 @@
+/* Finds what an estimate cannot handle in a scenario with `horizon`, before anything is simulated. */
+#include "commands/study/horizon/internal.h"
+
+#include <math.h>
+
+#include "sim/scenario/load.h"
+
+#define ONE_IN_A_MILLION (UINT64_MAX - UINT64_MAX / 1000000)
+
+struct refusing {
+    const struct scenario *scenario;
+    struct problems *problems;
+    GHashTable *told;
+    bool refused;
+};
+
+/* A default has no place, so the key `horizon` stands for it. Variants and points share most of their problems. */
+G_GNUC_PRINTF(3, 4)
+static void refuse(struct refusing *refusing, const struct tree_node *node, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *message = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    refusing->refused = true;
+    if (node == NULL || node->at.line == 0)
+        node = tree_get(refusing->scenario->tree, "horizon");
+    if (g_hash_table_add(refusing->told, g_strdup(message)))
+        problem_add(refusing->problems, node->at, "%s", message);
+}
+
+static bool is_role(const struct scenario_selector *selector)
+{
+    return selector->kind > SELECT_NODES && selector->kind < SELECT_PRODUCER;
+}
+
+static bool coincides(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    for (const struct scenario_fault *other = scenario->faults; other < fault; other++)
+        if (other->recurring && other->at.kind == VARIATE_CONSTANT && fault->at.kind == VARIATE_CONSTANT &&
+            other->from_ns == fault->from_ns && other->at.a == fault->at.a)
+            return true;
+    return false;
+}
+
+static const char *fault_problem(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    if (!fault->renews && (!fault->recurring || fault->random != NULL))
+        return "must have a rate: use 'failures', or 'every' for maintenance";
+    if (fault->renews && fault->at.kind != VARIATE_EXPONENTIAL)
+        return "needs a constant failure rate: give 'mtbf' as a plain duration";
+    if (fault->until_ns < scenario->horizon_ns || fault->from_ns > (fault->renews ? 0 : variate_mean(&fault->at)))
+        return "must apply to the whole period: remove 'from' and 'until'";
+    if (fault->kind->disk == FAULT_DAMAGES_DISK)
+        return "leaves damage for a later episode: use 'failures' with 'wipe'";
+    if (!fault->ends && fault->kind->ends_with != NULL)
+        return "must end: add 'restart' or 'for'";
+    if (fault->length.kind == VARIATE_PARETO && fault->length.c_ppm <= 2000000)
+        return "needs repair times with a finite variance: raise the shape above 2, or use lognormal";
+    if ((fault->kind->in_turn || (fault->renews && !fault->together && fault->kind->scope == FAULT_OF_LINK)) &&
+        (is_role(&fault->target) || is_role(&fault->other)))
+        return "needs the names of its nodes, or 'all'";
+    return coincides(scenario, fault) ? "would always coincide with other maintenance: shift it with 'from'" : NULL;
+}
+
+static void faults_check(struct refusing *refusing)
+{
+    const struct scenario *scenario = refusing->scenario;
+    if (scenario->fault_count == 0)
+        refuse(refusing, NULL, "'horizon' needs failure rates: add 'faults: [{failures: {mtbf: 30d, mttr: 1h}}]'");
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct tree_node *written = fault_written(scenario, scenario->faults[i].entry);
+        const char *problem = fault_problem(scenario, &scenario->faults[i]);
+        if (problem != NULL)
+            refuse(refusing, written, "with 'horizon', the fault '%s' %s", tree_get(written, "name")->text, problem);
+    }
+}
+
+static void load_check(struct refusing *refusing)
+{
+    const struct scenario *scenario = refusing->scenario;
+    bool steady = false;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        bool goes_on = producer_steady_rate(producer) > 0;
+        steady |= goes_on && producer->queue < scenario->queue_count;
+        if (producer->arrivals > ARRIVALS_PERIODIC)
+            refuse(refusing, tree_entry(scenario->tree, "producers", i),
+                   "with 'horizon', the producer '%s' needs a fixed 'rate', such as 10/s", producer->name);
+        for (uint32_t queue = 0; goes_on && queue < scenario->queue_count; queue++)
+            if (scenario_producer_enters(producer, queue) && !queue_has_consumers(scenario, queue) &&
+                !scenario->queues[queue].rules.dead_letters)
+                refuse(refusing, tree_entry(scenario->tree, "queues", queue),
+                       "with 'horizon', the queue '%s' would grow for the whole period: add a consumer",
+                       scenario->queues[queue].name);
+    }
+    if (!steady)
+        refuse(refusing, tree_get(scenario->tree, "producers"),
+               "'horizon' needs a steady load: give a queue a producer with a 'rate' and without 'messages'");
+}
+
+static void expectations_check(struct refusing *refusing)
+{
+    for (uint32_t i = 0; i < refusing->scenario->expectation_count; i++) {
+        const struct scenario_expectation *expectation = &refusing->scenario->expectations[i];
+        if (expectation->list != EXPECT_VALUE || period_row_of(expectation->path, expectation->plain) == PERIOD_ROWS)
+            refuse(refusing, tree_get(refusing->scenario->tree, "expect"),
+                   "'%s' cannot be judged for a 'horizon': expect availability, lost, duplicated, messages.failed, "
+                   "outage.publish.total or outage.delivery.total",
+                   expectation->text);
+    }
+}
+
+static void design_check(struct refusing *refusing)
+{
+    struct design design = design_of(refusing->scenario);
+    double repair_s = 0;
+    if (failure_model_load(&design.model) > 1)
+        refuse(refusing, tree_get(refusing->scenario->tree, "faults"),
+               "these faults are too frequent for 'horizon', because the system is seldom healthy between them: "
+               "remove 'horizon', and measure a long 'duration' with --runs");
+    for (guint i = 0; i < design.model.source_count; i++)
+        repair_s = fmax(repair_s, in_seconds(variate_at(&design.model.sources[i].repair, ONE_IN_A_MILLION)));
+    for (guint i = 0; i < design.limits->len; i++) {
+        const struct backlog_limit *limit = &g_array_index(design.limits, struct backlog_limit, i);
+        if (limit->after_s < repair_s && limit->after_s * design.rate > OUTAGE_MESSAGES_MAX)
+            refuse(refusing, NULL,
+                   "with 'horizon', an outage can reach the limit '%s', but only after %.0f messages, and an episode "
+                   "has room for %d: scale the load and the limit down, or remove the limit",
+                   limit->key, limit->after_s * design.rate, OUTAGE_MESSAGES_MAX);
+    }
+    design_clear(&design);
+}
+
+static void scenario_check(const struct scenario *scenario, struct problems *problems, GHashTable *told)
+{
+    for (uint32_t i = 0; i < scenario->point_count; i++)
+        scenario_check(scenario->points[i], problems, told);
+    if (scenario->point_count > 0 || scenario->horizon_ns == 0)
+        return;
+    struct refusing refusing = {scenario, problems, told, false};
+    if (scenario_is_real(scenario))
+        refuse(&refusing, NULL,
+               "'horizon' needs the simulator: remove the real broker, and give it an example from the result");
+    faults_check(&refusing);
+    load_check(&refusing);
+    expectations_check(&refusing);
+    if (!refusing.refused)
+        design_check(&refusing);
+}
+
+GPtrArray *horizon_problems(const GPtrArray *scenarios, const char *const *sets)
+{
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct problems problems;
+    problems_init(&problems, ((const struct scenario *)scenarios->pdata[0])->file);
+    problems.sets = sets;
+    for (guint i = 0; i < scenarios->len; i++)
+        scenario_check(scenarios->pdata[i], &problems, told);
+    GPtrArray *list = problems_list(&problems);
+    problems_clear(&problems);
+    return list;
+}
+
+bool horizon_is_asked(const struct scenario *scenario)
+{
+    return (scenario->point_count > 0 ? scenario->points[0] : scenario)->horizon_ns > 0;
+}
