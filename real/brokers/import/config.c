@@ -245,15 +245,6 @@ static const struct config_row rows[] = {
     {"disk_free_limit.relative", relative_limit_note, .path = "disk-free-limit"},
 };
 
-/* Access, logs, monitoring and peer discovery. */
-static bool is_without_effect(const char *key)
-{
-    return g_regex_match_simple("^(listeners|num_acceptors|ssl_|auth_|log\\.|management|prometheus|collect_statistics|"
-                                "default_(user|pass|vhost|permissions)|loopback_users|anonymous_login|password_|"
-                                "credential_|(load_)?definitions|cluster_(name|tags|formation)|node_tags|product|motd)",
-                                key, 0, 0);
-}
-
 static void line_apply(struct line *line)
 {
     struct nearest nearest = {.text = line->key};
@@ -267,10 +258,9 @@ static void line_apply(struct line *line)
     if (nearest.best != NULL && strchr(nearest.best, '*') == NULL)
         problem_add(line->problems, (struct place){.line = line->value->at.line, .column = 1},
                     "unknown setting '%s', did you mean '%s'?", line->key, nearest.best);
-    else if (!text_matches(line->key, "^[a-z_]{1,40}(\\.|$)") || line->value->text[0] == '=')
-        notes_add(line->notes, line->value->at, "not simulated", "setting", "...", NULL); /* it can be a password */
-    else if (!is_without_effect(line->key))
-        line_note(line, "not simulated");
+    else
+        key_note(line->import, key_rule_find(line->import, keys_of_rabbitmq_conf, line->key, line->value), "setting",
+                 line->key, line->value->at);
 }
 
 void config_text_add(struct import *import, const struct tree_node *text)

@@ -267,11 +267,13 @@ static void nodes_find(struct import *import)
 static struct imported *import_run(const struct import_request *request, bool converts, GPtrArray **ret_problems)
 {
     struct imported *imported = g_new0(struct imported, 1);
+    g_autoptr(GHashTable) patterns = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_regex_unref);
     struct import import = {.defaults = {.queue_type = "classic", .quorum_size = REPLICAS_USUAL},
                             .served_hosts = request->hosts,
                             .request = request,
                             .notes = notes_new(),
                             .gaps = notes_new(),
+                            .patterns = patterns,
                             .root = tree_collection(TREE_MAP, NOWHERE)};
     struct tree_node **const trees[] = {&import.cluster,
                                         &import.queues,

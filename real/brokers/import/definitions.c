@@ -31,6 +31,7 @@ void definitions_join(struct import *import, const struct tree_node *export)
     const char *version = text_of(export, "rabbitmq_version", text_of(export, "rabbit_version", ""));
     if (import->broker == BROKER_RABBITMQ)
         import_version_put(import, version, export->at);
+    keys_note(import, keys_of_definitions, "field", export);
     import->has_export = true;
 }
 

@@ -47,8 +47,9 @@ struct import {
     const GPtrArray *documents; /* struct document: the files, while they are read */
     struct problems problems;
     struct notes *notes;
-    struct notes *gaps; /* notes that also go to `unread` */
-    GPtrArray *unread;  /* see struct imported */
+    struct notes *gaps;   /* notes that also go to `unread` */
+    GPtrArray *unread;    /* see struct imported */
+    GHashTable *patterns; /* of a key_rule -> GRegex */
     enum import_broker broker;
 
     /* The readers fill these. */

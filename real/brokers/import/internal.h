@@ -8,6 +8,29 @@
 #include "real/brokers/import/importing.h"
 #include "sim/scenario/tree.h"
 
+/* ---- skipped.c, known_keys.c: name the settings that are not imported ---- */
+
+/* The first rule of a table that matches decides, also for all keys in a block. */
+struct key_rule {
+    const char *paths;  /* a regular expression for the keys with a slash between them; NULL in the last rule */
+    const char *values; /* NULL, or one that the value must match as a text */
+    const char *reason; /* of the note; NULL: there is none */
+    bool harmless;      /* otherwise the setting is unread */
+    bool secret;        /* the key can be a stray line with a password */
+};
+
+extern const struct key_rule keys_of_definitions[], keys_of_rabbitmq_conf[], keys_of_kafka_node[],
+    keys_of_kafka_topic[], keys_of_kafka_describe[], keys_of_nats_stream[], keys_of_nats_conf[], keys_of_spring[],
+    keys_of_service[], keys_of_environment[], keys_of_command[], keys_of_resource[], keys_of_operator[],
+    keys_of_strimzi[], keys_of_rabbitmq_chart[], keys_of_lavinmq_chart[], keys_of_nats_chart[], keys_of_kafka_chart[];
+
+const struct key_rule *key_rule_find(struct import *import, const struct key_rule *rule, const char *path,
+                                     const struct tree_node *value);
+/* Adds the note of a rule, if it has one. `kind` is "setting" or the like. */
+void key_note(struct import *import, const struct key_rule *rule, const char *kind, const char *path, struct place at);
+/* Does both for all values in a mapping, which can be NULL. */
+void keys_note(struct import *import, const struct key_rule *rules, const char *kind, const struct tree_node *map);
+
 /* ---- definitions.c: merges RabbitMQ's exported definitions ---- */
 
 /* Adds a copy of an export, with its version. */
@@ -149,7 +172,8 @@ void nats_convert(struct import *import);
 
 /* ---- nats_tree.c: parses NATS configuration ---- */
 
-/* The configuration of a server, with the files that it includes. NULL after a problem. The caller frees it. */
+/* The configuration of a server, with the files that it includes. NULL after a problem. The caller frees it.
+ * `variables` of the deployment gets LINE:KEY for each key that is used as a variable. */
 struct tree_node *nats_tree_read(struct import *import, const struct document *document);
 /* Whether `document` has an include with the name of `other`. */
 bool nats_includes(const struct document *document, const struct document *other);
@@ -160,6 +184,10 @@ bool nats_includes(const struct document *document, const struct document *other
 #define SPRING_ACCESS                                                                                                  \
     "bootstrap|\\.(host|port|addresses|username|virtualhost|admin|ssl|sasl|jaas|security|json|schema)\\b|password|"    \
     "serializer|(client|group)\\.?id$|compression|observation|defaulttopic|^(logging|management)\\."
+/* Properties that decide about losses. */
+#define SPRING_DECIDING                                                                                                \
+    "acks$|retries$|idempotence|autocommit$|auto\\.commit$|offset\\.?reset|confirm|ack(nowledge)?mode|transaction|"    \
+    "requeuerejected$|listener\\.\\w+\\.retry\\.enabled$"
 
 enum spring_source { SPRING_WRITTEN, SPRING_DEFAULT /* of a placeholder */, SPRING_UNKNOWN };
 
@@ -195,6 +223,7 @@ struct resource_table {
     /* The cluster to which another resource belongs. Sets the namespace if it is not that of the resource. */
     const char *(*cluster_of)(const struct tree_node *resource, const char **space);
     const struct resource_row *rows; /* ends with a NULL kind */
+    const struct key_rule *keys;
 };
 
 /* Whether the file has a resource with a `read`. */

@@ -12,22 +12,6 @@
 #include "real/brokers/import/internal.h"
 #include "sim/scenario/value.h"
 
-#define TOPIC_KEYS                                                                                                     \
-    "min\\.insync\\.replicas|unclean\\.leader\\.election\\.enable|retention\\.(ms|bytes)|cleanup\\.policy|"            \
-    "flush\\.(messages|ms)|segment\\.(ms|bytes)"
-/* Access, threads, buffers, monitoring, and the variables of images. */
-#define WITHOUT_EFFECT                                                                                                 \
-    "listener|^(ssl|sasl|security|authorizer|super|allow|principal|num\\..*threads|socket|zookeeper|metric|jmx|log4j|" \
-    "confluent|ldap|kraft|client|inter\\.broker|advertised|tools|enable\\.kraft|cluster\\.id|(node|broker)\\.id|port$" \
-    "|host)|"                                                                                                          \
-    "^(process\\.roles|controller\\.(quorum\\.(voters|bootstrap)|user|password)|(metadata\\.)?log\\.dir)|opts$|"       \
-    "compression|segment\\.delete|format\\.version|topics?\\.enable$"
-/* With these, Kafka keeps or confirms less than the scenario. A full index or jitter ends a segment early. */
-#define CAN_HIDE_LOSS                                                                                                  \
-    "^offsets\\.retention\\.minutes=|local\\.retention\\.\\w+=(?!-2)|placement\\.constraints=.|jitter\\.\\w+=[1-9]|"   \
-    "(?i)^controlled\\.shutdown\\.enable=false|^offsets\\.commit\\.required\\.acks=[01]|"                              \
-    "(segment\\.index|index\\.size\\.max)\\.bytes=[0-9]{1,6}$"
-
 struct topic {
     struct import *import;
     const char *name; /* in the scenario */
@@ -80,22 +64,6 @@ static void amount_put(const struct topic *topic, struct tree_node *map, enum ke
 {
     import_amount_put(topic->import, map, key_find(place, key),
                       (struct amount){value, "topic", topic->name, topic->given->at});
-}
-
-/* A stray line of a properties file is a key, too, and it can be a password. */
-static void others_note(struct import *import, const struct tree_node *map, const char *known)
-{
-    for (guint i = 0; item_at(map, i) != NULL; i += 2) {
-        const struct tree_node *key = item_at(map, i);
-        if (text_matches(key->text, known))
-            continue;
-        bool is_name = text_matches(key->text, "\\A[a-z]+(\\.[a-z][a-z0-9_]*)+\\z");
-        g_autofree char *line = g_strconcat(key->text, "=", text_at(item_at(map, i + 1), "", "?"), NULL);
-        bool can_lose = text_matches(line, CAN_HIDE_LOSS);
-        if (can_lose || !text_matches(key->text, WITHOUT_EFFECT))
-            notes_add(can_lose ? import->gaps : import->notes, key->at, "not simulated", "setting",
-                      is_name ? key->text : "...", NULL);
-    }
 }
 
 /* ---- topics ---- */
@@ -164,15 +132,17 @@ static void retention_put(const struct topic *topic)
     gint64 time_ms = retention_ms(topic), bytes = setting_of(topic, "retention.bytes", "log.retention.bytes", -1);
     if (strstr(policy, "compact") != NULL)
         notes_add(topic->import->gaps, topic->given->at, "compaction is not simulated", "topic", topic->name, NULL);
-    if (strstr(policy, "delete") == NULL)
-        return;
-    if (time_ms >= 0 && time_ms < DURATION_MAX_NS / NS_PER_MS)
-        amount_put(topic, collection_in(topic->queue, "retention", TREE_MAP), IN_RETENTION, "time",
-                   (guint64)time_ms * NS_PER_MS);
-    if (bytes >= 0)
-        amount_put(topic, collection_in(topic->queue, "retention", TREE_MAP), IN_RETENTION, "size", (guint64)bytes);
-    if (has_any(topic->queue, "retention"))
-        segments_put(topic, tree_get(topic->queue, "retention"));
+    struct tree_node *retention = collection_in(topic->queue, "retention", TREE_MAP);
+    bool deletes = strstr(policy, "delete") != NULL;
+    bool by_time = deletes && time_ms >= 0 && time_ms < DURATION_MAX_NS / NS_PER_MS, by_size = deletes && bytes >= 0;
+    if (by_time)
+        amount_put(topic, retention, IN_RETENTION, "time", (guint64)time_ms * NS_PER_MS);
+    else
+        put_text(retention, "time", "unlimited"); /* the profile has a limit */
+    if (by_size)
+        amount_put(topic, retention, IN_RETENTION, "size", (guint64)bytes);
+    if (by_time || by_size)
+        segments_put(topic, retention);
 }
 
 static void flush_put(const struct topic *topic)
@@ -200,7 +170,7 @@ static void topic_put(struct import *import, const struct tree_node *given, cons
     flush_put(&topic);
     if (has_any(given, "config") && map_at(given, "config") == NULL)
         problem_add(&import->problems, node_at(given, "config")->at, "'config' needs keys and values");
-    others_note(import, map_at(given, "config"), "^(" TOPIC_KEYS ")$");
+    keys_note(import, keys_of_kafka_topic, "setting", map_at(given, "config"));
     example_pair_add(import, name);
     tree_put(import->queues, name, topic.queue);
 }
@@ -339,7 +309,6 @@ void kafka_convert(struct import *import)
     session_put(import);
     controllers_put(import);
     offsets_put(import);
-    others_note(import, import->settings, KAFKA_BROKER_KEYS);
     if (!has_any(import->deployment, "spring"))
         problem_note(
             &import->problems, NOWHERE, true,

@@ -50,6 +50,7 @@ void kafka_settings_add(struct import *import, const struct tree_node *settings,
     if (!text_matches(roles, ROLES))
         problem_add(&import->problems, tree_get(settings, "process.roles")->at,
                     "'process.roles' must be broker, controller or broker,controller");
+    keys_note(import, keys_of_kafka_node, "setting", settings);
     if (!kafka_only_controls(settings))
         role_add(import, import->settings, settings, "broker", peers);
     if (strstr(roles, "broker") == NULL || strstr(roles, "controller") != NULL)
@@ -185,6 +186,9 @@ struct tree_node *kafka_variables_read(struct import *import, const char *name, 
             variable_put(settings, image, variables, parts[1], value);
         } else if (text_matches(variable, DECIDING_VARIABLES)) {
             notes_add(import->notes, value->at, "warning: this image ignores it", "variable", variable, NULL);
+        } else {
+            key_note(import, key_rule_find(import, keys_of_environment, variable, value), "variable", variable,
+                     value->at);
         }
     }
     const char *usual = image->directory;

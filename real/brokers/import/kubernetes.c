@@ -95,6 +95,8 @@ void resources_read(struct import *import, const struct document *document, cons
             notes_add(import->notes, resource->at, "not imported", "kind", kind, NULL);
         } else if (cluster_accepts(import, resource, table)) {
             row->read(import, resource);
+            keys_note(import, keys_of_resource, "field", resource);
+            keys_note(import, table->keys, "field", map_at(resource, "spec"));
             if (is_refused_by_operator(resource))
                 notes_add(import->gaps, resource->at,
                           "the operator reports that it is not ready, so the broker may differ", "resource", name,

@@ -7,13 +7,6 @@
 
 enum { REPLICAS_MAX = 5 };
 
-#define STREAM_KEYS                                                                                                    \
-    "^(name|description|subjects|retention|storage|num_replicas|max_msgs|max_bytes|max_age|discard|metadata|"          \
-    "max_consumers|compression|allow_direct|mirror_direct|deny_delete|deny_purge|first_seq)$"
-#define CONSUMER_KEYS                                                                                                  \
-    "^(name|durable_name|stream_name|description|metadata|ack_policy|ack_wait|max_deliver|max_ack_pending|backoff|"    \
-    "deliver_subject|deliver_group|max_waiting|sample_freq|idle_heartbeat|flow_control|num_replicas)$"
-
 struct stream {
     struct import *import;
     const char *name; /* in the scenario */
@@ -43,19 +36,17 @@ static bool limit_put(const struct stream *stream, const struct tree_node *confi
     return limit > 0;
 }
 
-static void others_note(const struct stream *stream, const struct tree_node *config, const char *known)
+static void others_note(const struct stream *stream, const struct tree_node *config)
 {
     for (guint i = 0; i < config->items->len; i += 2) {
         const struct tree_node *key = item_at(config, i), *value = item_at(config, i + 1);
-        if (is_unset(value) || text_matches(key->text, known) ||
-            text_matches(text_at(value, "", "?"), "\\A((0|-1)(\\.0)?|all|instant|default|)\\z"))
+        g_autofree char *path = g_strconcat(config == stream->config ? "stream/" : "consumer/", key->text, NULL);
+        const struct key_rule *rule = key_rule_find(stream->import, keys_of_nats_stream, path, value);
+        if (is_unset(value) || rule->reason == NULL)
             continue;
-        g_autofree char *shown = problem_shown(key->text), *reason = g_strdup_printf("'%s' is not simulated", shown);
-        bool can_lose = text_matches(key->text, "^(max_msgs_per_subject|mirror|sources|no_ack|persist_mode|mem_storage|"
-                                                "inactive_threshold|deliver_policy|allow_msg_ttl|allow_rollup_hdrs|"
-                                                "sealed|pause_until|consumer_limits|headers_only)$");
-        notes_add(can_lose ? stream->import->gaps : stream->import->notes, key->at, reason, "stream", stream->name,
-                  NULL);
+        g_autofree char *shown = problem_shown(key->text), *reason = g_strdup_printf("'%s' %s", shown, rule->reason);
+        notes_add(rule->harmless ? stream->import->notes : stream->import->gaps, key->at, reason, "stream",
+                  stream->name, NULL);
     }
 }
 
@@ -125,7 +116,7 @@ static void consumer_put(const struct stream *stream, const struct tree_node *co
         notes_add(import->gaps, config->at,
                   "an acknowledgement also covers all earlier messages, which is not simulated", "stream", stream->name,
                   NULL);
-    others_note(stream, config, CONSUMER_KEYS);
+    others_note(stream, config);
 }
 
 /* ConsumerConfig.replicas(): 0 stands for those of the stream, or for one if the consumer is ephemeral. */
@@ -137,6 +128,8 @@ static void consumer_replicas_note(const struct stream *stream, const struct tre
     if (replicas == 0 && *text_at(config, "durable_name", "") == '\0' &&
         g_str_equal(text_at(stream->config, "retention", "limits"), "limits"))
         replicas = 1;
+    if (stream->config->at.line > 0 && replicas > MAX(import_number(import, stream->config, "num_replicas", 1), 1))
+        notes_add(import->gaps, config->at, "NATS refuses more replicas than its stream has", "consumer", name, NULL);
     gint64 of_stream = import_number(import, stream->queue, "replicas", 1);
     if (replicas < 1 || replicas >= MAX(of_stream, REPLICAS_USUAL))
         return;
@@ -205,6 +198,11 @@ static void servers_note(struct import *import)
         import_unread(import, node_at(import->settings, "jetstream")->at, WITHOUT_JETSTREAM);
     else if (store != NULL && is_temporary(store->text) && !has_any(import->deployment, "contained"))
         import_unread(import, store->at, IN_TEMPORARY ": set 'store_dir'");
+    const struct tree_node *missing = map_at(import->deployment, "missing");
+    for (guint i = 0; !has_any(import->settings, "jetstream") && item_at(missing, i) != NULL; i += 2)
+        notes_add(import->gaps, item_at(missing, i)->at,
+                  "a cluster with JetStream does not start without it, so add it to the file", "setting",
+                  item_at(missing, i)->text, NULL);
     for (guint i = 0; import->nodes_seen > 0 && i < list_length(import->root, "streams"); i++) {
         gint64 replicas = import_number(import, item_at(list_at(import->root, "streams"), i), "num_replicas", 1);
         import->nodes_seen = (uint32_t)MAX(import->nodes_seen, MIN(replicas, REPLICAS_MAX));
@@ -224,7 +222,7 @@ static struct imported_queue stream_put(struct import *import, const struct tree
     replicas_put(&stream);
     storage_put(&stream);
     limits_put(&stream);
-    others_note(&stream, config, STREAM_KEYS);
+    others_note(&stream, config);
     consumers_put(&stream, example_pair_add(import, name), used);
     tree_put(import->queues, name, stream.queue);
     return origin;

@@ -121,6 +121,14 @@ static char *digits_new(const char *word)
     return g_strdup_printf("%s%" G_GUINT64_FORMAT, number < 0 ? "-" : "", size);
 }
 
+/* After a sign or a point, the server expects the rest of a number, an address or a date. */
+static bool is_broken_number(const char *word)
+{
+    char mark = word[strspn(word, G_CSET_DIGITS)];
+    return (mark == '.' || mark == '-') &&
+           !text_matches(word, "\\A(-?\\d+(\\.\\d+(\\.[\\d.:-]*)?)?|-\\d+(?i:[kmgtpe]).*|\\d{4}-[\\dT:-]+Z)\\z");
+}
+
 static void copies_count(struct parser *parser, const struct tree_node *node, guint depth)
 {
     if (++parser->reading->copies > COPIES_MAX || depth > DEPTH_MAX)
@@ -137,11 +145,18 @@ static struct tree_node *word_new(struct parser *parser, const struct scope *sco
     g_autofree char *word = text_new(parser, SPACES ";,]}"), *digits = quoted ? NULL : digits_new(word);
     if (!quoted && *word == '\0')
         refuse(parser, "expected a value");
+    if (!quoted && digits == NULL && is_broken_number(word))
+        import_unread(
+            parser->reading->import, at,
+            "NATS does not start with a text that begins like a number, such as 1.5s or ./data: put it in quotes");
     for (; !quoted && *word == '$' && scope != NULL; scope = scope->outer) {
         const struct tree_node *value = tree_get(scope->map, word + 1);
-        if (value != NULL)
-            copies_count(parser, value, depth);
-        if (value != NULL && !parser->reading->failed)
+        if (value == NULL)
+            continue;
+        g_autofree char *variable = g_strdup_printf("%u:%s", value->at.line, word + 1);
+        put_text(collection_in(parser->reading->import->deployment, "variables", TREE_MAP), variable, "true");
+        copies_count(parser, value, depth);
+        if (!parser->reading->failed)
             return tree_copy(value);
     }
     struct tree_node *node = tree_text(digits != NULL ? digits : word, at);

@@ -36,7 +36,7 @@ static struct tree_node *environment_new(struct import *import, const struct tre
         const char *written =
             given->kind == TREE_MAP ? text_at(item_at(given, i + 1), "", "") : text + length + (text[length] == '=');
         g_autofree char *value = compose_interpolated(written);
-        if (!text_matches(name, "\\A[A-Z][A-Z0-9_]*\\z"))
+        if (!text_matches(name, "\\A([A-Z][A-Z0-9_]*|[A-Za-z]+[_.][\\w.]+)\\z"))
             continue;
         if (*value != '\0')
             put_text_at(variables, name, value, item->at);
@@ -99,15 +99,11 @@ static unsigned compose_recognize(const struct document *document)
 
 /* ---- the nodes of each broker ---- */
 
-static void variables_note(struct import *import, const struct tree_node *variables)
+static void options_note(struct import *import, const struct tree_node *service, const char *command)
 {
-    for (guint i = 0; i < variables->items->len; i += 2) {
-        const char *name = item_at(variables, i)->text;
-        if (text_matches(
-                name, "^RABBITMQ_.*(ERL_ARGS|WATERMARK|DISK_FREE|PARTITION|HEARTBEAT|TICKTIME|QUEUE|TIMEOUT|"
-                      "DEFINITIONS|(QUORUM|STREAM)_DIR)|^LAVINMQ_.*(SYNC|TIMEOUT|HEARTBEAT)|^NATS_.*(ARGS|JETSTREAM)"))
-            notes_add(import->gaps, item_at(variables, i)->at, "not read", "variable", name, NULL);
-    }
+    g_auto(GStrv) parts = g_regex_split_simple("\\s--?([a-zA-Z][a-zA-Z_-]*)(?=[\\s=]|\\z)", command, G_REGEX_RAW, 0);
+    for (char **part = parts; part[0] != NULL && part[1] != NULL; part += 2)
+        key_note(import, key_rule_find(import, keys_of_command, part[1], service), "option", part[1], service->at);
 }
 
 /* The options of a server win over its file. Returns the directory of its streams, which the caller frees. */
@@ -126,6 +122,12 @@ static char *nats_command_read(struct import *import, const char *name, const st
         tree_remove(import->settings, "jetstream");
     else if (!reads_file)
         notes_add(import->gaps, service->at, WITHOUT_JETSTREAM, "service", name, NULL);
+    static const char *const options[][2] = {{" --?(n|name|server_name)[ =]", "server_name"},
+                                             {" --?cluster_name[ =]", "cluster.name"},
+                                             {" --?routes[ =]", "cluster.routes"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(options); i++)
+        if (text_matches(command, options[i][0]))
+            tree_remove(collection_in(import->deployment, "missing", TREE_MAP), options[i][1]);
     if (store[0] != NULL && store[1] != NULL)
         return g_strdup(store[1]);
     return g_strdup(reads_file ? text_of(import->deployment, "stores", NULL) : "/tmp/nats");
@@ -167,7 +169,6 @@ static const char *lavinmq_directory(const struct import *import, const char *co
 static bool node_read(struct import *import, const char *name, const struct tree_node *service,
                       const struct tree_node *declared)
 {
-    static const char *const others[] = {"env_file", "extends", "build", "profiles", "volumes_from"};
     struct tree_node *variables = environment_new(import, service), *settings = NULL;
     g_autofree char *image = compose_interpolated(text_at(service, "image", "")), *command = command_new(service),
                     *own = NULL;
@@ -193,12 +194,12 @@ static bool node_read(struct import *import, const char *name, const struct tree
     if (text_matches(command, "--override|--ram\\b|\\.properties|kafka-(topics|configs)|rabbitmqadmin|set_\\w*policy|"
                               "import_definitions"))
         notes_add(import->gaps, service->at, UNREAD_COMMAND, "service", name, NULL);
-    for (size_t i = 0; i < G_N_ELEMENTS(others); i++)
-        if (has_any(service, others[i]))
-            notes_add(import->gaps, service->at, "a node depends on files or options that are not read", "field",
-                      others[i], NULL);
+    keys_note(import, keys_of_service, "field", service);
     mounts_note(import, &(struct container){name, image, directories, service, declared});
-    variables_note(import, variables);
+    if (import->broker != BROKER_KAFKA)
+        keys_note(import, keys_of_environment, "variable", variables);
+    if (import->broker == BROKER_NATS || import->broker == BROKER_LAVINMQ)
+        options_note(import, service, command);
     bool only_controls = kafka_only_controls(settings);
     tree_free(settings);
     tree_free(variables);

@@ -18,6 +18,7 @@ struct chart {
     const char *name;  /* its key in a larger chart */
     const char *signs; /* paths that only its values have */
     void (*read)(struct import *import, const struct tree_node *values);
+    const struct key_rule *keys;
 };
 
 /* The node at the first of these paths that has one. */
@@ -62,17 +63,6 @@ static void nodes_read(struct import *import, const struct tree_node *values, co
             import_unread(import, values->at, "%s", note);
         else
             problem_note(&import->problems, values->at, true, "%s", note);
-    }
-}
-
-static void fields_note(struct import *import, const struct tree_node *values, const char *paths)
-{
-    g_auto(GStrv) each = g_strsplit(paths, "|", -1);
-    for (char **path = each; *path != NULL; path++) {
-        const struct tree_node *value = node_at(values, *path);
-        if (value != NULL &&
-            (value->kind == TREE_TEXT ? text_matches(value->text, "^\\s*[^\\s#%]") : value->items->len > 0))
-            notes_add(import->gaps, value->at, "not read", "value", *path, NULL);
     }
 }
 
@@ -162,9 +152,6 @@ static void rabbitmq_read(struct import *import, const struct tree_node *values)
     if (import_flag(import, values, "memoryHighWatermark.enabled", false))
         notes_add(import->notes, values->at, "write the limit with --set cluster.memory=SIZE", "value",
                   "memoryHighWatermark", NULL);
-    fields_note(import, values,
-                "advancedConfiguration|advancedConfig|configurationExistingSecret|extraConfigurationExistingSecret|"
-                "advancedConfigurationExistingSecret|definitions.queues|definitions.policies|customConfig|initScripts");
     volumes_note(import, values, "persistence.enabled|persistentVolume.enabled");
     places_note(import, values, "persistence.mountPath",
                 "\\A(/bitnami/rabbitmq|/opt/bitnami/rabbitmq/.rabbitmq)/mnesia/?\\z");
@@ -173,7 +160,6 @@ static void rabbitmq_read(struct import *import, const struct tree_node *values)
 static void lavinmq_read(struct import *import, const struct tree_node *values)
 {
     nodes_read(import, values, REPLICAS, 1);
-    fields_note(import, values, "config");
     volumes_note(import, values, "persistence.enabled");
 }
 
@@ -198,8 +184,6 @@ static void nats_read(struct import *import, const struct tree_node *values)
     if (jetstream == NULL || !import_flag(import, values, jetstream, false))
         notes_add(import->gaps, values->at, WITHOUT_JETSTREAM, "value", jetstream != NULL ? jetstream : "jetstream",
                   NULL);
-    fields_note(import, values,
-                "config.merge|config.patch|config.jetstream.merge|config.jetstream.patch|configuration");
     volumes_note(import, values,
                  "config.jetstream.fileStore.enabled|config.jetstream.fileStore.pvc.enabled|"
                  "nats.jetstream.fileStorage.enabled|persistence.enabled");
@@ -295,12 +279,9 @@ static void kafka_read(struct import *import, const struct tree_node *values)
         kafka_pods_read(import, values, "broker.", "broker");
     if (import_flag(import, values, "provisioning.enabled", false))
         provisioning_read(import, map_at(values, "provisioning"));
-    else
-        fields_note(import, values, "provisioning.topics");
-    fields_note(
-        import, values,
-        "existingConfigmap|secretConfig|existingSecretConfig|topics|envOverrides|controller.existingConfigmap|"
-        "broker.existingConfigmap|controller.extraEnvVars|broker.extraEnvVars|provisioning.extraProvisioningCommands");
+    else if (item_at(list_at(values, "provisioning.topics"), 0) != NULL)
+        notes_add(import->gaps, node_at(values, "provisioning.topics")->at, "not read", "value", "provisioning.topics",
+                  NULL);
     places_note(import, values, "logsDirs", ON_KAFKA_VOLUME);
     places_note(import, values, "persistence.mountPath", "\\A/bitnami/kafka/?\\z");
     volumes_note(import, values, "persistence.enabled|controller.persistence.enabled|broker.persistence.enabled");
@@ -314,13 +295,14 @@ static const struct chart charts[] = {
      "rebalance|"
      "clustering.addressType|extraPlugins|communityPlugins|loadDefinition|memoryHighWatermark|rabbitmqErlangCookie|"
      "rabbitmqUsername|rabbitmq.erlangCookie|service.managerPortEnabled",
-     rabbitmq_read},
-    {BROKER_LAVINMQ, "lavinmq", "lavinmqVersion", lavinmq_read},
-    {BROKER_NATS, "nats", "config.jetstream|natsBox|natsbox|nats.jetstream|config.leafnodes", nats_read},
+     rabbitmq_read, keys_of_rabbitmq_chart},
+    {BROKER_LAVINMQ, "lavinmq", "lavinmqVersion", lavinmq_read, keys_of_lavinmq_chart},
+    {BROKER_NATS, "nats", "config.jetstream|natsBox|natsbox|nats.jetstream|config.leafnodes", nats_read,
+     keys_of_nats_chart},
     {BROKER_KAFKA, "kafka",
      "kraft|controller.controllerOnly|provisioning.topics|listeners.client|listeners.interbroker|sasl.client|"
      "offsetsTopicReplicationFactor|defaultReplicationFactor|auth.clientProtocol",
-     kafka_read},
+     kafka_read, keys_of_kafka_chart},
 };
 
 /* NULL: the file has no values of this chart. The settings of a client also lie under the name of its broker. */
@@ -405,7 +387,7 @@ static void helm_read(struct import *import, const struct document *document)
     own_keys_refuse(import, values, "", has_any(import->deployment, "chart"));
     struct tree_node *own = chart_values_new(import, values);
     chart->read(import, own);
-    fields_note(import, own, "extraEnvVars|extraEnvVarsCM|extraEnvVarsSecret|command|args");
+    keys_note(import, chart->keys, "value", own);
     tree_free(own);
 }
 

@@ -129,8 +129,10 @@ static void line_read(struct listing *listing, const char *line, struct place at
     } else if (!text_matches(name, "\\A[\\w.-]+\\z")) {
         problem_add(&listing->import->problems, at, "the name of a topic has only letters, digits, '.', '_' and '-'");
     } else if (has_any(fields, "partition")) {
+        keys_note(listing->import, keys_of_kafka_describe, "field", fields);
         partition_read(listing, kafka_topic(listing->import, name, at), fields);
     } else {
+        keys_note(listing->import, keys_of_kafka_describe, "field", fields);
         topic_read(listing, kafka_topic(listing->import, name, at), fields);
         g_free(listing->name);
         listing->name = g_strdup(name);
@@ -144,7 +146,7 @@ static void describe_read(struct import *import, const struct document *document
     g_autoptr(GHashTable) described = g_hash_table_new(NULL, NULL);
     g_autoptr(GRegex) field = g_regex_new(
         "(?:^|\\s)(Topic|TopicId|PartitionCount|ReplicationFactor|Configs|MarkedForDeletion|Partition|Leader|"
-        "(?:Adding |Removing )?Replicas|Isr|Elr|LastKnownElr|Offline|Observers|LeaderEpoch):",
+        "(?:Adding |Removing )?Replicas|Isr|Elr|LastKnownElr|Offline|Observers|LeaderEpoch|(?<=\\t)[a-z]+):",
         G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL);
     g_autoptr(GRegex) comma = g_regex_new(",\\s*(?=[a-z][\\w.]*=)", G_REGEX_RAW, 0, NULL);
     struct listing listing = {import, brokers, described, field, comma, .strays = 0};

@@ -104,6 +104,9 @@ static void jetstream_read(struct import *import, const struct tree_node *root, 
                                             {"max_mem", "max_memory_store|max_mem_store|max_mem"}};
     const struct tree_node *jetstream = known_of(import, root, "jetstream");
     const struct tree_node *store = known_of(import, jetstream, "store_dir|storedir|store");
+    if (store != NULL && member_of(root, "store_dir|storedir") != NULL)
+        import_unread(import, store->at,
+                      "NATS does not start with a second 'store_dir' outside 'jetstream': remove it");
     store = store != NULL ? store : known_of(import, root, "store_dir|storedir");
     if (!is_enabled(import, jetstream))
         put_text_at(import->settings, "jetstream", "false", root->at);
@@ -163,6 +166,13 @@ static void cluster_read(struct import *import, const struct tree_node *root, gu
         put_text_at(import->deployment, "standalone", "true", root->at);
         return;
     }
+    struct tree_node *missing = collection_in(import->deployment, "missing", TREE_MAP); /* a command can have them */
+    if (member_of(root, "server_name") == NULL)
+        put_text_at(missing, "server_name", "true", cluster->at);
+    if (member_of(cluster, "name") == NULL && member_of(root, "gateway") == NULL)
+        put_text_at(missing, "cluster.name", "true", cluster->at);
+    if (member_of(cluster, "routes") == NULL && member_of(root, "gateway|leafnodes|leaf") == NULL)
+        put_text_at(missing, "cluster.routes", "true", cluster->at);
     guint least = MAX(servers_least(root, cluster, routes), servers);
     if (item_at(routes, 0) != NULL)
         put_text(import->deployment, "joined", "true");
@@ -172,23 +182,16 @@ static void cluster_read(struct import *import, const struct tree_node *root, gu
 
 /* ---- the file ---- */
 
-/* Accounts can have mappings and limits of their own. Other keys are users' variables, or concern access and logs. */
-static void others_note(struct import *import, const struct tree_node *map, bool is_account)
+/* The server accepts an unknown key if it serves as a variable. */
+static void variables_blank(struct tree_node *map, const struct tree_node *variables)
 {
-    static const char *const deciding[] = {"mappings", "maps", "gateway"};
-    static const char *const others[] = {"leafnodes", "leaf", "max_payload", "ping_interval", "ping_max"};
-    for (size_t i = 0; i < G_N_ELEMENTS(deciding) + G_N_ELEMENTS(others); i++) {
-        const char *key = i < G_N_ELEMENTS(deciding) ? deciding[i] : others[i - G_N_ELEMENTS(deciding)];
-        const struct tree_node *value = member_of(map, key);
-        if (value != NULL && !is_unset(value))
-            notes_add(i < G_N_ELEMENTS(deciding) ? import->gaps : import->notes, value->at, "not simulated", "setting",
-                      key, NULL);
+    for (guint i = 0; item_at(map_at(map, ""), i) != NULL; i += 2) {
+        g_autofree char *variable = g_strdup_printf("%u:%s", item_at(map, i + 1)->at.line, item_at(map, i)->text);
+        if (tree_get(variables, variable) != NULL)
+            put_text(map, item_at(map, i)->text, "");
+        else
+            variables_blank(map->items->pdata[i + 1], variables);
     }
-    const struct tree_node *accounts = is_account ? NULL : map_at(member_of(map, "accounts"), "");
-    for (guint i = 1; item_at(accounts, i) != NULL; i += 2)
-        others_note(import, item_at(accounts, i), true);
-    if (is_account && map_at(member_of(map, "jetstream"), "") != NULL)
-        notes_add(import->notes, map->at, "the limits of accounts are not simulated", "setting", "jetstream", NULL);
 }
 
 static void conf_read(struct import *import, const struct document *document)
@@ -202,7 +205,8 @@ static void conf_read(struct import *import, const struct document *document)
         put_count(import->deployment, "servers", servers);
         jetstream_read(import, root, servers == 1);
         cluster_read(import, root, servers);
-        others_note(import, root, false);
+        variables_blank(root, map_at(import->deployment, "variables"));
+        keys_note(import, keys_of_nats_conf, "setting", root);
     }
     tree_free(root);
 }

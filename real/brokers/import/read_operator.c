@@ -31,12 +31,6 @@ static void cluster_read(struct import *import, const struct tree_node *resource
         image_version_put(import, text_at(spec, "image", ""), node_at(spec, "image")->at);
     config_text_add(import, node_at(spec, "rabbitmq.additionalConfig"));
     config_default_put(import, "cluster_partition_handling", "pause_minority");
-    static const char *const unread[] = {"rabbitmq.advancedConfig", "rabbitmq.envConfig", "rabbitmq.erlangInetConfig"};
-    for (size_t i = 0; i < G_N_ELEMENTS(unread); i++)
-        if (*text_at(spec, unread[i], "") != '\0')
-            notes_add(import->gaps, node_at(spec, unread[i])->at, "not read", "field", unread[i], NULL);
-    if (item_at(map_at(spec, "override.statefulSet"), 0) != NULL)
-        notes_add(import->gaps, resource->at, "not read", "field", "override.statefulSet", NULL);
     if (text_matches(text_at(spec, "persistence.storage", ""), "^0([KMGT]i?)?$"))
         import_unread(import, resource->at, WITHOUT_VOLUME);
 }
@@ -145,7 +139,7 @@ static const struct resource_row rows[] = {
     {0},
 };
 
-static const struct resource_table table = {"rabbitmq.com", "RabbitmqCluster", cluster_of, rows};
+static const struct resource_table table = {"rabbitmq.com", "RabbitmqCluster", cluster_of, rows, keys_of_operator};
 
 static unsigned operator_recognize(const struct document *document)
 {

@@ -3,7 +3,8 @@
  *
  * Each document of a file is a layer of properties, which can belong to some profiles only. The deployment keeps the
  * list `spring` of all layers, each with its `file`, the `profile` in the name of that file, and its `properties`. A
- * later layer wins, .properties wins over YAML, and the file of a profile wins over both. */
+ * later layer wins, .properties wins over YAML, and the file of a profile wins over both. Of two such files, that
+ * of the later active profile wins. */
 #include <string.h>
 
 #include "real/brokers/import/internal.h"
@@ -42,6 +43,12 @@ static void properties_flatten(struct tree_node *properties, struct tree_node *s
     g_autoptr(GString) text = g_string_new(text_at(node, "", ""));
     for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++)
         g_string_append_printf(text, "%s%s", i > 0 ? "," : "", text_at(item_at(node, i), "", ""));
+    if (g_str_has_suffix(path, "]") && text_matches(name, "\\Aspring\\.(profiles|config)\\..*\\.[0-9]+\\z")) {
+        *strrchr(name, '.') = '\0'; /* an item of a list, as in active[1] */
+        const char *earlier = text_of(properties, name, "");
+        if (*earlier != '\0' && strlen(earlier) <= VALUE_MAX_BYTES)
+            g_string_prepend(g_string_prepend_c(text, ','), earlier);
+    }
     if (node->kind != TREE_MAP) {
         put_text_at(properties, name, g_strstrip(text->str), node->at);
         put_text(spellings, name, path + (*path == '.'));
@@ -58,10 +65,12 @@ static void layer_add(struct import *import, const struct document *document, co
     struct tree_node *layer = tree_collection(TREE_MAP, root->at);
     g_autofree char *file = g_path_get_basename(document->name);
     const char *profile = g_str_has_prefix(file, "application-") ? file + strlen("application-") : "";
-    g_autofree char *own = g_strndup(profile, strcspn(profile, "."));
+    g_autofree char *own =
+        g_strndup(profile, strrchr(profile, '.') ? (gsize)(strrchr(profile, '.') - profile) : strlen(profile));
     put_count(layer, "file", document->lines_before);
     put_text(layer, "profile", own);
-    put_count(layer, "rank", (*own != '\0' ? 2U : 0U) + !yaml);
+    if (yaml)
+        put_text(layer, "yaml", "true");
     properties_flatten(collection_in(layer, "properties", TREE_MAP),
                        collection_in(import->deployment, "spellings", TREE_MAP), root, "");
     g_ptr_array_add(collection_in(import->deployment, "spring", TREE_LIST)->items, layer);
@@ -216,7 +225,7 @@ static bool condition_holds(const char *condition, GHashTable *active)
     return any;
 }
 
-/* A profile activates the members of its group. */
+/* `active` maps each profile to its position, from 1 on. The members of its group follow it. */
 static void profiles_add(GHashTable *active, const struct tree_node *properties, const char *list, guint depth)
 {
     enum spring_source source;
@@ -225,8 +234,10 @@ static void profiles_add(GHashTable *active, const struct tree_node *properties,
     for (char **name = names; *name != NULL && depth < DEPTH_MAX; name++) {
         g_autofree char *written = g_strconcat("spring.profiles.group.", g_strstrip(*name), NULL);
         g_autofree char *group = name_new(written);
-        if (**name != '\0' && g_hash_table_add(active, g_strdup(*name)))
-            profiles_add(active, properties, text_of(properties, group, ""), depth + 1);
+        if (**name == '\0' || g_hash_table_contains(active, *name))
+            continue;
+        g_hash_table_insert(active, g_strdup(*name), GUINT_TO_POINTER(g_hash_table_size(active) + 1));
+        profiles_add(active, properties, text_of(properties, group, ""), depth + 1);
     }
 }
 
@@ -240,19 +251,50 @@ static bool layer_counts(const struct tree_node *layer, GHashTable *active)
            text_of(map_at(layer, "properties"), "spring.config.activate.oncloudplatform", NULL) == NULL;
 }
 
-/* Without `active`, the properties that hold in all profiles. */
-static struct tree_node *merged_new(struct import *import, const struct tree_node *layers, GHashTable *active)
+static guint layer_rank(const struct tree_node *layer, GHashTable *active)
 {
-    enum { RANKS = 4 };
+    guint position = active != NULL ? GPOINTER_TO_UINT(g_hash_table_lookup(active, text_of(layer, "profile", ""))) : 0;
+    return 2 * position + (has_any(layer, "yaml") ? 0 : 1);
+}
+
+static int layers_compare(const void *left, const void *right, void *active)
+{
+    return (int)layer_rank(left, active) - (int)layer_rank(right, active);
+}
+
+/* The layers that count, the weakest first. Without `active`, those that count in all profiles. */
+static GList *layers_ordered(const struct tree_node *layers, GHashTable *active)
+{
+    GList *list = NULL;
+    for (guint i = layers->items->len; i-- > 0;)
+        if (layer_counts(item_at(layers, i), active))
+            list = g_list_prepend(list, layers->items->pdata[i]);
+    return g_list_sort_with_data(list, layers_compare, active);
+}
+
+static struct tree_node *merged_new(const struct tree_node *layers, GHashTable *active)
+{
     struct tree_node *merged = tree_collection(TREE_MAP, NOWHERE);
-    for (gint64 rank = 0; rank < RANKS; rank++)
-        for (guint i = 0; item_at(layers, i) != NULL; i++) {
-            const struct tree_node *layer = item_at(layers, i), *own = map_at(layer, "properties");
-            bool counts = import_number(import, layer, "rank", 0) == rank && layer_counts(layer, active);
-            for (guint key = 0; counts && item_at(own, key) != NULL; key += 2)
-                tree_put(merged, item_at(own, key)->text, tree_copy(item_at(own, key + 1)));
-        }
+    g_autoptr(GList) ordered = layers_ordered(layers, active);
+    for (const GList *layer = ordered; layer != NULL; layer = layer->next) {
+        const struct tree_node *own = map_at(layer->data, "properties");
+        for (guint key = 0; item_at(own, key) != NULL; key += 2)
+            tree_put(merged, item_at(own, key)->text, tree_copy(item_at(own, key + 1)));
+    }
     return merged;
+}
+
+/* The included profiles of all layers come before those of `list`. */
+static void profiles_set(GHashTable *active, const struct tree_node *layers, const struct tree_node *base,
+                         const char *list)
+{
+    g_autoptr(GList) ordered = layers_ordered(layers, NULL);
+    g_hash_table_remove_all(active);
+    for (const GList *layer = g_list_last(ordered); layer != NULL; layer = layer->prev)
+        profiles_add(active, base, text_of(map_at(layer->data, "properties"), "spring.profiles.include", ""), 0);
+    profiles_add(active, base, list, 0);
+    if (g_hash_table_size(active) == 0)
+        profiles_add(active, base, text_of(base, "spring.profiles.default", "default"), 0);
 }
 
 /* A profile's file in the command overrides spring.profiles.active. Returns whether there is one. */
@@ -260,20 +302,14 @@ static bool profiles_choose(GHashTable *active, const struct tree_node *layers, 
 {
     const char *first = NULL;
     bool chosen = false;
-    profiles_add(active, base, text_of(base, "spring.profiles.active", ""), 0);
-    if (g_hash_table_size(active) == 0)
-        profiles_add(active, base, text_of(base, "spring.profiles.default", "default"), 0);
-    profiles_add(active, base, text_of(base, "spring.profiles.include", ""), 0);
+    profiles_set(active, layers, base, text_of(base, "spring.profiles.active", ""));
     for (guint i = 0; item_at(layers, i) != NULL; i++) {
         const char *profile = text_of(item_at(layers, i), "profile", "");
         first = first == NULL && *profile != '\0' ? profile : first;
         chosen |= g_hash_table_contains(active, profile);
     }
-    if (first != NULL && !chosen) {
-        g_hash_table_remove_all(active);
-        profiles_add(active, base, first, 0);
-        profiles_add(active, base, text_of(base, "spring.profiles.include", ""), 0);
-    }
+    if (first != NULL && !chosen)
+        profiles_set(active, layers, base, first);
     return first != NULL;
 }
 
@@ -288,13 +324,31 @@ static bool has_settings(const struct tree_node *layer)
     return false;
 }
 
+/* A profile cannot choose profiles: 3.5.16 refuses that, or takes `active` even from an inactive document (measured).
+ * `spring.profiles` is right for an older Spring Boot. */
+static void misplaced_note(struct import *import, const struct tree_node *layer)
+{
+    static const char *const names[] = {"spring.profiles", "spring.profiles.active", "spring.profiles.include",
+                                        "spring.profiles.default"};
+    for (size_t i = 0; !layer_counts(layer, NULL) && i < G_N_ELEMENTS(names); i++) {
+        const struct tree_node *value = entry_member(map_at(layer, "properties"), names[i]);
+        if (value != NULL)
+            notes_add(i == 0 ? import->notes : import->gaps, value->at,
+                      "in the settings of a profile, Spring Boot 3 misreads it or does not start", "setting", names[i],
+                      NULL);
+    }
+}
+
 /* The environment of the application often chooses another profile than its files. */
 static void layers_note(struct import *import, const struct tree_node *layers, GHashTable *active, bool chosen)
 {
-    const char *base_file = NULL;
+    g_autoptr(GHashTable) files = g_hash_table_new(g_str_hash, g_str_equal); /* by profile */
     for (guint i = 0; item_at(layers, i) != NULL; i++) {
         const struct tree_node *layer = item_at(layers, i);
         const char *profile = text_of(layer, "profile", ""), *condition = condition_of(layer);
+        const char *file = text_of(layer, "file", ""), *other = g_hash_table_lookup(files, profile);
+        if (*profile == '\0' || g_hash_table_contains(active, profile))
+            misplaced_note(import, layer);
         if (!has_settings(layer))
             continue;
         bool is_settled = chosen && *profile == '\0' && condition != NULL && strchr(condition, '(') == NULL;
@@ -302,10 +356,10 @@ static void layers_note(struct import *import, const struct tree_node *layers, G
             notes_add(is_settled ? import->notes : import->gaps, layer->at,
                       "its settings are left out; a file application-NAME.yml chooses a profile", "profile",
                       condition != NULL ? condition : profile, NULL);
-        else if (*profile == '\0' && base_file != NULL && !g_str_equal(base_file, text_of(layer, "file", "")))
+        else if (other != NULL && !g_str_equal(other, file))
             import_unread(import, layer->at, "the files of Spring are merged, as if they were of one application");
-        else if (*profile == '\0')
-            base_file = text_of(layer, "file", "");
+        else
+            g_hash_table_insert(files, (char *)profile, (char *)file);
     }
 }
 
@@ -313,7 +367,7 @@ struct tree_node *spring_properties_new(struct import *import)
 {
     const struct tree_node *layers = list_at(import->deployment, "spring");
     g_autoptr(GHashTable) active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct tree_node *base = merged_new(import, layers, NULL);
+    struct tree_node *base = merged_new(layers, NULL);
     bool chosen = profiles_choose(active, layers, base);
     const struct tree_node *named = entry_member(base, "spring.profiles.active");
     bool has_documents = false;
@@ -323,5 +377,5 @@ struct tree_node *spring_properties_new(struct import *import)
         import_unread(import, named->at, "a profile of Spring is active: add its file, application-NAME.yml");
     layers_note(import, layers, active, chosen);
     tree_free(base);
-    return merged_new(import, layers, active);
+    return merged_new(layers, active);
 }

@@ -90,7 +90,7 @@ static const struct resource_row rows[] = {
     {"KafkaTopic", topic_read}, {"Kafka", cluster_read}, {"KafkaNodePool", pool_read}, {"KafkaUser", NULL}, {0},
 };
 
-static const struct resource_table table = {"kafka.strimzi.io", "Kafka", cluster_of, rows};
+static const struct resource_table table = {"kafka.strimzi.io", "Kafka", cluster_of, rows, keys_of_strimzi};
 
 static unsigned strimzi_recognize(const struct document *document)
 {

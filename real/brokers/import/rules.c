@@ -16,6 +16,9 @@ static void rule_note(const struct settings *settings, const char *name, const c
 /* A negative number means no limit. */
 static void number_put(const struct settings *settings, const char *name, const struct key *key, gint64 number)
 {
+    if (number < 0 && text_matches(name, "^(message-ttl|max-)"))
+        notes_add(settings->import->gaps, settings_value(settings, name)->at,
+                  "a negative value is invalid, so the scenario has the default", "queue", settings->name, name);
     if (number < 0) {
         put_text(settings->queue, key->name, key->fallback);
         return;
@@ -45,8 +48,8 @@ void rule_number_write(const struct settings *settings, const char *name, const 
 void rule_priorities_write(const struct settings *settings, const char *name, const char *key)
 {
     gint64 highest = settings_number(settings, name, 0);
-    if (highest > 0)
-        number_put(settings, name, key_find(IN_QUEUE, key), highest + 1);
+    if (highest != 0)
+        number_put(settings, name, key_find(IN_QUEUE, key), highest + (highest > 0));
 }
 
 void rule_flag_write(const struct settings *settings, const char *name, const char *key)

@@ -11,13 +11,6 @@
 #include "real/brokers/import/internal.h"
 #include "sim/scenario/value.h"
 
-#define DECIDING                                                                                                       \
-    "acks$|retries$|idempotence|autocommit$|auto\\.commit$|offset\\.?reset|confirm|ack(nowledge)?mode|transaction|"    \
-    "requeuerejected$|listener\\.\\w+\\.retry\\.enabled$"
-#define CAN_HIDE_LOSS                                                                                                  \
-    "^spring\\.(config\\.import|cloud\\.stream\\.|kafka\\.(streams|retry\\.topic\\.enabled|listener\\.asyncacks)|"     \
-    "rabbitmq\\.stream\\.)|transaction.*id|group\\.protocol$"
-
 struct spring {
     struct import *import;
     const struct tree_node *properties;
@@ -52,7 +45,7 @@ static struct value value_take(struct spring *spring, const char *prefix, const 
     g_ptr_array_add(spring->texts, text);
     tree_remove(spring->rest, name);
     if (source != SPRING_WRITTEN)
-        notes_add(text_matches(name, DECIDING) ? spring->import->gaps : spring->import->notes, node->at,
+        notes_add(text_matches(name, SPRING_DECIDING) ? spring->import->gaps : spring->import->notes, node->at,
                   source == SPRING_DEFAULT
                       ? "the environment can set it, and the import takes the placeholder's default"
                       : "the environment sets it, and the import takes Spring's default",
@@ -127,6 +120,12 @@ static void amount_put(const struct spring *spring, struct tree_node *client, en
 
 /* ---- Kafka ---- */
 
+static void refusal_note(const struct spring *spring, struct value value, const char *remedy)
+{
+    import_unread(spring->import, value.at, "the client of Kafka 4 does not start with this '%s': %s", value.name,
+                  remedy);
+}
+
 /* The properties of a side win over its `own` setting of Spring, and that over the properties of both sides. */
 static struct value kafka_value(struct spring *spring, const char *side, const char *key, const char *own)
 {
@@ -138,7 +137,14 @@ static struct value kafka_value(struct spring *spring, const char *side, const c
     bool is_typed = first.text == NULL && own != NULL && !g_str_has_suffix(key, ".ms");
     g_autofree char *winner = g_strconcat(is_typed ? prefix : inner, is_typed ? dashed : key, NULL);
     put_text(collection_in(spring->names, side, TREE_MAP), key, winner);
-    return first.text != NULL ? first : typed.text != NULL ? typed : common;
+    if (first.text == NULL && own != NULL && typed.text != NULL)
+        return typed;
+    struct value raw = first.text != NULL ? first : common; /* Spring does not convert these */
+    if (raw.text != NULL && text_matches(key, "\\.(ms|size)$") && !text_matches(raw.text, "\\A[0-9]+\\z"))
+        refusal_note(spring, raw, "write a number without a unit");
+    if (raw.text != NULL && g_str_has_prefix(key, "enable.") && !text_matches(raw.text, "(?i)\\A(true|false)\\z"))
+        refusal_note(spring, raw, "write true or false");
+    return raw;
 }
 
 static void kafka_amounts_read(struct spring *spring)
@@ -209,6 +215,23 @@ static void kafka_producer_read(struct spring *spring)
         value_refuse(spring, idempotence, "false, because Kafka needs acks=all, retries and at most 5 requests for it");
     else if (is_crowded || !flag_of(spring, idempotence, true))
         put_text(spring->producer, "idempotent", "false");
+    if ((is_crowded && idempotence.text == NULL) || count_of(spring, in_flight, 1) == 0)
+        refusal_note(spring, in_flight, "write 1 to 5");
+}
+
+/* KafkaProducer.configureDeliveryTimeout() extends only a deadline that the user has not set. */
+static void kafka_deadline_check(struct spring *spring)
+{
+    enum { USUAL_REQUEST_S = 30, USUAL_LINGER_MS = 5 };
+    struct value deadline = kafka_value(spring, "producer", "delivery.timeout.ms", NULL);
+    struct value request = kafka_value(spring, "producer", "request.timeout.ms", NULL);
+    struct value linger = kafka_value(spring, "producer", "linger.ms", NULL);
+    if (deadline.text == NULL || problems_any(&spring->import->problems))
+        return;
+    guint64 request_ns = request.text ? duration_ns(spring, request, NS_PER_MS) : USUAL_REQUEST_S * NS_PER_S;
+    guint64 linger_ns = linger.text ? duration_ns(spring, linger, NS_PER_MS) : USUAL_LINGER_MS * NS_PER_MS;
+    if (duration_ns(spring, deadline, NS_PER_MS) < request_ns + linger_ns)
+        refusal_note(spring, deadline, "write at least the sum of 'request.timeout.ms' and 'linger.ms'");
 }
 
 /* KafkaMessageListenerContainer turns Kafka's automatic commit off, and commits after the records of each poll. */
@@ -341,25 +364,16 @@ static void rabbit_consumer_read(struct spring *spring)
 
 /* ---- the application ---- */
 
-/* Own code can build its clients from any property. A stray line is a property, too, and it can be a password. */
-static void rest_note(const struct spring *spring, const char *broker)
+static void rest_note(const struct spring *spring)
 {
-    g_autofree char *prefix = g_strconcat("spring.", broker, ".", NULL);
-    g_autoptr(GRegex) concerns = g_regex_new("kafka|rabbit|^spring\\.(config|cloud)\\.", G_REGEX_RAW, 0, NULL);
+    struct import *import = spring->import;
+    const char *other_broker = import->broker == BROKER_KAFKA ? "rabbit" : "kafka";
     for (guint i = 0; item_at(spring->rest, i) != NULL; i += 2) {
         const char *name = item_at(spring->rest, i)->text;
         const struct tree_node *value = item_at(spring->rest, i + 1);
-        if (!g_regex_match(concerns, name, 0, NULL) || !text_matches(name, "\\A[a-z][\\w.-]*\\z") ||
-            text_matches(name, SPRING_ACCESS) || *value->text == '\0' ||
-            strstr(name, g_str_equal(broker, "kafka") ? "rabbit" : "kafka") != NULL)
-            continue;
-        if (text_matches(name, CAN_HIDE_LOSS) && !g_str_equal(value->text, "false"))
-            notes_add(spring->import->gaps, value->at, "not simulated", "setting", name_shown(spring, name), NULL);
-        else if (text_matches(name, DECIDING))
-            notes_add(spring->import->gaps, value->at, "Spring does not read it here, but your code may", "setting",
-                      name_shown(spring, name), NULL);
-        else if (g_str_has_prefix(name, prefix))
-            notes_add(spring->import->notes, value->at, "not simulated", "setting", name_shown(spring, name), NULL);
+        const struct key_rule *rule = key_rule_find(import, keys_of_spring, name, value);
+        if (rule->reason != NULL && *value->text != '\0' && strstr(name, other_broker) == NULL)
+            key_note(import, rule, "setting", name_shown(spring, name), value->at);
     }
 }
 
@@ -399,11 +413,12 @@ void spring_apply(struct import *import)
         kafka_consumer_read(&spring);
         kafka_amounts_read(&spring);
         kafka_session_check(&spring);
+        kafka_deadline_check(&spring);
     } else {
         rabbit_producer_read(&spring);
         rabbit_consumer_read(&spring);
     }
-    rest_note(&spring, import->broker == BROKER_KAFKA ? "kafka" : "rabbitmq");
+    rest_note(&spring);
     groups_fill(import->producers, spring.producer);
     groups_fill(import->consumers, spring.consumer);
     problem_note(

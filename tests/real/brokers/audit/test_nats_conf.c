@@ -5,7 +5,7 @@
 #define ONE STREAM("")
 #define THREE STREAM(", \"num_replicas\": 3")
 #define STORED(more) "nats.conf\njetstream { store_dir: /data, " more " }\n"
-#define ROUTED(name, routes) STORED("") "server_name: " name "\ncluster { port: 6222, routes: [" routes "] }"
+#define ROUTED(name, routes) STORED("") "server_name: " name "\ncluster { name: c, port: 6222, routes: [" routes "] }"
 
 static void the_sync_interval_becomes_the_fsync(G_GNUC_UNUSED void **state)
 {
@@ -33,7 +33,7 @@ static void a_later_block_replaces_an_earlier_one(G_GNUC_UNUSED void **state)
                    {{STORED("enabled: false"), ONE}, .doubt = "JetStream is not enabled"},
                    {{STORED("max_file: 0"), ONE}, .doubt = "limit of its storage is 0"},
                    {{STORED("max_mem: 0"), ONE}, .has = "S: {}"},
-                   {{STORED("") "accounts { A { mappings { a: b } } }", ONE}, .doubt = "'mappings'"});
+                   {{STORED("") "accounts { A { mappings { a: b } } }", ONE}, .doubt = "'accounts.A.mappings'"});
 }
 
 static void variables_and_includes_have_their_scope(G_GNUC_UNUSED void **state)
@@ -63,6 +63,22 @@ static void routes_show_the_least_size_of_the_cluster(G_GNUC_UNUSED void **state
          .doubt = "no volume holds"});
 }
 
+/* tests/real/brokers/import/real_readers asks the server. */
+static void a_file_that_the_server_refuses_is_unread(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK(
+        {{STORED("") "sync_interval: always", ONE}, .lacks = "fsync", .doubt = "setting 'sync_interval'"},
+        {{STORED("sync_always: true"), ONE}, .doubt = "'jetstream.sync_always'"},
+        {{STORED("sync_interval: 1.5s"), ONE}, .doubt = "put it in quotes"},
+        {{STORED("sync_interval: '1.5s'") "listen: 127.0.0.1:4222", ONE}, .has = "background"},
+        {{STORED("") "store_dir: /data", ONE}, .doubt = "a second 'store_dir'"},
+        {{STORED("") "cluster { port: 6222 }", ONE}, .doubt = "'server_name', 'cluster.name', 'cluster.routes'"},
+        {{STORED("") "cluster { name: c, port: 6222, routes: [nats://b:6222] }",
+          "compose\nservices: {n: {image: 'nats:2.11', command: '-c /nats.conf -n a', volumes: ['v:/data']}}", ONE},
+         .has = "S: {}"},
+        {{ONE, "c\n{\"durable_name\": \"c\", \"num_replicas\": 3}"}, .doubt = "more replicas than its stream"});
+}
+
 static void wrong_syntax_has_its_line_and_quotes_nothing(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK({{"a\nport: 4222\njetstream {\n  key: hunter2"}, .problem = "a:2: this '{' is never closed"},
@@ -89,6 +105,7 @@ int main(void)
         cmocka_unit_test(a_later_block_replaces_an_earlier_one),
         cmocka_unit_test(variables_and_includes_have_their_scope),
         cmocka_unit_test(routes_show_the_least_size_of_the_cluster),
+        cmocka_unit_test(a_file_that_the_server_refuses_is_unread),
         cmocka_unit_test(wrong_syntax_has_its_line_and_quotes_nothing),
         cmocka_unit_test(variables_cannot_multiply_a_small_file),
     };

@@ -52,7 +52,7 @@ static void segments_and_checks_count_for_retention(G_GNUC_UNUSED void **state)
         {{TOPICS("retention.ms=20000,segment.ms=5000"), NODE(7, "log.retention.check.interval.ms=1000")},
          .has = "retention: {time: 20s, segment-time: 5s, check: 1s}"},
         {{TOPICS("retention.ms=-1,retention.bytes=4096"), NODE(7, "log.segment.bytes=1024\nlog.roll.hours=1")},
-         .has = "retention: {size: 4KiB, segment-time: 1h, segment-size: 1KiB}"},
+         .has = "retention: {time: unlimited, size: 4KiB, segment-time: 1h, segment-size: 1KiB}"},
         {{TOPICS("retention.ms=0")}, .doubt = "the nearest 'time'"},
         {{TOPICS("segment.index.bytes=1024")}, .doubt = "segment.index.bytes"},
         {{TOPICS("segment.jitter.ms=0")}, .has = "time: 7d"},

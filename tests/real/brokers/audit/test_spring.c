@@ -99,6 +99,32 @@ static void only_active_profiles_count(G_GNUC_UNUSED void **state)
         {{LINES("spring.config.import=configserver:\n" ACKS "=all"), LOG}, .doubt = "spring.config.import"});
 }
 
+#define FAST "application-fast.yml\n" ACKS ": 0"
+#define SAFE "application-safe.properties\n" ACKS "=all"
+
+/* tests/real/brokers/import/real_readers asks Spring and the client, also for the next test. */
+static void the_last_active_profile_wins_in_any_order_of_the_files(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK(
+        {{FAST, SAFE, YAML("spring.profiles.active: safe,fast"), LOG}, .has = "acks: 0"},
+        {{SAFE, FAST, YAML("spring.profiles.active: safe,fast"), LOG}, .has = "acks: 0"},
+        {{SAFE, FAST, YAML("spring.profiles.active: [fast, safe]"), LOG}, .has = "acks: all"},
+        {{FAST, SAFE, YAML("spring.profiles: {active: fast, include: safe}"), LOG}, .has = "acks: 0"},
+        {{FAST, SAFE, YAML("spring.profiles: {active: safe, group.safe: fast}"), LOG}, .has = "acks: 0"},
+        {{SAFE, FAST, LINES("spring.profiles.active[0]=safe\nspring.profiles.active[1]=fast"), LOG}, .has = "acks: 0"},
+        {{FAST, "config/" FAST, LOG}, .doubt = "merged"});
+}
+
+static void settings_with_which_the_application_does_not_start_are_unread(G_GNUC_UNUSED void **state)
+{
+    READINGS_CHECK({{KAFKA("properties: {max.in.flight.requests.per.connection: 10}"), LOG}, .doubt = "write 1 to 5"},
+                   {{KAFKA("properties: {max.in.flight.requests.per.connection: 10, enable.idempotence: false}"), LOG},
+                    .has = "idempotent: false"},
+                   {{KAFKA("properties: {delivery.timeout.ms: 30000}"), LOG}, .doubt = "at least the sum"},
+                   {{KAFKA("properties: {linger.ms: 5ms}"), LOG}, .doubt = "without a unit"},
+                   {{FAST "\nspring.profiles.include: safe", LOG}, .doubt = "'spring.profiles.include'"});
+}
+
 static void a_placeholder_is_a_guess_unless_a_file_has_its_value(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK({{LINES("shop.safe-level=1\n" ACKS "=${shop.safeLevel:all}"), LOG}, .has = "acks: 1"},
@@ -143,6 +169,8 @@ int main(void)
         cmocka_unit_test(clients_of_rabbitmq_have_no_confirms_unless_they_ask),
         cmocka_unit_test(a_rejected_message_without_a_dead_letter_exchange_is_dropped),
         cmocka_unit_test(only_active_profiles_count),
+        cmocka_unit_test(the_last_active_profile_wins_in_any_order_of_the_files),
+        cmocka_unit_test(settings_with_which_the_application_does_not_start_are_unread),
         cmocka_unit_test(a_placeholder_is_a_guess_unless_a_file_has_its_value),
         cmocka_unit_test(a_change_names_the_property_that_wins),
     };
