@@ -82,7 +82,19 @@ static void sentences_add(struct report *report, const GPtrArray *entries)
     bool differ = false;
     for (size_t i = 0; i < count; i++)
         differ |= findings[i].gap > 0;
-    contrasts_add(report, entries, findings, count);
+    g_autoptr(GPtrArray) keys = entries_parameters(entries), variants = entries_values(entries, NULL);
+    g_autoptr(GString) trends = g_string_new(NULL);
+    for (guint i = 0, step = entries->len / MAX(variants->len, 1); differ && i < MIN(keys->len, LISTED_MAX); i++) {
+        g_autoptr(GPtrArray) values = entries_values(entries, keys->pdata[i]);
+        step /= values->len;
+        if (step > 0 && values->len > 1 && values->len < entries->len) /* the findings tell of a single axis */
+            trend_append(g_string_append(trends, trends->len > 0 ? "; changing " : "Changing "), entries,
+                         keys->pdata[i], step, values->len);
+    }
+    count -= trends->len > 0 && count >= SENTENCES_MAX && findings[count - 1].row == SCORE_FRAMES;
+    contrasts_add(report, entries, findings, count, SENTENCES_MAX - (trends->len > 0));
+    if (trends->len > 0)
+        report_add(report, BLOCK_ANSWER, "%s.", trends->str);
     if (!differ && entries->len > 1)
         report_add(report, BLOCK_ANSWER, "The scorecards of the %ss show no clear difference%s.", entries_noun(entries),
                    scorecard_read(entries->pdata[0]).runs < RUNS_FOR_INTERVALS ? "; raise --runs" : "");

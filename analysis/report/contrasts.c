@@ -1,11 +1,10 @@
-/* Puts a finding of score_ranking.h into words: which configurations (entries) are behind, by how much, and why. All
- * entries ran with the same seeds, so the settings that separate two groups of them are always a true reason. */
+/* Puts a finding of score_ranking.h into words: which configurations (entries) are behind, by how much, and why. */
 #include <math.h>
 
 #include "analysis/report/internal.h"
 #include "analysis/report/reasons.h"
-
-enum { SETTINGS_MAX = 3, VALUE_BYTES_MAX = 40 };
+#include "analysis/report/report.h"
+#include "analysis/text/setting_effects.h"
 
 /* The words around the value of a row. */
 static const struct {
@@ -33,8 +32,6 @@ struct contrast {
     GPtrArray *behind, *ahead; /* none is ahead in a harm that all share */
     struct json_object *worst, *best;
     enum score_id row;
-    bool leads;      /* it is the first one */
-    bool has_reason; /* one that makes a list of settings unnecessary */
 };
 
 /* Combinations that form no grid have no short name, so one of them speaks for all. */
@@ -55,96 +52,12 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
         double behind = score_gap(&cards[i], &cards[finding->better], row);
         if (whole == 0 ? cards[i].scores[row].value.centre > 0 : behind > (row == SCORE_LOST ? 0 : 0.7 * whole))
             g_ptr_array_add(contrast->behind, contrast->all->pdata[i]);
-        else if (score_gap(&cards[finding->worse], &cards[i], row) > 0.9 * whole && whole > 0)
+        else if (score_gap(&cards[finding->worse], &cards[i], row) > SCORE_AHEAD * whole && whole > 0)
             g_ptr_array_add(contrast->ahead, contrast->all->pdata[i]);
     }
     if (row != SCORE_LOST)
         group_narrow(contrast->behind, contrast->worst);
     group_narrow(contrast->ahead, contrast->best);
-}
-
-/* ---- who ---- */
-
-/* "orders.fsync" for "queues.orders.fsync" */
-static const char *setting_short(const char *path)
-{
-    const char *dot = strchr(path, '.');
-    return dot != NULL && strchr(dot + 1, '.') != NULL && !g_str_has_prefix(path, "faults") ? dot + 1 : path;
-}
-
-static GPtrArray *setting_values(const GPtrArray *group, const char *path)
-{
-    GPtrArray *values = g_ptr_array_new();
-    for (guint i = 0; i < group->len; i++) {
-        const char *value = field_text(field_member(field(group->pdata[i], "settings"), path), "");
-        if (!g_ptr_array_find_with_equal_func(values, value, g_str_equal, NULL))
-            g_ptr_array_add(values, (char *)value);
-    }
-    return values;
-}
-
-/* "sync or quorum". NULL: the setting does not separate the groups, or an entry of this group lacks it. */
-static char *separating_values(const GPtrArray *group, const GPtrArray *others, const char *path)
-{
-    g_autoptr(GPtrArray) own = setting_values(group, path), other = setting_values(others, path);
-    for (guint i = 0; i < own->len; i++)
-        if (*(char *)own->pdata[i] == '\0' || g_ptr_array_find_with_equal_func(other, own->pdata[i], g_str_equal, NULL))
-            return NULL;
-    g_ptr_array_add(own, NULL);
-    return g_strjoinv(" or ", (char **)own->pdata);
-}
-
-/* "orders.fsync = never" for each. A key that the others lack mostly comes with another one: `brief` omits it. */
-static GPtrArray *separating_settings(const GPtrArray *group, const GPtrArray *others, bool brief)
-{
-    g_autoptr(GPtrArray) paths = field_keys(group->pdata[0], "settings");
-    GPtrArray *settings = g_ptr_array_new_with_free_func(g_free);
-    bool shared = false; /* a value that the whole group has says more than alternatives */
-    for (guint i = 0; i < paths->len && others->len > 0; i++) {
-        g_autofree char *values = separating_values(group, others, paths->pdata[i]);
-        g_autofree char *opposite = separating_values(others, group, paths->pdata[i]);
-        const char *key = setting_short(paths->pdata[i]);
-        g_autoptr(GPtrArray) own = setting_values(group, paths->pdata[i]);
-        if (values == NULL || (shared && own->len > 1))
-            continue;
-        if (!shared && own->len == 1)
-            g_ptr_array_set_size(settings, 0);
-        shared |= own->len == 1;
-        if (!(brief && opposite == NULL && settings->len > 0))
-            g_ptr_array_add(settings, strlen(values) > VALUE_BYTES_MAX ? g_strconcat("its own ", key, NULL)
-                                                                       : g_strconcat(key, " = ", values, NULL));
-    }
-    return settings;
-}
-
-/* No single setting separates the groups if the harm needs several together. Then it takes the others one by one. */
-static void joint_settings_add(GPtrArray *settings, const GPtrArray *group, const GPtrArray *others)
-{
-    for (guint i = 0; i < others->len; i++) {
-        g_autoptr(GPtrArray) own = separating_settings(group, &(GPtrArray){&others->pdata[i], 1}, false);
-        for (guint at = 0; at < own->len; at++)
-            if (!g_ptr_array_find_with_equal_func(settings, own->pdata[at], g_str_equal, NULL))
-                g_ptr_array_add(settings, g_strdup(own->pdata[at]));
-    }
-}
-
-/* "async (orders.confirm-after = primary)", or "jobs.dispatch = random" for a variant with the name of its value. */
-static void group_append(GString *text, const struct contrast *contrast, bool behind, GHashTable *told)
-{
-    const GPtrArray *group = behind ? contrast->behind : contrast->ahead;
-    g_autoptr(GPtrArray) settings = separating_settings(group, behind ? contrast->ahead : contrast->behind, !behind);
-    if (behind && settings->len == 0)
-        joint_settings_add(settings, group, contrast->ahead);
-    g_autofree char *names = entries_words(contrast->all, group, "or"), *list = names_words(settings, SETTINGS_MAX);
-    g_autofree char *as_value = g_strconcat(" = ", names, NULL);
-    bool explains = behind ? settings->len == 1 || !contrast->has_reason
-                           : settings->len == 1 && contrast->leads && !contrast->has_reason;
-    bool news = settings->len > 0 && explains && (contrast->leads || contrast->row != SCORE_FRAMES) &&
-                g_hash_table_add(told, g_strdup(names));
-    if (settings->len == 1 && g_str_has_suffix(list, as_value))
-        g_string_append(text, news && behind ? list : names);
-    else
-        g_string_append_printf(text, news ? "%s (%s)" : "%s", names, list);
 }
 
 /* ---- how much ---- */
@@ -244,12 +157,15 @@ static char *stuck_reason(struct json_object *entry)
 
 static char *backlog_reason(struct json_object *entry)
 {
-    struct scorecard card = scorecard_read(entry);
-    bool behind = card.scores[SCORE_THROUGHPUT].value.centre < 0.9 * card.scores[SCORE_OFFERED].value.centre;
-    behind &= card.scores[SCORE_LOST].hits + card.scores[SCORE_DROPPED].hits + card.scores[SCORE_FAILED].hits == 0;
-    return behind && card.scores[SCORE_PUBLISH_OUTAGE].hits == 0
-               ? g_strdup("messages arrived faster than the consumers took them")
-               : NULL;
+    struct json_object *capacity = field(entry, "reasons.capacity");
+    if (capacity == NULL)
+        return NULL;
+    g_autofree char *rate = rounded_words(MEASURE_NUMBER, field_number(capacity, "rate"));
+    g_autofree char *load = rounded_words(MEASURE_NUMBER, field_number(entry, "scorecard.offered.value"));
+    if (field(capacity, "round_trip") == NULL)
+        return g_strdup_printf("the consumers can process only %s of %s messages/s", rate, load);
+    g_autofree char *trip = rounded_words(MEASURE_SECONDS, field_number(capacity, "round_trip"));
+    return g_strdup_printf("the prefetch and a round trip of %s allow only %s of %s messages/s", trip, rate, load);
 }
 
 /* The reason for a wait must not also apply to the best entry. */
@@ -262,6 +178,9 @@ static char *wait_reason(const struct contrast *contrast, char *(*reason_of)(str
 static char *reason_words(const struct contrast *contrast)
 {
     enum score_id row = contrast->row;
+    if (row == SCORE_LOST && contrast->ahead->len == 0 && field(contrast->worst, "reasons.capacity") != NULL &&
+        (field_is(contrast->worst, "reasons.loss", "ttl") || field_is(contrast->worst, "reasons.loss", "max-length")))
+        return common_reason(contrast->behind, backlog_reason);
     if (row == SCORE_LOST || row == SCORE_DUPLICATED)
         return common_reason(contrast->behind, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
     bool deposed = field_is(entry_summary(contrast->worst), "reasons.publishing", "false-suspicion");
@@ -270,27 +189,38 @@ static char *reason_words(const struct contrast *contrast)
     if (row == SCORE_END_TO_END_P99)
         return wait_reason(contrast, stuck_reason);
     bool slow = row == SCORE_DELIVERY_OUTAGE && group_was_slow(contrast->behind, row);
-    return slow || row == SCORE_END_TO_END_MEDIAN ? wait_reason(contrast, backlog_reason) : NULL;
+    return slow || row == SCORE_END_TO_END_MEDIAN || row == SCORE_THROUGHPUT || row == SCORE_UNFINISHED
+               ? wait_reason(contrast, backlog_reason)
+               : NULL;
+}
+
+/* The deciding settings were found for one entry of the group. */
+static void deciding_append(GString *text, const struct contrast *contrast, bool explained, GHashTable *told)
+{
+    g_autoptr(GPtrArray) names = entries_values(contrast->behind, NULL);
+    for (guint i = 0; i < contrast->behind->len; i++) {
+        g_autofree char *words = deciding_words(contrast->behind->pdata[i], contrast->row, !explained, told);
+        if (*words != '\0' && names->len > 1)
+            g_string_append_printf(text, "for %s, ", entry_name(contrast->behind->pdata[i]));
+        g_string_append(text, words);
+    }
 }
 
 /* ---- the sentences ---- */
 
-/* What follows "with". `told` has the groups and reasons that earlier findings have explained. */
-static void finding_append(GString *text, const GPtrArray *entries, const struct scorecard *cards,
-                           const struct score_finding *finding, GHashTable *told)
+/* `text` gets what follows "with", and `cause` the deciding settings. `told` has what earlier findings explained. */
+static void finding_append(GString *text, GString *cause, const GPtrArray *entries, const struct score_finding *finding,
+                           GHashTable *told)
 {
+    g_autofree struct scorecard *cards = entries_cards(entries);
     g_autoptr(GPtrArray) behind = g_ptr_array_new(), ahead = g_ptr_array_new();
-    struct contrast contrast = {entries,
-                                behind,
-                                ahead,
-                                entries->pdata[finding->worse],
-                                entries->pdata[finding->better],
-                                finding->row,
-                                .leads = g_hash_table_size(told) == 0};
+    struct contrast contrast = {
+        entries, behind, ahead, entries->pdata[finding->worse], entries->pdata[finding->better], finding->row};
     groups_fill(&contrast, cards, finding);
     char *reason = reason_words(&contrast);
-    contrast.has_reason = reason != NULL && score_rows[finding->row].unit == MEASURE_COUNT;
-    group_append(text, &contrast, true, told);
+    deciding_append(cause, &contrast, reason != NULL && finding->row == SCORE_LOST, told);
+    g_autofree char *names = entries_words(entries, behind, "or"), *others = entries_words(entries, ahead, "or");
+    g_string_append(text, names);
     harm_append(g_string_append(text, ", "), &contrast, &cards[finding->worse]);
     if (finding->row == SCORE_PUBLISH_OUTAGE)
         parts_append(text, &contrast);
@@ -310,21 +240,52 @@ static void finding_append(GString *text, const GPtrArray *entries, const struct
     amount_append(text, ", against ", ahead, finding->row);
     if (finding->both_outages && !(group_has_none(ahead, finding->row) && group_has_none(ahead, SCORE_DELIVERY_OUTAGE)))
         amount_append(text, " and ", ahead, SCORE_DELIVERY_OUTAGE);
-    group_append(g_string_append(text, " with "), &contrast, false, told);
+    g_string_append_printf(text, " with %s", others);
     char *other = finding->row == SCORE_LOST ? common_reason(ahead, loss_reason_words) : NULL;
     if (other != NULL && g_hash_table_add(told, other))
         g_string_append_printf(text, ", where %s", other);
 }
 
-void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count)
+void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count,
+                   size_t sentences)
+{
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GString) text = g_string_new(NULL), cause = g_string_new(NULL);
+    for (size_t i = 0; i < count; i++) {
+        g_string_append_printf(text, "%s%swith ", text->len > 0 ? "; " : "",
+                               findings[i].drawback && i > 0 ? "but " : "");
+        finding_append(text, g_string_truncate(cause, 0), entries, &findings[i], told);
+        bool apart =
+            cause->len > 0 && sentences > (i == 0 && findings[i].row != SCORE_LOST ? MIN(count, 2) : count - i);
+        if (cause->len > 0 && !apart)
+            g_string_append_printf(text, "; %s", cause->str);
+        if (sentences == 1 && i + 1 < count) /* the last sentence takes all that remains */
+            continue;
+        report_add(report, BLOCK_ANSWER, "%c%s.", g_ascii_toupper(*text->str), text->str + 1);
+        if (apart)
+            report_add(report, BLOCK_ANSWER, "%c%s.", g_ascii_toupper(*cause->str), cause->str + 1);
+        sentences -= apart ? 2 : 1;
+        g_string_truncate(text, 0);
+    }
+}
+
+void trend_append(GString *text, const GPtrArray *entries, const char *key, guint step, guint length)
 {
     g_autofree struct scorecard *cards = entries_cards(entries);
-    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (size_t i = 0; i < count; i++) {
-        g_autoptr(GString) text = g_string_new(findings[i].drawback && i > 0 ? "But with " : "With ");
-        finding_append(text, entries, cards, &findings[i], told);
-        if (count > SENTENCES_MAX && i == 1) /* the largest difference and the drawback share a sentence */
-            finding_append(g_string_append(text, "; but with "), entries, cards, &findings[++i], told);
-        report_add(report, BLOCK_ANSWER, "%s.", text->str);
+    struct score_finding widest = score_trend(cards, entries->len, step, length);
+    if (widest.gap == 0) {
+        g_string_append_printf(text, "%s makes no clear difference", key);
+        return;
     }
+    struct json_object *worst = entries->pdata[widest.worse];
+    g_autofree char *from = score_words(&cards[widest.better], widest.row),
+                    *to = score_words(&cards[widest.worse], widest.row);
+    g_autofree char *rest = sweep_setting(worst, key), *row = measure_name(score_rows[widest.row].path);
+    const char *name = field_is(worst, "variant", "base") && *rest != '\0' ? "" : entry_name(worst);
+    g_string_append_printf(text, "%s from %s to %s takes the %s from %s to %s (with %s%s%s)", key,
+                           entry_value(entries->pdata[widest.better], key), entry_value(worst, key), row, from, to,
+                           name, *name != '\0' && *rest != '\0' ? " at " : "", rest);
+    const char *effect = setting_effect(key, entry_value(worst, key), widest.row);
+    if (effect != NULL && *rest == '\0' && field(worst, "real") == NULL)
+        g_string_append_printf(text, ": %s", effect);
 }

@@ -157,21 +157,31 @@ char *loss_reason_words(struct json_object *entry)
     return NULL;
 }
 
+static char *stored_reason_words(struct json_object *entry, const char *path)
+{
+    static const char *const reasons[][2] = {
+        {"no-dedupe", "each replica delivers a copy, and the consumers have no 'dedupe'"},
+        {"deposed", "a live leader was taken for dead, and its successor repeated messages"},
+        {"redelivered", "a consumer lost its connection before it had acknowledged processed messages"},
+        {"retry-timeout", "confirms took longer than 'retry.timeout', and the producer sent the messages again"},
+        {"resent", "a producer lost its connection, and sent its unconfirmed messages again"},
+        {"no-majority", "the queue had no majority of its replicas"},
+        {"follower", "confirms waited for a follower that had stopped"},
+        {"false-suspicion", "failure detectors deposed a healthy leader"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
+        if (field_is(entry_summary(entry), path, reasons[i][0]))
+            return g_strdup(reasons[i][1]);
+    return NULL;
+}
+
 char *duplicate_reason_words(struct json_object *entry)
 {
-    bool copies = field_is(entry_summary(entry), "reasons.duplicates", "no-dedupe");
-    return copies ? g_strdup("each replica delivers a copy, and the consumers have no 'dedupe'") : NULL;
+    return stored_reason_words(entry, "reasons.duplicates");
 }
 
 char *publishing_reason_words(struct json_object *entry)
 {
-    static const char *const reasons[][2] = {{"no-majority", "the queue had no majority of its replicas"},
-                                             {"follower", "confirms waited for a follower that had stopped"},
-                                             {"false-suspicion", "failure detectors deposed a healthy leader"}};
-    for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
-        if (field_is(entry_summary(entry), "reasons.publishing", reasons[i][0]))
-            return g_strdup(reasons[i][1]);
-    return NULL;
+    return stored_reason_words(entry, "reasons.publishing");
 }
 
 bool outage_was_slow(struct json_object *entry, enum score_id row)

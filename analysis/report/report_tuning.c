@@ -78,7 +78,7 @@ static void drawbacks_say(const struct subject *subject, const GPtrArray *sides,
         if (harms && !g_str_equal(score_rows[findings[i].row].path, path))
             findings[kept++] = findings[i];
     }
-    contrasts_add(subject->report, sides, findings, kept);
+    contrasts_add(subject->report, sides, findings, kept, SENTENCES_MAX - 1);
 }
 
 /* In `expect`, 'max-outage' and 'availability' cover publishing and delivery, but a goal is one row. */

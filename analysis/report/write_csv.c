@@ -39,7 +39,7 @@ static const char *unit_name(enum score_id row)
 static void row_write(GString *out, const char *title, const struct scorecard_column *column, enum score_id row)
 {
     struct interval value = interval_possible(score_rows[row].unit, column->card.scores[row].value);
-    bool exact = value.range.censored == 0;
+    bool exact = value.range.censored == 0 || value.range.at_least == value.range.at_most;
     text_write(out, title);
     text_write(out, column->name != NULL ? column->name : "");
     g_string_append_printf(out, "%s,%s,%s", score_rows[row].key, unit_name(row), value.of_median ? "median" : "mean");

@@ -304,7 +304,8 @@ static void report_write(GString *out, const struct report *report)
                 notes, "Means (medians for latencies), with their 95 % confidence interval after ± or in brackets. ");
         g_autofree char *study = study_words(report, block);
         g_autofree char *caption =
-            g_strconcat(block->text, g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
+            g_strconcat(block->table.scorecards != NULL ? "Loss, availability and latency. " : "", block->text,
+                        g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;
         table.cells = cells;
         for (guint first = 1; first < page_table_rows(&table); first += ROWS_OF_A_FLOAT)

@@ -4,6 +4,7 @@
  * The ranking only decides what is told first. It never chooses a configuration. */
 #include "analysis/result/score_ranking.h"
 
+#include <glib.h>
 #include <math.h>
 
 #define LEAST_RATIO 1.1 /* a smaller difference can vanish in two digits, however narrow the intervals are */
@@ -108,7 +109,9 @@ static bool is_echo(const struct scorecard *worse, const struct scorecard *bette
         return centre(worse, row) - centre(better, row) <=
                1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));
     if (row == SCORE_END_TO_END_MEDIAN)
-        return score_gap(worse, better, SCORE_PUBLISH_OUTAGE) > 0 && centre(worse, SCORE_PUBLISH_AVAILABILITY) < 0.5 &&
+        return score_gap(worse, better, SCORE_PUBLISH_OUTAGE) > 0 &&
+               (centre(worse, SCORE_PUBLISH_AVAILABILITY) < 0.5 ||
+                centre(worse, row) > scales[SCORE_PUBLISH_OUTAGE].trifle) &&
                centre(worse, SCORE_PUBLISH_OUTAGE) > centre(worse, row);
     if (!confirm && row != SCORE_END_TO_END_P99)
         return false;
@@ -229,6 +232,23 @@ size_t score_findings(const struct scorecard *cards, size_t count, struct score_
     if (shared_harm(&ranking) != SCORE_ROWS)
         finding_add(&ranking, extremes_of(&ranking, shared_harm(&ranking)));
     return ranking.found;
+}
+
+struct score_finding score_trend(const struct scorecard *cards, size_t count, size_t step, size_t length)
+{
+    g_autofree struct scorecard *line = g_new(struct scorecard, length);
+    struct score_finding widest = {0};
+    for (size_t first = 0; first + (length - 1) * step < count; first++) {
+        if (first / step % length != 0)
+            continue;
+        for (size_t i = 0; i < length; i++)
+            line[i] = cards[first + i * step];
+        struct score_finding found = widest_untold(&(struct ranking){.cards = line, .count = length}, 0, length);
+        found.worse = first + found.worse * step;
+        found.better = first + found.better * step;
+        widest = found.gap > widest.gap ? found : widest;
+    }
+    return widest;
 }
 
 size_t scores_ranked(const struct scorecard *cards, size_t count, enum score_id ret_rows[SCORE_ROWS])

@@ -3,10 +3,13 @@
 #ifndef CRASHQ_SCORE_RANKING_H
 #define CRASHQ_SCORE_RANKING_H
 
+#include <glib.h>
+
 #include "analysis/result/scorecard.h"
 
 /* How far `own` is behind `other` in a row, on a scale that all rows share. 0: the runs do not show that it is. */
 double score_gap(const struct scorecard *own, const struct scorecard *other, enum score_id row);
+#define SCORE_AHEAD 0.9 /* a card with this share of the widest gap is about as good as the best */
 
 struct score_finding {
     enum score_id row;
@@ -23,5 +26,13 @@ enum { SCORE_FINDINGS_MAX = 4 };
 size_t score_findings(const struct scorecard *cards, size_t count, struct score_finding ret[SCORE_FINDINGS_MAX]);
 /* The rows of these findings, the most important first. */
 size_t scores_ranked(const struct scorecard *cards, size_t count, enum score_id ret_rows[SCORE_ROWS]);
+/* The largest difference along one axis of a grid, which has `length` values that are `step` cards apart. */
+struct score_finding score_trend(const struct scorecard *cards, size_t count, size_t step, size_t length);
+
+/* ---- deciding_words.c ---- */
+
+/* "the cause is q.fsync = each: each confirm waits for the disk", or "". It omits the texts in the set `told`, and adds
+ * its own. Without effects, it names only a single setting. The caller frees it. */
+char *deciding_words(struct json_object *entry, enum score_id row, bool with_effects, GHashTable *told);
 
 #endif

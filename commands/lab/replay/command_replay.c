@@ -10,7 +10,7 @@
 struct replay_options {
     GPtrArray *files;
     const char **sets;
-    bool json, quiet;
+    bool json, quiet, verbose;
 };
 
 /* A reproducer needs no result beside it, so a missing or damaged one is no error. */
@@ -44,7 +44,8 @@ static int replay_file(const char *file, const struct replay_options *options)
             cli_print(json);
         else
             report_print(report_of_json(
-                json, (struct page_wishes){.retell = &replay_reteller, .scenario = run.scenario, .directory = file}));
+                json, (struct page_wishes){.verbose = options->verbose,
+ .retell = &replay_reteller, .scenario = run.scenario, .directory = file}));
     }
     replay_clear(&replay);
     stored_run_close(&run);
@@ -82,6 +83,7 @@ static const struct option_row rows[] = {
     OPTIONS_BROKER(sets),
     {"json", NULL, "print both outcomes as JSON", FLAG(json)},
     {"quiet", NULL, "print no progress", FLAG(quiet)},
+    OPTION_VERBOSE(verbose),
 };
 
 const struct command command_replay = {

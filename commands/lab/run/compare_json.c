@@ -70,7 +70,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
     g_autoptr(GPtrArray) scenarios = g_ptr_array_new();
     for (guint i = 0; i < comparing->experiments->len; i++)
         g_ptr_array_add(scenarios, (gpointer)((const struct experiment *)comparing->experiments->pdata[i])->scenario);
-    struct settings *settings = settings_new(scenarios, comparing->base);
+    struct deciding *deciding = deciding_new(comparing->experiments, comparing->base);
     shared_faults_json(json, scenarios);
     json_open(json, "variants", '[');
     for (guint variant = 0; variant < comparison->variants; variant++) {
@@ -80,7 +80,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_string(json, "name", variant_name(comparing, variant));
         json_string(json, "verdict", judgements_rank(judged)->verdict);
         json_string(json, "vacuous", judgements_untested(judged));
-        settings_json(json, settings, variant);
+        deciding_json(json, deciding, variant);
         engine_json(json, experiment->shape, true);
         doubts_json(json, experiment);
         json_open(json, "measures", '{');
@@ -97,7 +97,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         json_close(json, '}');
     }
     json_close(json, ']');
-    settings_free(settings);
+    deciding_free(deciding);
 }
 
 static void json_differences(struct json *json, const struct comparing *comparing)

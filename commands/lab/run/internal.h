@@ -23,11 +23,15 @@ struct comparing {
 /* Free it with g_free(). */
 char *compare_json(const struct comparing *comparing, const struct request *request, int status);
 
-/* ---- settings_json.c ---- */
+/* ---- deciding.c ---- */
 
-struct settings *settings_new(const GPtrArray *variants /* struct scenario */, const struct scenario *base);
-void settings_free(struct settings *settings);
-void settings_json(struct json *json, const struct settings *settings, guint variant);
+struct deciding *deciding_new(const GPtrArray *experiments, const struct scenario *base);
+void deciding_free(struct deciding *deciding);
+/* Writes the member `deciding` of one experiment, for which it may repeat a few runs. */
+void deciding_json(struct json *json, const struct deciding *deciding, guint index);
+
+/* ---- shared_faults.c ---- */
+
 /* Nothing if the variants differ in the actions or targets of their faults. */
 void shared_faults_json(struct json *json, const GPtrArray *variants);
 

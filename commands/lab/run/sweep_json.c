@@ -22,7 +22,7 @@ static char *reason_text(const struct experiment *experiment, const char *vacuou
     return g_strdup_printf("VACUOUS %s", vacuous);
 }
 
-static void json_point(struct json *json, const struct sweep *sweep, const struct settings *settings, guint index)
+static void json_point(struct json *json, const struct sweep *sweep, const struct deciding *deciding, guint index)
 {
     const struct experiment *experiment = sweep->experiments->pdata[index];
     const struct scenario *point = experiment->scenario;
@@ -45,7 +45,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     if (status != EXIT_HELD)
         json_unsigned(json, "seed", seed);
     experiment_scorecard_json(json, experiment);
-    settings_json(json, settings, index / (sweep->experiments->len / sweep->variants->len));
+    deciding_json(json, deciding, index);
     failures_json(json, experiment);
     harm_json(json, experiment);
     idle_json(json, experiment);
@@ -82,11 +82,11 @@ char *sweep_json(const struct sweep *sweep, int status)
     precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
     if (!varies_faults(first->scenario))
         shared_faults_json(&json, sweep->variants);
-    struct settings *settings = settings_new(sweep->variants, sweep->base);
+    struct deciding *deciding = deciding_new(sweep->experiments, sweep->base);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)
-        json_point(&json, sweep, settings, i);
-    settings_free(settings);
+        json_point(&json, sweep, deciding, i);
+    deciding_free(deciding);
     json_close(&json, ']');
     return json_finish(&json);
 }

@@ -101,7 +101,7 @@ void estimate_json(struct json *json, const char *key, const struct interval *in
     json_close(json, '}');
 }
 
-void experiment_scorecard_json(struct json *json, const struct experiment *experiment)
+struct scorecard experiment_scorecard(const struct experiment *experiment)
 {
     guint runs = experiment->results->len;
     struct scorecard card = {.runs = runs};
@@ -117,6 +117,12 @@ void experiment_scorecard_json(struct json *json, const struct experiment *exper
         }
         card.scores[row] = score_of_runs(row, values, ranges, count);
     }
+    return card;
+}
+
+void experiment_scorecard_json(struct json *json, const struct experiment *experiment)
+{
+    struct scorecard card = experiment_scorecard(experiment);
     scorecard_json(json, &card);
 }
 

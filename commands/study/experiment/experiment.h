@@ -35,6 +35,7 @@ struct json; /* analysis/result/json.h, whose names collide with those of json-c
 char **estimate_paths(const GPtrArray *experiments, guint *ret_expected);
 struct interval estimate_interval(const struct experiment *experiment, const char *path);
 void estimate_json(struct json *json, const char *key, const struct interval *interval);
+struct scorecard experiment_scorecard(const struct experiment *experiment);
 void experiment_scorecard_json(struct json *json, const struct experiment *experiment);
 /* The intervals of one experiment with several runs. Nothing for a single run. */
 void estimate_json_all(struct json *json, const struct experiment *experiment);
@@ -186,6 +187,10 @@ struct timeout_proof;
 /* The timeout that made the longest outage of a run long, proved by repetitions with at most about `events_max` events
  * in all. The measures of the run must not be compact. NULL: the outage is short, or no timeout shortens it. */
 struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max);
+/* The same for the longest outage of publishing, or of delivery. */
+struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run, bool delivery,
+                                         guint64 events_max);
+#define TIMEOUT_LONG_NS (5 * NS_PER_S) /* a shorter outage is not worth a repetition */
 void timeout_proof_free(struct timeout_proof *proof);
 /* Writes the member `timeout`, unless the proof is NULL. */
 void timeout_json(struct json *json, const struct scenario *scenario, const struct timeout_proof *proof);

@@ -378,6 +378,80 @@ static bool duplicates_are_copies(const struct experiment *experiment)
     return found;
 }
 
+/* ---- messages that were sent again ---- */
+
+/* What can have repeated the messages of a run. NULL: it is not known. */
+static const char *repetition_reason(const struct queue_run *of)
+{
+    const struct scenario *scenario = of->scenario;
+    bool known = scenario->queue_count == 1 && !scenario->has_logs && scenario->guest == NULL &&
+                 nodes_are_simulated(of) && scenario->queues[0].replication != REPLICATION_ACTIVE;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        known &= scenario->consumers[i].reject_ppm == 0 && scenario->consumers[i].poison_every == 0;
+    if (!known || result_value(of->run, "messages.timed_out") > 0)
+        return NULL;
+    struct strikes strikes = strikes_of(of);
+    bool producers = result_value(of->run, "availability.publish.connections_lost") > 0;
+    bool consumers = result_value(of->run, "availability.delivery.connections_lost") > 0;
+    if (queue_value(of, "leader_changes") > 0) {
+        guint faults = of->run->measures->fault_spans->len;
+        bool alive = faults == 0 ||
+                     (faults == 1 && strikes.count > 0 && strikes.damaged == 0 &&
+                      result_value(of->run, "detector.detections") + result_value(of->run, "detector.mistakes") > 0);
+        return alive && strikes.crashed == 0 ? "deposed" : NULL;
+    }
+    bool restarted = strikes.crashed != 0 && result_value(of->run, "availability.service.up") < 1;
+    if (producers == consumers || restarted || of->run->measures->fault_spans->len > 1)
+        return NULL;
+    bool overdue = scenario->producer_count == 1 && scenario->producers[0].retry_timeout_ns > 0 &&
+                   result_value(of->run, "latency.confirm.max") >= in_seconds(scenario->producers[0].retry_timeout_ns);
+    return consumers ? "redelivered" : overdue ? "retry-timeout" : "resent";
+}
+
+/* Writes the reason if each run with duplicates has it. */
+static void duplicates_json(struct json *json, const struct experiment *experiment)
+{
+    const char *reason = NULL;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        struct queue_run of = {experiment->scenario, experiment->results->pdata[i], 0};
+        if (!(result_value(of.run, "messages.duplicated") > 0))
+            continue;
+        const char *own = properties_any(run_violated(experiment, of.run)) ? NULL : repetition_reason(&of);
+        if (own == NULL || (reason != NULL && !g_str_equal(own, reason)))
+            return;
+        reason = own;
+    }
+    if (reason != NULL)
+        json_string(json, "duplicates", reason);
+}
+
+/* ---- overload ---- */
+
+/* A consumer needs its service time for a message, and a place of its prefetch needs a round trip more. The resulting
+ * rate is written if the load exceeds it, and the throughput shows that it was the limit. */
+static void capacity_json(struct json *json, const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    if (scenario->queue_count != 1 || scenario->has_logs || scenario->guest != NULL || scenario_is_real(scenario))
+        return;
+    double round_trip_s = 2 * in_seconds(variate_mean(&scenario->latency)), working = 0, rate = 0;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        double service_s = in_seconds(MAX(variate_mean(&consumer->service), 1));
+        double places = consumer->prefetch == 0 || consumer->auto_ack ? INFINITY : (double)consumer->prefetch;
+        working += consumer->count / service_s;
+        rate += consumer->count * fmin(1 / service_s, places / (service_s + round_trip_s));
+    }
+    double offered = estimate_interval(experiment, "throughput.offered").centre;
+    double consumed = estimate_interval(experiment, "throughput.consumed").centre;
+    if (!(offered > 1.1 * rate && consumed > 0.8 * rate && consumed < 1.1 * rate))
+        return;
+    json_open(json, "capacity", '{');
+    json_number(json, "rate", rate);
+    json_number(json, "round_trip", working > offered ? round_trip_s : NAN);
+    json_close(json, '}');
+}
+
 void reasons_json(struct json *json, const struct experiment *experiment)
 {
     json_open(json, "reasons", '{');
@@ -388,5 +462,8 @@ void reasons_json(struct json *json, const struct experiment *experiment)
         loss_json(json, experiment);
     if (duplicates_are_copies(experiment))
         json_string(json, "duplicates", "no-dedupe");
+    else
+        duplicates_json(json, experiment);
+    capacity_json(json, experiment);
     json_close(json, '}');
 }

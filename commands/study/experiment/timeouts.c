@@ -21,8 +21,7 @@
 #include "sim/scenario/tree.h"
 #include "sim/scenario/value.h"
 
-#define LONG_NS (5 * NS_PER_S) /* a shorter outage is not worth a repetition */
-#define ALIKE 1.25             /* two waits within this factor can both have ended an outage */
+#define ALIKE 1.25 /* two waits within this factor can both have ended an outage */
 #define OFF "0s"
 enum { WAITS_MAX = 6 }; /* an outage that is this many times as long as a wait has another reason */
 
@@ -311,13 +310,14 @@ static bool queue_was_down(const struct search *search)
     return false;
 }
 
-static struct harm longest_outage(const struct scenario *scenario, const struct run_result *run)
+static struct harm longest_outage(const struct scenario *scenario, const struct run_result *run, unsigned kinds)
 {
     g_autoptr(GArray) harms = harms_of(scenario, run);
     struct harm longest = {0};
     for (guint i = 0; i < harms->len; i++) {
         const struct harm *harm = &g_array_index(harms, struct harm, i);
-        longest = harm_is_period(harm) && harm->amount > longest.amount ? *harm : longest;
+        longest =
+            harm_is_period(harm) && (kinds >> harm->kind & 1) != 0 && harm->amount > longest.amount ? *harm : longest;
     }
     return longest;
 }
@@ -368,12 +368,14 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
     return g_memdup2(&proof, sizeof proof);
 }
 
-struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max)
+/* `kinds` has a bit for each enum harm_scope. */
+static struct timeout_proof *timeout_prove_among(const struct scenario *scenario, const struct run_result *run,
+                                                 unsigned kinds, guint64 events_max)
 {
     struct search search = {
-        .scenario = scenario, .run = run, .outage = longest_outage(scenario, run), .events_left = events_max};
+        .scenario = scenario, .run = run, .outage = longest_outage(scenario, run, kinds), .events_left = events_max};
     guint spans = run->measures->fault_spans->len;
-    if (search.outage.amount < LONG_NS || scenario->tree == NULL || spans == 0 || spans >= SPANS_MAX ||
+    if (search.outage.amount < TIMEOUT_LONG_NS || scenario->tree == NULL || spans == 0 || spans >= SPANS_MAX ||
         queue_was_down(&search))
         return NULL;
     g_autoptr(GArray) occurrences = occurrences_of(scenario, run->measures);
@@ -391,6 +393,17 @@ struct timeout_proof *timeout_prove(const struct scenario *scenario, const struc
     struct timeout_proof *proof = culprit != NULL ? proof_new(&search, culprit, left_ns) : NULL;
     tree_free(search.tree);
     return proof;
+}
+
+struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max)
+{
+    return timeout_prove_among(scenario, run, ~0u, events_max);
+}
+
+struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run, bool delivery,
+                                         guint64 events_max)
+{
+    return timeout_prove_among(scenario, run, 1u << (delivery ? HARM_DELIVERY : HARM_PUBLISH), events_max);
 }
 
 void timeout_proof_free(struct timeout_proof *proof)

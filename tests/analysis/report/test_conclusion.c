@@ -20,7 +20,7 @@
     ", 'low': " #least "}},"
 /* Later members replace earlier ones. */
 #define ENTRY(members, rows)                                                                                           \
-    "{'verdict': 'held', 'settings': {}, " members " 'scorecard': {'runs': 10, " NONE("lost") NONE("duplicated")       \
+    "{'verdict': 'held', " members " 'scorecard': {'runs': 10, " NONE("lost") NONE("duplicated")                       \
         NONE("publish_outage") NONE("delivery_outage") EXACT("messages", 1000) rows "}},"
 #define VARIANT_WITH(name, members, rows) ENTRY("'name': '" name "', " members, rows)
 #define VARIANT(name, rows) VARIANT_WITH(name, "", rows)
@@ -125,13 +125,15 @@ static void a_large_shared_harm_is_named_unless_a_stall_ordered_it(void **state)
     assert_omits(VARIANT("a", OUTAGE(0.1)) VARIANT("b", OUTAGE(0.1)), "outage");
 }
 
-static void only_a_setting_that_separates_the_groups_is_a_reason(void **state)
+static void a_cause_is_told_only_of_the_variant_that_showed_it(void **state)
 {
     (void)state;
-#define SETS(x, y) "'settings': {'queues.q.x': '" #x "', 'queues.q.y': '" #y "'},"
-    assert_says(VARIANT_WITH("a", SETS(1, 1), OUTAGE(10)) VARIANT_WITH("b", SETS(1, 2), OUTAGE(10))
-                    VARIANT_WITH("c", SETS(2, 2), ""),
-                "With a or b (q.x = 1), publishing had an outage of 10 s, against none with c (q.x = 2).");
+#define DECIDES                                                                                                        \
+    "'deciding': {'publish_outage': {'settings': [{'key': 'cluster.boot-time', 'value': '9s', 'other': '0s'}]}},"
+    assert_says(VARIANT_WITH("a", DECIDES, OUTAGE(10)) VARIANT("b", ""),
+                "with b. The cause is cluster.boot-time = 9s instead of 0s: a restarted node");
+    assert_says(VARIANT_WITH("a", DECIDES, OUTAGE(10)) VARIANT("b", OUTAGE(10)) VARIANT("c", ""), "For a, the cause");
+    assert_omits(VARIANT_WITH("a", DECIDES "'real': {},", OUTAGE(10)) VARIANT("b", ""), "a restarted node");
 }
 
 static void the_reason_of_one_loss_does_not_explain_another(void **state)
@@ -156,7 +158,8 @@ static void four_findings_fit_into_three_sentences(void **state)
 #define FOUR(lost, copies, seconds) EXACT("lost", lost) EXACT("duplicated", copies) CONFIRM(seconds) OUTAGE(10)
     g_auto(GStrv) sentences = conclusion_of(VARIANT("a", FOUR(50, 900, 1)) VARIANT("b", FOUR(1, 1, 2)));
     assert_int_equal(g_strv_length(sentences), 3);
-    assert_non_null(strstr(sentences[1], "; but with b, the median confirm"));
+    assert_non_null(strstr(sentences[1], "duplicated"));
+    assert_non_null(strstr(sentences[2], "But with b, the median confirm"));
     assert_non_null(strstr(sentences[2], "outage"));
 }
 
@@ -178,6 +181,7 @@ static void a_sweep_names_only_the_settings_that_matter(void **state)
 #define LINE(x) POINT("a", x, 1, CONFIRM(10)) POINT("a", x, 2, CONFIRM(50))
 #define DOWN(x) POINT("a", x, 1, OUTAGE(10))
     assert_says(LINE(1) LINE(2), "With y = 2, the median confirm took 50 s, against 10 s with y = 1.");
+    assert_says(LINE(1) LINE(2), "Changing x makes no clear difference; changing y from 1 to 2 takes");
     assert_says(POINT("a", 1, 1, "") DOWN(2) DOWN(3) DOWN(4) DOWN(5), "With x = 2 to 5, publishing");
 }
 
@@ -217,7 +221,7 @@ int main(void)
         cmocka_unit_test(a_trifle_does_not_come_before_a_long_wait),
         cmocka_unit_test(a_row_that_repeats_another_is_not_told),
         cmocka_unit_test(a_large_shared_harm_is_named_unless_a_stall_ordered_it),
-        cmocka_unit_test(only_a_setting_that_separates_the_groups_is_a_reason),
+        cmocka_unit_test(a_cause_is_told_only_of_the_variant_that_showed_it),
         cmocka_unit_test(the_reason_of_one_loss_does_not_explain_another),
         cmocka_unit_test(a_lower_bound_can_lose_but_not_win),
         cmocka_unit_test(four_findings_fit_into_three_sentences),

@@ -1,0 +1,404 @@
+/* Finds the settings that decide the differences which the answer of a comparison or a sweep names.
+ *
+ * All configurations ran with the same seeds, so the cause lies in the settings that differ. The worse and the better
+ * one exchange them one by one, and repeat a typical seed. If the worse one stays bad and the better one good, the
+ * setting is cleared and remains exchanged. An invalid mixture or a lack of time leaves a setting too many. */
+#include <math.h>
+
+#include "analysis/result/json.h"
+#include "analysis/result/score_ranking.h"
+#include "commands/lab/run/internal.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/path.h"
+#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml_tree.h"
+
+/* The repetitions get a share of the events of all runs, or about a second. One gets a multiple of its original. */
+enum { EVENTS_PERCENT = 10, EVENTS_LEAST = 2000000, EVENTS_FACTOR = 4 };
+#define MOST (2.0 / 3)
+
+struct deciding {
+    const struct scenario *base;
+    const GPtrArray *experiments;
+    struct scorecard *cards;
+    struct score_finding findings[SCORE_FINDINGS_MAX];
+    size_t count;
+    guint64 events_each; /* finding */
+};
+
+/* ---- the settings that differ ---- */
+
+/* A mapping of one configuration. Only written values move, because defaults can depend on them. */
+struct side {
+    struct tree_node *written;
+    struct tree_node *filled; /* with the defaults; can be NULL */
+};
+
+struct difference {
+    char *path, *key;
+    struct side worse, better; /* which have the key, or lack it */
+    double left;               /* the share of the difference that stays without it; NAN: unknown */
+    bool inseparable;          /* exchanging it alone gives no valid scenario */
+};
+
+struct pair {
+    const struct experiment *worse, *better;
+    struct side roots[2];
+    GArray *differences;
+};
+
+static void difference_clear(void *data)
+{
+    struct difference *difference = data;
+    g_free(difference->path);
+    g_free(difference->key);
+}
+
+static struct side side_read(const struct scenario *base, const struct scenario *scenario)
+{
+    g_auto(GStrv) sets = g_new0(char *, scenario->varied_count + 1);
+    for (uint32_t i = 0; i < scenario->varied_count; i++)
+        sets[i] = g_strconcat(scenario->varied[i].path, "=", scenario->varied[i].value, NULL);
+    g_autofree char *text = tree_yaml(base->source);
+    g_autoptr(GPtrArray) trees = scenario_read_trees(text, strlen(text), (const char *const *)sets), problems = NULL;
+    if (trees == NULL)
+        return (struct side){0};
+    guint index = 0;
+    for (guint i = 1; i < trees->len && scenario->variant != NULL; i++)
+        if (tree_entry(base->source, "variants", i - 1) ==
+            tree_get(tree_get(base->source, "variants"), scenario->variant))
+            index = i;
+    struct scenario *filled = scenario_load_filled(base->file, trees->pdata[index], &problems);
+    struct side side = {g_ptr_array_steal_index(trees, index), filled != NULL ? tree_copy(filled->tree) : NULL};
+    g_clear_pointer(&filled, scenario_free);
+    return side;
+}
+
+static bool node_is(const struct tree_node *node, enum tree_kind kind)
+{
+    return node != NULL && node->kind == kind;
+}
+
+static struct side side_below(struct side side, const char *key)
+{
+    return (struct side){tree_get(side.written, key),
+                         node_is(side.filled, TREE_MAP) ? tree_get(side.filled, key) : NULL};
+}
+
+static struct tree_node *side_value(struct side side)
+{
+    return side.written != NULL ? side.written : side.filled;
+}
+
+/* The mapping below a key, which it adds if only the defaults have it. */
+static struct side side_open(struct side side, const char *key)
+{
+    if (tree_get(side.written, key) == NULL)
+        tree_put(side.written, key, tree_collection(TREE_MAP, side.written->at));
+    return side_below(side, key);
+}
+
+/* NULL: the key has no value. */
+static char *value_text(struct side side, const char *key)
+{
+    const struct tree_node *node = side_value(side_below(side, key));
+    return node != NULL ? tree_inline(node) : NULL;
+}
+
+/* 0: it is no list whose entries correspond to those with the defaults. */
+static guint side_length(struct side side)
+{
+    bool lists = node_is(side.written, TREE_LIST) && node_is(side.filled, TREE_LIST);
+    return lists && side.written->items->len == side.filled->items->len ? side.written->items->len : 0;
+}
+
+static struct side side_item(struct side side, guint index)
+{
+    return (struct side){side.written->items->pdata[index], side.filled->items->pdata[index]};
+}
+
+static char *path_below(const char *prefix, const char *key)
+{
+    const char *quote = path_name_is_plain(key) ? "" : "\"";
+    return g_strconcat(prefix, *prefix != '\0' ? "." : "", quote, key, quote, NULL);
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): the table of keys limits the depth */
+static void differences_add(GArray *differences, const char *prefix, struct side worse, struct side better)
+{
+    static const char *const no_settings[] = {"name", "description", "expect", "figures", "check", NULL};
+    if (!node_is(worse.written, TREE_MAP) || !node_is(better.written, TREE_MAP))
+        return;
+    const GPtrArray *first = worse.written->items, *second = better.written->items;
+    for (guint i = 0, count = first->len; i < count + second->len; i += 2) {
+        const char *key = ((const struct tree_node *)(i < count ? first->pdata[i] : second->pdata[i - count]))->text;
+        struct side own = side_below(worse, key), other = side_below(better, key);
+        g_autofree char *path = path_below(prefix, key), *text = value_text(worse, key),
+                        *other_text = value_text(better, key);
+        if (g_strv_contains(no_settings, path) || (i >= count && own.written != NULL) ||
+            g_strcmp0(text, other_text) == 0)
+            continue;
+        if (node_is(side_value(own), TREE_MAP) && node_is(side_value(other), TREE_MAP)) {
+            differences_add(differences, path, side_open(worse, key), side_open(better, key));
+        } else if (g_str_equal(path, "faults") && side_length(own) > 0 && side_length(own) == side_length(other)) {
+            for (guint at = 0; at < side_length(own); at++) {
+                g_autofree char *fault = path_below(path, stored_tree_text(side_item(own, at).filled, "name"));
+                differences_add(differences, fault, side_item(own, at), side_item(other, at));
+            }
+        } else {
+            struct difference difference = {g_steal_pointer(&path), g_strdup(key), worse, better, NAN, false};
+            g_array_append_val(differences, difference);
+        }
+    }
+}
+
+static struct pair pair_of(const struct scenario *base, const struct experiment *worse, const struct experiment *better)
+{
+    struct pair pair = {worse,
+                        better,
+                        {side_read(base, worse->scenario), side_read(base, better->scenario)},
+                        g_array_new(FALSE, FALSE, sizeof(struct difference))};
+    g_array_set_clear_func(pair.differences, difference_clear);
+    differences_add(pair.differences, "", pair.roots[0], pair.roots[1]);
+    return pair;
+}
+
+static void pair_clear(struct pair *pair)
+{
+    for (int i = 0; i < 2; i++) {
+        tree_free(pair->roots[i].written);
+        tree_free(pair->roots[i].filled);
+    }
+    g_array_unref(pair->differences);
+}
+
+/* Of the configurations that are about as good as the best, it takes the one that differs in the fewest settings. */
+static struct pair nearest_pair(const struct deciding *deciding, const struct score_finding *finding)
+{
+    const struct experiment *worse = deciding->experiments->pdata[finding->worse];
+    const struct scorecard *card = &deciding->cards[finding->worse];
+    double whole = score_gap(card, &deciding->cards[finding->better], finding->row);
+    struct pair nearest = pair_of(deciding->base, worse, deciding->experiments->pdata[finding->better]);
+    for (guint i = 0; i < deciding->experiments->len && nearest.differences->len > 1; i++) {
+        if (score_gap(card, &deciding->cards[i], finding->row) <= SCORE_AHEAD * whole)
+            continue;
+        struct pair pair = pair_of(deciding->base, worse, deciding->experiments->pdata[i]);
+        bool nearer = pair.differences->len < nearest.differences->len;
+        pair_clear(nearer ? &nearest : &pair);
+        nearest = nearer ? pair : nearest;
+    }
+    return nearest;
+}
+
+/* ---- the repetitions ---- */
+
+struct trial {
+    enum score_id row;
+    const struct run_result *worse, *better; /* of one seed; NULL: no seed shows the difference */
+    guint64 events_left;
+};
+
+/* How much worse the first run is. */
+static double excess(const struct run_result *run, const struct run_result *other, enum score_id row)
+{
+    double more = result_value(run, score_rows[row].path) - result_value(other, score_rows[row].path);
+    return score_rows[row].more_is_better ? -more : more;
+}
+
+/* Chooses the seed with the smallest difference that is most of the mean one. */
+static void seed_choose(struct trial *trial, const GPtrArray *worse, const GPtrArray *better)
+{
+    double mean = 0, least = INFINITY;
+    for (guint i = 0; i < worse->len; i++)
+        mean += fmax(0, excess(worse->pdata[i], better->pdata[i], trial->row)) / worse->len;
+    for (guint i = 0; i < worse->len; i++) {
+        double own = excess(worse->pdata[i], better->pdata[i], trial->row);
+        if (own > MOST * mean && own < least) {
+            least = own;
+            trial->worse = worse->pdata[i];
+            trial->better = better->pdata[i];
+        }
+    }
+}
+
+/* NULL: it did not reach its end. */
+static struct run_result *trial_run(struct trial *trial, const struct world_shape *shape, guint64 seed)
+{
+    guint64 usual = MAX(trial->worse->totals.events, trial->better->totals.events);
+    guint64 most = MIN(trial->events_left, EVENTS_FACTOR * usual);
+    if (most < usual || cli_interrupted())
+        return NULL;
+    struct run_result *run = run_one_short(shape, seed, most);
+    trial->events_left -= run != NULL ? MIN(run->totals.events, most) : most;
+    if (run != NULL && run->failure != NULL)
+        g_clear_pointer(&run, run_result_free);
+    return run;
+}
+
+/* The share of the difference that a mixture of both configurations shows. NAN: it is invalid, or did not end. */
+static double share_with(struct trial *trial, const char *file, const struct tree_node *tree, bool *ret_invalid)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *mixture = scenario_load_bare(file, tree, NULL, &problems);
+    *ret_invalid = mixture == NULL;
+    if (mixture == NULL)
+        return NAN;
+    struct world_shape *shape = shape_new(mixture, SHAPE_RUN);
+    struct run_result *run = scenario_is_real(mixture) ? NULL : trial_run(trial, shape, trial->worse->seed);
+    double left = run != NULL ? excess(run, trial->better, trial->row) : NAN;
+    g_clear_pointer(&run, run_result_free);
+    shape_free(shape);
+    scenario_free(mixture);
+    return left / excess(trial->worse, trial->better, trial->row);
+}
+
+/* Keys keep their positions, because the order of clients and queues affects a run. */
+static void values_exchange(const struct difference *difference)
+{
+    struct tree_node *maps[] = {difference->worse.written, difference->better.written}, *values[2];
+    for (int i = 0; i < 2; i++) {
+        const struct tree_node *value = tree_get(maps[1 - i], difference->key);
+        values[i] = value != NULL ? tree_copy(value) : NULL;
+    }
+    for (int i = 0; i < 2; i++)
+        if (values[i] != NULL)
+            tree_put(maps[i], difference->key, values[i]);
+        else
+            tree_remove(maps[i], difference->key);
+}
+
+/* It begins at the end, because later keys depend on earlier ones. */
+static void differences_clear(struct pair *pair, struct trial *trial)
+{
+    for (guint i = pair->differences->len; i-- > 0 && pair->differences->len > 1;) {
+        struct difference *difference = &g_array_index(pair->differences, struct difference, i);
+        values_exchange(difference);
+        const char *file = pair->worse->scenario->file;
+        difference->left = share_with(trial, file, pair->roots[0].written, &difference->inseparable);
+        if (difference->left > MOST && share_with(trial, file, pair->roots[1].written, &(bool){0}) < MOST)
+            g_array_remove_index(pair->differences, i);
+        else
+            values_exchange(difference);
+    }
+}
+
+/* ---- result.json ---- */
+
+static bool decides_alone(const struct difference *difference)
+{
+    return difference->left < 1 - SCORE_AHEAD;
+}
+
+/* Among keys that only work together, the kind of a queue or detector says most, and a missing key least. */
+static int key_rank(const struct difference *difference)
+{
+    if (g_str_equal(difference->key, "replication") || g_str_equal(difference->key, "kind"))
+        return 2;
+    return side_value(side_below(difference->worse, difference->key)) != NULL;
+}
+
+/* Whether another setting says more: one that decides alone, or one that this one comes with. */
+static bool is_secondary(const GArray *differences, const struct difference *difference)
+{
+    bool secondary = false;
+    for (guint i = 0; i < differences->len; i++) {
+        const struct difference *other = &g_array_index(differences, struct difference, i);
+        if (!difference->inseparable)
+            secondary |= decides_alone(other) && !isnan(difference->left);
+        else if (other->worse.written == difference->worse.written)
+            secondary |= key_rank(other) + decides_alone(other) > key_rank(difference);
+    }
+    return secondary && !decides_alone(difference);
+}
+
+static void differences_json(struct json *json, const GArray *differences)
+{
+    json_open(json, "settings", '[');
+    for (guint i = 0; i < differences->len; i++) {
+        const struct difference *one = &g_array_index(differences, struct difference, i);
+        if (is_secondary(differences, one))
+            continue;
+        g_autofree char *value = value_text(one->worse, one->key);
+        g_autofree char *other = value_text(one->better, one->key);
+        json_open(json, NULL, '{');
+        json_string(json, "key", one->path);
+        json_string(json, "value", value);
+        json_string(json, "other", other);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+/* A timeout that all configurations share can make the outage of one of them long. */
+static void long_wait_json(struct json *json, const struct pair *pair, struct trial *trial)
+{
+    const struct run_result *worst = trial->worse;
+    for (guint i = 0; i < pair->worse->results->len; i++)
+        if (excess(pair->worse->results->pdata[i], worst, trial->row) > 0)
+            worst = pair->worse->results->pdata[i];
+    struct scenario scenario = *pair->worse->scenario;
+    scenario.tree = pair->roots[0].filled; /* a point of a sweep has none */
+    bool is_long = result_value(worst, score_rows[trial->row].path) * NS_PER_S >= TIMEOUT_LONG_NS;
+    struct run_result *run =
+        is_long && scenario.fault_count > 0 ? trial_run(trial, pair->worse->shape, worst->seed) : NULL;
+    if (run == NULL)
+        return;
+    struct timeout_proof *proof = timeout_prove_side(&scenario, run, trial->row == SCORE_DELIVERY_OUTAGE,
+                                                     MIN(trial->events_left, EVENTS_FACTOR * run->totals.events));
+    timeout_json(json, &scenario, proof);
+    timeout_proof_free(proof);
+    run_result_free(run);
+}
+
+static void finding_json(struct json *json, const struct deciding *deciding, const struct score_finding *finding)
+{
+    struct pair pair = nearest_pair(deciding, finding);
+    struct trial trial = {.row = finding->row, .events_left = deciding->events_each};
+    if (!scenario_is_real(pair.worse->scenario) && !scenario_is_real(pair.better->scenario))
+        seed_choose(&trial, pair.worse->results, pair.better->results);
+    json_open(json, score_rows[finding->row].key, '{');
+    if (trial.worse != NULL) {
+        differences_clear(&pair, &trial);
+        if (finding->row == SCORE_PUBLISH_OUTAGE || finding->row == SCORE_DELIVERY_OUTAGE)
+            long_wait_json(json, &pair, &trial);
+    }
+    g_autoptr(GPtrArray) recordings = resume_recordings(deciding->base); /* gives files their stored names */
+    for (int i = 0; i < 2 && pair.differences->len > 0; i++)
+        recordings_take(recordings, deciding->base, pair.roots[i].written);
+    differences_json(json, pair.differences);
+    json_close(json, '}');
+    pair_clear(&pair);
+}
+
+struct deciding *deciding_new(const GPtrArray *experiments, const struct scenario *base)
+{
+    struct deciding deciding = {
+        .base = base, .experiments = experiments, .cards = g_new(struct scorecard, experiments->len)};
+    guint64 events = 0;
+    for (guint i = 0; i < experiments->len; i++) {
+        const struct experiment *experiment = experiments->pdata[i];
+        deciding.cards[i] = experiment_scorecard(experiment);
+        for (guint run = 0; run < experiment->results->len; run++)
+            events += ((const struct run_result *)experiment->results->pdata[run])->totals.events;
+    }
+    deciding.count = score_findings(deciding.cards, experiments->len, deciding.findings);
+    deciding.events_each = MAX(events / 100 * EVENTS_PERCENT, EVENTS_LEAST) / MAX(deciding.count, 1);
+    return g_memdup2(&deciding, sizeof deciding);
+}
+
+void deciding_free(struct deciding *deciding)
+{
+    g_free(deciding->cards);
+    g_free(deciding);
+}
+
+void deciding_json(struct json *json, const struct deciding *deciding, guint index)
+{
+    json_open(json, "deciding", '{');
+    for (size_t i = 0; i < deciding->count; i++) {
+        const struct score_finding *finding = &deciding->findings[i];
+        if (finding->worse == index && finding->gap > 0 && (i == 0 || finding->row != SCORE_FRAMES))
+            finding_json(json, deciding, finding);
+    }
+    json_close(json, '}');
+}
