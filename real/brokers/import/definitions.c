@@ -3,8 +3,8 @@
  * Joins and checks the definitions of all files, and turns their sections into those of the scenario. */
 #include <string.h>
 
-#include "real/brokers/import/internal.h"
 #include "models/base/limits.h"
+#include "real/brokers/import/internal.h"
 #include "sim/scenario/load_limits.h"
 
 static const struct tree_node *list_entry(const struct tree_node *map, const char *key, guint i)

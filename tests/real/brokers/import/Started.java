@@ -13,7 +13,8 @@ public final class Started
         System.setProperty("spring.config.location", "file:" + folder + "/");
         StandardEnvironment environment = new StandardEnvironment();
         ConfigDataEnvironmentPostProcessor.applyTo(environment);
-        Map<String, Object> settings = Binder.get(environment).bindOrCreate("spring.kafka", KafkaProperties.class).buildProducerProperties();
+        Map<String, Object> settings =
+            Binder.get(environment).bindOrCreate("spring.kafka", KafkaProperties.class).buildProducerProperties();
         new KafkaProducer<>(settings).close(java.time.Duration.ZERO);
         return settings.getOrDefault("acks", "all");
     }
