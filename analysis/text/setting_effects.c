@@ -17,8 +17,7 @@ static const struct {
     unsigned rows;
     const char *words;
 } effects[] = {
-    {"queues.*.replication", "none", USUAL, "no message waits for a copy"},
-    {"queues.*.replication", "none", ANY, "the queue has only one node, and no other can take over"},
+    {"queues.*.replication", "none", ANY, "the queue depends on one node, and makes no copies"},
     {"queues.*.replication", "active", COPIES, "every replica delivers each message"},
     {"queues.*.replication", "active", USUAL, "producers send to all replicas directly"},
     {"queues.*.replication", "active", ANY, "clients use all replicas"},
