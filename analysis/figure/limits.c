@@ -39,8 +39,8 @@ static bool delivery_is_named(struct json_object *entry)
 {
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
-        if (g_regex_match_simple("(outage|availability)\\.delivery|delivery.outage", field_text(expectation, "text"),
-                                 G_REGEX_RAW, 0))
+        if (g_regex_match_simple("(outage|availability)\\.delivery|delivery.outage|processing",
+                                 field_text(expectation, "text"), G_REGEX_RAW, 0))
             return true;
     return false;
 }

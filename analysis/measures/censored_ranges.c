@@ -110,6 +110,15 @@ static struct value_range letter_range(const struct measured_run *run, double va
     return at_least(run->traffic->censoring->lasting[LASTING_LETTER], value);
 }
 
+static struct value_range processing_range(const struct measured_run *run, double value)
+{
+    const struct censoring *censoring = run->traffic->censoring;
+    unsigned waits =
+        censoring->lasting[LASTING_HANG] | censoring->lasting[LASTING_STUCK] | censoring->lasting[LASTING_LETTER];
+    bool open = run->traffic->processing.last_ns >= run->recorder->scenario->duration_ns;
+    return at_least(censoring->outage[SIDE_DELIVERY] | (open ? waits : 0), value);
+}
+
 static struct value_range mistake_range(const struct measured_run *run, double value)
 {
     return at_least(run->traffic->censoring->lasting[LASTING_MISTAKE], value);
@@ -404,6 +413,7 @@ range_getter *censoring_range_getter(const char *pattern)
                 {"outage.*.delayed", delay_range},
                 {"outage.*.longest_delay", delay_range},
                 {"outage.*.waiting", waiting_range},
+                {"outage.processing", processing_range},
                 {"outage.dead_letter_wait", letter_range},
                 {"availability.*.max_outage", failed_period_range},
                 {"availability.*.uptime", uptime_range},

@@ -294,7 +294,8 @@ static char *narrow_advice(const struct scenario *scenario, struct scenario_expe
     struct expectation_result result = expectation_judge(scenario, &narrow, runs, seeds, count);
     bool held = result.verdict == OUTCOME_HELD;
     result_clear(&result);
-    return held ? g_strdup_printf(". Release 0.5.0 passed this, because it tested only '%s'", narrow.path) : NULL;
+    const char *name = narrow.list == EXPECT_HARM ? EXPECT_NARROW_HARM_KEY : narrow.path;
+    return held ? g_strdup_printf(". Release 0.5.0 passed this, because it tested only '%s'", name) : NULL;
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,

@@ -57,11 +57,31 @@ static bool harm_can_occur(const struct scenario *scenario, const struct measure
     return !g_str_has_prefix(kind->path, "outage.delivery.") || delivers || !isnan(measures_get(run, kind->path).value);
 }
 
-static void tally_add(struct tally *tally, const struct scenario *scenario, const struct measures *run,
-                      const struct harm_kind *kind)
+/* Widens a kind to what the scorecard shows of it. A dead letter is no first delivery, so it has no delay of its own. */
+static struct measure plain_harm(const struct scenario *scenario, const struct measures *run,
+                                 const struct harm_kind *kind, struct measure narrow)
 {
-    double amount = measures_harm(scenario, run, kind);
-    struct value_range range = measures_get(run, kind->parts[0] == NULL ? kind->path : "").range;
+    struct measure processing = measures_get(run, "outage.processing");
+    if (g_str_equal(kind->key, "delivery_outage") && !isnan(processing.value))
+        return processing;
+    if (g_str_equal(kind->key, "delivery_delay") && !isnan(processing.value))
+        narrow.value = fmax(0, narrow.value);
+    if (g_str_equal(kind->key, "discarded")) {
+        double removed = run_value(run, "messages.lost_by_rule") - run_value(run, "messages.expired") -
+                         measures_harm(scenario, run, harm_kind_named("undelivered"));
+        narrow.value = fmax(narrow.value, run_value(run, "messages.dropped") + fmax(0, removed));
+    }
+    return narrow;
+}
+
+static void tally_add(struct tally *tally, const struct scenario *scenario, const struct measures *run,
+                      const struct harm_kind *kind, bool plain)
+{
+    struct measure harm = measures_get(run, kind->parts[0] == NULL ? kind->path : "");
+    harm.value = measures_harm(scenario, run, kind);
+    harm = plain ? plain_harm(scenario, run, kind, harm) : harm;
+    double amount = harm.value;
+    struct value_range range = harm.range;
     if (isnan(amount))
         range = (struct value_range){.censored = harm_can_occur(scenario, run, kind), .at_most = INFINITY};
     const double ends[] = {range_low(fmax(0, amount), range), range_high(fmax(0, amount), range)};
@@ -123,7 +143,9 @@ static struct review run_review(const struct scenario *scenario, const struct sc
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
         size_t limit = tally_of(expectation, kind);
         bool exceeded = tallies[limit].most[0] > harm_permitted(expectation, kind);
-        tally_add(&tallies[limit], scenario, run, kind);
+        /* Whoever permits stuck messages permits their wait. */
+        bool left = harm_is_time(kind) && harm_permitted(expectation, harm_kind_named("stuck")) > 0;
+        tally_add(&tallies[limit], scenario, run, kind, expectation->plain && !left);
         worst[limit] = exceeded ? worst[limit] : kind;
     }
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)

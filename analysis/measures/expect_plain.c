@@ -22,17 +22,18 @@ static const struct term {
 } terms[] = {
     {AVAILABILITY, "availability.publish.uptime", " for publishing", NULL, ""},
     {AVAILABILITY, "availability.delivery.uptime", " for delivery", NULL,
-     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest"},
+     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest outage.processing"},
     {AVAILABILITY, "availability.publish.requests", " of the publishes confirmed in time", NULL, ""},
     {AVAILABILITY, "availability.delivery.requests", " of the messages delivered in time", NULL,
-     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest"},
+     "availability.delivery.uptime availability.delivery.requests outage.delivery.longest outage.processing"},
     {MAX_OUTAGE, "outage.publish.longest", " for publishing", NULL, ""},
-    {MAX_OUTAGE, "outage.delivery.longest", " for delivery", "delivery_outage", "availability.delivery.max_outage"},
+    {MAX_OUTAGE, "outage.processing", " for delivery", "delivery_outage",
+     "outage.processing availability.delivery.max_outage"},
     {MAX_OUTAGE, "outage.publish.longest_delay", " for single confirms", "publish_delay", "latency.confirm.max"},
     {MAX_OUTAGE, "outage.delivery.longest_delay", " for single deliveries", "delivery_delay", "latency.delivery.max"},
     {MAX_OUTAGE, "system.stuck_max", " for messages at a frozen consumer", "stuck", "system.stuck_max"},
     {MAX_OUTAGE, "outage.consumer_wait", " for messages at a frozen or slowed consumer", "stuck",
-     "outage.consumer_wait system.stuck_max outage.delivery.longest latency.completion.max"},
+     "outage.consumer_wait system.stuck_max outage.delivery.longest outage.processing latency.completion.max"},
     {MAX_OUTAGE, LETTER_WAIT, " for dead letters", NULL, LETTER_WAIT},
 };
 enum { SIDES = 2 };
@@ -279,15 +280,15 @@ static struct measure term_measure(const struct question *question, const struct
     struct measure all = measure_beside(question, term->path), worst = {.value = NAN};
     if (!g_str_equal(term->path, "availability.delivery.requests"))
         return all;
-    if (isnan(value_beside(question, "availability.delivery.uptime")))
+    if (isnan(value_beside(question, "outage.delivery.longest")))
         return worst;
     bool unread = false;
     for (uint32_t i = 0; i < question->scenario->queue_count; i++) {
         g_autofree char *queue = measures_subject("queues", question->scenario->queues[i].name);
         g_autofree char *path = g_strconcat(queue, ".", term->path, NULL);
-        g_autofree char *uptime = g_strconcat(queue, ".availability.delivery.uptime", NULL);
+        g_autofree char *outage = g_strconcat(queue, ".outage.delivery.longest", NULL);
         struct measure own = measures_get(question->run, path);
-        if (isnan(measures_get(question->run, uptime).value))
+        if (isnan(measures_get(question->run, outage).value))
             unread |= !isnan(own.value);
         else if (isnan(worst.value) || own.value < worst.value)
             worst = own;
@@ -419,8 +420,8 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
         g_autofree char *name = g_strconcat(strchr(omission->harm, '.') ? "" : "messages.", omission->harm, NULL);
         return path_beside(expectation, name);
     }
-    if (g_str_has_suffix(path, ".uptime"))
-        return path_beside(expectation, strstr(name_of(path), "delivery") ? "outage.delivery" : "outage.publish");
+    if (matches("*.uptime outage.processing", name_of(path)))
+        return path_beside(expectation, strstr(name_of(path), "publish") ? "outage.publish" : "outage.delivery");
     return g_str_equal(path, "system.stuck_max") ? path_beside(expectation, "messages.stuck") : g_strdup(path);
 }
 

@@ -332,7 +332,8 @@ static const struct blind_spot {
     {" max-outage ", with_dead_partition, false},
     {" diluted ", with_rest_of_fault, false},
     {OF_PUBLISHING, with_downtime, false},
-    {OF_PUBLISHING "outage.delivery.longest outage.delivery.total outage.delivery.count ", with_unmet_fault, true},
+    {OF_PUBLISHING "outage.processing outage.delivery.longest outage.delivery.total outage.delivery.count ",
+     with_unmet_fault, true},
 };
 
 /* One run does not decide a mean. */

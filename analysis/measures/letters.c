@@ -3,6 +3,7 @@
  * stay for each queue that it enters. */
 #include "analysis/measures/letters.h"
 
+#include "analysis/measures/outages.h"
 #include "analysis/measures/rules.h"
 
 struct stay {
@@ -16,7 +17,7 @@ struct stay {
 struct journey {
     uint64_t sequence; /* its key */
     struct stay *stays;
-    int64_t noted_ns;
+    int64_t noted_ns, died_ns;
     int64_t waits_since_ns; /* its first death since it was last delivered; NS_NEVER: none */
     uint16_t deaths;        /* the highest number so far. `fate` is about the copies with this one */
     bool awaits_confirm;    /* in its first queue */
@@ -174,7 +175,12 @@ bool letter_note(struct recorder *recorder, const struct message *message, enum 
     bool changes = journey->fate != fate;
     journey->fate = fate;
     journey->noted_ns = now_ns;
-    journey_wait(recorder_record(recorder, message)->traffic, journey, message_deaths(message) > 0, now_ns);
+    struct queue_traffic *traffic = recorder_record(recorder, message)->traffic;
+    if (fate == LETTER_UNDER_WAY)
+        journey->died_ns = now_ns;
+    else if (fate == LETTER_DELIVERED && message_deaths(message) > 0 && journey->waits_since_ns != NS_NEVER)
+        outages_letter_waited(recorder, traffic, message->route, journey->died_ns, now_ns);
+    journey_wait(traffic, journey, message_deaths(message) > 0, now_ns);
     return changes;
 }
 
@@ -322,6 +328,15 @@ void letters_foreach_lost(const struct recorder *recorder,
     }
 }
 
+static void journey_waits_end(const struct recorder *recorder, struct queue_traffic *traffic,
+                              const struct journey *journey)
+{
+    for (const struct stay *stay = journey->stays; stay != NULL && journey->waits_since_ns != NS_NEVER;
+         stay = stay->next)
+        if (stay->deaths == journey->deaths && holdings_keep(recorder, stay->queue, stay->entry))
+            outages_letter_waited(recorder, traffic, stay->queue, journey->died_ns, recorder->end_ns);
+}
+
 void letters_close(struct recorder *recorder, GArray *lost)
 {
     for (uint32_t i = 0; i < recorder->records; i++) {
@@ -335,6 +350,7 @@ void letters_close(struct recorder *recorder, GArray *lost)
             enum letter_fate end = letter_end(recorder, producer, journey->sequence);
             if (end == LETTER_DELIVERED && journey->stays == NULL)
                 continue; /* its first queue has delivered it after all */
+            journey_waits_end(recorder, producer->traffic, journey);
             producer->traffic->counts.dead_lettered++;
             producer->traffic->counts.dead_letters_kept += end == LETTER_KEPT;
             producer->traffic->counts.dead_letters_lost += end == LETTER_LOST;

@@ -498,6 +498,8 @@ const struct measure_row measure_rows[] = {
      "the longest time from the death of a message to its delivery as a dead letter", measured_letter_wait},
     {"outage.consumer_wait", MEASURE_SECONDS, BARE_AT_MOST,
      "the longest wait of a message at a consumer while a fault froze or slowed it", measured_consumer_wait},
+    {"outage.processing", MEASURE_SECONDS, BARE_AT_MOST,
+     "the longest outage of delivery, including frozen consumers and dead letters", measured_processing_outage},
     {"availability." CLIENT_SIDES ".uptime", MEASURE_SHARE, BARE_AT_LEAST,
      "share of the load phase without an outage", measured_uptime},
     {"availability." CLIENT_SIDES ".requests", MEASURE_SHARE, BARE_AT_LEAST,

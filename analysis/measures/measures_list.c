@@ -219,6 +219,7 @@ static bool row_is_visible(const struct measure_row *row, enum recorder_view vie
                                              "queues.*.wait_",
                                              "outage.publish",
                                              "outage.min_length",
+                                             "outage.processing",
                                              NULL};
     static const char *const of_rest[] = {"messages.lost",
                                           "messages.kept",

@@ -45,6 +45,7 @@ double measured_limit_block(const struct measured_run *run);
 double measured_outage_min_length(const struct measured_run *run);
 
 /* stuck.c */
+double measured_processing_outage(const struct measured_run *run);
 double measured_consumer_wait(const struct measured_run *run);
 
 /* delays.c */

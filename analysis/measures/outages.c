@@ -45,8 +45,7 @@ int64_t outage_min_length_ns(const struct scenario *scenario, uint32_t queue)
 
 /* ---- waits ---- */
 
-/* No period of the list ends after `end_ns`. */
-static void union_add(GArray *list, int64_t start_ns, int64_t end_ns)
+void periods_add_last(GArray *list, int64_t start_ns, int64_t end_ns)
 {
     guint kept = list->len;
     for (; kept > 0 && g_array_index(list, struct outage, kept - 1).end_ns >= start_ns; kept--)
@@ -73,8 +72,8 @@ int64_t periods_unite(GArray *periods)
     g_array_sort(parts, earlier_end_first);
     g_array_set_size(periods, 0);
     for (guint i = 0; i < parts->len; i++)
-        union_add(periods, g_array_index(parts, struct outage, i).start_ns,
-                  g_array_index(parts, struct outage, i).end_ns);
+        periods_add_last(periods, g_array_index(parts, struct outage, i).start_ns,
+                         g_array_index(parts, struct outage, i).end_ns);
     for (guint i = 0; i < periods->len; i++)
         total_ns += g_array_index(periods, struct outage, i).end_ns - g_array_index(periods, struct outage, i).start_ns;
     return total_ns;
@@ -112,7 +111,7 @@ void recorder_waits_end_at(struct recorder *recorder, int64_t end_ns)
     recorder->waits_end_ns = end_ns;
 }
 
-static int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
+int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns)
 {
     return recorder->waits_end_ns > 0 ? MIN(end_ns, recorder->waits_end_ns) : end_ns;
 }
@@ -139,7 +138,7 @@ bool outages_wait_was_long(const struct recorder *recorder, struct wait wait)
     if (wait.sequence < wait.producer->served_max[wait.side])
         delays_overtaken(&wait);
     else
-        union_add(outages_of(&wait.producer->traffic->serving, wait.side), wait.since_ns, wait.until_ns);
+        periods_add_last(outages_of(&wait.producer->traffic->serving, wait.side), wait.since_ns, wait.until_ns);
     return true;
 }
 
@@ -158,6 +157,22 @@ void outages_polled(const struct recorder *recorder, struct producer_record *mem
                was_idle(serving, spare, member->work.works, since_ns, now_ns)) {
         outages_wait_was_long(recorder, (struct wait){recorder_record(recorder, message), message->sequence,
                                                       SIDE_DELIVERY, since_ns, now_ns, true, .spared = true});
+    }
+}
+
+void outages_letter_waited(const struct recorder *recorder, struct queue_traffic *first, uint32_t queue,
+                           int64_t since_ns, int64_t now_ns)
+{
+    struct queue_traffic *present = &recorder->traffic[queue];
+    const struct serving *serving = &present->serving;
+    if (!delivery_is_measured(recorder, present))
+        return;
+    first->processing.of_letters = present->processing.of_letters = true;
+    since_ns = MAX(since_ns, serving->subscribed_ns);
+    if (now_ns - since_ns > recorder->scenario->deadline_ns ||
+        was_idle(serving, &serving->spare, serving->working > 0, since_ns, now_ns)) {
+        processing_waited(recorder, first, since_ns, now_ns);
+        processing_waited(recorder, present, since_ns, now_ns);
     }
 }
 
@@ -232,7 +247,7 @@ void outages_guest_waited(struct recorder *recorder, const struct history_event 
     int64_t since_ns = MAX(event->time_ns - event->late_ns, recorder->scenario->warm_up_ns);
     int64_t until_ns = wait_end_ns(recorder, event->time_ns);
     if (until_ns - since_ns >= traffic->serving.min_length_ns)
-        union_add(outages_of(&traffic->serving, SIDE_PUBLISH), since_ns, until_ns);
+        periods_add_last(outages_of(&traffic->serving, SIDE_PUBLISH), since_ns, until_ns);
     if (event->fault != 0)
         recorder->limit_blocked_ns = MAX(recorder->limit_blocked_ns, event->late_ns);
 }
@@ -380,18 +395,13 @@ static gint longer_first(gconstpointer a, gconstpointer b)
 }
 
 /* Counts the outages of the list, and then keeps the longest ones. */
-static int64_t load_end_ns(const struct recorder *recorder)
-{
-    return MIN(recorder->scenario->duration_ns, recorder->waits_end_ns > 0 ? recorder->waits_end_ns : recorder->end_ns);
-}
-
 static void report_count(const struct recorder *recorder, struct outage_report *report, guint listed_max)
 {
     report->count = report->list->len;
+    report->in_load_ns = periods_in_load_ns(recorder, report->list);
     for (guint i = 0; i < report->list->len; i++) {
         const struct outage *outage = &g_array_index(report->list, struct outage, i);
         report->total_ns += outage->end_ns - outage->start_ns;
-        report->in_load_ns += MAX(0, MIN(outage->end_ns, load_end_ns(recorder)) - outage->start_ns);
         report->longest_ns = MAX(report->longest_ns, outage->end_ns - outage->start_ns);
     }
     if (report->list->len <= listed_max)
@@ -450,18 +460,12 @@ static void side_judge(const struct recorder *recorder, struct outage_report *al
 
 void outages_judge(const struct recorder *recorder, struct queue_traffic *all, guint listed_max)
 {
+    processing_judge(recorder, &all->processing);
     side_judge(recorder, &all->outage[SIDE_PUBLISH], SIDE_PUBLISH, listed_max);
     side_judge(recorder, &all->outage[SIDE_DELIVERY], SIDE_DELIVERY, listed_max);
 }
 
 /* ---- measures ---- */
-
-double measured_uptime(const struct measured_run *run)
-{
-    const struct outage_report *report = &run->traffic->outage[run->subject];
-    int64_t load_ns = load_end_ns(run->recorder) - run->recorder->scenario->warm_up_ns;
-    return report->measured ? ratio((double)MAX(0, load_ns - report->in_load_ns), (double)load_ns) : NAN;
-}
 
 double measured_outage_length(const struct measured_run *run)
 {

@@ -78,6 +78,10 @@ static inline void outages_served(const struct recorder *recorder, struct produc
 void outages_polled(const struct recorder *recorder, struct producer_record *member, const struct message *message,
                     const struct ledger_entry *entry, int64_t now_ns);
 
+/* A dead letter of the queue `first` has waited in `queue` since its last death. */
+void outages_letter_waited(const struct recorder *recorder, struct queue_traffic *first, uint32_t queue,
+                           int64_t since_ns, int64_t now_ns);
+
 /* The wait for the delivery ends without one. */
 void outages_undelivered(const struct recorder *recorder, const struct producer_record *producer, uint64_t sequence,
                          struct ledger_entry *entry, int64_t now_ns);
@@ -114,6 +118,16 @@ void outages_judge(const struct recorder *recorder, struct queue_traffic *all, g
 GArray *outages_of(struct serving *serving, enum side side);
 void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns);
 int64_t periods_unite(GArray *periods);
+/* Adds a period to a united list, of which none ends after `end_ns`. */
+void periods_add_last(GArray *list, int64_t start_ns, int64_t end_ns);
+int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns); /* no wait outlasts the guest */
+
+/* ---- processing.c ---- */
+
+void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
+                       int64_t until_ns);
+void processing_judge(const struct recorder *recorder, struct processing *all);
+int64_t periods_in_load_ns(const struct recorder *recorder, const GArray *periods);
 
 /* ---- delays.c ---- */
 

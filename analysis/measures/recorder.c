@@ -212,8 +212,12 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     struct producer_record *producer = recorder_producer(recorder, &seen->message);
     struct queue_traffic *traffic = producer != NULL ? producer->traffic : client_traffic(recorder, seen->actor);
     struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
-    if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients)
+    if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients) {
+        const struct producer_record *consumer = &recorder->producers[seen->actor - recorder->nodes];
         recorder->completed_by[seen->actor - recorder->nodes]++;
+        if (consumer->hindrances == 0)
+            (consumer->consumes != NULL ? consumer->traffic : traffic)->completed_ns = now_ns;
+    }
     bool letter = message_deaths(&seen->message) > 0;
     bool branch = letter && letter_completes_branch(recorder, &seen->message);
     if (entry == NULL || (entry->flags & LEDGER_COMPLETED) != 0) {

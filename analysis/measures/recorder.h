@@ -136,6 +136,13 @@ struct outage_report {
     GArray *list; /* struct outage: the longest ones, in ascending order */
 };
 
+struct processing { /* see processing.c */
+    GArray *waits;   /* struct outage, united; NULL: none */
+    int64_t last_ns; /* the end of the last one */
+    bool of_letters; /* dead letters have reached a queue with consumers */
+    int64_t longest_ns, in_load_ns; /* computed at the end of the run */
+};
+
 /* The messages to one queue, to no queue, or (merged at the end of the run) all of them. */
 struct queue_traffic {
     uint16_t unsound;  /* bit per replica whose log was damaged, and that is not repaired */
@@ -151,6 +158,8 @@ struct queue_traffic {
     bool ranked;   /* the queue has priorities */
     struct message_counts counts;
 
+    int64_t completed_ns;                       /* when a consumer that no fault hindered last finished a message */
+    struct processing processing;
     int64_t consumer_wait_ns;                   /* the longest one of a message at a hindered consumer */
     int64_t letter_wait_ns;                     /* the longest one of its dead letters; 0: none was delivered */
     struct witness witness[WITNESSES];          /* time_ns NS_NEVER: none */
@@ -233,6 +242,7 @@ struct producer_record {
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     uint32_t hindrances;                   /* the same, with the faults that only slow it down */
     int64_t hindered_ns, relieved_ns;
+    int64_t others_completed_ns;           /* `completed_ns` of its queue at relieved_ns */
     struct consumer_work work;             /* of a consumer */
     struct replica_work from[NODES_MAX];   /* ... of an active queue, by node */
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */

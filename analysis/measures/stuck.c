@@ -19,6 +19,7 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     if (event->kind == HISTORY_FAULT_ENDS) {
         consumer->hindrances--;
         consumer->relieved_ns = event->time_ns;
+        consumer->others_completed_ns = consumer->traffic->completed_ns;
     } else if (consumer->hindrances++ == 0) {
         consumer->hindered_ns = event->time_ns;
     }
@@ -33,6 +34,22 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     outages_consumer_hangs(consumer, event->time_ns);
 }
 
+/* A wait at a hindered consumer is an outage while no other one finishes a message. If this one is only slow, or the
+ * others have worked beside it, a short wait is ordinary. */
+static void standstill_judge(const struct recorder *recorder, struct queue_traffic *traffic,
+                             const struct producer_record *consumer, int64_t held_ns, int64_t now_ns)
+{
+    int64_t others_ns = consumer->hindrances > 0 ? consumer->traffic->completed_ns : consumer->others_completed_ns;
+    int64_t since_ns = MAX(held_ns, MAX(consumer->hindered_ns, others_ns));
+    int64_t until_ns = consumer->hindrances > 0 ? now_ns : consumer->relieved_ns;
+    bool alone = others_ns <= consumer->hindered_ns;
+    if ((alone ? now_ns : until_ns) - since_ns > recorder->scenario->deadline_ns)
+        processing_waited(recorder, traffic, since_ns, until_ns);
+    else if (alone)
+        processing_waited(recorder, traffic, MAX(since_ns, consumer->hung_ns),
+                          consumer->hangs > 0 ? now_ns : consumer->resumed_ns);
+}
+
 void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
                  struct holder holder, const struct message *message, int64_t now_ns)
 {
@@ -43,6 +60,7 @@ void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struc
     int64_t relieved_ns = consumer->hindrances > 0 ? now_ns : consumer->relieved_ns;
     if (relieved_ns <= holder.since_ns)
         return;
+    standstill_judge(recorder, traffic, consumer, holder.since_ns, now_ns);
     int64_t hindered_ns =
         relieved_ns - MAX(holder.since_ns, MAX(consumer->hindered_ns, recorder->scenario->warm_up_ns));
     traffic->consumer_wait_ns = MAX(traffic->consumer_wait_ns, hindered_ns);

@@ -23,6 +23,7 @@ void traffic_clear(struct queue_traffic *traffic)
     censoring_free(traffic->censoring);
     availability_free(traffic->publish);
     availability_free(traffic->delivery);
+    g_clear_pointer(&traffic->processing.waits, g_array_unref);
     for (int side = 0; side < 2; side++) {
         g_clear_pointer(&traffic->serving.outages[side], g_array_unref);
         g_clear_pointer(&traffic->serving.aside[side], g_array_unref);

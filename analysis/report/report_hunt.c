@@ -137,7 +137,7 @@ static void drawn_harms_add(const struct subject *subject)
     report_add(report, BLOCK_ANSWER,
                "A swarm also draws unsafe settings, so only a broken promise or a failed expectation "
                "fails a seed.%s",
-               harm);
+               worst != NULL && result_outcome(subject->result) == OUTCOME_FAILED ? "" : harm);
 }
 
 static void missed_add(const struct subject *subject, const GPtrArray *marks)

@@ -48,8 +48,8 @@ static const struct topic {
     {SCORE_DROPPED, "discarded", "message", "rejected for good by a consumer", "dropped$", {NULL}},
     {SCORE_PUBLISH_OUTAGE, "publish_outage", "publishing", "had an outage of", "\\.(publish|confirm)\\.|^failover",
      .proofs = {"publish"}},
-    {SCORE_DELIVERY_OUTAGE, "delivery_outage", "delivery", "had an outage of", "\\.(delivery|completion)\\.",
-     .proofs = {"delivery"}},
+    {SCORE_DELIVERY_OUTAGE, "delivery_outage", "delivery", "had an outage of",
+     "\\.(delivery|completion)\\.|processing$", .proofs = {"delivery"}},
     {NO_ROW, "publish_delay", "a publish", "waited for", "\\.confirm\\.|publish\\.(delayed|longest_delay)", {NULL}},
     {NO_ROW, "delivery_delay", "a delivery", "was late by",
      "latency\\.(delivery|completion)|delivery\\.(delayed|longest_delay)", .proofs = {NULL}},
@@ -221,6 +221,13 @@ static void queue_append(GString *text, struct json_object *result, const char *
         g_string_append_printf(text, " (queue %s)", (const char *)harmed->pdata[0]);
 }
 
+/* Whether most of the outage came after first deliveries. The proof of causes does not see that part. */
+static bool lies_behind_delivery(const struct answer *answer, enum topic_id id)
+{
+    return id == DELIVERY && outages_are_exact(answer->result) &&
+           !(summary_over(answer->result, "outage.delivery.longest").most > answer->scores[id].worst / 2);
+}
+
 static char *event_words(struct answer *answer, enum topic_id id)
 {
     GString *text = g_string_new(NULL);
@@ -231,7 +238,7 @@ static char *event_words(struct answer *answer, enum topic_id id)
     queue_append(text, answer->result, topic_path(id));
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
     char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
-    if (id != DROPPED && g_strcmp0(cause, answer->cause) != 0)
+    if (id != DROPPED && !lies_behind_delivery(answer, id) && g_strcmp0(cause, answer->cause) != 0)
         g_string_append(text, cause);
     g_free(answer->cause);
     answer->cause = cause;
@@ -257,6 +264,12 @@ static char *circumstance_words(struct json_object *result, enum topic_id id)
 
 static char *reason_words(const struct answer *answer, enum topic_id id)
 {
+    if (lies_behind_delivery(answer, id))
+        return g_strdup(summary_over(answer->result, "outage.consumer_wait").most > answer->scores[id].worst / 2
+                            ? "messages waited in the buffer of a consumer that a fault had frozen or slowed"
+                        : summary_over(answer->result, "outage.consumer_wait").hits == 0
+                            ? "dead letters waited for a consumer of their next queue"
+                            : NULL);
     g_autofree char *parts = id == PUBLISHING ? failover_parts_words(answer->result) : NULL;
     if (parts != NULL && answer->scores[id].hits == answer->card.runs)
         return g_strconcat(answer->card.runs > 1 ? "on average, it took " : "it took ", parts, NULL);

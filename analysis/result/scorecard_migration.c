@@ -109,6 +109,9 @@ static void side_derive(const struct old_run *run, bool delivery)
     double uptime = total == 0 ? 1 : fmax(0, 1 - (total - fmax(0, after)) / load);
     if (!isnan(total)) {
         derive(run, availability, uptime, isnan(after) ? 1 : uptime);
+        double longest = old_value(run, "outage.delivery.longest");
+        bool open = result_range(run->variant, "outage.delivery.longest", run->seed).censored != 0;
+        derive(run, SCORE_DELIVERY_OUTAGE, longest, open ? INFINITY : longest);
     } else if (!outages_are_exact(run->variant->result)) {
         derive(run, availability, 0, side_value(run, "availability", delivery, "time"));
         derive(run, delivery ? SCORE_DELIVERY_OUTAGE : SCORE_PUBLISH_OUTAGE,

@@ -13,7 +13,7 @@ const struct score_row score_rows[SCORE_ROWS] = {
     {"delivery_availability", "availability, delivery", "availability.delivery.uptime", MEASURE_SHARE, SHOWN_ALWAYS,
      true},
     {"publish_outage", "longest outage, publishing", "outage.publish.longest", MEASURE_SECONDS, SHOWN_ALWAYS, false},
-    {"delivery_outage", "longest outage, delivery", "outage.delivery.longest", MEASURE_SECONDS, SHOWN_ALWAYS, false},
+    {"delivery_outage", "longest outage, delivery", "outage.processing", MEASURE_SECONDS, SHOWN_ALWAYS, false},
     {"confirm_median", "confirm, median", "latency.confirm.p50", MEASURE_SECONDS, SHOWN_ALWAYS, false},
     {"confirm_p99", "confirm, p99", "latency.confirm.p99", MEASURE_SECONDS, SHOWN_ALWAYS, false},
     {"end_to_end_median", "end to end, median", "latency.completion.p50", MEASURE_SECONDS, SHOWN_ALWAYS, false},

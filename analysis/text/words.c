@@ -44,6 +44,7 @@ static const struct {
     {"outage.publish.longest", "longest outage of publishing", "longest time in which a queue kept producers waiting"},
     {"outage.delivery.longest", "longest outage of delivery", "longest time in which a queue kept consumers waiting"},
     {"outage.publish.total", "total outage of publishing", NULL},
+    {"outage.processing", "longest outage of delivery", NULL},
     {"outage.delivery.total", "total outage of delivery", NULL},
     {"outage.publish.longest_delay", "longest delay of a confirm", "longest wait while later publishes were confirmed"},
     {"outage.delivery.longest_delay", "longest delay of a delivery",

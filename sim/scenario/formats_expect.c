@@ -25,7 +25,8 @@ static void names_translate(struct tree_node *expect, bool windowed)
 {
     for (guint i = 0; expect && i < expect->items->len; i += 2) {
         g_autofree char *written = g_strdup(((const struct tree_node *)expect->items->pdata[i])->text);
-        g_autofree char *full = measure_spelled_out(written, windowed);
+        g_autofree char *full = g_str_equal(written, EXPECT_HARM_KEY) ? g_strdup(EXPECT_NARROW_HARM_KEY)
+                                                                      : measure_spelled_out(written, windowed);
         if (!full)
             continue;
         const char *last = strrchr(full, '.') + 1;

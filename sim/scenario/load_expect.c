@@ -370,6 +370,7 @@ static void harm_read(struct loading *loading, const struct tree_node *name, con
     struct scenario_expectation *added =
         expectation_add(loading, &(struct subject){name, EXPECT_HARM_KEY, .list = EXPECT_HARM}, EXPECT_EVERY_RUN, "",
                         &(struct condition){.kind = CONDITION_AT_MOST});
+    added->plain = g_str_equal(name->text, EXPECT_HARM_KEY);
     added->permits = (double *)(void *)g_array_free(permits, FALSE);
     for (guint i = 0; node->kind == TREE_MAP && i < node->items->len && !problems_full(&loading->problems); i += 2)
         harm_permit(loading, node->items->pdata[i], node->items->pdata[i + 1], added->permits, limits);
@@ -382,7 +383,8 @@ static void harm_read(struct loading *loading, const struct tree_node *name, con
 static void expectation_read(struct loading *loading, const struct tree_node *name, const struct tree_node *node)
 {
     bool off = node->kind == TREE_TEXT && g_str_equal(node->text, EXPECT_OFF);
-    if (g_str_equal(name->text, EXPECT_HARM_KEY) && scenario_tables.harms) {
+    bool of_harm = g_str_equal(name->text, EXPECT_HARM_KEY) || g_str_equal(name->text, EXPECT_NARROW_HARM_KEY);
+    if (of_harm && scenario_tables.harms) {
         if (!off)
             harm_read(loading, name, node);
         return;

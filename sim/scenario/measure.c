@@ -22,7 +22,7 @@ const struct measure_short measure_shorts[] = {
     {"reordered", "messages.reordered", NULL},
     {"availability", "availability.publish.requests",
      "availability.publish.uptime or availability.delivery.uptime, whichever is lower"},
-    {"max-outage", "outage.publish.longest", "outage.publish.longest or outage.delivery.longest, whichever is longer"},
+    {"max-outage", "outage.publish.longest", "outage.publish.longest or outage.processing, whichever is longer"},
     {"confirm.", "latency.confirm.", NULL},
     {"delivery.", "latency.delivery.", NULL},
     {"completion.", "latency.completion.", NULL},

@@ -45,6 +45,7 @@ static inline bool measure_is_of_queues(const struct measure_row *row)
 }
 
 #define EXPECT_HARM_KEY "harm"
+#define EXPECT_NARROW_HARM_KEY "messages.harm" /* its full name, with the meaning of formats 1 to 3 */
 
 struct harm_name { /* a key of `expect.harm`; see analysis/text/severity.h */
     char name[32];

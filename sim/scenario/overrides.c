@@ -79,7 +79,8 @@ static void walk_keys(struct walk *walk, enum key_place place, struct tree_node 
 /* Resolves the name of an entry, as in queues.NAME. */
 static void walk_named(struct walk *walk, const struct key *key, struct tree_node *map)
 {
-    const struct tree_node *names = walk->file ? tree_get(walk->file, key->name) : map;
+    const struct tree_node *names =
+        walk->file && !tree_spelled(map, part(walk)->text) ? tree_get(walk->file, key->name) : map;
     bool named = names && names->kind == TREE_MAP;
     const char *name = named ? tree_spelled(names, part(walk)->text) : NULL;
     if (is_last(walk)) {
@@ -219,6 +220,8 @@ static void walk_into(struct walk *walk, const struct key *key, struct tree_node
     walk->next++;
     if (!inner)
         return;
+    if (!walk->file && g_str_equal(key->name, "variants"))
+        walk->file = map;
     if (key->inner == IN_EXPECT)
         walk_expect(walk, inner);
     else if (key->shape == KEY_NAMED)

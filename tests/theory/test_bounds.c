@@ -23,7 +23,7 @@ static const char *const of_the_run[] = {
     /* totals and means over its time */
     "time.*", "cost.*", "consumers.*", "*_mean", "retriable_errors", "detector.mistakes", "detector.mistake_r*",
     "detector.query_accuracy", "disks.errors", "disks.damaged", "disks.repairs", "disks.reported_losses",
-    "disks.unread", "*.uptime", "*.consumer_wait", NULL};
+    "disks.unread", "*.uptime", "*.consumer_wait", "*.processing", NULL};
 
 /* Writes one of the alternatives, which '|' separates. */
 static void put_one(GString *text, GRand *rand, const char *alternatives)

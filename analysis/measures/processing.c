@@ -1,0 +1,76 @@
+/* Measures the outages of processing, which the scorecard shows as the side of delivery. An outage of delivery ends when
+ * a message first reaches a consumer. But the work also stands still while a frozen consumer buffers the messages, and
+ * while dead letters find no consumer. These waits are collected here, and join the outages of delivery at the end. */
+#include "analysis/measures/measures_parts.h"
+#include "analysis/measures/outages.h"
+
+void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
+                       int64_t until_ns)
+{
+    struct processing *processing = &traffic->processing;
+    since_ns = MAX(since_ns, recorder->scenario->warm_up_ns);
+    until_ns = wait_end_ns(recorder, until_ns);
+    if (until_ns - since_ns < traffic->serving.min_length_ns)
+        return;
+    if (processing->waits == NULL)
+        processing->waits = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    if (until_ns >= processing->last_ns)
+        periods_add_last(processing->waits, since_ns, until_ns);
+    else
+        periods_unite(
+            g_array_append_vals(processing->waits, &(struct outage){.start_ns = since_ns, .end_ns = until_ns}, 1));
+    processing->last_ns = MAX(processing->last_ns, until_ns);
+}
+
+static int64_t load_end_ns(const struct recorder *recorder)
+{
+    return MIN(recorder->scenario->duration_ns, recorder->waits_end_ns > 0 ? recorder->waits_end_ns : recorder->end_ns);
+}
+
+int64_t periods_in_load_ns(const struct recorder *recorder, const GArray *periods)
+{
+    int64_t sum_ns = 0;
+    for (guint i = 0; i < periods->len; i++) {
+        const struct outage *period = &g_array_index(periods, struct outage, i);
+        sum_ns += MAX(0, MIN(period->end_ns, load_end_ns(recorder)) - period->start_ns);
+    }
+    return sum_ns;
+}
+
+void processing_judge(const struct recorder *recorder, struct processing *all)
+{
+    g_autoptr(GArray) of_all = g_array_new(FALSE, FALSE, sizeof(struct outage));
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
+        struct processing *own = &recorder->traffic[queue].processing;
+        g_autoptr(GArray) periods = g_array_copy(outages_of(&recorder->traffic[queue].serving, SIDE_DELIVERY));
+        if (own->waits != NULL)
+            periods_unite(g_array_append_vals(periods, own->waits->data, own->waits->len));
+        for (guint i = 0; i < periods->len; i++) {
+            const struct outage *period = &g_array_index(periods, struct outage, i);
+            own->longest_ns = MAX(own->longest_ns, period->end_ns - period->start_ns);
+        }
+        own->in_load_ns = periods_in_load_ns(recorder, periods);
+        all->longest_ns = MAX(all->longest_ns, own->longest_ns);
+        all->last_ns = MAX(all->last_ns, own->last_ns);
+        all->of_letters |= own->of_letters;
+        g_array_append_vals(of_all, periods->data, periods->len);
+    }
+    periods_unite(of_all);
+    all->in_load_ns = periods_in_load_ns(recorder, of_all);
+}
+
+double measured_processing_outage(const struct measured_run *run)
+{
+    const struct queue_traffic *traffic = run->traffic;
+    bool measured = traffic->outage[SIDE_DELIVERY].measured || traffic->processing.of_letters;
+    return measured ? seconds(traffic->processing.longest_ns) : NAN;
+}
+
+double measured_uptime(const struct measured_run *run)
+{
+    const struct outage_report *publishing = &run->traffic->outage[SIDE_PUBLISH];
+    bool measured = run->subject == SIDE_PUBLISH ? publishing->measured : !isnan(measured_processing_outage(run));
+    int64_t down_ns = run->subject == SIDE_PUBLISH ? publishing->in_load_ns : run->traffic->processing.in_load_ns;
+    int64_t load_ns = load_end_ns(run->recorder) - run->recorder->scenario->warm_up_ns;
+    return measured ? ratio((double)MAX(0, load_ns - down_ns), (double)load_ns) : NAN;
+}
