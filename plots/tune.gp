@@ -1,4 +1,4 @@
-# The result of `crashq tune`: one row for each candidate, the best first, below those of the final test on fresh seeds.
+# The result of `crashq tune`: one row for each candidate, the best first, below those of the final test on fresh seeds. The kind nines uses it, too.
 #   row[], remark[] (of a row without a value), entry[] (outcomes), heading (the varied settings), tested (rows of the final test), tuned_axis, x_text
 #   $candidates   row, outcome, value low high
 #   panels        the number of rows of the scorecard below; see score_panels in style.gp
@@ -7,7 +7,7 @@ eval measure_legend
 eval measure_rows
 left = names + 1.0 * em; right = 1.2 * em
 line = 1.4 * em + row_extra
-ceiling = legend_height + 1.7 * em + extra(heading, page) + limits_high(0, 0); panel = line * row_count + 0.3 * em
+ceiling = legend_height + (heading eq "" ? 0.5 : 1.7) * em + extra(heading, page) + limits_high(0, 0); panel = line * row_count + 0.3 * em
 scores_height = 0.0
 if (panels > 0) { eval measure_scores }
 top = ceiling + panel + x_title_height(x_text); height = top + scores_height

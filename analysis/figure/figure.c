@@ -21,6 +21,7 @@ const struct figure_kind figure_kinds[] = {
      figure_timeline, true},
     {"live", "predicted beside measured, for a result of 'crashq live'", figure_live, true},
     {"tune", "the measure of each candidate, for a result of 'crashq tune'", figure_tune, false},
+    {"nines", "the availability and its target, for a scenario with 'horizon'", figure_nines, false},
     {NULL, NULL, NULL, false},
 };
 
@@ -36,6 +37,8 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
 {
     if (result_kind(results->trees->pdata[0]) == RESULT_TUNING)
         return figure_kind_find("tune");
+    if (result_kind(results->trees->pdata[0]) == RESULT_HORIZON)
+        return figure_kind_find("nines");
     if (results->varied != NULL)
         return figure_kind_find("sweep");
     if (results->trees->len == 1 && results->variants->len > 0 &&

@@ -68,6 +68,9 @@ int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);
 int figure_cdf(struct drawing *drawing, const struct results *results);
 int figure_tune(struct drawing *drawing, const struct results *results);
+int figure_nines(struct drawing *drawing, const struct results *results);
+/* Names these varied keys above the rows of plots/tune.gp. */
+void settings_heading_write(struct drawing *drawing, const GPtrArray *keys);
 
 bool variants_all_have(const struct results *results, const char *path);
 /* The measure to draw for a default path: results of earlier releases have outages only in whole windows. */

@@ -38,7 +38,7 @@ static char *candidate_name(struct json_object *candidate, const GPtrArray *keys
     return g_string_free(name, FALSE);
 }
 
-static void heading_write(struct drawing *drawing, const GPtrArray *keys)
+void settings_heading_write(struct drawing *drawing, const GPtrArray *keys)
 {
     g_autofree const char **paths = g_new0(const char *, keys->len + 1);
     g_autoptr(GString) heading = g_string_new(NULL);
@@ -111,7 +111,7 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     script_names(drawing, "row", rows);
     script_names(drawing, "remark", remarks);
     script_names(drawing, "entry", outcomes);
-    heading_write(drawing, keys);
+    settings_heading_write(drawing, keys);
     g_autoptr(GArray) limits = limits_read(results);
     limits_draw(drawing, limits, 0, path, &ranking.axis);
     winner_write(drawing, result, path, limits);

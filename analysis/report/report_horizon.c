@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "analysis/report/period_tables.h"
+#include "analysis/report/sections.h"
 #include "sim/scenario/evidence.h"
 
 static struct json_object *estimate_at(const struct subject *subject, guint index)
@@ -268,6 +269,7 @@ void report_of_horizon(struct subject *subject)
     const char *example = sentences_add(subject);
     assumptions_add(subject);
     period_tables_add(subject);
+    figure_add(subject, (struct figure_wish){.kind = "nines", .lead = "The availability in nines."});
     repeat_add(subject, horizon_command(subject));
     if (*example != '\0')
         next_command_add(subject, "run", example, "");

@@ -31,7 +31,7 @@ static const struct report_kind {
     [RESULT_LIVE_VARIANTS] = {"Variants on a real broker", report_of_live_variants, true, "", NULL},
     [RESULT_COMPARISON] = {"Simulated comparison", report_of_comparison, true, " of each variant", "Comparison"},
     [RESULT_SWEEP] = {"Simulated sweep", report_of_sweep, true, " of each combination", "Sweep"},
-    [RESULT_HORIZON] = {"Estimate", report_of_horizon, false, "", NULL},
+    [RESULT_HORIZON] = {"Estimate", report_of_horizon, true, "", NULL},
     [RESULT_HUNT] = {"Hunt", report_of_hunt, false, "", NULL},
     [RESULT_CHECK] = {"Model check", report_of_check, false, "", NULL},
     [RESULT_LIVE] = {"Measurement of a real broker", report_of_run, true, "", NULL},

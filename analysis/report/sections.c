@@ -86,6 +86,7 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
     }
     struck_caption_append(caption, subject->results);
     struct page_block *block = report_add(subject->report, BLOCK_FIGURE, "%s %s", wish.lead, caption->str);
+    g_strchomp(block->text);
     block->figure.narrow = narrow;
     block->figure.wide = wide;
     block->figure.about = figure_kind_find(wish.kind)->line;

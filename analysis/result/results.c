@@ -374,6 +374,9 @@ static int only_check(const struct results *results)
     for (guint i = 0; only != NULL && only[i] != NULL; i++) {
         struct nearest nearest = {.text = only[i]};
         bool found = false;
+        struct json_object *estimate;
+        for (guint at = 0; (estimate = field_item(results->trees->pdata[0], "estimates", at)) != NULL; at++)
+            found = found || field_is(estimate, "variant", only[i]);
         for (guint at = 0; at < results->variants->len; at++)
             found = found || variant_is(results->variants->pdata[at], only[i]);
         for (guint at = 0; at < results->comparisons->len; at++) {

@@ -182,6 +182,11 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
             cli_say(stderr, "crashq: a result of 'crashq tune' keeps no runs. Try --kind tune\n");
             return EXIT_USAGE;
         }
+    for (guint i = 0; kind->draw != figure_nines && i < results->trees->len; i++)
+        if (result_kind(results->trees->pdata[i]) == RESULT_HORIZON) {
+            cli_say(stderr, "crashq: a result with a 'horizon' keeps no runs. Try --kind nines\n");
+            return EXIT_USAGE;
+        }
     if (kind->runs && results->varied != NULL) {
         cli_say(stderr,
                 "crashq: a figure of the kind %s shows single runs, and a sweep does not keep them. Try --kind sweep\n",
