@@ -249,6 +249,7 @@ static void name_check(struct loading *loading, const struct tree_node *name)
                     shown);
 }
 
+/* A crash empties the log. Without faults, an import and an audit can have both kinds of queue. */
 static void memory_check(struct loading *loading, const struct tree_node *queues)
 {
     const struct scenario *scenario = loading->scenario;
@@ -301,7 +302,8 @@ void load_queues(struct loading *loading, const struct tree_node *root)
             queue->forwards = scenario->routing == ROUTING_AUTO && queue->quorum;
         scenario->forwards |= queue->forwards;
     }
-    memory_check(loading, queues);
+    if (tree_get(root, "faults") != NULL || tree_get(root, "broker") != NULL || loading->served)
+        memory_check(loading, queues);
     if (!problems_any(&loading->problems))
         refusals_limit(scenario);
 }

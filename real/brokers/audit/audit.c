@@ -60,8 +60,9 @@ struct audit *audit_new(const struct audit_input *input, const struct request *r
                             .rows = g_array_new(FALSE, FALSE, sizeof(struct audit_row)),
                             .setups = g_ptr_array_new_with_free_func((GDestroyNotify)setup_free),
                             .probes = g_ptr_array_new_with_free_func((GDestroyNotify)trial_free),
+                            .withheld = g_ptr_array_new_with_free_func(g_free),
                             .notes = g_ptr_array_new_with_free_func(g_free)};
-    audit->barred = rewrite_bars(input->scenario, input->imported, audit->mistakes);
+    bars_find(audit);
     limits_note(audit);
     g_autofree guint64 *marks = marks_new(audit);
     g_autoptr(GPtrArray) problems = NULL;
@@ -91,6 +92,8 @@ void audit_free(struct audit *audit)
     g_array_unref(audit->rows);
     g_ptr_array_unref(audit->mistakes);
     g_ptr_array_unref(audit->notes);
+    g_ptr_array_unref(audit->unknown);
+    g_ptr_array_unref(audit->withheld);
     g_free(audit->barred);
     judge_clear(&audit->judge);
     g_free(audit);

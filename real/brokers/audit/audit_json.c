@@ -288,6 +288,8 @@ static void json_plan(struct json *json, const struct audit *audit)
     json_bool(json, "planned", !audit->input.no_plan);
     if (!audit->input.no_plan && !audit->searched)
         json_bool(json, "plan_interrupted", true);
+    if (audit->withheld->len > 0)
+        json_texts(json, "withheld", audit->withheld);
     if (plan == NULL) {
         json_string(json, "plan", NULL);
         return;

@@ -21,6 +21,8 @@ struct audit {
     struct judge judge;
     GPtrArray *mistakes; /* struct mistake */
     remedy_set *barred;  /* by queue: remedies that the files of its broker cannot give it */
+    GPtrArray *unknown;  /* by queue: NULL, or in words a thing that touches it and that no plan understands */
+    GPtrArray *withheld; /* char *: remedies that the plan leaves out, each with its queues and the reason */
     struct table *table;
     GArray *rows; /* struct audit_row: the worst model first, and within it the worst failure */
 

@@ -21,6 +21,23 @@ static bool fsync_hides_losses(const struct standard_failure *failure, const str
     return g_str_equal(failure->action, "power-off") && unsynced > 0 && unsynced < scenario->queue_count;
 }
 
+/* A crash empties the whole log of a node that has a replicated queue in memory. So such queues and those in files
+ * have separate cases. */
+static bool is_mixed(const struct scenario *scenario)
+{
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        if (scenario->queues[queue].durable && !scenario->queues[queue].in_memory)
+            return scenario_is_in_memory(scenario);
+    return false;
+}
+
+bool case_shows(const struct audit_case *one, uint32_t queue)
+{
+    const struct scenario *scenario = one->trial->setup->scenario;
+    return (!one->unsynced || queue_is_unsynced(scenario, queue)) &&
+           (scenario->queues[queue].in_memory == one->memory || !is_mixed(scenario));
+}
+
 static char *case_file(const struct audit_case *one)
 {
     const struct trial *trial = one->trial;
@@ -28,6 +45,7 @@ static char *case_file(const struct audit_case *one)
     if (hits_one_node(trial->failure))
         g_string_append_printf(file, "-n%u", one->node + 1);
     g_string_append(file, one->unsynced ? "-unsynced" : one->backlog ? "-backlog" : "");
+    g_string_append(file, one->memory ? "-memory" : "");
     g_string_append(file, trial->setup->label);
     return g_string_free(g_string_append(file, ".yaml"), FALSE);
 }
@@ -46,10 +64,11 @@ static struct trial *trial_with_room(const struct standard_failure *failure, con
     return trial;
 }
 
-static void case_add(struct trial *trial, uint32_t node, bool backlog, bool unsynced)
+static void case_add(struct trial *trial, uint32_t node, bool backlog, bool unsynced, bool memory)
 {
     struct audit_case *one = &trial->cases[trial->case_count++];
-    *one = (struct audit_case){.trial = trial, .node = node, .backlog = backlog, .unsynced = unsynced};
+    *one =
+        (struct audit_case){.trial = trial, .node = node, .backlog = backlog, .unsynced = unsynced, .memory = memory};
     one->file = case_file(one);
 }
 
@@ -59,19 +78,23 @@ struct trial *trial_new(const struct standard_failure *failure, const struct set
     CHECK(nodes > 0);
     bool backlog = (failure->nature & (NATURE_CRASH | NATURE_SILENCE)) != 0;
     guint ways = fsync_hides_losses(failure, setup->scenario) ? 3 : backlog ? 2 : 1;
-    struct trial *trial = trial_with_room(failure, setup, ways * nodes);
+    guint in_memory = is_mixed(setup->scenario) ? MIN(ways, 2) * nodes : 0;
+    struct trial *trial = trial_with_room(failure, setup, ways * nodes + in_memory);
     for (guint i = 0; i < ways * nodes; i++)
-        case_add(trial, i % nodes, i >= nodes, i >= 2 * nodes);
+        case_add(trial, i % nodes, i >= nodes, i >= 2 * nodes, false);
+    for (guint i = 0; i < in_memory; i++)
+        case_add(trial, i % nodes, i >= nodes, false, true);
     return trial;
 }
 
-struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t loser)
+struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t queue, enum harm harm)
 {
     const struct scenario *scenario = setup->scenario;
     struct trial *trial = trial_with_room(like->trial->failure, setup, 1);
-    bool unsynced = like->backlog && loser < scenario->queue_count && queue_is_unsynced(scenario, loser) &&
+    bool memory = scenario->queues[queue].in_memory && is_mixed(scenario);
+    bool unsynced = like->backlog && harm == HARM_LOST && !memory && queue_is_unsynced(scenario, queue) &&
                     fsync_hides_losses(trial->failure, scenario);
-    case_add(trial, MIN(like->node, scenario->node_count - 1), like->backlog, unsynced);
+    case_add(trial, MIN(like->node, scenario->node_count - 1), like->backlog, unsynced, memory);
     return trial;
 }
 
@@ -88,6 +111,17 @@ void trial_free(struct trial *trial)
     g_free(trial);
 }
 
+static void storage_unify(struct tree_node *tree, const struct scenario *scenario, bool memory)
+{
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        if (scenario->queues[i].in_memory == memory)
+            continue;
+        struct tree_node *queue = edit_map(edit_map(tree, "queues"), scenario->queues[i].name);
+        edit_remove(queue, "fsync");
+        tree_put(queue, "durable", edit_value("%s", memory ? "false" : "true"));
+    }
+}
+
 struct tree_node *audit_case_tree(const struct audit_case *one)
 {
     const struct setup *setup = one->trial->setup;
@@ -96,6 +130,8 @@ struct tree_node *audit_case_tree(const struct audit_case *one)
     tree_put(tree, "name", tree_text(name, (struct place){0}));
     tree_put(tree, "description", tree_text(one->trial->failure->description, (struct place){0}));
     standard_failure_put(one->trial->failure, tree, setup->scenario, one->node, one->backlog);
+    if (is_mixed(setup->scenario))
+        storage_unify(tree, setup->scenario, one->memory);
     for (uint32_t queue = 0; one->unsynced && queue < setup->scenario->queue_count; queue++)
         if (!queue_is_unsynced(setup->scenario, queue))
             tree_put(edit_map(edit_map(tree, "queues"), setup->scenario->queues[queue].name), "fsync",

@@ -32,6 +32,18 @@ static inline const char *entry_key(const struct tree_node *map, guint index)
     return exists ? ((const struct tree_node *)map->items->pdata[2 * (size_t)index])->text : NULL;
 }
 
+/* ---- bars.c: remedies that a queue must not get ---- */
+
+/* Sets audit.unknown and audit.barred. */
+void bars_find(struct audit *audit);
+/* After the search: adds to audit.withheld. */
+void bars_tell(struct audit *audit);
+
+/* ---- known.c: what a plan understands ---- */
+
+/* See audit.unknown. `imported` can be NULL. The caller frees the list. */
+GPtrArray *unknown_parts_find(const struct scenario *scenario, const struct imported *imported);
+
 /* ---- export.c: writes definitions as JSON ---- */
 
 #define EXPORT_MASK "***"

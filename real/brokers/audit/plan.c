@@ -43,6 +43,16 @@ static void steps_list(struct plan *plan, const remedy_set *applied, const struc
     g_array_sort(plan->steps, step_compare);
 }
 
+/* Strimzi cannot change the number of controllers (its issue 9429), so they stay, beside the new brokers. */
+static bool controllers_keep(struct setup *intended, const struct audit *audit)
+{
+    const struct imported *imported = audit->input.imported;
+    uint32_t controllers = imported != NULL ? imported->pool_controllers + imported->pool_voters : 0;
+    g_autofree char *set = g_strdup_printf("cluster.controllers=%u", controllers);
+    return controllers == 0 || intended->scenario->node_count == audit->input.scenario->node_count ||
+           setup_apply(intended, (const char *const[]){set, NULL});
+}
+
 static struct setup *intended_new(const struct audit *audit, const remedy_set *wanted)
 {
     const struct scenario *scenario = audit->input.scenario;
@@ -100,7 +110,7 @@ struct plan *plan_new(const struct audit *audit, const remedy_set *wanted, const
                           .files = g_array_new(FALSE, FALSE, sizeof(struct plan_file))};
     g_array_set_clear_func(plan->steps, step_clear);
     g_array_set_clear_func(plan->files, file_clear);
-    if (plan->intended == NULL || !plan_apply(plan, audit, gains))
+    if (plan->intended == NULL || !controllers_keep(plan->intended, audit) || !plan_apply(plan, audit, gains))
         g_clear_pointer(&plan, plan_free);
     return plan;
 }

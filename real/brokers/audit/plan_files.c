@@ -339,7 +339,15 @@ static void members_add(struct sheets *sheets, const struct plan *plan, bool exp
         if (!quorum || replicas < 2 || (is_operated(sheets->audit) && !grows))
             continue;
         g_autofree char *host = host_word(rewritten->origin), *name = text_shell_quoted(rewritten->origin->name);
-        script_add(sheets->script, STAGE_REPLICAS, "step members %s %s %u", host, name, replicas);
+        const char *unknown = sheets->audit->unknown->pdata[queue];
+        if (unknown == NULL)
+            script_add(sheets->script, STAGE_REPLICAS, "step members %s %s %u", host, name, replicas);
+        else
+            line_add(
+                sheets, sheets->queues,
+                g_strdup_printf(
+                    "%s: see that it has %u replicas (rabbitmq-queues add_member); the audit does not understand %s",
+                    simulated->name, replicas, unknown));
         sheets->members = MAX(sheets->members, replicas);
     }
 }
@@ -372,6 +380,21 @@ bool plan_assumes_nodes(const struct audit *audit)
            audit->input.scenario->node_count > 1;
 }
 
+static char *growth_line(const struct imported *imported, uint32_t count)
+{
+    if (imported->broker != BROKER_KAFKA)
+        return g_strdup_printf("RabbitmqCluster: spec.replicas = %u", count);
+    if (imported->pool_voters > 0)
+        return g_strdup_printf(
+            "First add a KafkaNodePool of %u nodes with roles = [broker]: Strimzi cannot scale a pool with "
+            "controllers.\n"
+            "Move all partitions to the new pool. Only then take the role broker from the old pool, which must stay.",
+            count);
+    return g_strdup_printf("First run %u brokers: scale or add a KafkaNodePool without the role controller (with "
+                           "ZooKeeper: spec.kafka.replicas)",
+                           count);
+}
+
 /* The number of nodes in the files can be a guess, so the script verifies it whenever the plan relies on it. */
 static void nodes_write(struct sheets *sheets, const struct plan *plan)
 {
@@ -380,10 +403,7 @@ static void nodes_write(struct sheets *sheets, const struct plan *plan)
     bool grows = after->node_count > audit->input.scenario->node_count, kafka = is_of(audit, "Kafka");
     uint32_t count = MAX(MIN(scenario_brokers(after), 3), sheets->members);
     if (is_operated(audit) && grows)
-        line_add(sheets, sheets->queues,
-                 g_strdup_printf(kafka ? "Kafka or KafkaNodePool: replicas = %u, before the other changes"
-                                       : "RabbitmqCluster: spec.replicas = %u",
-                                 count));
+        line_add(sheets, sheets->queues, growth_line(audit->input.imported, count));
     if (is_operated(audit) || !(plan_adds_replicas(plan) || sheets->members > 0 || plan_assumes_nodes(audit)))
         return;
     const char *kind = is_of(audit, "NATS") ? "cluster" : "nodes";

@@ -78,6 +78,8 @@ static void growth_add(GPtrArray *texts, const struct plan *plan, const struct s
         text_take(texts, g_strdup_printf("%u brokers, and %u controllers on their machines (each new controller is a "
                                          "process of its own)",
                                          brokers, brokers));
+    else if (is_of_broker(after, "Kafka"))
+        text_take(texts, g_strdup_printf("%u brokers that are no controllers; the present controllers stay", brokers));
     else
         text_take(texts,
                   g_strdup_printf(is_of_broker(after, "NATS") ? "a new cluster of %u servers" : "a cluster of %u nodes",
@@ -238,10 +240,12 @@ static void step_describe(struct plan_step *step, const struct plan *plan, const
     struct remarks prices = remarks_new(), settings = remarks_new();
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     if (replicates(step->remedy) && after->node_count > before->node_count) {
+        uint32_t more = after->node_count - before->node_count;
+        if (audit->input.imported != NULL && before->controllers == 0) /* the import has left them out */
+            more -= audit->input.imported->pool_controllers;
         growth_add(step->settings, plan, before);
         g_ptr_array_add(step->prices,
-                        g_strdup_printf("%u more node%s, %u in all", after->node_count - before->node_count,
-                                        plural_ending(after->node_count - before->node_count), after->node_count));
+                        g_strdup_printf("%u more node%s, %u in all", more, plural_ending(more), after->node_count));
     } else if (plan_assumes_nodes(audit) &&
                (plan_adds_replicas(plan) ? replicates(step->remedy) : (void *)step == plan->steps->data)) {
         g_ptr_array_add(step->prices,

@@ -327,7 +327,6 @@ const struct remedy remedies[] = {
     {"quorum", "use a quorum queue", "each message takes disk space and network traffic on each replica",
      LOST | REJECTED | OUTAGES, OF_NODES, .queue_lacks = lacks_quorum, .sets_add = replication_sets, .slows = true,
      .standing = STANDING_RECOMMENDED},
-    /* Before the replicas: a scenario cannot have a replicated queue in memory beside a durable one. */
     {"durable", "make the queue durable", "its messages take disk space", LOST, NATURE_CRASH, "durable=true",
      .queue_lacks = lacks_durability, .slows = true, .standing = STANDING_RECOMMENDED},
     {"followers", "keep three replicas", "each message takes disk space and network traffic on each replica",

@@ -11,7 +11,7 @@
 
 #include "sim/scenario/yaml_tree.h"
 
-enum { NAMES_IN_PATTERN_MAX = 40 };
+enum { NAMES_IN_PATTERN_MAX = 40, DELIVERIES_USUAL = 20 };
 
 #define NOWHERE ((struct place){0})
 
@@ -53,6 +53,18 @@ static bool is_true(const struct tree_node *entry, const char *key)
     return g_ascii_strcasecmp(text_of(entry, key, ""), "true") == 0;
 }
 
+/* Whether a queue can gain this key of a policy, and remove no more messages than without it. */
+static bool is_harmless(const struct tree_node *definition, const char *key)
+{
+    static const char *const keys[] = {"dead-letter-exchange", "dead-letter-routing-key",
+                                       "dead-letter-strategy", "overflow",
+                                       "consumer-timeout",     "queue-leader-locator",
+                                       "target-group-size",    "max-in-memory-length",
+                                       "max-in-memory-bytes",  NULL};
+    gint64 value = g_ascii_strtoll(text_of(definition, key, ""), NULL, 10);
+    return g_str_equal(key, "delivery-limit") ? value < 0 || value >= DELIVERIES_USUAL : g_strv_contains(keys, key);
+}
+
 /* A temporary queue and a stream are so on purpose, and no policy of a user lifts the limit of an operator. */
 static remedy_set bars_of(struct rulebook *book, const struct imported_queue *queue)
 {
@@ -61,6 +73,11 @@ static remedy_set bars_of(struct rulebook *book, const struct imported_queue *qu
     if (is_true(queue->entry, "auto_delete") || is_true(queue->entry, "exclusive") ||
         g_str_has_prefix(queue->name, "amq.") || g_str_equal(queue->type, "stream"))
         bars |= remedies_named("quorum durable");
+    const struct tree_node *as_quorum = rulebook_operator_policy(book, queue->entry, "quorum");
+    const char *key;
+    for (guint i = 0; (key = entry_key(as_quorum, i)) != NULL; i++)
+        if (!is_harmless(as_quorum, key) && !g_str_equal(text_of(as_quorum, key, ""), text_of(limits, key, "")))
+            bars |= remedies_named("quorum");
     if (entry_member(limits, "message-ttl") != NULL)
         bars |= remedies_named("no-ttl");
     if (entry_member(limits, "max-length") != NULL || entry_member(limits, "max-length-bytes") != NULL)
@@ -176,7 +193,7 @@ static char **keys_of(const struct tree_node *map)
     return (char **)g_ptr_array_free(keys, FALSE);
 }
 
-/* A policy that is meant only for quorum queues now applies, too. */
+/* A policy that is meant only for quorum queues now applies too, but without its limits. */
 static void quorum_policy_join(const struct rewriting *rewriting, struct draft *draft)
 {
     const struct tree_node *policy = rulebook_policy(rewriting->book, draft->queue->origin->entry, "quorum");
@@ -186,8 +203,11 @@ static void quorum_policy_join(const struct rewriting *rewriting, struct draft *
     for (guint i = 0; (key = entry_key(definition, i)) != NULL; i++)
         only_quorum |= !rulebook_key_applies(rewriting->book, "classic", key);
     for (guint i = 0; only_quorum && (key = entry_key(definition, i)) != NULL; i++)
-        if (tree_get(draft->wanted, key) == NULL)
+        if (tree_get(draft->wanted, key) == NULL && is_harmless(definition, key))
             tree_put(draft->wanted, key, tree_copy(tree_get(definition, key)));
+        else if (tree_get(draft->wanted, key) == NULL)
+            line_add(draft->differences, draft->remedy,
+                     g_strdup_printf("do not inherit %s from the policy '%s'", key, text_of(policy, "name", "")));
 }
 
 static void quorum_make(const struct rewriting *rewriting, struct draft *draft)

@@ -1,9 +1,6 @@
 /* Writes the shell script that applies the changes proposed by `crashq audit` to RabbitMQ, NATS or Kafka. */
 #include "real/brokers/audit/script.h"
 
-/* The Makefile makes these of the files in steps/. */
-extern const char steps_common[], steps_kafka[], steps_nats[], steps_rabbitmq[];
-
 static const struct dialect {
     const char *broker, *functions, *usage;
 } dialects[] = {
@@ -78,5 +75,5 @@ char *script_functions(const struct script *script)
 {
     if (g_hash_table_size(script->lines) == 0)
         return g_strdup("");
-    return g_strconcat(steps_common, "\n", script->dialect->functions, NULL);
+    return g_strconcat(steps_common, steps_known, script->dialect->functions, NULL);
 }

@@ -8,6 +8,9 @@
 #define SCRIPT_NAME "commands.sh"
 #define SCRIPT_FUNCTIONS_NAME "steps.bash"
 
+/* The Makefile makes these of the files in steps/. */
+extern const char steps_common[], steps_known[], steps_kafka[], steps_nats[], steps_rabbitmq[];
+
 /* A script orders its steps by stage and not by gain, because each stage relies on the earlier ones. */
 enum stage {
     STAGE_LIMITS,   /* so that no message expires during a later step */

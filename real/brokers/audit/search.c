@@ -6,13 +6,14 @@
  *
  * These comparisons are probes: each repeats only the case that gave the figure of its goal. A probe can miss a case
  * that has become the worst one, and a remedy can bring a new risk. So a round ends with the whole table of its plan,
- * whose harmful figures are the goals of the next round. Only the figures of this table are promised. */
+ * whose harmful figures are the goals of the next round. Only the figures of this table are promised.
+ *
+ * A plan must make no loss larger. If the rounds end with one that does, they begin again without its cause. */
 #include "real/brokers/audit/internal.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "analysis/text/words.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -32,6 +33,7 @@ struct search {
     struct audit *audit;
     const struct kinds *kinds;
     remedy_set *wanted;              /* by kind */
+    remedy_set *harmful;             /* by kind: they have made a loss larger */
     struct gain gains[REMEDIES_MAX]; /* of the wanted ones */
     double *reached;                 /* by kind, failure and harm: the figure with all remedies; -1: not probed */
     remedy_set corrections;          /* of mistakes: they stay even without a gain */
@@ -74,8 +76,7 @@ static uint32_t place_of(const struct search *search, const struct goal *goal)
 /* A new probe runs with the next probes_run(). */
 static const struct trial *probe_of(struct search *search, const struct setup *setup, const struct goal *goal)
 {
-    struct trial *probe =
-        trial_like(goal->now.source, setup, goal->harm == HARM_LOST ? place_of(search, goal) : G_MAXUINT32);
+    struct trial *probe = trial_like(goal->now.source, setup, place_of(search, goal), goal->harm);
     struct trial *known = g_hash_table_lookup(search->probes, probe->cases[0].file);
     if (known != NULL) {
         trial_free(probe);
@@ -277,6 +278,7 @@ static bool remedies_choose(struct search *search)
         added[kind] = search->corrections & ~before[kind];
         for (guint i = 0; i < search->goals[kind]->len; i++)
             added[kind] |= candidates_of(search, &g_array_index(search->goals[kind], struct goal, i)) & ~before[kind];
+        added[kind] &= ~(search->harmful[kind] | search->audit->barred[search->kinds->model[kind]]);
         search->wanted[kind] |= added[kind];
     }
     search->widest = setup_with(search, search->wanted);
@@ -301,15 +303,81 @@ static double worst_loss(const struct table *table, uint32_t queue)
     return worst;
 }
 
-/* A queue that loses messages only with the plan, or NULL. */
-static const char *new_loser(const struct audit *audit, const struct plan *plan)
+/* By how much a count exceeds the present one; 0 if chance explains it. A crash takes a drawn share of the unsafe
+ * messages, so there the wider rule of the gate holds. Other counts may vary by one standard deviation. */
+static double excess_of(const struct audit *audit, struct audit_row row, enum harm harm, double after)
 {
-    for (uint32_t kind = 0; kind < plan->table->kinds->count; kind++) {
-        uint32_t queue = plan->table->kinds->model[kind];
-        if (worst_loss(plan->table, queue) > 0 && worst_loss(audit->table, queue) == 0)
-            return audit_queue_name(audit, queue);
+    double before = audit_figure(audit->table, row, harm)->value;
+    if (isnan(before) || isnan(after))
+        return 0;
+    bool drawn = harm == HARM_LOST && (table_trial(audit->table, row.failure)->failure->nature & NATURE_CRASH) != 0;
+    bool grown = drawn ? gate_risk_has_grown(harm, worst_loss(audit->table, row.queue), after)
+                       : after - before > sqrt(before + after);
+    return before == 0 || after < before || grown ? after - before : 0;
+}
+
+/* Sets `losses` to a goal for each kind that loses or removes more messages in a failure than without the plan. */
+static void larger_losses_find(const struct audit *audit, const struct table *table, GArray *losses)
+{
+    g_array_set_size(losses, 0);
+    for (uint32_t kind = 0; kind < table->kinds->count; kind++) {
+        for (struct audit_row row = {table->kinds->model[kind], 0}; row.failure < table->trials->len; row.failure++) {
+            const struct cell *after = table_cell(table, row.failure, row.queue);
+            double lost = excess_of(audit, row, HARM_LOST, after->figures[HARM_LOST].value);
+            double expired = excess_of(audit, row, HARM_EXPIRED, after->figures[HARM_EXPIRED].value);
+            bool was_safe = worst_loss(audit->table, row.queue) == 0;
+            if (lost + expired <= 0 && !(was_safe && lost > 0))
+                continue;
+            enum harm harm = expired > lost ? HARM_EXPIRED : HARM_LOST;
+            g_array_append_vals(losses, &(struct goal){.row = row, .harm = harm, .now = after->figures[harm]}, 1);
+            break;
+        }
     }
-    return NULL;
+}
+
+static bool loss_recurs(struct search *search, const struct goal *loss, const remedy_set *wanted)
+{
+    const struct trial *probe = probe_of(search, setup_with(search, wanted), loss);
+    probes_run(search);
+    return excess_of(search->audit, loss->row, loss->harm, value_in(search, probe, loss)) > 0;
+}
+
+static void loss_tell(struct audit *audit, const struct goal *loss, bool for_all, const char *advice)
+{
+    const char *queue = audit_queue_name(audit, loss->row.queue);
+    g_ptr_array_add(
+        audit->withheld,
+        g_strdup_printf("%s: %s. A plan with it gives %s %.0f %s messages instead of %.0f (%s). Remove the cause "
+                        "of that loss, and audit again",
+                        for_all ? "any queue" : queue, advice, queue, loss->now.value, harm_name(loss->harm),
+                        audit_figure(audit->table, loss->row, loss->harm)->value,
+                        table_trial(audit->table, loss->row.failure)->failure->name));
+}
+
+/* Takes the remedies away until the loss ends, the smallest first, and each from its own kind before all others. The
+ * last one is given up. False: the probes do not show the loss. */
+static bool cause_drop(struct search *search, const struct goal *loss)
+{
+    uint32_t count = search->kinds->count, own = search->kinds->of[loss->row.queue];
+    g_autofree remedy_set *fewer = g_memdup2(search->wanted, count * sizeof *fewer);
+    if (!loss_recurs(search, loss, fewer))
+        return false;
+    for (unsigned i = 0; i < 2 * REMEDIES_MAX; i++) {
+        unsigned remedy = REMEDIES_MAX - 1 - i / 2;
+        bool for_all = i % 2 == 1;
+        uint32_t first = for_all ? 0 : own, end = for_all ? count : own + 1;
+        for (uint32_t kind = first; kind < end; kind++)
+            fewer[kind] &= ~remedy_bit(remedy);
+        if (loss_recurs(search, loss, fewer) || search->interrupted)
+            continue;
+        for (uint32_t kind = first; kind < end; kind++) {
+            search->harmful[kind] |= remedy_bit(remedy);
+            search->wanted[kind] &= ~remedy_bit(remedy);
+        }
+        loss_tell(search->audit, loss, for_all, remedies[remedy].advice);
+        return true;
+    }
+    return false;
 }
 
 /* The plan of the wanted remedies with its figures, or NULL. */
@@ -333,11 +401,17 @@ static struct plan *plan_try(struct search *search)
     return NULL;
 }
 
-/* The audit gets the last plan that brings no loss. The next round may still mend one that does. */
-static void rounds_run(struct search *search)
+/* The audit gets the last plan that makes no loss larger. The next round may still mend one that does.
+ * True: a remedy was given up, so a new search can find a better plan. */
+static bool rounds_run(struct search *search)
 {
     struct audit *audit = search->audit;
     struct plan *losing = NULL;
+    g_autoptr(GArray) losses = g_array_new(FALSE, FALSE, sizeof(struct goal)); /* of `losing` */
+    memset(search->wanted, 0, search->kinds->count * sizeof *search->wanted);
+    memset(search->gains, 0, sizeof search->gains);
+    for (size_t i = 0; i < (size_t)search->kinds->count * audit->table->trials->len * HARMS; i++)
+        search->reached[i] = -1;
     goals_find(search, audit->table);
     for (unsigned round = 0; round < ROUNDS_MAX && remedies_choose(search); round++) {
         struct plan *plan = plan_try(search);
@@ -345,59 +419,38 @@ static void rounds_run(struct search *search)
             break;
         goals_find(search, plan->table);
         g_clear_pointer(&losing, plan_free);
-        if (new_loser(audit, plan) != NULL) {
+        larger_losses_find(audit, plan->table, losses);
+        if (losses->len > 0) {
             losing = plan;
             continue;
         }
         plan_free(audit->plan);
         audit->plan = plan;
     }
-    if (losing != NULL)
-        g_ptr_array_insert(audit->notes, 0,
-                           g_strdup_printf("further remedies are left out, because %s loses messages only with them",
-                                           new_loser(audit, losing)));
+    bool again = false;
+    for (guint i = 0; audit->unsound == NULL && i < losses->len; i++)
+        again |= cause_drop(search, &g_array_index(losses, struct goal, i));
+    if (losses->len > 0 && !again)
+        loss_tell(audit, &g_array_index(losses, struct goal, 0), true, "further changes");
     plan_free(losing);
-}
-
-/* Names the queues whose remaining risks have a remedy that they must not get. */
-static void bars_note(struct search *search)
-{
-    struct audit *audit = search->audit;
-    const struct table *table = audit->plan != NULL ? audit->plan->table : audit->table;
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    for (uint32_t queue = 0; queue < audit->input.scenario->queue_count; queue++) {
-        remedy_set fitting = 0;
-        for (guint i = 0; audit->barred[queue] != 0 && i < table->trials->len * HARMS; i++)
-            if (audit_finding(audit, table, (struct audit_row){queue, i / HARMS}, i % HARMS) == FINDING_RISK)
-                fitting |= remedies_against(i % HARMS, table_trial(table, i / HARMS)->failure);
-        if ((fitting & audit->barred[queue]) != 0)
-            g_ptr_array_add(names, (char *)audit_queue_name(audit, queue));
-    }
-    g_autofree char *list = names_words(names, 4);
-    if (names->len > 0)
-        g_ptr_array_insert(
-            audit->notes, 0,
-            g_strdup_printf("a plan keeps temporary queues, streams, the limits of operators, and limits "
-                            "before a dead end, so risks remain in %s",
-                            list));
+    return again;
 }
 
 bool plan_search(struct audit *audit)
 {
     const struct kinds *kinds = audit->table->kinds;
     size_t figures = (size_t)kinds->count * audit->table->trials->len * HARMS;
-    g_autofree remedy_set *wanted = g_new0(remedy_set, kinds->count);
+    g_autofree remedy_set *wanted = g_new0(remedy_set, kinds->count), *harmful = g_new0(remedy_set, kinds->count);
     g_autofree double *reached = g_new0(double, figures);
     g_autoptr(GPtrArray) goals = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
     g_autoptr(GHashTable) setups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GHashTable) probes = g_hash_table_new(g_str_hash, g_str_equal);
-    for (size_t i = 0; i < figures; i++)
-        reached[i] = -1;
     for (uint32_t kind = 0; kind < kinds->count; kind++)
         g_ptr_array_add(goals, g_array_new(FALSE, FALSE, sizeof(struct goal)));
     struct search search = {.audit = audit,
                             .kinds = kinds,
                             .wanted = wanted,
+                            .harmful = harmful,
                             .reached = reached,
                             .goals = (GArray **)goals->pdata,
                             .setups = setups,
@@ -406,8 +459,9 @@ bool plan_search(struct audit *audit)
         const char *step = ((const struct mistake *)audit->mistakes->pdata[i])->step;
         search.corrections |= step != NULL ? remedies_named(step) : 0;
     }
-    rounds_run(&search);
-    bars_note(&search);
+    while (rounds_run(&search))
+        g_clear_pointer(&audit->plan, plan_free); /* it can have the remedy that was given up */
+    bars_tell(audit);
     if (audit->plan != NULL)
         plan_describe(audit->plan, audit);
     return !search.interrupted && remains_prove(audit);

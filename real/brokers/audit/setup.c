@@ -44,8 +44,7 @@ void setup_free(struct setup *setup)
     g_free(setup);
 }
 
-/* False: the result is no valid scenario, and nothing has changed. */
-static bool sets_apply(struct setup *setup, const char *const *sets)
+bool setup_apply(struct setup *setup, const char *const *sets)
 {
     g_autofree char *text = tree_yaml(setup->tree);
     g_autoptr(GPtrArray) notes = NULL;
@@ -83,7 +82,7 @@ static void remedy_apply(struct setup *setup, unsigned remedy, const remedy_set 
         }
     }
     g_ptr_array_add(all, NULL);
-    if (all->len > 1 && !sets_apply(setup, (const char *const *)all->pdata))
+    if (all->len > 1 && !setup_apply(setup, (const char *const *)all->pdata))
         for (uint32_t queue = 0; queue < queues; queue++)
             g_array_set_size(setup->changes[queue], before[queue]);
 }

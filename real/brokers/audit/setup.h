@@ -22,6 +22,8 @@ struct setup {
 struct setup *setup_new(const char *file, struct tree_node *tree, const char *label, GPtrArray **ret_problems);
 /* A copy of `base` with the remedies that are `wanted`, by queue. Leaves out a remedy that the scenario cannot have. */
 struct setup *setup_remedied(const struct setup *base, const remedy_set *wanted, const char *label);
+/* Applies arguments of --set. False: the result is no valid scenario, and nothing has changed. */
+bool setup_apply(struct setup *setup, const char *const *sets);
 void setup_free(struct setup *setup);
 
 /* The remedies that have changed a queue, its clients, or the cluster for it. */

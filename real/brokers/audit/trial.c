@@ -127,7 +127,7 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
         if (one->backlog && all_use_confirms(scenario, reading.queue) && measure_of(&reading, "messages.at_risk") == 0)
             problem_offer(one, run->seed, OUTCOME_UNTESTED,
                           g_strdup_printf("%s had no backlog at the failure", scenario->queues[reading.queue].name));
-        if (!one->unsynced || queue_is_unsynced(one->trial->setup->scenario, reading.queue))
+        if (case_shows(one, reading.queue))
             figures_read(&reading);
     }
 }

@@ -15,6 +15,7 @@ struct audit_case {
     uint32_t node;
     bool backlog;
     bool unsynced; /* no queue has an fsync; only the losses of those without one of their own count */
+    bool memory;   /* of a mixed setup: all queues are in memory, and not in files; see case_shows() */
     char *evidence, *short_evidence;
     struct judgement problem; /* of its worst run; its text is NULL if no run had a problem */
     guint64 problem_seed;
@@ -49,8 +50,10 @@ static inline bool queue_is_unsynced(const struct scenario *scenario, uint32_t q
 
 /* cases.c */
 struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
-/* A trial with one case: that of `like`, in another setup. `loser` is the queue whose losses it must show, if any. */
-struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t loser);
+/* A trial with one case: that of `like`, in another setup. It must show this harm of this queue. */
+struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t queue, enum harm harm);
+/* False: the case has changed the storage of this queue, so its figures do not count. */
+bool case_shows(const struct audit_case *one, uint32_t queue);
 void trial_free(struct trial *trial);
 /* The scenario of a case. The caller frees it. */
 struct tree_node *audit_case_tree(const struct audit_case *one);

@@ -248,6 +248,10 @@ static void scenario_make(struct import *import, struct imported *imported)
     imported->has_clients = has_any(import->deployment, "spring");
     if (has_any(import->deployment, "spring-names"))
         imported->spring_names = tree_copy(node_at(import->deployment, "spring-names"));
+    if (has_any(import->deployment, "pools")) {
+        imported->pool_controllers = (uint32_t)import_number(import, import->deployment, "controllers", 0);
+        imported->pool_voters = (uint32_t)import_number(import, import->deployment, "voters", 0);
+    }
     imported->version_guessed = import->version_guessed;
     imported->nodes_guessed = !import->nodes_known;
     imported->notes = places_restore(imported, problems_notes(&import->problems));

@@ -113,9 +113,10 @@ struct imported {
 
     /* import_gather() leaves out the rest. */
     const char *profile;
-    bool version_guessed, nodes_guessed; /* neither a file nor --set names it */
-    bool has_clients;                    /* a file has the settings of an application */
-    struct tree_node *spring_names;      /* NULL, or the properties with which that application changes its clients */
+    bool version_guessed, nodes_guessed;    /* neither a file nor --set names it */
+    uint32_t pool_controllers, pool_voters; /* in the pools of Strimzi: controllers that are no brokers, and that are */
+    bool has_clients;                       /* a file has the settings of an application */
+    struct tree_node *spring_names; /* NULL, or the properties with which that application changes its clients */
     struct tree_node *tree;
     char *text;       /* `tree` as YAML, behind the notes as comments; NULL with `hosts` */
     GPtrArray *notes; /* struct scenario_problem */

@@ -228,10 +228,25 @@ static struct imported_queue stream_put(struct import *import, const struct tree
     return origin;
 }
 
+/* The limits of these streams are part of their meaning, such as the TTL of a lock. */
+static void buckets_remove(struct import *import)
+{
+    struct tree_node *streams = collection_in(import->root, "streams", TREE_LIST);
+    for (guint i = 0; i < streams->items->len; i++) {
+        const char *name = text_at(item_at(streams, i), "name", "");
+        if (!text_matches(name, "\\A(KV|OBJ|\\$MQTT)_"))
+            continue;
+        notes_add(import->gaps, item_at(streams, i)->at,
+                  "buckets, object stores and the state of MQTT are no queues, and are left out", "stream", name, NULL);
+        g_ptr_array_remove_index(streams->items, i--);
+    }
+}
+
 void nats_convert(struct import *import)
 {
     const struct tree_node *streams = collection_in(import->root, "streams", TREE_LIST), *config;
     g_autofree bool *used = g_new0(bool, list_length(import->root, "consumers") + 1);
+    buckets_remove(import);
     if (!queues_fit(import, streams->items->len, "streams"))
         return;
     bool is_example = streams->items->len == 0;

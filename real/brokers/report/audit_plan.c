@@ -117,6 +117,17 @@ void audit_plan_answer_add(const struct subject *subject, const struct sheet *sh
     report_add(subject->report, BLOCK_ANSWER, "%s", text->str);
 }
 
+void audit_withheld_answers_add(const struct subject *subject)
+{
+    guint count = field_count(subject->result, "withheld");
+    guint shown = subject->wishes.all ? count : MIN(count, LINES_SHOWN_MAX);
+    for (guint i = 0; i < shown; i++)
+        report_add(subject->report, BLOCK_ANSWER, "Not planned for %s.",
+                   field_text(field_item(subject->result, "withheld", i), ""));
+    if (shown < count)
+        report_add(subject->report, BLOCK_ANSWER, "'crashq audit --all' prints %u more of these.", count - shown);
+}
+
 /* ---- steps ---- */
 
 static void lines_append(const struct subject *subject, GString *text, const char *label, struct json_object *lines)

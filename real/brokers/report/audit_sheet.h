@@ -77,6 +77,7 @@ struct sheet_tally sheet_tally(const struct sheet *sheet, enum sheet_side side, 
 void audit_grids_add(const struct subject *subject, const struct sheet *sheet);
 void audit_tables_add(const struct subject *subject, const struct sheet *sheet);
 void audit_plan_answer_add(const struct subject *subject, const struct sheet *sheet);
+void audit_withheld_answers_add(const struct subject *subject);
 void audit_plan_add(const struct subject *subject, const struct sheet *sheet);
 /* audit_alerts.c. Nothing without --rules. */
 void audit_alerts_answer_add(const struct subject *subject);

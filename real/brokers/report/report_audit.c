@@ -303,6 +303,7 @@ static void answers_add(const struct subject *subject, const struct sheet *sheet
     uncounted_answer_add(subject, sheet);
     audit_alerts_answer_add(subject);
     audit_plan_answer_add(subject, sheet);
+    audit_withheld_answers_add(subject);
     if (field_is(result, "plan_interrupted", "true"))
         report_add(subject->report, BLOCK_ANSWER, "%s.", note);
     if (field_count(result, "risks") > 0 && result_outcome(result) == OUTCOME_HELD && field(result, "gate") == NULL)

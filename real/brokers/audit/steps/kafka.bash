@@ -28,7 +28,11 @@ brokers_find() {
     .id |= tonumber]' "$answers/brokers"
 }
 
+# The topic must exist, and have only known settings. A value can have commas.
 topic_require() {
+  ! topic_query "$1" "$knowing"'"  the internal topic \($topic | unknown("topic_names"))",
+    "  the setting \([.[].Configs // empty | capture("(?<key>[^,=]+)=(?<value>[^,]*)"; "g")] | from_entries | unknown_settings("topic_keys"))"' ||
+    unknown_stop "$found" "$by_hand"
   topic_query "$1" 'length > 0' && return
   [ "$1" != __consumer_offsets ] || stop "there is no topic $1 yet. Start a consumer with a group, which creates it."
   stop "the cluster at $BROKER has no topic $1."

@@ -69,9 +69,11 @@ known_query() {
   stop "this account has no stream $1." 'If you have deleted it, remove its lines from commands.sh.'
 }
 
+is_bucket() { [[ $1 == KV_* || $1 == OBJ_* ]]; }
+
 # stream_edit NAME KEY JSON OPTION...: the options say the same for the tool, which edits the stream of a bucket only on a terminal.
 stream_edit() {
-  if [[ $1 != KV_* && $1 != OBJ_* ]]; then change nats stream edit --force "${@:4}" -- "$1"; return; fi
+  if ! is_bucket "$1"; then change nats stream edit --force "${@:4}" -- "$1"; return; fi
   api_exact "STREAM.INFO.$1" '{}' '.config | .[$key] = $value' --arg key "$2" --argjson value "$3"
   echo "  + nats request$(shown "\$JS.API.STREAM.UPDATE.$1") with $2 = $3"
   api_query "STREAM.UPDATE.$1" "$found" true
@@ -84,27 +86,49 @@ streams_find() {
   while api_query STREAM.NAMES "{\"offset\": ${#streams[@]}}" '.streams[]?'; do mapfile -t -O "${#streams[@]}" streams <<<"$found"; done
 }
 
+# Prints a line "ORIGINAL COPY" for each source and mirror of the account.
+copies_list() {
+  local offset=0
+  while api_query STREAM.LIST "{\"offset\": $offset}" '.streams | length | select(. > 0)'; do
+    local next=$((offset + found))
+    ! api_query STREAM.LIST "{\"offset\": $offset}" '.streams[].config | "\((.sources[]?, .mirror | values).name) \(.name)"' || echo "$found"
+    offset=$next
+  done
+}
+
+# known_check STREAM [ADVICE]: stops unless all that touches the stream is known. Each step has its own rule for a sealed one.
+known_check() {
+  local original copy advice=${2:-$by_hand}
+  [[ $1 != '$'* ]] || unknown_stop "  the server's own stream $1" "$advice"
+  ! stream_query "$1" "$knowing"'.config | "  the setting \(del(.sealed) | unknown_settings("stream_keys")) of the stream \(.name)"' ||
+    unknown_stop "$found" "$advice"
+  consumers_find "$1" 1 "$knowing"'[.config | unknown_settings("consumer_keys")] != []'
+  [ "${#lacking[@]}" -eq 0 ] || unknown_stop "  a setting of these consumers of $1: ${lacking[*]}" "$advice"
+  [ -e "$answers/copies" ] || copies_list >"$answers/copies"
+  while read -r original copy; do
+    [ "$original" != "$1" ] || unknown_stop "  how the stream $copy copies $1" "$advice"
+  done <"$answers/copies"
+}
+
 # ---- backup and restore. Each function takes the folder of a stream ----
 
 closing_check() {
   local name=${1##*/}
-  # It would go on copying after its backup, and a work queue deletes what was copied. After a restore it can copy all again.
-  ! stream_query "$name" '.config | .sources != null or .mirror != null' ||
-    stop "the stream $name copies other streams, so it cannot be closed, and its backup could lack messages." "$instead"
+  known_check "$name" "$instead"
   [ -n "$downtime" ] || stop "the stream $name must refuse publishes from its backup until its restore." \
     'Stop the publishers that do not wait for an acknowledgement, and the clients that create or update streams.' \
     'Then run this script with --downtime.'
   ! stream_is_closed "$name" || [ -e "$saved/storage/$name/subjects" ] || [ -e "$saved/cluster/$name/subjects" ] ||
     stop "a script in another folder has closed the stream $name. Finish that one first."
   ! stream_is_closed "$name" || return 0
-  # No consumer can work between the backup and the restore, but the clock goes on.
-  [ -n "${planned["max_age $name"]:-}" ] || ! stream_query "$name" '
+  # No consumer can work between the backup and the restore, but the clock goes on. The keys of a bucket are meant to expire.
+  is_bucket "$name" || [ -n "${planned["max_age $name"]:-}" ] || ! stream_query "$name" '
     (if .state.messages > 0 then now - (.state.first_ts[:19] + "Z" | fromdate) else 0 end) as $age |
     .config.max_age | . > 0 and . < $age * 1e9 + $day' --argjson day "$day_ns" ||
     stop "messages of the stream $name expire within a day (max_age), and could do so while no consumer can reach them." \
       "To lift the limit, put the line 'step stream $name max_age 0' before the other steps in commands.sh. Set it again afterwards."
-  ! stream_query "$name" '(.config.allow_msg_ttl or .config.allow_msg_schedules) and .state.messages > 0' ||
-    stop "messages of the stream $name can have their own TTL or schedule, which could pass while no consumer can reach them." "$instead"
+  ! stream_query "$name" '.config.allow_msg_ttl and .state.messages > 0' ||
+    stop "messages of the stream $name can have their own TTL, which could pass while no consumer can reach them." "$instead"
   local needed=.config.durable_name
   if stream_query "$name" '.config.retention == "interest"'; then needed=true; fi
   consumers_find "$name" 1 "$needed and (.config.inactive_threshold // 0 | . > 0 and . < $day_ns)"
@@ -185,11 +209,27 @@ stream_backup() {
     stop "a client has changed the stream $name during its backup. Stop that client, and run this script again."
 }
 
-stream_restore() {
+# A restore can fail on a busy machine, for example after 5 s without data. A cluster of NATS 2.15.3 then keeps the name without
+# a stream (jetstream_cluster.go: processStreamAssignmentResults). A name with the closed subject has nothing that the backup lacks.
+restore_try() {
   local name=${1##*/}
-  if [ -e "$1/opening" ]; then return; fi
   if stream_is_closed "$name" && stream_compare "$1" '<'; then change nats stream rm --force -- "$name"; fi
-  stream_query "$name" true || change nats backup restore stream --no-progress "$1/backup"
+  if stream_query "$name" true; then return; fi
+  if api_query STREAM.NAMES "$(jq -nc --arg subject "$closed.$name" '{$subject}')" '.streams == [$name]' --arg name "$name"; then
+    change nats request --raw -- "\$JS.API.STREAM.DELETE.$name" ''
+  fi
+  change nats backup restore stream --no-progress "$1/backup"
+}
+
+stream_restore() {
+  local name=${1##*/} tries=0 error
+  if [ -e "$1/opening" ]; then return; fi
+  until { error=$(restore_try "$1" 2>&1 >&3); } 3>&1; do
+    sleep 6 # the server gives a restore up after 5 s
+    forget
+    if [ $((++tries)) -eq 5 ] || stream_query "$name" true; then echo "$error" >&2; exit 1; fi
+  done
+  forget
   [ ! -e "$1/subjects" ] || stream_is_closed "$name" ||
     stop "a client has created a new stream $name, so the old messages cannot return from $1/backup." \
       'Stop that client, let the consumers process the new stream, delete it, and run this script again.'
@@ -200,7 +240,12 @@ stream_restore() {
 
 stream_say() { echo "set $2 = $3 for the stream $1"; }
 stream_done() { known_query "$1" '.config[$key] == $value' --arg key "$2" --argjson value "$3"; }
-stream_check() { stream_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed or missing."; planned["$2 $1"]=$3; }
+stream_check() {
+  ! is_bucket "$1" || stop "the stream $1 carries a bucket, whose limits are part of its meaning. Remove this step from commands.sh."
+  stream_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed or missing. Remove its lines from commands.sh."
+  known_check "$1"
+  planned["$2 $1"]=$3
+}
 stream_apply() { stream_edit "$@" "--${2//_/-}=$3"; }
 
 storage_say() { echo "move the stream $1 from memory to files, with its messages and consumers"; }
@@ -213,12 +258,6 @@ storage_check() {
   { api_query INFO '' '.api.level >= 5' && nats backup validate --help >/dev/null 2>&1; } ||
     stop 'a backup of a stream in memory needs NATS 2.15, and version 0.5 of the tool nats.' "$instead"
   stream_can_close "$1" || stop "the stream $1 is sealed, so it cannot be closed." "$instead"
-  local other
-  streams_find
-  for other in "${streams[@]}"; do
-    ! stream_query "$other" '.config | any(.sources[]?, .mirror // empty; .name == $name)' --arg name "$1" ||
-      stop "the stream $other copies $1, and could copy its messages again after the restore." "$instead"
-  done
   [ -n "${planned["max_bytes $1"]:-}" ] ||
     stream_query "$1" '.config.max_bytes <= 0 or .state.bytes + 18 * .state.messages <= .config.max_bytes' ||
     stop "a message takes up to 18 bytes more in a file, so the stream $1 would exceed its max_bytes. Raise that limit."
@@ -236,8 +275,8 @@ storage_apply() {
 }
 
 cluster_say() { echo "back up all streams, start a cluster of $1 servers (your step), and restore the streams"; }
-# A single leaf node calls itself a cluster, under its own name.
-is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && stream_query "${streams[0]}" '.cluster | (.name // .leader) != .leader'; }
+# A single leaf node calls itself a cluster, under its own name. Only a cluster lists the name of a failed restore.
+is_cluster() { streams_find; [ "${#streams[@]}" -gt 0 ] && ! stream_query "${streams[0]}" '.cluster | (.name // .leader) == .leader'; }
 cluster_done() { local moving=("$saved"/cluster/*/); [ "${#moving[@]}" -eq 0 ] && is_cluster; }
 cluster_check() {
   local name folder
@@ -291,7 +330,8 @@ is_replicated='def replicated: (.cluster.leader // "") != "" and .cluster.desire
   ([.cluster.replicas[]? | select(.current)] | length) + 1 >= $count;'
 replicas_done() { stream_query "$1" "$is_replicated .config.num_replicas >= \$count and replicated" --argjson count "$2"; }
 replicas_check() {
-  known_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed."
+  known_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed. Remove its lines from commands.sh."
+  known_check "$1"
   [ -n "${planned[cluster]:-}" ] || is_cluster || stop 'the server is in no cluster. Audit its present configuration.'
   planned["replicas $1"]=$2
 }
@@ -312,7 +352,10 @@ consumers_find() {
   done
 }
 consumers_done() { replicas_done "$@" && consumers_find "$@" '.config.durable_name and (replicated | not)' && [ "${#lacking[@]}" -eq 0 ]; }
-consumers_check() { [ -n "${planned["replicas $1"]:-}" ] || replicas_done "$@" || stop "the stream $1 lacks $2 current replicas."; }
+consumers_check() {
+  known_check "$1"
+  [ -n "${planned["replicas $1"]:-}" ] || replicas_done "$@" || stop "the stream $1 lacks $2 current replicas. Wait for them."
+}
 consumers_apply() {
   local name
   consumers_find "$@" '.config | .durable_name and .num_replicas > 0 and .num_replicas < $count'

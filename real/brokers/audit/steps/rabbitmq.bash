@@ -36,18 +36,23 @@ state='
     letters => [rabbit_policy:get(Key, Q) || Key <- [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]],
     rules => maps:from_list([{Key, Value} || Key <- [<<"expires">>, <<"message-ttl">>, <<"max-age">>, <<"delivery-limit">>],
       Value <- [rabbit_policy:get(Key, Q)], Value =/= undefined]),
+    keys => [Key || Policy <- [amqqueue:get_policy(Q), amqqueue:get_operator_policy(Q)], Policy =/= undefined,
+      {Key, _} <- rabbit_data_coercion:to_proplist(proplists:get_value(definition, rabbit_data_coercion:to_proplist(Policy)))],
     taken => try {ok, Taken, _} = ra:consistent_query({_, _} = amqqueue:get_pid(Q), {rabbit_fifo, query_messages_checked_out, []}, 30000),
       Taken catch _:_ -> unknown end,
     members => try {ok, Members, _} = ra:members({_, _} = amqqueue:get_pid(Q)), [Node || {_, Node} <- Members] catch _:_ -> [] end,
     messages => try Length(Q, amqqueue:get_type(Q)) catch _:_ -> unknown end} || Q <- rabbit_amqqueue:list()],
   Nodes = [#{name => Node, running => rabbit:is_running(Node), net_ticktime => rpc:call(Node, net_kernel, get_net_ticktime, []),
     ticktime_configured => rpc:call(Node, application, get_env, [kernel, net_ticktime, none]),
+    plugins => try [Name || {Name, _, _} <- rpc:call(Node, application, which_applications, [30000]),
+      lists:member(rabbit, element(2, rpc:call(Node, application, get_key, [Name, applications])))] catch _:_ -> [unknown] end,
+    shovels => try [Name || {Name, _} <- rpc:call(Node, application, get_env, [rabbitmq_shovel, shovels, []])] catch _:_ -> [unknown] end,
     heartbeat => rpc:call(Node, application, get_env, [rabbit, heartbeat, none]),
     consumer_timeout => rpc:call(Node, application, get_env, [rabbit, consumer_timeout, none]),
     cluster_partition_handling => rpc:call(Node, application, get_env, [rabbit, cluster_partition_handling, none])}
     || Node <- rabbit_nodes:all()],
   Plain = fun(_, Value) when is_tuple(Value) -> unknown; (_, Value) -> Value end,
-  Definitions = maps:with([exchanges, bindings, policies], rabbit_definitions:all_definitions()),
+  Definitions = maps:with([exchanges, bindings, policies, parameters], rabbit_definitions:all_definitions()),
   io:format("~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(
     Definitions#{hosts => Hosts, queues => Queues, nodes => [maps:map(Plain, Node) || Node <- Nodes]})))]).'
 state_print() { rabbitmqctl eval "$state" >"$answers/encoded" && head -n 1 "$answers/encoded" | base64 -d; }
@@ -69,8 +74,31 @@ plan_query() {
     '"$1" --slurpfile before definitions.before.json --slurpfile after definitions.json "${@:2}"
 }
 
-running_check() { ! state_query '.nodes[] | select(.running != true).name' || stop 'these nodes do not run:' "$found"; }
+running_check() { ! state_query '.nodes[] | select(.running != true).name' || stop 'these nodes do not run:' "$found" 'Start them.'; }
 audit_again='Export the definitions, and audit them again.'
+
+names_json() { printf '%s\0' "$@" | jq -Rs 'split("\u0000") | map(select(. != ""))'; }
+
+# known_check deletes|keeps HOST QUEUE...: stops unless all that touches these queues is known. A parameter counts for a whole virtual
+# host, and so does an exchange whose messages can travel on.
+known_check() {
+  ! state_query "$knowing"'
+    def here: .[] | select(.vhost == $host);
+    def leads_here: any(.. | strings | select(contains("://")); [capture(pattern("addresses")).host // "/"] | IN([], [$host]));
+    [.queues | here | select(.arguments["x-dead-letter-exchange"]? // .letters[0] != "undefined").name] as $passing |
+    any(.policies | here; .definition["alternate-exchange"]?) as $alternate |
+    [.bindings | here | select(.destination_type == "exchange" or (.destination | IN($names[], $passing[]))).source] as $sources |
+    [(.nodes[].plugins[] | unknown("plugins") | if $effect == "keeps" then unknown("publishers") else . end | "the plugin \(.)"),
+     (.nodes[].shovels[] | "the shovel \(tojson) in the configuration of a node"),
+     (.parameters[] | select(.vhost == $host or leads_here) | "the \(.component | unknown("parameters")) \(.name | tojson) in \(.vhost)"),
+     (.exchanges | here | select($alternate or (.arguments["alternate-exchange"]? // (.name | IN($sources[])))) |
+       "\((.type | unknown("exchange_types")), (.arguments | keys[] | unknown("exchange_keys"))) of the exchange \(.name | tojson)"),
+     (.queues | here | select(.name | IN($names[])) | "the plugin that declares \(.name | unknown("queue_names") | tojson)",
+       "\((.type | unknown("queue_types")), ((.arguments | keys) + .keys | .[] | unknown("queue_keys"))) of the queue \(.name | tojson)")] |
+    "  " + unique[]' --arg effect "$1" --arg host "$2" --argjson names "$(names_json "${@:3}")" ||
+    unknown_stop "$found" 'If you can do without such a part for a while: export the definitions, stop its publishers, and wait until it holds' \
+      'no message. Then take it out (of an exchange: its bindings), run this script, and put it back. Or move the clients to a new queue.'
+}
 
 nodes_say() { echo "run $1 nodes (your step)"; }
 nodes_done() { state_query '[.nodes[] | select(.running == true)] | length >= $count' --argjson count "$1"; }
@@ -99,6 +127,11 @@ policies_check() {
   ! plan_query '($before | entries("queues")) as $known | .queues[] | . as $queue |
     select(([.vhost, .policy] | tojson | IN($open[]) and $new[.] == null) and ($known | named($queue.vhost; $queue.name) | not)).name' ||
     stop 'these queues would lose their policy, and the audit did not know them:' "$found" "$audit_again"
+  # The pattern of an added policy lists its queues.
+  plan_query '[.queues[] | . as $queue | select(([.vhost, .policy] | tojson | IN($open[])) or
+    any($new[$open[] | select($old[.] == null)]; . as $policy | .vhost == $queue.vhost and ($queue.name | test($policy.pattern))))] |
+    group_by(.vhost)[] | "known_check keeps " + ([.[0].vhost, .[].name] | @sh)' || return 0
+  eval "$found"
 }
 # The new policies come first, so that no queue falls to another one in between.
 policies_apply() {
@@ -121,7 +154,7 @@ queues_query() {
   plan_query '.queues as $queues | [$names[] | . as $name |
     select(($queues | named($host; $name) | . and declaration == ($after | entries("queues") | named($host; $name) | declaration)) |
     not)] as $stale | '"$1" --arg host "$2" --slurpfile kept "$kept" \
-    --argjson names "$(printf '%s\0' "${@:3}" | jq -Rs 'split("\u0000") | map(select(. != ""))')"
+    --argjson names "$(names_json "${@:3}")"
 }
 host_folder() { folder=$saved/hosts/$(printf '%s' "$1" | cksum | tr ' ' -); }
 
@@ -133,8 +166,6 @@ filled_find() {
       unique | if . == $known then . else feeders end;
     ([$bindings[] | select(.destination_type == "queue" and (.destination | IN($stale[]))).source] | feeders) as $bound |
     (any(.policies[].definition, .exchanges[].arguments; .["alternate-exchange"]? | IN($bound[]))) as $alternate |
-    (.exchanges[] | select(.vhost == $host and .type == "x-delayed-message" and (.name | IN($bound[]))) |
-      "  the exchange \(.name | tojson) delays messages: wait for them, and unbind it until the end"),
     (.queues[] | select(.vhost == $host and .messages != 0) |
       [.arguments["x-dead-letter-exchange", "x-dead-letter-routing-key"]?] as $own |
       (.letters | map(select(. != "undefined") // null)) as $policy | [$own[0] // $policy[0], $own[1] // $policy[1]] as [$exchange, $key] |
@@ -185,7 +216,14 @@ queues_check() {
   host_folder "$1"
   if [ -e "$folder/opening" ]; then return; fi
   running_check
+  known_check deletes "$@"
   policies_check
+  ! queues_query 'def mapping: if type == "array" then map({(.[0]): .[1]}) | add else . end;
+    def limits: map(select(.vhost == $host and (.component // "operator_policy") == "operator_policy") |
+      {name, vhost} + (.value // . | mapping) | .definition |= mapping | policy);
+    (.parameters | limits) - ($before | entries("parameters") + entries("operator_policies") | limits) | .[].name' "$@" ||
+    stop 'a new queue could get limits from these operator policies, which the audit did not know:' "$found" \
+      "Audit the file of 'rabbitmqctl export_definitions'."
   ! queues_query '$stale[] | . as $name | select($after | entries("queues") | named($host; $name) | tojson | contains("***"))' "$@" ||
     stop 'put your secrets back into definitions.json and definitions.before.json. These queues have ***:' "$found"
   [ -e "$folder/before.json" ] || ! queues_query '$stale[] | . as $name | select($queues | named($host; $name) |
@@ -277,6 +315,7 @@ members_query() {
 members_done() { members_query "$@" '.members | length >= $count'; }
 members_check() {
   running_check
+  known_check keeps "$1" "$2"
   [ -n "${planned["queue $1 $2"]:-}" ] || members_query "$@" '.members != []' || stop "$2 is no quorum queue with a leader." "$audit_again"
   [ -n "${planned[nodes]:-}" ] || nodes_done "$3" || stop "$2 needs $3 nodes for its replicas."
 }

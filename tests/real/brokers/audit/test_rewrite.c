@@ -121,6 +121,18 @@ static void temporary_queues_and_the_limits_of_an_operator_stay(G_GNUC_UNUSED vo
     assert_int_equal(bars[2], 0);
 }
 
+static void a_new_quorum_queue_inherits_no_limit(G_GNUC_UNUSED void **state)
+{
+    g_auto(changed_t) changed =
+        changed_new(V4 TWO("", QUORUM, POLICY("p", "^a", "'delivery-limit': 50, 'max-length': 99999")), "quorum", 1);
+    assert_true(!AFTER(0).rules.has_max_length && AFTER(0).delivery_limit == 50 && AFTER(1).rules.has_max_length);
+    g_auto(audited_t) audited = audited_new(V4 "'queues': [{'name': 'q'}], 'operator_policies': [{'pattern': 'q',"
+                                               "'apply-to': 'quorum_queues', 'definition': {'expires': 9}}]");
+    g_autoptr(GPtrArray) mistakes = g_ptr_array_new();
+    g_autofree remedy_set *bars = rewrite_bars(audited.scenario, audited.imported, mistakes);
+    assert_int_equal(bars[0], remedies_named("quorum"));
+}
+
 static void the_text_has_no_secret(G_GNUC_UNUSED void **state)
 {
     g_auto(changed_t) changed = changed_new(
@@ -202,6 +214,7 @@ int main(void)
         cmocka_unit_test(safe_dead_letters_need_no_new_declaration),
         cmocka_unit_test(keys_that_the_version_refuses_go_and_change_no_other_queue),
         cmocka_unit_test(temporary_queues_and_the_limits_of_an_operator_stay),
+        cmocka_unit_test(a_new_quorum_queue_inherits_no_limit),
         cmocka_unit_test(the_text_has_no_secret),
         cmocka_unit_test(odd_entries_stay_as_they_are),
         cmocka_unit_test(the_diff_turns_any_text_into_any_other),
