@@ -89,6 +89,17 @@ static void doubts_append(GString *text, struct json_object *entry)
         }
 }
 
+/* A count of 0 states its scope if a wider one is not 0. */
+static const struct {
+    const char *measure, *wider, *words;
+} scopes[] = {
+    {"messages.lost_total", "scorecard.lost.value", "apart from losses that another expectation permits"},
+    {"messages.lost", "scorecard.lost.value", "only between confirm and delivery; 'lost' counts all losses"},
+    {"messages.expired", "messages.removed.ttl", "only for good; 'messages.removed.ttl' counts each expiry"},
+    {"messages.reordered", "messages.reordered_completion",
+     "only at delivery; 'messages.reordered_completion' is not 0"},
+};
+
 static void passes_append(GString *text, struct json_object *entry)
 {
     struct json_object *item;
@@ -96,12 +107,10 @@ static void passes_append(GString *text, struct json_object *entry)
         if (!field_is(item, "held", "true"))
             continue;
         g_string_append(clause_begin(text), field_text(item, "text"));
-        bool beside_loss = field_number(item, "limit") == 0 && field_number(item, "actual") == 0 &&
-                           field_number(entry, "scorecard.lost.value") > 0;
-        if (beside_loss && field_is(item, "measure", "messages.lost_total"))
-            g_string_append(text, " (apart from losses that another expectation permits)");
-        if (beside_loss && field_is(item, "measure", "messages.lost"))
-            g_string_append(text, " (only between confirm and delivery; 'lost' counts all losses)");
+        bool none = field_number(item, "limit") == 0 && field_number(item, "actual") == 0;
+        for (size_t at = 0; none && at < G_N_ELEMENTS(scopes); at++)
+            if (field_is(item, "measure", scopes[at].measure) && field_number(entry, scopes[at].wider) > 0)
+                g_string_append_printf(text, " (%s)", scopes[at].words);
     }
 }
 

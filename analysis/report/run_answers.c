@@ -70,6 +70,7 @@ static const struct circumstance {
     {1 << UNFINISHED | 1 << DUPLICATED | 1 << DELIVERY, "uncoordinated",
      "A group had no coordinator at the end, so it could neither commit nor rebalance."},
     {1 << UNFINISHED | 1 << DUPLICATED, "messages.timed_out", "A consumer held a message beyond 'consumer-timeout'."},
+    {1 << UNFINISHED, "messages.dead_letters_kept", "Dead letters were still waiting in a queue."},
     {1 << UNFINISHED, "messages.abandoned", "All consumers of a queue were away when the run ended."},
 };
 
@@ -302,8 +303,8 @@ static char *timeout_key_words(struct json_object *result, enum topic_id id)
         g_regex_split_simple("^(producers|consumers)\\.(?:\"[^\"]*\"|[^.]*)\\.", field_text(timeout, "key"), 0, 0);
     g_autofree char *key = g_strv_length(parts) == 3 ? g_strdup_printf("'%s' of the %s", parts[2], parts[1])
                                                      : g_strdup_printf("'%s'", field_text(timeout, "key"));
-    return g_strdup_printf("%s waited for %s (%s)", of_delivery ? "delivery" : "publishing", key,
-                           field_text(timeout, "value"));
+    return g_strdup_printf("lowering %s (%s) shortens the outage of %s", key, field_text(timeout, "value"),
+                           of_delivery ? "delivery" : "publishing");
 }
 
 static void topic_tell(struct answer *answer, enum topic_id id)
@@ -316,6 +317,11 @@ static void topic_tell(struct answer *answer, enum topic_id id)
     sentence_take(answer, id == LOST ? remedy_words(answer->result) : timeout_key_words(answer->result, id));
 }
 
+static bool was_late(struct json_object *result)
+{
+    return summary_over(result, "latency.completion.max").most > field_number(result, "summary.settings.deadline");
+}
+
 static char *harmless_words(const struct answer *answer)
 {
     if (answer->card.scores[SCORE_MESSAGES].value.centre == 0)
@@ -324,7 +330,7 @@ static char *harmless_words(const struct answer *answer)
         return g_strdup("losses were not measured");
     double slowest = summary_over(answer->result, "latency.completion.max").most;
     g_autofree char *time = rounded_words(MEASURE_SECONDS, slowest);
-    return slowest > field_number(answer->result, "summary.settings.deadline")
+    return was_late(answer->result)
                ? g_strdup_printf("no message was lost, but the slowest took %s from end to end", time)
                : g_strdup("no message was lost");
 }
@@ -339,7 +345,8 @@ void run_answers_add(const struct subject *subject, guint room)
     topic_tell(&answer, first);
     topic_tell(&answer, topic_after(&answer, first));
     g_free(answer.cause);
-    if (first == TOPICS && result_outcome(result) != OUTCOME_FAILED && result_kind(result) != RESULT_REPLAY)
+    if (first == TOPICS && (result_outcome(result) != OUTCOME_FAILED || was_late(result)) &&
+        result_kind(result) != RESULT_REPLAY)
         sentence_take(&answer, harmless_words(&answer));
     if (answer.card.runs > 1 && answer.scores[LOST].value.centre == 0 && answer.card.scores[SCORE_MESSAGES].hits > 0) {
         g_autofree char *bound = bound_sentence(result, "a loss");

@@ -133,7 +133,7 @@ static const char *delivery_reason(const struct scenario *scenario, const struct
 {
     double outage_s = result_value(run, "outage.delivery.longest");
     double stop_s = result_value(run, "availability.delivery.max_gap") + result_value(run, "outage.publish.longest");
-    return !scenario->has_logs && outage_s > in_seconds(scenario->deadline_ns) && outage_s > 4 * stop_s ? "backlog"
+    return !scenario->has_logs && outage_s > in_seconds(scenario->deadline_ns) && outage_s > 3 * stop_s ? "backlog"
                                                                                                         : NULL;
 }
 
