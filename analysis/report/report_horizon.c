@@ -37,7 +37,7 @@ static char *expectation_words(struct json_object *estimate, struct json_object 
     while (row + 1 < PERIOD_ROWS && !field_is(expectation, "row", period_rows[row].key))
         row++;
     g_autofree char *value = period_cell(estimate, row);
-    return g_strdup_printf("%s: %s", field_text(expectation, "text"), value);
+    return g_strdup_printf("%s, expected %s", value, field_text(expectation, "text"));
 }
 
 /* The first expectation with the outcome of its estimate. */
@@ -77,7 +77,7 @@ static void verdict_add(const struct subject *subject)
         }
     }
     expectation = deciding_expectation(deciding);
-    g_autofree char *name = estimate_words(deciding), *words = expectation_words(deciding, expectation);
+    g_autofree char *words = expectation_words(deciding, expectation);
     enum outcome_kind outcome = result_outcome(subject->result);
     if (is_single(subject) && field(deciding, "no_figure") != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "the period cannot be estimated");
@@ -86,8 +86,8 @@ static void verdict_add(const struct subject *subject)
     else if (outcome == OUTCOME_HELD && expectations > 0)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u meet the expectations", alike, all);
     else if (outcome != OUTCOME_HELD)
-        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u, first %s: %s", alike, all, name,
-                        field(deciding, "no_figure") != NULL ? "no figure" : field_text(expectation, "text"));
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u, first '%s': %s", alike, all,
+                        field_text(deciding, "name"), field(deciding, "no_figure") != NULL ? "no figure" : words);
 }
 
 /* ---- the sentences ---- */
@@ -237,7 +237,8 @@ static void assumptions_add(const struct subject *subject)
                         "assumes that nodes fail independently; for a rack or a zone, add 'together: true'");
     if (by_samples > 0)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "the chance of a loss trusts promised durability; samples alone permit up to %s", bound);
+                        "the chance of a loss trusts promised durability; samples alone %s%s",
+                        by_samples < 0.9 ? "permit up to " : "cannot bound it", by_samples < 0.9 ? bound : "");
 }
 
 static GString *horizon_command(const struct subject *subject)

@@ -298,7 +298,7 @@ static void stratum_finish(struct stratum *stratum, double scale)
         member->shares = shares += member->share;
         stratum->weight_max = MAX(stratum->weight_max, member->weight / member->share);
     }
-    stratum->first_picks = stratum->wipes != WIPES_NONE && stratum->overlaps ? 6 : 12;
+    stratum->first_picks = stratum->overlaps && (stratum->wipes != WIPES_NONE || stratum->depth == DEPTH_ALL) ? 4 : 12;
     if (stratum->wipes == WIPES_NONE && stratum->depth == DEPTH_MINORITY)
         stratum->first_picks += 4 * units_count(sources);
 }

@@ -225,6 +225,9 @@ static const char about[] =
     "and prints a table for each measure, those in 'expect:' first. runs.csv has a column for each varied path, with\n"
     "durations in seconds. --set chooses one value of a path: crashq run FILE --set cluster.nodes=3\n"
     "\n"
+    "With 'horizon: 1y' in the scenario, it estimates the downtime and the losses of that period from its failure\n"
+    "rates. --runs is then the least number of episodes (100), and --precision applies to the downtime (20%).\n"
+    "\n"
     "Ctrl-C stops a single run without a result. Of several runs, the results of the finished ones are kept.";
 
 #define OPTIONS struct run_options

@@ -1,6 +1,6 @@
 /* Finds the cost of one episode from runs with short gaps (script.c), and tests that it may.
  *
- * A gap is lengthened until the system is steady in its last third. If it is then served, the rest of the gap costs
+ * A gap is lengthened until the system is steady at its end. If it is then served, the rest of the gap costs
  * nothing. Otherwise the gap is stalled, and its rest is downtime. A stall has further effects that grow with its
  * length, such as a backlog or expired messages. A second run with longer stalls measures their slope:
  *
@@ -22,7 +22,7 @@ enum { COUNT_NOISE = 5 }; /* two runs of an episode can differ by a few messages
 #define TREND_S 0.1       /* a smaller change of the latency within a third of a gap is no trend */
 
 struct gap_reading {
-    double stalled[SIDES]; /* the share of its last third in outages */
+    double stalled[SIDES]; /* the share of its last part in outages */
     double busy_s;         /* from its begin to the end of its last outage */
     bool unsteady;
 };
@@ -30,7 +30,9 @@ struct gap_reading {
 struct reading { /* of one run */
     struct episode_cost cost;
     struct gap_reading gaps[GAPS_MAX];
-    double stalled_s, cut_s; /* what the run has of the stalled gaps, and what it lacks */
+    double stalled_s, cut_s;    /* what the run has of the stalled gaps, and what it lacks */
+    double backlog_s[SIDES];    /* the part of its outages in which a backlog was worked off */
+    double standstill_s[SIDES]; /* the other part */
 };
 
 static bool is_stalled(const struct gap_reading *gap)
@@ -50,12 +52,11 @@ static void outage_read(const struct script *script, const struct outage *outage
 {
     double start_s = in_seconds(outage->start_ns), stop_s = in_seconds(outage->end_ns), real_s = stop_s - start_s;
     for (guint gap = 0; gap < script->gaps; gap++) {
-        double end_s = script_gap_end_s(script, gap), third_s = script->kept_s[gap] / 3;
-        if (gap + 1 == script->gaps)
-            third_s = script->design->model.settle_s / 3;
-        if (stop_s > end_s && start_s > end_s - third_s / 2)
+        double end_s = script_gap_end_s(script, gap),
+               last_s = fmin(script->kept_s[gap] / 3, script->design->model.settle_s);
+        if (stop_s > end_s && start_s > end_s - last_s / 2)
             continue;
-        double share = fmax(0, fmin(stop_s, end_s) - fmax(start_s, end_s - third_s)) / third_s;
+        double share = fmax(0, fmin(stop_s, end_s) - fmax(start_s, end_s - last_s)) / last_s;
         struct gap_reading *seen = &reading->gaps[gap];
         seen->stalled[side] += share;
         seen->busy_s = fmax(seen->busy_s, fmin(stop_s, end_s) - (end_s - script->kept_s[gap]));
@@ -67,7 +68,7 @@ static void outage_read(const struct script *script, const struct outage *outage
 }
 
 /* The least latency in the windows of this time, which shows a backlog. NAN: nothing was processed. */
-static double backlog_s(const struct scenario *scenario, const GArray *timeline, double end_s, double length_s)
+static double least_latency_s(const struct scenario *scenario, const GArray *timeline, double end_s, double length_s)
 {
     double row_s = in_seconds(timeline_row_ns(scenario)), least_s = NAN;
     for (guint row = (guint)ceil((end_s - length_s) / row_s); row + 1 <= end_s / row_s && row < timeline->len; row++) {
@@ -83,10 +84,31 @@ static bool gap_will_change(const struct script *script, guint gap, bool stalled
 {
     double end_s = script_gap_end_s(script, gap), third_s = script->kept_s[gap] / 3, thirds_s[3];
     for (guint i = 0; i < 3; i++)
-        thirds_s[i] = backlog_s(scenario, timeline, end_s - (2 - i) * third_s, third_s);
+        thirds_s[i] = least_latency_s(scenario, timeline, end_s - (2 - i) * third_s, third_s);
     if (stalled)
         return thirds_s[2] < thirds_s[1] - TREND_S || (isnan(thirds_s[1]) && !isnan(thirds_s[2]));
     return thirds_s[2] > thirds_s[1] + TREND_S && thirds_s[1] > thirds_s[0] + TREND_S;
+}
+
+/* The time from the first message that is served in an outage until its end, outside the stalls that are cut. */
+static double outage_backlog_s(const struct script *script, const struct reading *reading, const struct outage *outage,
+                               guint side, const GArray *timeline, int64_t row_ns)
+{
+    double backlog_s = 0;
+    bool serves = false;
+    guint gap = 0;
+    for (int64_t row = outage->start_ns / row_ns + 1; row * row_ns < outage->end_ns && row < timeline->len; row++) {
+        const struct timeline_row *window = &g_array_index(timeline, struct timeline_row, row);
+        while (gap + 1 < script->gaps && script_gap_end_s(script, gap) <= in_seconds(row * row_ns))
+            gap++;
+        if (reading->gaps[gap].stalled[side] > 0 && gap_cut_s(script, gap) > 0)
+            serves = false;
+        else if (serves)
+            backlog_s += in_seconds(row_ns);
+        else
+            serves = (side == 0 ? window->confirmed : window->delivered) > 0;
+    }
+    return backlog_s;
 }
 
 static void measures_read(const struct script *script, const struct scenario *scenario, const struct measures *measures,
@@ -97,8 +119,13 @@ static void measures_read(const struct script *script, const struct scenario *sc
             reading->cost.of[row] = fmax(0, measures_get(measures, period_rows[row].path).value);
     for (guint side = 0; side < SIDES; side++) {
         const GArray *outages = measures_outages(measures, OUTAGES_OF_ALL, side == 1);
+        double total_s = reading->cost.of[PERIOD_PUBLISH_DOWNTIME + side];
         for (guint i = 0; i < outages->len; i++)
             outage_read(script, &g_array_index(outages, struct outage, i), side, reading);
+        for (guint i = 0; i < outages->len; i++)
+            reading->backlog_s[side] += outage_backlog_s(script, reading, &g_array_index(outages, struct outage, i),
+                                                         side, measures->timeline, timeline_row_ns(scenario));
+        reading->standstill_s[side] = total_s - reading->backlog_s[side];
     }
     for (guint gap = 0; gap < script->gaps; gap++) {
         struct gap_reading *seen = &reading->gaps[gap];
@@ -196,8 +223,9 @@ static void script_settle(struct script *script, struct reading *ret)
     for (;;) {
         script_simulate(script, true, ret);
         guint first = 0;
-        while (first < script->gaps && !ret->gaps[first].unsteady)
-            first++;
+        double stalled_s = 0;
+        for (; first < script->gaps && !ret->gaps[first].unsteady; first++)
+            stalled_s += is_stalled(&ret->gaps[first]) ? script->kept_s[first] : 0;
         if (first == script->gaps)
             return;
         if (++tries[first] == TRIES_MAX) {
@@ -206,7 +234,7 @@ static void script_settle(struct script *script, struct reading *ret)
                                                              : FLAW_REPLICA_STAYS_BEHIND;
             return;
         }
-        gap_lengthen(script, first, 2 * script->kept_s[first] + (first > 0 ? ret->stalled_s / 2 : 0));
+        gap_lengthen(script, first, 2 * script->kept_s[first] + stalled_s);
     }
 }
 
@@ -221,7 +249,7 @@ static void stalls_lengthen(struct script *script, const struct reading *reading
         if (is_stalled(seen))
             gap_lengthen(script, gap, script->kept_s[gap] + more_s * gap_cut_s(script, gap) / reading->cut_s);
         else if (follows)
-            gap_lengthen(script, gap, 1.5 * growth * seen->busy_s);
+            gap_lengthen(script, gap, growth * seen->busy_s + script->design->model.settle_s);
         follows |= is_stalled(seen);
     }
 }
@@ -238,10 +266,9 @@ static double limits_lack_s(const struct design *design, const struct reading *r
     return lack_s;
 }
 
-static bool cost_grows(const struct reading *before, const struct reading *after, enum period_id row)
+static bool count_grows(const struct reading *before, const struct reading *after, enum period_id row)
 {
-    return period_rows[row].unit == MEASURE_SECONDS ||
-           (before->cost.of[row] > 0 && after->cost.of[row] > before->cost.of[row] + COUNT_NOISE);
+    return after->cost.of[row] > before->cost.of[row] + COUNT_NOISE;
 }
 
 static bool stalls_agree(const struct script *script, const struct reading *before, const struct reading *after)
@@ -254,14 +281,20 @@ static bool stalls_agree(const struct script *script, const struct reading *befo
     return before->cut_s > after->cut_s;
 }
 
-/* Each cost already has the cuts as downtime, so only the further effects remain as the difference. */
+/* The downtimes already have the cuts, and lack only their backlog. Clients also return later from a longer stall, but
+ * their back-off has a limit, so this must not enter the slope. */
 static struct episode_cost cost_extrapolate(const struct reading *before, const struct reading *after)
 {
     struct episode_cost cost = after->cost;
-    double steps = after->cut_s / (before->cut_s - after->cut_s);
-    for (enum period_id row = 0; row < PERIOD_COSTS; row++)
-        if (cost_grows(before, after, row))
-            cost.of[row] = fmax(0, cost.of[row] + steps * (after->cost.of[row] - before->cost.of[row]));
+    double step_s = before->cut_s - after->cut_s;
+    for (guint side = 0; side < SIDES; side++) {
+        double longer_s = fmax(after->standstill_s[side] - before->standstill_s[side], step_s / 2);
+        double slope = fmax(0, after->backlog_s[side] - before->backlog_s[side]) / longer_s;
+        cost.of[PERIOD_PUBLISH_DOWNTIME + side] += slope * after->cut_s;
+    }
+    for (enum period_id row = PERIOD_LOST; row <= PERIOD_FAILED; row++)
+        if (before->cost.of[row] > 0 && count_grows(before, after, row))
+            cost.of[row] += (after->cost.of[row] - before->cost.of[row]) / step_s * after->cut_s;
     return cost;
 }
 
@@ -279,7 +312,7 @@ static struct episode_cost script_cost(struct script *script)
         script_settle(script, &after);
         bool may_level_off =
             before.stalled_s < design->buffer_s && tries < TRIES_MAX &&
-            (cost_grows(&before, &after, PERIOD_DUPLICATED) || cost_grows(&before, &after, PERIOD_LOST));
+            (count_grows(&before, &after, PERIOD_DUPLICATED) || count_grows(&before, &after, PERIOD_LOST));
         if (lack_s == 0 && !may_level_off && stalls_agree(script, &before, &after))
             return cost_extrapolate(&before, &after);
     }
@@ -304,7 +337,8 @@ static enum episode_flaw gaps_probe(struct script *script, const struct episode_
     script_begin(&longer, script->design, script->episode, PROBE_STRETCH);
     struct episode_cost other = script_cost(&longer);
     for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++)
-        if (other.flaw == FLAW_NONE && other.of[row] > 2 * (cost->of[row] + script->design->model.settle_s))
+        if (other.flaw == FLAW_NONE && fmax(other.of[row], cost->of[row]) >
+                                           2 * (fmin(other.of[row], cost->of[row]) + script->design->model.settle_s))
             other.flaw = FLAW_GAPS_MATTER;
     if (other.flaw != FLAW_NONE)
         *script = longer;

@@ -9,9 +9,6 @@
 #include "analysis/result/json.h"
 #include "sim/scenario/load.h"
 
-enum { FIRST_EPISODES = 100, LIMIT_FACTOR = 20 };
-#define PRECISION_USUAL 0.2
-
 struct estimating {
     const struct horizon_study *study;
     GPtrArray *scenarios;

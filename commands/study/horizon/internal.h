@@ -78,6 +78,9 @@ struct episode_cost episode_run(const struct design *design, const struct episod
 
 /* ---- period.c ---- */
 
+enum { FIRST_EPISODES = 100, LIMIT_FACTOR = 20 };
+#define PRECISION_USUAL 0.2
+
 struct pick {
     guint stratum, number;
 };

@@ -161,7 +161,13 @@ static double unseen_cost(const struct period *period, guint stratum, enum perio
     const struct sample *sample = &period->samples[stratum];
     if (is_calm(period, stratum) || (trusts && is_loss(cost) && sample->promised))
         return 0;
-    return tally_unseen(&sample->tallies[cost], &sample->stratum) * unseen_size(period, cost);
+    double longest_s = fmax(sample->worst[PERIOD_PUBLISH_DOWNTIME], sample->worst[PERIOD_DELIVERY_DOWNTIME]);
+    if (cost == PERIOD_LONG_OUTAGE && 2 * longest_s < LONG_OUTAGE_S && period_hits(period, cost) > 0)
+        return 0; /* timers bound its outages, far below the limit */
+    double size = unseen_size(period, cost);
+    if (cost == PERIOD_DUPLICATED || cost == PERIOD_FAILED) /* unlike a loss, they need messages of the outage */
+        size = fmin(size, (longest_s + period->design.model.settle_s) * period->design.rate);
+    return tally_unseen(&sample->tallies[cost], &sample->stratum) * size;
 }
 
 static struct total cost_total(const struct period *period, enum period_id cost, bool trusts)
@@ -251,13 +257,15 @@ enum outcome_kind period_outcome(const struct period *period)
 
 /* ---- further picks ---- */
 
-/* The first cost whose interval is too wide. PERIOD_COSTS: none. */
-static enum period_id cost_in_need(const struct period *period, double precision)
+/* The first cost whose interval is too wide. PERIOD_COSTS: none. A vague chance of a loss gets a part of the limit. */
+static enum period_id cost_in_need(const struct period *period, double precision, guint limit)
 {
+    double downtime_s =
+        fmax(period_total(period, PERIOD_PUBLISH_DOWNTIME).value, period_total(period, PERIOD_DELIVERY_DOWNTIME).value);
     const struct scenario *scenario = period->design.scenario;
     for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++) {
         struct total total = period_total(period, row);
-        if (total.value > 0 && total.high - total.low > 2 * precision * total.value)
+        if (total.value > 0 && total.high - total.low > 2 * precision * downtime_s)
             return row;
     }
     for (uint32_t i = 0; i < scenario->expectation_count && period_outcome(period) == OUTCOME_UNTESTED; i++) {
@@ -265,7 +273,9 @@ static enum period_id cost_in_need(const struct period *period, double precision
         if (period_judge(period, expectation) == OUTCOME_UNTESTED && period_can_show(expectation))
             return row_cost(period, period_row_of(expectation->path, expectation->plain));
     }
-    return PERIOD_COSTS;
+    struct total loss = period_total(period, PERIOD_LOSS);
+    bool vague = !period_is_promised(period) && loss.high - loss.low > 2 * precision;
+    return vague && period->done < limit / 10 ? PERIOD_LOSS : PERIOD_COSTS;
 }
 
 /* By how much one more pick would reduce the squared error. */
@@ -278,7 +288,7 @@ static double pick_gain(const struct period *period, guint stratum, enum period_
 /* Large steps keep the looks at the interval few, each of which could end the estimate by luck. */
 void period_plan(struct period *period, double precision, guint limit)
 {
-    enum period_id cost = period->flaw == FLAW_NONE ? cost_in_need(period, precision) : PERIOD_COSTS;
+    enum period_id cost = period->flaw == FLAW_NONE ? cost_in_need(period, precision, limit) : PERIOD_COSTS;
     if (cost == PERIOD_COSTS)
         return;
     double best = 0;
