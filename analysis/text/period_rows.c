@@ -4,8 +4,8 @@
 #include <glib.h>
 
 const struct period_row period_rows[PERIOD_ROWS] = {
-    {"publish_downtime", "downtime, publishing", MEASURE_SECONDS, "outage.publish.total", NULL},
-    {"delivery_downtime", "downtime, delivery", MEASURE_SECONDS, "outage.delivery.total", NULL},
+    {"publish_downtime", "downtime, publishing", MEASURE_SECONDS, NULL, NULL},
+    {"delivery_downtime", "downtime, delivery", MEASURE_SECONDS, NULL, NULL},
     {"long_outage_chance", "chance of outage > 1 min", MEASURE_SHARE, NULL, NULL},
     {"loss_chance", "chance of a loss", MEASURE_SHARE, NULL, NULL},
     {"lost", "lost", MEASURE_COUNT, "messages.lost_total", "messages.lost"},

@@ -13,6 +13,7 @@
 
 #include <math.h>
 
+#include "analysis/measures/outages.h"
 #include "analysis/measures/timeline.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/logs.h"
@@ -106,20 +107,36 @@ static double outage_backlog_s(const struct script *script, const struct reading
         else if (serves)
             backlog_s += in_seconds(row_ns);
         else
-            serves = (side == 0 ? window->confirmed : window->delivered) > 0;
+            serves = (side == SIDE_PUBLISH ? window->confirmed : window->delivered) > 0;
     }
     return backlog_s;
 }
 
-static void measures_read(const struct script *script, const struct scenario *scenario, const struct measures *measures,
+/* Those behind the availability of a run, whose side of delivery includes frozen consumers and dead letters. */
+static GArray *side_outages(const struct recorder *recorder, const struct measures *measures, enum side side)
+{
+    const GArray *listed = measures_outages(measures, OUTAGES_OF_ALL, side == SIDE_DELIVERY);
+    GArray *outages = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(struct outage)), listed->data, listed->len);
+    for (uint32_t queue = 0; side == SIDE_DELIVERY && queue < recorder->scenario->queue_count; queue++) {
+        const GArray *waits = recorder->traffic[queue].processing.waits;
+        if (waits != NULL)
+            g_array_append_vals(outages, waits->data, waits->len);
+    }
+    periods_unite(outages);
+    return outages;
+}
+
+static void measures_read(const struct script *script, const struct recorder *recorder, const struct measures *measures,
                           struct reading *reading)
 {
-    for (enum period_id row = 0; row < PERIOD_COSTS; row++)
-        if (period_rows[row].path != NULL)
-            reading->cost.of[row] = fmax(0, measures_get(measures, period_rows[row].path).value);
-    for (guint side = 0; side < SIDES; side++) {
-        const GArray *outages = measures_outages(measures, OUTAGES_OF_ALL, side == 1);
-        double total_s = reading->cost.of[PERIOD_PUBLISH_DOWNTIME + side];
+    const struct scenario *scenario = recorder->scenario;
+    for (enum period_id row = PERIOD_LOST; row <= PERIOD_FAILED; row++)
+        reading->cost.of[row] = fmax(0, measures_get(measures, period_rows[row].path).value);
+    for (enum side side = SIDE_PUBLISH; side <= SIDE_DELIVERY; side++) {
+        g_autoptr(GArray) outages = side_outages(recorder, measures, side);
+        double uptime = measures_get(measures, period_rows[PERIOD_PUBLISH_AVAILABILITY + side].path).value;
+        double total_s = fmax(0, 1 - uptime) * in_seconds(scenario->duration_ns - scenario->warm_up_ns);
+        reading->cost.of[PERIOD_PUBLISH_DOWNTIME + side] = total_s;
         for (guint i = 0; i < outages->len; i++)
             outage_read(script, &g_array_index(outages, struct outage, i), side, reading);
         for (guint i = 0; i < outages->len; i++)
@@ -184,8 +201,12 @@ static void shape_simulate(const struct script *script, const struct world_shape
         reading->cost.flaw = end.broken ? FLAW_BUG : FLAW_STOPPED;
     } else {
         struct measures *measures = recorder_measures(recorder, &end.totals);
-        measures_read(script, scenario, measures, reading);
+        measures_read(script, recorder, measures, reading);
         reading->gaps[script->gaps - 1].unsteady |= !in_sync || !active_replicas_agree(scenario, simulator_world(sim));
+        for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+            if (properties_has(shape->oracle_queue[queue].promised, PROPERTY_DURABILITY) &&
+                measures->lost_from[queue] > 0)
+                *reading = (struct reading){.cost.flaw = FLAW_VIOLATED};
         measures_free(measures);
     }
     g_free(end.failure);

@@ -106,7 +106,7 @@ static void expectations_check(struct refusing *refusing)
         if (expectation->list != EXPECT_VALUE || period_row_of(expectation->path, expectation->plain) == PERIOD_ROWS)
             refuse(refusing, tree_get(refusing->scenario->tree, "expect"),
                    "'%s' cannot be judged for a 'horizon': expect availability, lost, duplicated, messages.failed, "
-                   "outage.publish.total or outage.delivery.total",
+                   "availability.publish.uptime or availability.delivery.uptime",
                    expectation->text);
     }
 }
