@@ -193,7 +193,8 @@ static void points_load(struct loading *loading, const struct tree_node *root, c
         scenario_read(loading, tree);
         problems_drop_consequences(&loading->problems, before);
         loading->problems.point = NULL;
-        if (!loading->scenario->broker.name && loading->scenario->horizon_ns == 0 && scenario->point_count >= POINT_TREES_MAX)
+        if (!loading->scenario->broker.name && loading->scenario->horizon_ns == 0 &&
+            scenario->point_count >= POINT_TREES_MAX)
             g_clear_pointer(&loading->scenario->tree, tree_free);
         scenario_end(loading);
         tree_free(tree);

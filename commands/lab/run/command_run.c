@@ -133,7 +133,9 @@ static int run_scenario(struct scenario *scenario, const char *file, const struc
     if (request->seeds.precision > 0 && !horizon_is_asked(scenario) && !estimate_possible(scenarios))
         return EXIT_USAGE;
     resume->base = scenario;
-    int status = horizon_is_asked(scenario) ? run_horizon(scenarios, request, seed, resume) : (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
+    int status = horizon_is_asked(scenario)
+                     ? run_horizon(scenarios, request, seed, resume)
+                     : (varies ? run_sweep : run_experiment)(scenarios, file, request, seed, resume);
     if (status == EXIT_HELD && request->input.only == NULL && tree_get(scenario->source, "variants") != NULL)
         cli_say(stderr, "crashq: note: no variant of this scenario was run. Use 'crashq compare', or --only NAME\n");
     return status;
