@@ -89,15 +89,23 @@ static void doubts_append(GString *text, struct json_object *entry)
         }
 }
 
-/* A count of 0 states its scope if a wider one is not 0. */
-static const struct {
-    const char *measure, *wider, *words;
+#define WINDOWED_SHARE "only waits beyond 'measures.deadline'; 'availability' counts each outage"
+#define WINDOWED_OUTAGE "only waits beyond 'measures.deadline'; 'max-outage' counts each outage"
+
+/* A narrow measure states its scope if the wider one would not have passed. */
+static const struct scope {
+    const char *measures, *wider, *words; /* the first is a regular expression */
 } scopes[] = {
     {"messages.lost_total", "scorecard.lost.value", "apart from losses that another expectation permits"},
-    {"messages.lost", "scorecard.lost.value", "only between confirm and delivery; 'lost' counts all losses"},
+    {"messages.lost$", "scorecard.lost.value", "only between confirm and delivery; 'lost' counts all losses"},
     {"messages.expired", "messages.removed.ttl", "only for good; 'messages.removed.ttl' counts each expiry"},
-    {"messages.reordered", "messages.reordered_completion",
-     "only at delivery; 'messages.reordered_completion' is not 0"},
+    {"messages.reordered$", "messages.reordered_completion", "only at delivery; see 'messages.reordered_completion'"},
+    {"outage.delivery.(longest$|total)", "outage.processing",
+     "only until a first delivery; 'max-outage' counts each wait"},
+    {"availability.publish.(requests|time|windowed)", "availability.publish.uptime", WINDOWED_SHARE},
+    {"availability.delivery.(requests|time|windowed)", "availability.delivery.uptime", WINDOWED_SHARE},
+    {"availability.publish.max_outage", "outage.publish.longest", WINDOWED_OUTAGE},
+    {"availability.delivery.max_outage", "outage.processing", WINDOWED_OUTAGE},
 };
 
 static void passes_append(GString *text, struct json_object *entry)
@@ -107,10 +115,14 @@ static void passes_append(GString *text, struct json_object *entry)
         if (!field_is(item, "held", "true"))
             continue;
         g_string_append(clause_begin(text), field_text(item, "text"));
-        bool none = field_number(item, "limit") == 0 && field_number(item, "actual") == 0;
-        for (size_t at = 0; none && at < G_N_ELEMENTS(scopes); at++)
-            if (field_is(item, "measure", scopes[at].measure) && field_number(entry, scopes[at].wider) > 0)
-                g_string_append_printf(text, " (%s)", scopes[at].words);
+        double limit = field_number(item, "limit"), actual = field_number(item, "actual");
+        for (const struct scope *scope = scopes; scope < scopes + G_N_ELEMENTS(scopes); scope++) {
+            double wider = field_number(entry, scope->wider);
+            bool fails = g_str_has_suffix(scope->wider, "uptime") ? actual >= limit && wider < limit
+                                                                  : actual <= limit && wider > limit;
+            if (fails && g_regex_match_simple(scope->measures, field_text(item, "measure"), G_REGEX_ANCHORED, 0))
+                g_string_append_printf(text, " (%s)", scope->words);
+        }
     }
 }
 

@@ -71,7 +71,7 @@ static const struct circumstance {
      "A group had no coordinator at the end, so it could neither commit nor rebalance."},
     {1 << UNFINISHED | 1 << DUPLICATED, "messages.timed_out", "A consumer held a message beyond 'consumer-timeout'."},
     {1 << UNFINISHED, "messages.dead_letters_kept", "Dead letters were still waiting in a queue."},
-    {1 << UNFINISHED, "messages.abandoned", "All consumers of a queue were away when the run ended."},
+    {1 << UNFINISHED, "messages.abandoned", "The consumers that should take them were away when the run ended."},
 };
 
 struct answer {
