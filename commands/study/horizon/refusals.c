@@ -14,6 +14,15 @@ struct refusing {
     bool refused;
 };
 
+/* The first part of a node that the user has written, or NULL. */
+static const struct tree_node *written_part(const struct tree_node *node)
+{
+    const struct tree_node *part = node != NULL && node->at.line != 0 ? node : NULL;
+    for (guint i = 0; part == NULL && node != NULL && node->items != NULL && i < node->items->len; i++)
+        part = written_part(node->items->pdata[i]);
+    return part;
+}
+
 /* A default has no place, so the key `horizon` stands for it. Variants and points share most of their problems. */
 G_GNUC_PRINTF(3, 4)
 static void refuse(struct refusing *refusing, const struct tree_node *node, const char *format, ...)
@@ -23,7 +32,8 @@ static void refuse(struct refusing *refusing, const struct tree_node *node, cons
     g_autofree char *message = g_strdup_vprintf(format, arguments);
     va_end(arguments);
     refusing->refused = true;
-    if (node == NULL || node->at.line == 0)
+    node = written_part(node);
+    if (node == NULL)
         node = tree_get(refusing->scenario->tree, "horizon");
     if (g_hash_table_add(refusing->told, g_strdup(message)))
         problem_add(refusing->problems, node->at, "%s", message);
