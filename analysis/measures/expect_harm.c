@@ -70,7 +70,7 @@ static double buffer_wait(const struct scenario *scenario, const struct measures
     return only_cause && wait_s * NS_PER_S > (double)scenario->deadline_ns ? wait_s : 0;
 }
 
-/* Widens a kind to what the scorecard shows of it. A dead letter is no first delivery, so it has no delay of its own. */
+/* Widens a kind to what the scorecard shows of it. A dead letter is no first delivery, so it has no delay. */
 static struct measure plain_harm(const struct scenario *scenario, const struct measures *run,
                                  const struct harm_kind *kind, struct measure narrow)
 {

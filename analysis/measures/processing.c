@@ -1,4 +1,4 @@
-/* Measures the outages of processing, which the scorecard shows as the side of delivery. An outage of delivery ends when
+/* Measures the outages of processing, which the scorecard shows as the side of delivery. One of delivery ends when
  * a message first reaches a consumer. But the work also stands still while a frozen consumer buffers the messages, and
  * while dead letters find no consumer. These waits are collected here, and join the outages of delivery at the end. */
 #include "analysis/measures/measures_parts.h"
