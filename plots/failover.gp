@@ -4,8 +4,9 @@
 #   $failovers   row, time of the fault in the run and in the row, the seconds from there until: detected elected first_confirm recovery; a bit for each that is a lower bound
 #   $bars        row, 0 (a strike), 1 (publishing) or 2 (delivery), 1 if the end is a lower bound, begin, end
 
-entry_colour(i) = i <= 4 ? colour(i) : i == 5 ? "#000000" : "#9A9A9A"
-entry_mark(i) = i <= 4 ? mark(i) : 0
+# Colours and filled marks stand for variants in the other figures.
+entry_colour(i) = i <= 5 ? "#000000" : "#9A9A9A"
+entry_mark(i) = i <= 3 ? i : i == 4 ? 8 : 0
 entry_dashes(i) = 1
 entry_width(i) = i <= 4 ? 0 : i == 5 ? 0.7 : 4
 legend_line = 0.2 * em
@@ -43,5 +44,5 @@ plot $bars using ($2 > 0 ? to_x($4) : NaN):(at($1, $2)):(to_x($4)):(to_x(larger(
          with boxxyerror fs solid noborder fc rgb entry_colour(6), \
      $bars using ($2 == 0 ? to_x($4) : NaN):(at($1, 0.5)):(0):(2 * line) with vectors nohead lw 0.7 lc rgb entry_colour(5), \
      $bars using ($3 > 0 ? to_x($5) : NaN):(at($1, $2)):(reach_x(1)):(0) with @bound lc rgb frame, \
-     for [k = 1:4] $failovers using (valid(3) && (int($8) >> (k - 1)) & 1 ? to_x($3 + column(k + 3)) : NaN):(phase($1, k)):(reach_x(1)):(0) with @bound lc rgb colour(k), \
-     for [k = 1:4] $failovers using (to_x($3 + column(k + 3))):(phase($1, k)) with points pt mark(k) ps 0.65 * size lc rgb colour(k)
+     for [k = 1:4] $failovers using (valid(3) && (int($8) >> (k - 1)) & 1 ? to_x($3 + column(k + 3)) : NaN):(phase($1, k)):(reach_x(1)):(0) with @bound lc rgb entry_colour(k), \
+     for [k = 1:4] $failovers using (to_x($3 + column(k + 3))):(phase($1, k)) with points pt entry_mark(k) ps 0.8 * size lc rgb entry_colour(k)

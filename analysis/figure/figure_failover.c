@@ -356,6 +356,24 @@ static void failovers_script(struct failovers *failovers, bool named)
                                       "whose outages overlap share a row. Marks: the end of each phase of a failover.");
 }
 
+/* A comparison stores the events of only one seed for all variants, which need not be a typical one. */
+static void untypical_note(struct drawing *drawing, const struct results *results, const struct shown_run *runs)
+{
+    const char *path = score_rows[SCORE_PUBLISH_OUTAGE].path;
+    g_autoptr(GPtrArray) means = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < results->variants->len && drawing->fault == NULL; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        struct interval all = result_interval(variant, path);
+        g_autofree char *mean = rounded_words(MEASURE_SECONDS, all.centre);
+        if (all.range.censored == 0 && fabs(run_measure(variant, path, runs[i].seed) - all.centre) > all.centre / 3)
+            g_ptr_array_add(means, g_strconcat(mean, results->variants->len > 1 ? " with " : NULL,
+                                               figure_label(drawing, variant->label), NULL));
+    }
+    g_autofree char *list = names_words(means, 4);
+    if (means->len > 0)
+        figure_note(drawing, "Over all runs, the longest outage of publishing averages %s.", list);
+}
+
 int figure_failover(struct drawing *drawing, const struct results *results)
 {
     g_autoptr(GPtrArray) unreached = g_ptr_array_new_with_free_func(g_free), crowded = g_ptr_array_new();
@@ -395,5 +413,6 @@ int figure_failover(struct drawing *drawing, const struct results *results)
     }
     failovers_script(&failovers, results->variants->len > 1);
     shown_runs_tell(drawing, results, runs);
+    untypical_note(drawing, results, runs);
     return rows_check(drawing, rows->len, FAILOVERS_MAX);
 }

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "analysis/figure/question.h"
+#include "analysis/result/score_ranking.h"
 
 #define STYLES 8     /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4 /* above a price */
@@ -222,6 +223,8 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
         }
     g_autoptr(GArray) limits = limits_read(results);
     means_caption(drawing, results);
+    if (g_ptr_array_find_with_equal_func(paths, score_rows[SCORE_FRAMES].path, g_str_equal, NULL))
+        g_string_append(drawing->caption, " " FRAMES_DEFINITION);
     figure_note(drawing, "%s", drawing->caption->str);
     if (!price_lead(drawing, results, paths) || paths->len < 2 || !points_draw(drawing, results, paths, limits))
         rows_draw(drawing, results, paths, limits);

@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/result/score_ranking.h"
 #include "analysis/text/severity.h"
 
 void figure_note(struct drawing *drawing, const char *format, ...)
@@ -27,6 +28,9 @@ void means_caption(struct drawing *drawing, const struct results *results)
                                runs);
     else
         g_string_append(drawing->caption, "Each value is that of one run, so it has no interval.");
+    g_autofree char *faults = results->directories->len == 1 ? shared_faults_words(results->trees->pdata[0]) : NULL;
+    if (faults != NULL && *faults != '\0')
+        g_string_append_printf(drawing->caption, " %s", faults);
 }
 
 char *figure_list(const struct drawing *drawing, const GPtrArray *names)

@@ -83,18 +83,17 @@ static void sentences_add(struct report *report, const GPtrArray *entries)
     for (size_t i = 0; i < count; i++)
         differ |= findings[i].gap > 0;
     g_autoptr(GPtrArray) keys = entries_parameters(entries), variants = entries_values(entries, NULL);
-    g_autoptr(GString) trends = g_string_new(NULL);
-    for (guint i = 0, step = entries->len / MAX(variants->len, 1); differ && i < MIN(keys->len, LISTED_MAX); i++) {
+    g_autoptr(GPtrArray) trends = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0, step = entries->len / MAX(variants->len, 1); differ && i < keys->len; i++) {
         g_autoptr(GPtrArray) values = entries_values(entries, keys->pdata[i]);
         step /= values->len;
         if (step > 0 && values->len > 1 && values->len < entries->len) /* the findings tell of a single axis */
-            trend_append(g_string_append(trends, trends->len > 0 ? "; changing " : "Changing "), entries,
-                         keys->pdata[i], step, values->len);
+            g_ptr_array_add(trends, trend_words(entries, keys->pdata[i], step, values->len));
     }
-    count -= trends->len > 0 && count >= SENTENCES_MAX && findings[count - 1].row == SCORE_FRAMES;
-    contrasts_add(report, entries, findings, count, SENTENCES_MAX - (trends->len > 0));
-    if (trends->len > 0)
-        report_add(report, BLOCK_ANSWER, "%s.", trends->str);
+    size_t room = SENTENCES_MAX - MIN(trends->len, SENTENCES_MAX - 1) - (!differ && entries->len > 1);
+    for (size_t i = 0, used = contrasts_add(report, entries, findings, count, room);
+         i < trends->len && used + i < SENTENCES_MAX; i++)
+        report_add(report, BLOCK_ANSWER, "Changing %s.", (char *)trends->pdata[i]);
     if (!differ && entries->len > 1)
         report_add(report, BLOCK_ANSWER, "The scorecards of the %ss show no clear difference%s.", entries_noun(entries),
                    scorecard_read(entries->pdata[0]).runs < RUNS_FOR_INTERVALS ? "; raise --runs" : "");
@@ -202,7 +201,8 @@ static bool near_losses_add(struct report *report, const GPtrArray *entries)
 {
     g_autoptr(GPtrArray) lucky = g_ptr_array_new();
     for (guint i = 0; i < entries->len; i++)
-        if (field(durability_finding(entries->pdata[i]), "message") != NULL &&
+        if ((field(durability_finding(entries->pdata[i]), "message") != NULL ||
+             field(entries->pdata[i], "reasons.risk") != NULL) &&
             field_number(entries->pdata[i], "scorecard.lost.hits") == 0)
             g_ptr_array_add(lucky, entries->pdata[i]);
     if (lucky->len == 0)
@@ -210,8 +210,8 @@ static bool near_losses_add(struct report *report, const GPtrArray *entries)
     bool split = lucky->len == 1 && field_number(lucky->pdata[0], "runs_with.two_primaries.hits") > 0;
     g_autofree char *names = entries_words(entries, lucky, "or");
     report_labelled(report, BLOCK_ANSWER, "note",
-                    "With %s, %sthe broker did not keep every confirmed message, so a slower consumer could lose some.",
-                    names, split ? "two leaders worked at once, and " : "");
+                    "With %s, %sthe broker can forget confirmed messages: a slower consumer could lose some.", names,
+                    split ? "two leaders worked at once, and " : "");
     return true;
 }
 

@@ -4,34 +4,14 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/reasons.h"
 #include "analysis/report/report.h"
-#include "analysis/text/setting_effects.h"
-
-/* The words around the value of a row. */
-static const struct {
-    const char *before, *after;
-} phrases[SCORE_ROWS] = {
-    [SCORE_LOST] = {"", "lost"},
-    [SCORE_DROPPED] = {"", "dropped by a consumer"},
-    [SCORE_DUPLICATED] = {"", "duplicated"},
-    [SCORE_FAILED] = {"", "rejected or never answered"},
-    [SCORE_UNFINISHED] = {"", "unfinished at the end"},
-    [SCORE_PUBLISH_AVAILABILITY] = {"publishing was available ", " of the time"},
-    [SCORE_DELIVERY_AVAILABILITY] = {"delivery was available ", " of the time"},
-    [SCORE_PUBLISH_OUTAGE] = {"publishing had an outage of ", ""},
-    [SCORE_DELIVERY_OUTAGE] = {"delivery had an outage of ", ""},
-    [SCORE_CONFIRM_MEDIAN] = {"the median confirm took ", ""},
-    [SCORE_CONFIRM_P99] = {"the p99 of confirms was ", ""},
-    [SCORE_END_TO_END_MEDIAN] = {"the median from end to end was ", ""},
-    [SCORE_END_TO_END_P99] = {"the p99 from end to end was ", ""},
-    [SCORE_THROUGHPUT] = {"the throughput was ", " messages/s"},
-    [SCORE_FRAMES] = {"a message cost ", " frames"},
-};
+#include "analysis/text/sentence.h"
 
 struct contrast {
     const GPtrArray *all;
     GPtrArray *behind, *ahead; /* none is ahead in a harm that all share */
     struct json_object *worst, *best;
     enum score_id row;
+    bool lossy; /* those ahead lost more messages */
 };
 
 /* Combinations that form no grid have no short name, so one of them speaks for all. */
@@ -55,6 +35,15 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
         else if (score_gap(&cards[finding->worse], &cards[i], row) > SCORE_AHEAD * whole && whole > 0)
             g_ptr_array_add(contrast->ahead, contrast->all->pdata[i]);
     }
+    for (guint i = contrast->ahead->len; i-- > 0;) {
+        struct scorecard card = scorecard_read(contrast->ahead->pdata[i]);
+        bool lossy = score_gap(&card, &cards[finding->worse], SCORE_LOST) > 0;
+        contrast->lossy = lossy && contrast->ahead->len == 1;
+        if (lossy && !contrast->lossy)
+            g_ptr_array_remove_index(contrast->ahead, i);
+    }
+    if (contrast->ahead->len > 0 && !g_ptr_array_find(contrast->ahead, contrast->best, NULL))
+        contrast->best = contrast->ahead->pdata[0];
     if (row != SCORE_LOST)
         group_narrow(contrast->behind, contrast->worst);
     group_narrow(contrast->ahead, contrast->best);
@@ -111,29 +100,18 @@ static void harm_append(GString *text, const struct contrast *contrast, const st
 {
     enum score_id row = contrast->row;
     const struct score *score = &worst->scores[row];
-    const char *slow = row == SCORE_PUBLISH_OUTAGE ? "publishing was too slow for " : "delivery was too slow for ";
-    amount_append(text, group_was_slow(contrast->behind, row) ? slow : phrases[row].before, contrast->behind, row);
+    const char *slow = row == SCORE_PUBLISH_OUTAGE ? "confirms came late for " : "deliveries came late for ";
+    amount_append(text, group_was_slow(contrast->behind, row) ? slow : score_phrases[row].before, contrast->behind,
+                  row);
     if (score_rows[row].unit == MEASURE_COUNT)
         g_string_append_printf(text, " message%s%s %s ", plural_ending(score->value.centre),
                                worst->runs > 1 ? " per run" : "", score->value.centre == 1 ? "was" : "were");
-    g_string_append(text, phrases[row].after);
+    g_string_append(text, score_phrases[row].after);
     if (score_rows[row].unit == MEASURE_COUNT && contrast->behind->len == 1 && score->hits < worst->runs)
         g_string_append_printf(text, " (in %.0f of %.0f runs)", score->hits, worst->runs);
 }
 
 /* ---- why ---- */
-
-static void parts_append(GString *text, const struct contrast *contrast)
-{
-    struct json_object *entry = contrast->worst;
-    g_autofree char *parts = failover_parts_words(entry);
-    for (guint i = 0; parts == NULL && i < contrast->behind->len; i++)
-        parts = failover_parts_words(entry = contrast->behind->pdata[i]);
-    g_autofree char *name = entry_words(contrast->all, entry);
-    bool several = contrast->behind->len > 1;
-    if (parts != NULL)
-        g_string_append_printf(text, " (%s%s%s)", several ? name : "", several ? ": " : "", parts);
-}
 
 /* NULL: the entries have no reason in common. */
 static char *common_reason(const GPtrArray *group, char *(*reason_of)(struct json_object *entry))
@@ -147,25 +125,30 @@ static char *common_reason(const GPtrArray *group, char *(*reason_of)(struct jso
     return g_steal_pointer(&first);
 }
 
+/* Two entries may have a reason each. */
+static char *each_reason(const struct contrast *contrast, char *(*reason_of)(struct json_object *entry))
+{
+    const GPtrArray *two = contrast->behind;
+    g_autofree char *first = reason_of(two->pdata[0]), *second = two->len == 2 ? reason_of(two->pdata[1]) : NULL;
+    if (first == NULL || second == NULL || g_str_equal(first, second))
+        return common_reason(two, reason_of);
+    g_autofree char *one = entry_words(contrast->all, two->pdata[0]),
+                    *other = entry_words(contrast->all, two->pdata[1]);
+    return g_strdup_printf("%s (%s) or %s (%s)", first, one, second, other);
+}
+
+static char *failover_reason(struct json_object *entry)
+{
+    return field(entry, "reasons.failover") != NULL ? g_strdup("clients had to find a new leader")
+                                                    : publishing_reason_words(entry);
+}
+
 /* Stuck messages explain the p99 if they are over 1 % of all. */
 static char *stuck_reason(struct json_object *entry)
 {
     double all = entry_interval(entry, score_rows[SCORE_MESSAGES].path).centre;
     bool many = entry_harm(entry_summary(entry), harm_kind_named("stuck")).centre > 0.01 * all;
     return many ? g_strdup("more messages went to a consumer that had stopped working") : NULL;
-}
-
-static char *backlog_reason(struct json_object *entry)
-{
-    struct json_object *capacity = field(entry, "reasons.capacity");
-    if (capacity == NULL)
-        return NULL;
-    g_autofree char *rate = rounded_words(MEASURE_NUMBER, field_number(capacity, "rate"));
-    g_autofree char *load = rounded_words(MEASURE_NUMBER, field_number(entry, "scorecard.offered.value"));
-    if (field(capacity, "round_trip") == NULL)
-        return g_strdup_printf("the consumers can process only %s of %s messages/s", rate, load);
-    g_autofree char *trip = rounded_words(MEASURE_SECONDS, field_number(capacity, "round_trip"));
-    return g_strdup_printf("the prefetch and a round trip of %s allow only %s of %s messages/s", trip, rate, load);
 }
 
 /* The reason for a wait must not also apply to the best entry. */
@@ -182,10 +165,10 @@ static char *reason_words(const struct contrast *contrast)
         (field_is(contrast->worst, "reasons.loss", "ttl") || field_is(contrast->worst, "reasons.loss", "max-length")))
         return common_reason(contrast->behind, backlog_reason);
     if (row == SCORE_LOST || row == SCORE_DUPLICATED)
-        return common_reason(contrast->behind, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
+        return each_reason(contrast, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
     bool deposed = field_is(entry_summary(contrast->worst), "reasons.publishing", "false-suspicion");
     if (row == SCORE_PUBLISH_OUTAGE || (row == SCORE_DELIVERY_OUTAGE && deposed))
-        return wait_reason(contrast, publishing_reason_words);
+        return wait_reason(contrast, contrast->behind->len > 1 && !deposed ? failover_reason : publishing_reason_words);
     if (row == SCORE_END_TO_END_P99)
         return wait_reason(contrast, stuck_reason);
     bool slow = row == SCORE_DELIVERY_OUTAGE && group_was_slow(contrast->behind, row);
@@ -194,98 +177,106 @@ static char *reason_words(const struct contrast *contrast)
                : NULL;
 }
 
-/* The deciding settings were found for one entry of the group. */
-static void deciding_append(GString *text, const struct contrast *contrast, bool explained, GHashTable *told)
-{
-    g_autoptr(GPtrArray) names = entries_values(contrast->behind, NULL);
-    for (guint i = 0; i < contrast->behind->len; i++) {
-        g_autofree char *words = deciding_words(contrast->behind->pdata[i], contrast->row, !explained, told);
-        if (*words != '\0' && names->len > 1)
-            g_string_append_printf(text, "for %s, ", entry_name(contrast->behind->pdata[i]));
-        g_string_append(text, words);
-    }
-}
-
 /* ---- the sentences ---- */
 
-/* `text` gets what follows "with", and `cause` the deciding settings. `told` has what earlier findings explained. */
-static void finding_append(GString *text, GString *cause, const GPtrArray *entries, const struct score_finding *finding,
-                           GHashTable *told)
+/* The clauses of a sentence, the most useful first. */
+enum { HARM, AGAINST, REASON, SETTINGS, FAILURES, PARTS, DELIVERY };
+
+/* Serving through a fault is no merit if that loses the messages. */
+static void against_add(struct sentence *sentence, const struct contrast *contrast, bool both_outages, bool aside)
 {
+    const GPtrArray *ahead = contrast->ahead;
+    enum score_id row = contrast->row;
+    bool none = group_has_none(ahead, row) && (!both_outages || group_has_none(ahead, SCORE_DELIVERY_OUTAGE));
+    bool only =
+        none && contrast->behind->len + ahead->len == contrast->all->len && score_rows[row].unit == MEASURE_COUNT;
+    if (ahead->len == 0 || only || (contrast->lossy && row <= SCORE_DELIVERY_OUTAGE))
+        return;
+    GString *text = g_string_append(clause_add(sentence, AGAINST), aside ? " (" : ", ");
+    if (none && group_was_slow(contrast->behind, row))
+        g_string_append(text, "but never");
+    else
+        amount_append(text, "against ", ahead, row);
+    if (both_outages && !none)
+        amount_append(clause_add(sentence, DELIVERY), " and ", ahead, SCORE_DELIVERY_OUTAGE);
+    g_autofree char *others = entries_words(contrast->all, ahead, "or");
+    g_string_printf(clause_add(sentence, AGAINST), " with %s%s%s", others,
+                    contrast->lossy ? ", which lost messages" : "", aside ? ")" : "");
+}
+
+/* `told` has what earlier findings explained. With a `spare` sentence, the cause gets its own. Returns their number. */
+static size_t finding_tell(struct report *report, const GPtrArray *entries, const struct score_finding *finding,
+                           GHashTable *told, bool spare)
+{
+    enum score_id row = finding->row;
+    struct json_object *worst = entries->pdata[finding->worse];
     g_autofree struct scorecard *cards = entries_cards(entries);
     g_autoptr(GPtrArray) behind = g_ptr_array_new(), ahead = g_ptr_array_new();
-    struct contrast contrast = {
-        entries, behind, ahead, entries->pdata[finding->worse], entries->pdata[finding->better], finding->row};
+    struct contrast contrast = {entries, behind, ahead, worst, entries->pdata[finding->better], row, false};
     groups_fill(&contrast, cards, finding);
-    char *reason = reason_words(&contrast);
-    deciding_append(cause, &contrast, reason != NULL && finding->row == SCORE_LOST, told);
-    g_autofree char *names = entries_words(entries, behind, "or"), *others = entries_words(entries, ahead, "or");
-    g_string_append(text, names);
-    harm_append(g_string_append(text, ", "), &contrast, &cards[finding->worse]);
-    if (finding->row == SCORE_PUBLISH_OUTAGE)
-        parts_append(text, &contrast);
-    if (finding->with_failures) {
-        amount_append(text, " (failed publishes: ", behind, SCORE_FAILED);
-        g_string_append_c(text, ')');
-    }
+    g_autoptr(GPtrArray) variants = entries_values(behind, NULL);
+    g_autofree char *names = entries_words(entries, behind, "or"), *parts = failover_parts_words(worst);
+    g_autofree char *observed = reason_words(&contrast), *settings = deciding_settings(worst, row);
+    bool alone = variants->len == 1; /* the settings were found only for the worst one */
+    bool news = settings != NULL && strstr(names, settings) == NULL && (alone || spare) &&
+                g_hash_table_add(told, g_strdup(settings));
+    const char *reason = observed == NULL && (parts == NULL || row != SCORE_PUBLISH_OUTAGE || contrast.lossy) &&
+                                 alone && !(news && spare)
+                             ? deciding_effect(worst, row)
+                             : observed;
+    bool single = field_count(field(field(worst, "deciding"), score_rows[row].key), "settings") == 1;
+    struct sentence sentence = {0};
+    g_string_printf(clause_add(&sentence, HARM), "%s %s", finding->drawback ? "But with" : "With", names);
+    if (news && !spare && single && field(worst, "values") == NULL && !g_str_equal(strrchr(settings, ' ') + 1, names))
+        g_string_printf(clause_add(&sentence, SETTINGS), " (%s)", settings);
+    harm_append(g_string_append(clause_add(&sentence, HARM), ", "), &contrast, &cards[finding->worse]);
+    if (row == SCORE_PUBLISH_OUTAGE && behind->len == 1 && parts != NULL && reason == NULL)
+        g_string_printf(clause_add(&sentence, PARTS), " (%s)", parts);
+    g_autofree char *failed = finding->with_failures ? entries_score_words(behind, SCORE_FAILED) : NULL;
+    if (failed != NULL)
+        g_string_printf(clause_add(&sentence, FAILURES), " (failed publishes: %s)", failed);
     if (finding->both_outages)
-        amount_append(text, group_was_slow(behind, finding->row) ? " and delivery for " : " and delivery one of ",
-                      behind, SCORE_DELIVERY_OUTAGE);
-    if (reason != NULL && g_hash_table_add(told, reason))
-        g_string_append_printf(text, " because %s", reason);
-    bool only = behind->len + ahead->len == entries->len && score_rows[finding->row].unit == MEASURE_COUNT &&
-                group_has_none(ahead, finding->row);
-    if (ahead->len == 0 || only)
-        return;
-    amount_append(text, ", against ", ahead, finding->row);
-    if (finding->both_outages && !(group_has_none(ahead, finding->row) && group_has_none(ahead, SCORE_DELIVERY_OUTAGE)))
-        amount_append(text, " and ", ahead, SCORE_DELIVERY_OUTAGE);
-    g_string_append_printf(text, " with %s", others);
-    char *other = finding->row == SCORE_LOST ? common_reason(ahead, loss_reason_words) : NULL;
-    if (other != NULL && g_hash_table_add(told, other))
-        g_string_append_printf(text, ", where %s", other);
+        amount_append(clause_add(&sentence, DELIVERY),
+                      group_was_slow(behind, row) ? " and deliveries for " : " and delivery one of ", behind,
+                      SCORE_DELIVERY_OUTAGE);
+    bool explained = reason != NULL && g_hash_table_add(told, g_strdup(reason));
+    against_add(&sentence, &contrast, finding->both_outages, explained);
+    if (explained)
+        g_string_printf(clause_add(&sentence, REASON), " because %s", reason);
+    g_autofree char *text = sentence_finish(&sentence);
+    report_add(report, BLOCK_ANSWER, "%s", text);
+    if (!news || !spare)
+        return 1;
+    g_autofree char *cause = deciding_sentence(worst, row, alone ? NULL : entry_name(worst), observed == NULL);
+    report_add(report, BLOCK_ANSWER, "%s", cause);
+    if (deciding_effect(worst, row) != NULL)
+        g_hash_table_add(told, g_strdup(deciding_effect(worst, row)));
+    return 2;
 }
 
-void contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings, size_t count,
-                   size_t sentences)
+size_t contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings,
+                     size_t count, size_t sentences)
 {
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GString) text = g_string_new(NULL), cause = g_string_new(NULL);
-    for (size_t i = 0; i < count; i++) {
-        g_string_append_printf(text, "%s%swith ", text->len > 0 ? "; " : "",
-                               findings[i].drawback && i > 0 ? "but " : "");
-        finding_append(text, g_string_truncate(cause, 0), entries, &findings[i], told);
-        bool apart =
-            cause->len > 0 && sentences > (i == 0 && findings[i].row != SCORE_LOST ? MIN(count, 2) : count - i);
-        if (cause->len > 0 && !apart)
-            g_string_append_printf(text, "; %s", cause->str);
-        if (sentences == 1 && i + 1 < count) /* the last sentence takes all that remains */
-            continue;
-        report_add(report, BLOCK_ANSWER, "%c%s.", g_ascii_toupper(*text->str), text->str + 1);
-        if (apart)
-            report_add(report, BLOCK_ANSWER, "%c%s.", g_ascii_toupper(*cause->str), cause->str + 1);
-        sentences -= apart ? 2 : 1;
-        g_string_truncate(text, 0);
-    }
+    size_t used = 0, needed = count - (count > 2 && findings[count - 1].gap > 0 && !findings[count - 1].drawback);
+    for (size_t i = 0; i < count && used < sentences; i++)
+        if (i == 0 || findings[i].row != SCORE_FRAMES || count - i <= sentences - used)
+            used += finding_tell(report, entries, &findings[i], told, used + MAX(needed - i, 1) < sentences);
+    return used;
 }
 
-void trend_append(GString *text, const GPtrArray *entries, const char *key, guint step, guint length)
+char *trend_words(const GPtrArray *entries, const char *key, guint step, guint length)
 {
     g_autofree struct scorecard *cards = entries_cards(entries);
     struct score_finding widest = score_trend(cards, entries->len, step, length);
-    if (widest.gap == 0) {
-        g_string_append_printf(text, "%s makes no clear difference", key);
-        return;
-    }
+    if (widest.gap == 0)
+        return g_strdup_printf("%s makes no clear difference", key);
     struct json_object *worst = entries->pdata[widest.worse];
     g_autofree char *from = score_words(&cards[widest.better], widest.row),
                     *to = score_words(&cards[widest.worse], widest.row);
     g_autofree char *rest = sweep_setting(worst, key), *row = measure_name(score_rows[widest.row].path);
     const char *name = field_is(worst, "variant", "base") && *rest != '\0' ? "" : entry_name(worst);
-    g_string_append_printf(text, "%s from %s to %s takes the %s from %s to %s (with %s%s%s)", key,
+    return g_strdup_printf("%s from %s to %s takes the %s from %s to %s (with %s%s%s)", key,
                            entry_value(entries->pdata[widest.better], key), entry_value(worst, key), row, from, to,
                            name, *name != '\0' && *rest != '\0' ? " at " : "", rest);
-    const char *effect = setting_effect(key, entry_value(worst, key), widest.row);
-    if (effect != NULL && *rest == '\0' && field(worst, "real") == NULL)
-        g_string_append_printf(text, ": %s", effect);
 }

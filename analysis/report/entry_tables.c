@@ -161,7 +161,7 @@ void entries_scorecard_add(const struct subject *subject, struct json_object *li
 {
     g_autoptr(GPtrArray) entries = entries_of(list);
     g_autoptr(GPtrArray) axes = entries_parameters(entries), variants = entries_values(entries, NULL);
-    g_autoptr(GPtrArray) further = further_paths(entries), faults = field_texts(subject->result, "shared_faults");
+    g_autoptr(GPtrArray) further = further_paths(entries);
     g_autoptr(GArray) columns = scorecard_columns_new();
     bool swept = axes->len > 0, many = swept && entries->len > POINT_COLUMNS_MAX;
     if (variants->len > 1 || !swept)
@@ -170,10 +170,8 @@ void entries_scorecard_add(const struct subject *subject, struct json_object *li
         g_autofree char *name = axes_words(axes, entries->pdata[i], true);
         scorecard_column_add(columns, name, entries->pdata[i]);
     }
-    g_autofree char *names = names_words(faults, 3);
-    GString *caption = g_string_new(field(subject->result, "shared_faults") != NULL ? "Without faults." : "");
-    if (faults->len > 0)
-        g_string_printf(caption, "Fault%s: %s.", plural_ending(faults->len), names);
+    g_autofree char *faults = shared_faults_words(subject->result);
+    GString *caption = g_string_new(faults);
     struct page_block *block =
         many ? ranges_add(subject->report, entries, columns, further) : scorecard_add(subject->report, columns);
     if (many)

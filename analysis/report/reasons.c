@@ -187,7 +187,7 @@ static char *stored_reason_words(struct json_object *entry, const char *path)
         {"retry-timeout", "confirms took longer than 'retry.timeout', and the producer sent the messages again"},
         {"resent", "a producer lost its connection, and sent its unconfirmed messages again"},
         {"no-majority", "the queue had no majority of its replicas"},
-        {"follower", "confirms waited for a follower that had stopped"},
+        {"follower", "confirms waited for a follower that had stopped ('confirm-after: all')"},
         {"false-suspicion", "failure detectors deposed a healthy leader"}};
     for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
         if (field_is(entry_summary(entry), path, reasons[i][0]))

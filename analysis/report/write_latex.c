@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/report/scorecard_table.h"
+#include "analysis/result/score_ranking.h"
 #include "analysis/text/range_notation.h"
 #include "sim/scenario/text_file.h"
 
@@ -14,6 +15,7 @@ enum { COLUMN_WIDTH = 60, PAGE_WIDTH = 110, CELL_GAP = 3, NUMBERS_WIDTH = 24, RO
 /* pdfLaTeX stops at a character that it has no glyph for. \crashqchar shows its number instead. */
 static const char preamble[] =
     "% Tables of crashq. \\input this file in a paper, copy a table from it, or compile it alone.\n"
+    "% For only the scorecard, add --measure scorecard to 'crashq report'.\n"
     "\\ifx\\section\\undefined\n"
     "  \\documentclass{article}\\textwidth=170mm\\textheight=230mm\\oddsidemargin=-4mm\\topmargin=-15mm\n"
     "  \\IfFileExists{booktabs.sty}{\\usepackage{booktabs}}{}\\extrafloats{500}\n"
@@ -299,6 +301,8 @@ static void report_write(GString *out, const struct report *report)
             continue;
         g_autoptr(GString) notes = g_string_new(next != NULL && next->kind == BLOCK_NOTE ? next->text : NULL);
         g_autoptr(GPtrArray) cells = cells_shorten(&block->table, notes);
+        if (block->table.scorecards != NULL && scorecard_shows(block->table.scorecards, SCORE_FRAMES))
+            g_string_prepend(notes, FRAMES_DEFINITION " ");
         if (has_intervals(block->table.scorecards))
             g_string_prepend(
                 notes, "Means (medians for latencies), with their 95 % confidence interval after ± or in brackets. ");

@@ -1,17 +1,42 @@
-/* Names the settings that decide a difference, and says how they act. */
+/* The words for a difference between scorecards: its row, the settings that decide it, and the shared faults. */
 #include "analysis/result/score_ranking.h"
 
 #include "analysis/result/result.h"
+#include "analysis/text/sentence.h"
 #include "analysis/text/setting_effects.h"
 #include "analysis/text/words.h"
 
 enum { SETTINGS_MAX = 3, VALUE_BYTES_MAX = 40 };
 
-static const char *const off[] = {"never", "unlimited", NULL};
+const struct score_phrase score_phrases[SCORE_ROWS] = {
+    [SCORE_LOST] = {"", "lost"},
+    [SCORE_DROPPED] = {"", "dropped by a consumer"},
+    [SCORE_DUPLICATED] = {"", "duplicated"},
+    [SCORE_FAILED] = {"", "rejected or never answered"},
+    [SCORE_UNFINISHED] = {"", "unfinished at the end"},
+    [SCORE_PUBLISH_AVAILABILITY] = {"publishing was available ", " of the time"},
+    [SCORE_DELIVERY_AVAILABILITY] = {"delivery was available ", " of the time"},
+    [SCORE_PUBLISH_OUTAGE] = {"publishing had an outage of ", ""},
+    [SCORE_DELIVERY_OUTAGE] = {"delivery had an outage of ", ""},
+    [SCORE_CONFIRM_MEDIAN] = {"the median confirm took ", ""},
+    [SCORE_CONFIRM_P99] = {"the p99 of confirms was ", ""},
+    [SCORE_END_TO_END_MEDIAN] = {"the median from end to end was ", ""},
+    [SCORE_END_TO_END_P99] = {"the p99 from end to end was ", ""},
+    [SCORE_THROUGHPUT] = {"the throughput was ", " messages/s"},
+    [SCORE_FRAMES] = {"a message cost ", " frames"},
+};
 
-static bool is_news(GHashTable *told, const char *text)
+char *backlog_reason(struct json_object *entry)
 {
-    return text != NULL && g_hash_table_add(told, g_strdup(text));
+    struct json_object *capacity = field(entry, "reasons.capacity");
+    if (capacity == NULL)
+        return NULL;
+    g_autofree char *rate = rounded_words(MEASURE_NUMBER, field_number(capacity, "rate"));
+    g_autofree char *load = rounded_words(MEASURE_NUMBER, field_number(entry, "scorecard.offered.value"));
+    if (field(capacity, "round_trip") == NULL)
+        return g_strdup_printf("the consumers can process only %s of %s messages/s", rate, load);
+    g_autofree char *trip = rounded_words(MEASURE_SECONDS, field_number(capacity, "round_trip"));
+    return g_strdup_printf("the prefetch and a round trip of %s allow only %s of %s messages/s", trip, rate, load);
 }
 
 /* "orders.fsync = never" for the key queues.orders.fsync */
@@ -24,42 +49,57 @@ static char *setting_words(struct json_object *setting)
     return g_strconcat(key, " = ", value, NULL);
 }
 
-/* A limit that is off does not act, so then only the better value is explained. */
-static void effects_append(GString *text, struct json_object *settings, enum score_id row, GHashTable *told)
+static struct json_object *deciding_of(struct json_object *entry, enum score_id row)
 {
-    size_t start = text->len, count = field_count(settings, "");
-    for (guint i = 0; i < count && count < SETTINGS_MAX; i++) {
-        struct json_object *setting = field_item(settings, "", i);
-        const char *key = field_text(setting, "key"), *value = field_text(setting, "value");
-        const char *other = field_text(setting, "other");
-        const char *own = setting_effect(key, value, row), *better = setting_effect(key, other, row);
-        bool is_off = own == better && g_strv_contains(off, value);
-        if (!is_off && is_news(told, own))
-            g_string_append_printf(text, "%s%s", text->len > start ? "; " : ": ", own);
-        if ((is_off || (count == 1 && !g_ascii_isdigit(*other))) && is_news(told, better))
-            g_string_append_printf(text, "%s with %s, %s", text->len > start ? ", while" : ":", other, better);
-    }
+    return field(field(entry, "deciding"), score_rows[row].key);
 }
 
-char *deciding_words(struct json_object *entry, enum score_id row, bool with_effects, GHashTable *told)
+char *deciding_settings(struct json_object *entry, enum score_id row)
 {
-    struct json_object *deciding = field(field(entry, "deciding"), score_rows[row].key), *setting;
+    struct json_object *setting;
     g_autoptr(GPtrArray) settings = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; (setting = field_item(deciding, "settings", i)) != NULL; i++)
+    for (guint i = 0; (setting = field_item(deciding_of(entry, row), "settings", i)) != NULL; i++)
         g_ptr_array_add(settings, setting_words(setting));
-    GString *text = g_string_new(NULL);
-    g_autofree char *list = names_words(settings, SETTINGS_MAX), *timeout = setting_words(field(deciding, "timeout"));
-    if ((with_effects ? settings->len > 0 : settings->len == 1) && is_news(told, list)) {
-        setting = field_item(deciding, "settings", 0);
-        const char *other = field_text(setting, "other");
-        g_string_append_printf(text, "the cause %s %s", settings->len > 1 ? "lies in" : "is", list);
-        if (settings->len == 1 && g_ascii_isdigit(*other) && !g_strv_contains(off, field_text(setting, "value")))
-            g_string_append_printf(text, " instead of %s", other);
-        if (with_effects && field(entry, "real") == NULL)
-            effects_append(text, field(deciding, "settings"), row, told);
-    }
-    const char *key = field_text(deciding, "timeout.key"), *effect = setting_effect(key, "", row);
-    if (field_member(field(entry, "values"), key) == NULL && is_news(told, effect))
-        g_string_append_printf(text, "%s%s prolongs the outage (%s)", text->len > 0 ? "; " : "", timeout, effect);
-    return g_string_free(text, FALSE);
+    return settings->len > 0 ? names_words(settings, SETTINGS_MAX) : NULL;
+}
+
+const char *deciding_effect(struct json_object *entry, enum score_id row)
+{
+    struct json_object *settings = field(deciding_of(entry, row), "settings"), *only = field_item(settings, "", 0);
+    if (field_count(settings, "") != 1 || field(entry, "real") != NULL)
+        return NULL;
+    bool deposed = field_is(entry, "reasons.publishing", "false-suspicion");
+    unsigned seen =
+        (field_number(entry, "struck.in_runs") > 0 && field_count(entry, "struck.faults") > 0 ? SEEN_FAULT : 0U) |
+        (field(entry, "reasons.failover") != NULL ? SEEN_FAILOVER : 0U) | (deposed ? SEEN_DEPOSED : 0U);
+    return setting_effect(field_text(only, "key"), field_text(only, "value"), field_text(only, "other"), row, seen);
+}
+
+char *deciding_sentence(struct json_object *entry, enum score_id row, const char *name, bool with_effect)
+{
+    struct json_object *deciding = deciding_of(entry, row);
+    g_autofree char *list = deciding_settings(entry, row), *timeout = setting_words(field(deciding, "timeout"));
+    const char *other = field_text(field_item(deciding, "settings", 0), "other"), *effect = deciding_effect(entry, row);
+    bool several = field_count(deciding, "settings") > 1;
+    struct sentence sentence = {0};
+    if (name != NULL)
+        g_string_printf(clause_add(&sentence, 0), "For %s, ", name);
+    g_string_printf(clause_add(&sentence, 0), "%s cause %s %s", name != NULL ? "the" : "The",
+                    several ? "lies in" : "is", list);
+    if (!several && *other != '\0' && strchr(other, ' ') == NULL && strstr(list, " = ") != NULL)
+        g_string_printf(clause_add(&sentence, 3), " instead of %s", other);
+    if (with_effect && effect != NULL)
+        g_string_printf(clause_add(&sentence, 1), ": %s", effect);
+    if (field(deciding, "timeout.key") != NULL && strstr(list, timeout) == NULL)
+        g_string_printf(clause_add(&sentence, 2), ", and %s prolongs the outage", timeout);
+    return sentence_finish(&sentence);
+}
+
+char *shared_faults_words(struct json_object *result)
+{
+    g_autoptr(GPtrArray) faults = field_texts(result, "shared_faults");
+    if (faults->len == 0)
+        return g_strdup(field(result, "shared_faults") != NULL ? "Without faults." : "");
+    g_autofree char *names = names_words(faults, SETTINGS_MAX);
+    return g_strdup_printf("Fault%s: %s.", plural_ending(faults->len), names);
 }

@@ -55,13 +55,28 @@ static bool is_above(const struct scorecard *upper, const struct scorecard *lowe
            least > (isnan(low->value.high) ? 1.25 : 2) * fmax(most, low->worst);
 }
 
+/* Whether `better` can owe its lead in delivery or cost to the messages that it lost, which needed no more work. */
+static bool is_flattered(const struct scorecard *better, const struct scorecard *worse, enum score_id row)
+{
+    double lost = centre(better, SCORE_LOST) - centre(worse, SCORE_LOST), share = lost / centre(better, SCORE_MESSAGES);
+    double lead = fabs(centre(worse, row) - centre(better, row));
+    if (!is_above(better, worse, SCORE_LOST))
+        return false;
+    if (row == SCORE_DELIVERY_OUTAGE)
+        return lost / centre(better, SCORE_OFFERED) > lead / 2;
+    if (row == SCORE_DELIVERY_AVAILABILITY)
+        return share > lead / 2;
+    return (scales[row].topic == SCORE_END_TO_END_MEDIAN || row == SCORE_FRAMES) && share > LARGE_SHARE;
+}
+
 double score_gap(const struct scorecard *own, const struct scorecard *other, enum score_id row)
 {
     const struct scorecard *upper = score_rows[row].more_is_better ? other : own, *lower = upper == own ? other : own;
     bool share = score_rows[row].unit == MEASURE_SHARE; /* shares differ by what they lack */
     double high = share ? 1 - centre(lower, row) : centre(upper, row);
     double low = share ? 1 - centre(upper, row) : centre(lower, row);
-    if (scales[row].weight == 0 || !(low >= 0 && high > LEAST_RATIO * low) || !is_above(upper, lower, row))
+    if (scales[row].weight == 0 || !(low >= 0 && high > LEAST_RATIO * low) || !is_above(upper, lower, row) ||
+        is_flattered(other, own, row))
         return 0;
     return scales[row].weight * log((high + scales[row].trifle) / (low + scales[row].trifle));
 }
@@ -99,7 +114,11 @@ static bool is_echo(const struct scorecard *worse, const struct scorecard *bette
     if (row == SCORE_THROUGHPUT &&
         centre(worse, SCORE_LOST) - centre(better, SCORE_LOST) >
             0.5 * (1 - centre(worse, row) / centre(better, row)) * centre(worse, SCORE_MESSAGES))
-        return true;             /* its losses make up most of the difference */
+        return true; /* its losses make up most of the difference */
+    if (row == SCORE_THROUGHPUT && score_gap(worse, better, SCORE_PUBLISH_OUTAGE) > 0 &&
+        centre(better, SCORE_PUBLISH_AVAILABILITY) - centre(worse, SCORE_PUBLISH_AVAILABILITY) >
+            0.5 * (1 - centre(worse, row) / centre(better, row)))
+        return true;             /* so do its outages */
     if (row == SCORE_THROUGHPUT) /* it only had less to do, which does not come from waiting for confirms */
         return 1.25 * centre(worse, row) > centre(worse, SCORE_OFFERED) &&
                LEAST_RATIO * centre(worse, SCORE_OFFERED) < centre(better, SCORE_OFFERED) &&
@@ -126,7 +145,13 @@ static bool is_echo(const struct scorecard *worse, const struct scorecard *bette
 static struct score_finding widest_in(const struct ranking *ranking, enum score_id row, size_t first, size_t end)
 {
     struct score_finding finding = extremes_of(ranking, row);
-    const struct scorecard *best = &ranking->cards[finding.better];
+    const struct scorecard *worst = &ranking->cards[finding.worse], *best = &ranking->cards[finding.better];
+    bool flattered = is_flattered(best, worst, row);
+    for (size_t i = 0; flattered && i < ranking->count; i++)
+        if (score_gap(worst, &ranking->cards[i], row) > score_gap(worst, best, row)) {
+            finding.better = i;
+            best = &ranking->cards[i];
+        }
     for (size_t i = first; i < end; i++) {
         double gap = is_echo(&ranking->cards[i], best, row) ? 0 : score_gap(&ranking->cards[i], best, row);
         finding.worse = gap > finding.gap ? i : finding.worse;
@@ -143,7 +168,12 @@ static struct score_finding widest_untold(const struct ranking *ranking, size_t 
         if (!ranking->told[scales[row].topic] && finding.gap > widest.gap)
             widest = finding;
     }
-    return widest;
+    if (widest.row != SCORE_THROUGHPUT && widest.row != SCORE_UNFINISHED)
+        return widest;
+    /* A long outage comes before the work that it left undone. */
+    struct score_finding outage = widest_in(ranking, SCORE_DELIVERY_OUTAGE, widest.worse, widest.worse + 1);
+    bool is_long = centre(&ranking->cards[widest.worse], outage.row) >= LARGE_SECONDS;
+    return is_long && !ranking->told[outage.row] && outage.gap > LARGE_GAP ? outage : widest;
 }
 
 static void finding_add(struct ranking *ranking, struct score_finding finding)
@@ -194,6 +224,7 @@ static void drawback_add(struct ranking *ranking)
     drawback.drawback = true;
     if (!last->drawback && drawback.gap > SMALL_GAP)
         finding_add(ranking, drawback);
+    ranking->findings[0].drawback = false; /* no earlier finding favours a card */
 }
 
 /* SCORE_ROWS: there is none. */

@@ -31,8 +31,20 @@ struct score_finding score_trend(const struct scorecard *cards, size_t count, si
 
 /* ---- deciding_words.c ---- */
 
-/* "the cause is q.fsync = each: each confirm waits for the disk", or "". It omits the texts in the set `told`, and adds
- * its own. Without effects, it names only a single setting. The caller frees it. */
-char *deciding_words(struct json_object *entry, enum score_id row, bool with_effects, GHashTable *told);
+/* The words around the value of a row. */
+extern const struct score_phrase {
+    const char *before, *after;
+} score_phrases[SCORE_ROWS];
+/* What limited overloaded consumers, or NULL. The caller frees it. */
+char *backlog_reason(struct json_object *entry);
+/* "q.fsync = each", which the caller frees. NULL: the entry has no deciding settings for the row. */
+char *deciding_settings(struct json_object *entry, enum score_id row);
+/* "each confirm waits for the disk". NULL: it is not known how they act. */
+const char *deciding_effect(struct json_object *entry, enum score_id row);
+/* "For NAME, the cause is ...", of an entry with such settings. `name` can be NULL. The caller frees it. */
+char *deciding_sentence(struct json_object *entry, enum score_id row, const char *name, bool with_effect);
+#define FRAMES_DEFINITION "A frame is one transmission, such as a message, a copy, an ack or a heartbeat."
+/* "Fault: power-off leader.", or "" if the configurations differ in theirs. The caller frees it. */
+char *shared_faults_words(struct json_object *result);
 
 #endif

@@ -5,7 +5,10 @@
 
 #include "analysis/text/score_rows.h"
 
-/* A clause such as "a confirm waits for the slowest replica in sync". NULL: there is none. */
-const char *setting_effect(const char *path, const char *value, enum score_id row);
+/* What happened in the runs with the worse value. */
+enum { SEEN_FAULT = 1, SEEN_FAILOVER = 2, SEEN_DEPOSED = 4, SEEN_END = 8 };
+
+/* Why `value` is behind `better`, such as "a confirm waits for the slowest replica". NULL: no rule fits. */
+const char *setting_effect(const char *path, const char *value, const char *better, enum score_id row, unsigned seen);
 
 #endif

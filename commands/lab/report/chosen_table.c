@@ -50,15 +50,23 @@ static const char *measure_lacking(const struct results *results, GStrv paths)
     return NULL;
 }
 
+/* Keeps the conclusion, and the table of `scorecards` unless that is NULL. */
+static void blocks_drop(struct report *report, const GArray *scorecards)
+{
+    for (guint i = report->blocks->len; i-- > 0;) {
+        const struct page_block *block = report->blocks->pdata[i];
+        bool chosen = scorecards != NULL && block->kind == BLOCK_TABLE && block->table.scorecards == scorecards;
+        if (block->kind != BLOCK_ANSWER && !block_is_reason(block) && !chosen)
+            g_ptr_array_remove_index(report->blocks, i);
+    }
+}
+
 static void table_add(struct report *report, const char *directory, const struct results *results, GStrv paths)
 {
     g_autoptr(GString) caption = g_string_new("Selected measures. ");
     struct drawing drawing = {.texts = figure_texts_new(), .measures = paths, .caption = caption};
     figure_texts_read(drawing.texts, directory);
-    for (guint i = report->blocks->len; i-- > 0;)
-        if (((const struct page_block *)report->blocks->pdata[i])->kind != BLOCK_ANSWER &&
-            !block_is_reason(report->blocks->pdata[i]))
-            g_ptr_array_remove_index(report->blocks, i);
+    blocks_drop(report, NULL);
     means_caption(&drawing, results);
     table_fill(report_table(report, caption->str, ""), &drawing, results);
     report_last(report)->counts_runs = results_seeds(results) > 1;
@@ -71,6 +79,10 @@ static void table_add(struct report *report, const char *directory, const struct
 
 int report_keep_measures(struct report *report, const char *directory, const char *written)
 {
+    if (g_str_equal(written, "scorecard") && report_scorecards(report) != NULL) {
+        blocks_drop(report, report_scorecards(report));
+        return EXIT_HELD;
+    }
     int status = EXIT_USAGE;
     g_autoptr(GPtrArray) directories = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(directories, g_strdup(directory));

@@ -293,7 +293,7 @@ static const struct option_row rows[] = {
      STRING(output), .letter = 'o'},
     {"as", "FORMAT", "html, markdown, junit, latex, csv or text (default: by the name of the file, or text)",
      STRING(as), .word_at = format_name_at},
-    {"measure", "PATH,...", "write the conclusion and only one table, of these measures", STRING(measure)},
+    {"measure", "PATH,...", "write the conclusion and only one table: these measures, or 'scorecard'", STRING(measure)},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
     {"verbose", NULL, "a text also has the details, which the other formats always have", FLAG(verbose)},
 };

@@ -361,6 +361,23 @@ static void loss_json(struct json *json, const struct experiment *experiment)
     remedies_json(json, fitting | open);
 }
 
+/* A gap that the faults opened in a run, although no message fell into it. */
+static void risk_gap_json(struct json *json, const struct experiment *experiment)
+{
+    unsigned open = 0;
+    for (guint i = 0; i < experiment->results->len; i++) {
+        struct queue_run of = {experiment->scenario, experiment->results->pdata[i], 0};
+        if (result_value(of.run, "messages.lost_total") > 0)
+            return;
+        for (; of.queue < of.scenario->queue_count && of.run->measures->fault_spans->len > 0; of.queue++)
+            if (node_gaps(&of) != 0 && (open_gaps(&of) >> GAP_UNKNOWN & 1) == 0)
+                open |= node_gaps(&of);
+    }
+    open &= ~(gap_if(GAP_UNCLEAN, true) | gap_if(GAP_DROPS, true)); /* a backlog does not suffice for these */
+    if (open != 0)
+        json_string(json, "risk", loss_gaps[g_bit_nth_lsf(open, -1)].key);
+}
+
 /* Whether there are duplicates, and all are in active queues whose consumers recognise none. */
 static bool duplicates_are_copies(const struct experiment *experiment)
 {
@@ -458,8 +475,10 @@ void reasons_json(struct json *json, const struct experiment *experiment)
     failover_json(json, experiment);
     outage_json(json, "publishing", experiment, publishing_reason);
     outage_json(json, "delivery", experiment, delivery_reason);
-    if (experiment->scenario->guest == NULL) /* a real program chooses its own settings */
+    if (experiment->scenario->guest == NULL) { /* a real program chooses its own settings */
         loss_json(json, experiment);
+        risk_gap_json(json, experiment);
+    }
     if (duplicates_are_copies(experiment))
         json_string(json, "duplicates", "no-dedupe");
     else

@@ -140,8 +140,43 @@ static void the_reason_of_one_loss_does_not_explain_another(void **state)
 {
     (void)state;
 #define EXPIRES VARIANT_WITH("a", "'reasons': {'loss': 'ttl'},", EXACT("lost", 5))
+    assert_says(EXPIRES VARIANT_WITH("b", "'reasons': {'loss': 'max-length'},", EXACT("lost", 5)),
+                "TTL (a) or the full queue");
     assert_says(EXPIRES VARIANT("b", ""), "lost because");
     assert_omits(EXPIRES VARIANT("b", "") VARIANT("c", EXACT("lost", 5)), "because");
+}
+
+static void an_effect_needs_its_direction_and_its_event(void **state)
+{
+    (void)state;
+#define BY(key, value, other, members)                                                                                 \
+    VARIANT_WITH("a",                                                                                                  \
+                 members "'deciding': {'publish_outage': {'settings': [{'key': '" key "', 'value': '" value            \
+                         "', 'other': '" other "'}]}},",                                                               \
+                 OUTAGE(10))                                                                                           \
+    VARIANT("b", "")
+    assert_says(BY("cluster.boot-time", "2s", "500ms", ""), "a restarted node");
+    assert_omits(BY("cluster.boot-time", "500ms", "2s", ""), "a restarted node");
+    assert_says(BY("queues.q.replication", "passive", "active", "'reasons': {'failover': {}},"), "leader");
+    assert_omits(BY("queues.q.replication", "passive", "active", ""), "leader");
+}
+
+static void a_loss_earns_no_credit(void **state)
+{
+    (void)state;
+#define QUICK(row) VARIANT("a", EXACT("lost", 100) EXACT(row, 1)) VARIANT("b", EXACT(row, 9))
+    assert_omits(QUICK("end_to_end_median"), "end to end");
+    assert_says(QUICK("end_to_end_median") VARIANT("c", EXACT("end_to_end_median", 2)), "against 2.0 s with c.");
+    assert_says(QUICK("publish_outage"), "with b, publishing had an outage of 9.0 s.");
+    assert_says(QUICK("confirm_median"), "with a, which lost messages.");
+}
+
+static void an_outage_comes_before_the_throughput_that_it_cost(void **state)
+{
+    (void)state;
+    g_auto(GStrv) sentences = conclusion_of(VARIANT("a", EXACT("delivery_outage", 13) EXACT("throughput", 10))
+                                                VARIANT("b", EXACT("delivery_outage", 3) EXACT("throughput", 30)));
+    assert_non_null(strstr(sentences[0], "outage"));
 }
 
 static void a_lower_bound_can_lose_but_not_win(void **state)
@@ -152,7 +187,7 @@ static void a_lower_bound_can_lose_but_not_win(void **state)
     assert_says(VARIANT("a", CUT("publish_outage", 2)) VARIANT("b", OUTAGE(10)), ALIKE);
 }
 
-static void four_findings_fit_into_three_sentences(void **state)
+static void a_fourth_finding_is_left_to_the_table(void **state)
 {
     (void)state;
 #define FOUR(lost, copies, seconds) EXACT("lost", lost) EXACT("duplicated", copies) CONFIRM(seconds) OUTAGE(10)
@@ -160,7 +195,7 @@ static void four_findings_fit_into_three_sentences(void **state)
     assert_int_equal(g_strv_length(sentences), 3);
     assert_non_null(strstr(sentences[1], "duplicated"));
     assert_non_null(strstr(sentences[2], "But with b, the median confirm"));
-    assert_non_null(strstr(sentences[2], "outage"));
+    assert_null(strstr(sentences[2], "outage"));
 }
 
 static void the_verdict_names_the_variants_that_decide_it(void **state)
@@ -181,7 +216,7 @@ static void a_sweep_names_only_the_settings_that_matter(void **state)
 #define LINE(x) POINT("a", x, 1, CONFIRM(10)) POINT("a", x, 2, CONFIRM(50))
 #define DOWN(x) POINT("a", x, 1, OUTAGE(10))
     assert_says(LINE(1) LINE(2), "With y = 2, the median confirm took 50 s, against 10 s with y = 1.");
-    assert_says(LINE(1) LINE(2), "Changing x makes no clear difference; changing y from 1 to 2 takes");
+    assert_says(LINE(1) LINE(2), "Changing x makes no clear difference. Changing y from 1 to 2 takes");
     assert_says(POINT("a", 1, 1, "") DOWN(2) DOWN(3) DOWN(4) DOWN(5), "With x = 2 to 5, publishing");
 }
 
@@ -223,8 +258,11 @@ int main(void)
         cmocka_unit_test(a_large_shared_harm_is_named_unless_a_stall_ordered_it),
         cmocka_unit_test(a_cause_is_told_only_of_the_variant_that_showed_it),
         cmocka_unit_test(the_reason_of_one_loss_does_not_explain_another),
+        cmocka_unit_test(an_effect_needs_its_direction_and_its_event),
+        cmocka_unit_test(a_loss_earns_no_credit),
+        cmocka_unit_test(an_outage_comes_before_the_throughput_that_it_cost),
         cmocka_unit_test(a_lower_bound_can_lose_but_not_win),
-        cmocka_unit_test(four_findings_fit_into_three_sentences),
+        cmocka_unit_test(a_fourth_finding_is_left_to_the_table),
         cmocka_unit_test(the_verdict_names_the_variants_that_decide_it),
         cmocka_unit_test(a_sweep_names_only_the_settings_that_matter),
         cmocka_unit_test(a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count),
