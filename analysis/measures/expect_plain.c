@@ -187,27 +187,39 @@ static double amount_left(const struct question *question, const char *const *ha
 
 /* ---- lost ---- */
 
+static const char *const fault_losses[] = {"lost_after_delivery", "undelivered", "dead_letters_lost", NULL};
+static const char *const rule_losses[] = {"expired",
+                                          "discarded",
+                                          "messages.lost_by_rule",
+                                          "messages.exhausted",
+                                          "messages.removed.ttl",
+                                          "messages.removed.max_length",
+                                          "messages.removed.purged",
+                                          "messages.removed.cycle",
+                                          NULL};
+
+bool expectation_leaves_losses(const struct scenario *scenario, const struct scenario_expectation *expectation)
+{
+    const struct question question = {scenario, expectation, NULL};
+    bool leaves = false;
+    for (const char *const *harm = fault_losses; *harm != NULL; harm++)
+        leaves |= is_left(&question, *harm, "");
+    for (const char *const *harm = rule_losses; *harm != NULL; harm++)
+        leaves |= is_left(&question, *harm, "");
+    return leaves && is_about(expectation, "messages.lost");
+}
+
 /* `narrow` includes what logs have lost. Of that, the row lacks the records that were processed. */
 static struct measure lost_read(const struct question *question, struct measure narrow, GString *words)
 {
-    static const char *const faults[] = {"lost_after_delivery", "undelivered", "dead_letters_lost", NULL};
-    static const char *const rules[] = {"expired",
-                                        "discarded",
-                                        "messages.lost_by_rule",
-                                        "messages.exhausted",
-                                        "messages.removed.ttl",
-                                        "messages.removed.max_length",
-                                        "messages.removed.purged",
-                                        "messages.removed.cycle",
-                                        NULL};
     struct measure row = measure_beside(question, "messages.lost_total");
     if (isnan(row.value) || isnan(narrow.value))
         return narrow;
     double total = row.value, confirmed = value_beside(question, "messages.lost");
     double erased = fmin(narrow.value - confirmed, amount_of(question, "messages.erased"));
     if (total > confirmed)
-        row.value -= amount_left(question, faults) +
-                     fmin(amount_left(question, rules), value_beside(question, "messages.lost_by_rule"));
+        row.value -= amount_left(question, fault_losses) +
+                     fmin(amount_left(question, rule_losses), value_beside(question, "messages.lost_by_rule"));
     row.value = fmax(row.value + erased, narrow.value);
     g_string_truncate(words, 0);
     if (erased > 0)

@@ -15,6 +15,8 @@ struct measure expectation_term(const struct scenario *scenario, const struct sc
                                 const struct measures *run, const char *path, const char **ret_words);
 /* Whether it is a least `availability` below 100 %. */
 bool expectation_permits_downtime(const struct scenario_expectation *expectation);
+/* Whether it is `lost`, and another expectation permits a kind of loss, which it then does not count. */
+bool expectation_leaves_losses(const struct scenario *scenario, const struct scenario_expectation *expectation);
 /* Where measures_witness() has an example of the failure. The caller frees it. */
 char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                const struct measures *run);

@@ -23,9 +23,8 @@ static char *expectation_got(struct json_object *expectation)
 
 const char *property_meaning(const char *name)
 {
-    for (enum property property = 0; property < PROPERTY_COUNT; property++)
-        if (g_str_equal(property_name(property), name))
-            return property_description(property);
+    if (properties_any(properties_named(name)))
+        return property_description(properties_first(properties_named(name)));
     return "";
 }
 

@@ -64,8 +64,10 @@ static void found_add(const struct subject *subject, struct json_object *trace)
     if (!violation)
         why = unpromised ? ", which this configuration does not promise"
                          : " where this configuration does not promise it";
+    else if (field_is(trace, "expected", "true"))
+        why = ", although the scenario expects it";
     else if (unpromised)
-        why = field_is(trace, "expected", "true") ? ", although the scenario expects it" : " without any fault";
+        why = " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));
     if (harm.severity != SEVERITY_NONE)
         report_harm(subject->report, harm.severity, "%s%s.", harm.sentence, fault_words(trace));
@@ -94,6 +96,9 @@ char *actions_words(const char *text)
         {"\\bbreak (\\S+ - \\S+) keep ([0-9]+) ([0-9]+)", "disconnect \\1, \\2 and \\3 in flight"},
         {"\\b(timer \\S+) topics\\b", "\\1 group or retention"},
         {"\\b(timer \\S+) rules\\b", "\\1 TTL, dead letter or lost node"},
+        {"^(stall|resume) (\\S+) -> \\S+?(,|$)", "\\2 \\1s\\3"},
+        {"^repeat 1$", "the last action, for ever"},
+        {"^repeat ([0-9]+)$", "the last \\1 actions, for ever"},
     };
     char *words = g_utf8_make_valid(text, -1);
     for (size_t i = 0; i < G_N_ELEMENTS(rules); i++) {
@@ -328,14 +333,54 @@ static void outcome_add(const struct subject *subject, const char *outcome)
 
 /* ---- the conclusion ---- */
 
+static void count_append(GString *text, double count, const char *noun)
+{
+    if (isnan(count))
+        g_string_append_printf(text, "any number of %ss", noun);
+    else
+        g_string_append_printf(text, "%.0f %s%s", count, noun, plural_ending(count));
+}
+
+/* The most faults in a schedule of a complete search; NAN: any number. */
+static double faults_allowed(struct json_object *result)
+{
+    double sum = field(result, "fault_kinds") != NULL ? 0 : NAN;
+    for (guint i = 0; i < field_count(result, "fault_kinds"); i++) {
+        g_autofree char *key = g_strconcat("bounds.", field_text(field_item(result, "fault_kinds", i), ""), "s", NULL);
+        sum += field_number(result, g_strdelimit(key, "-", '_'));
+    }
+    return fmin(sum, field_number(result, "bounds.faults"));
+}
+
+/* "with 2 messages and 1 fault, in any order": the whole search, or else its last finished round. */
+static char *scope_words(struct json_object *result)
+{
+    bool complete = field_is(result, "complete", "true");
+    struct json_object *round = field_item(result, "covered", MAX(field_count(result, "covered"), 1) - 1);
+    double reorderings = field_number(round, "reorderings");
+    GString *text = g_string_new("with ");
+    count_append(text, field_number(result, "bounds.messages"), "message");
+    g_string_append(text, " and ");
+    count_append(text, complete ? faults_allowed(result) : field_number(round, "faults"), "fault");
+    if (complete || (isnan(reorderings) && field_is(round, "reduced", "false")))
+        g_string_append(text, ", in any order");
+    else if (isnan(reorderings))
+        g_string_append(text, ", in any order until the last fault");
+    else if (reorderings == 0)
+        g_string_append(text, ", in the usual order");
+    else
+        g_string_append_printf(text, ", and %.0f action%s out of order", reorderings, plural_ending(reorderings));
+    return g_string_free(text, FALSE);
+}
+
 /* found_add() has given the reason of a failure. `last` is the last trace, or NULL. */
 static void conclusion_add(const struct subject *subject, struct json_object *last)
 {
     struct report *report = subject->report;
     enum outcome_kind outcome = result_outcome(subject->result);
     bool complete = field_is(subject->result, "complete", "true");
-    const char *covered = complete ? "no promise breaks in any schedule within the bounds"
-                                   : "no promise breaks in the covered schedules; others are not ruled out";
+    g_autofree char *scope = scope_words(subject->result);
+    g_autofree char *covered = g_strconcat("no promise breaks ", scope, NULL);
     if (trace_is_bug(last))
         report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
     else if (outcome == OUTCOME_HELD)
@@ -362,18 +407,16 @@ static void left_out_add(const struct subject *subject)
     if (faults != NULL)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "In place of %s, the check tries the kinds of faults in its bounds, at any moment. "
-                        "It kills no client, and each node that fails counts as one fault.",
+                        "Each node that fails counts as one fault.",
                         faults)
             ->detail = failed;
     if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
-        report_add(
-            subject->report, BLOCK_ANSWER,
-            "Not tested: %s. Of the expectations, a check tests only that no message is lost before its delivery.",
-            expectations)
+        report_add(subject->report, BLOCK_ANSWER, "Not tested: %s. A check has no clock and counts nothing.",
+                   expectations)
             ->detail = failed;
     for (guint i = 0; i < field_count(subject->result, "expectations_left_out"); i++)
         report_case(subject->report, decides ? OUTCOME_UNTESTED : OUTCOME_SKIPPED,
-                    "untested, because a check tests only losses before a delivery", "expect %s",
+                    "untested, because a check has no clock and counts nothing", "expect %s",
                     field_text(field_item(subject->result, "expectations_left_out", i), ""));
 }
 

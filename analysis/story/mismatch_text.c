@@ -182,6 +182,12 @@ static const struct {
     ROW(NOT_RESET, "%A goes to the end of %Q, because its new group has no commit", "it read offset %n0 without that"),
     ROW(BATCH_CHANGED, "%A repeats its batches unchanged", "it added %M to an earlier batch"),
     ROW(LINK_IDLE, "%A fetches %Q from %a0 at least every %d1", "a cut of %d2 held up no packet between them"),
+    ROW(FATE_LOST, "%M is processed, or stays in a queue", "it is gone, and no consumer has finished it"),
+    ROW(FATE_LOST_BY_RULE, "%M is processed, or stays in a queue", "a TTL or a limit has removed it"),
+    ROW(FATE_VANISHED, "the confirmed message %M is delivered, or stays in a queue", "no consumer will get it"),
+    ROW(FATE_DROPPED, "no consumer rejects %M for good", "it has left its last queue after a rejection"),
+    ROW(FATE_DUPLICATED, "each message of %Q is processed once", "%A processed one again"),
+    ROW(FATE_FAILED, "%M is confirmed", "it was rejected, given up or never answered"),
 #undef ROW
 };
 

@@ -201,7 +201,7 @@ static void tell_breaches(struct story *story, const struct observation *seen, s
                           uint32_t breaches, const struct message *subject, struct mismatch loss)
 {
     struct property_set told =
-        story->shape->purpose == SHAPE_CHECK ? story->shape->scenario->check.properties : PROPERTIES_ALL;
+        story->shape->purpose == SHAPE_CHECK ? shape_checked_properties(story->shape) : PROPERTIES_ALL;
     for (struct property_set left = properties_and(broken, told); properties_any(left);) {
         enum property property = properties_take(&left);
         bool anywhere = seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET;

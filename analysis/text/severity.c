@@ -143,6 +143,12 @@ struct property_harm property_harm(const char *property)
         struct property_harm harm;
     } rows[] = {
         {"durability", {SEVERITY_LOST, "A confirmed message can be lost"}},
+        {"none-lost", {SEVERITY_LOST, "A message can be lost"}},
+        {"none-lost-by-rule", {SEVERITY_LOST, "A TTL or a limit can remove a message"}},
+        {"none-vanished", {SEVERITY_LOST, "A confirmed message can be lost"}},
+        {"none-dropped", {SEVERITY_REJECTED, "A consumer can reject a message for good"}},
+        {"none-duplicated", {SEVERITY_DUPLICATED, "A message can be processed twice"}},
+        {"none-failed", {SEVERITY_REJECTED, "A publish can fail"}},
         {"dead-letter", {SEVERITY_LOST, "A dead letter can miss its queue"}},
         {"delivered", {SEVERITY_UNFINISHED, "A confirmed message can remain undelivered"}},
         {"answered", {SEVERITY_REJECTED, "A publish can remain unanswered"}},

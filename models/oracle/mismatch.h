@@ -155,6 +155,13 @@ enum mismatch_kind {
     MISMATCH_SOCKET_WAIT,     /* time-out, 1: it has left, time */
     MISMATCH_NOT_RESET,       /* offset */
     MISMATCH_BATCH_CHANGED,
+    /* fates, in the order of their properties: number of messages */
+    MISMATCH_FATE_LOST,
+    MISMATCH_FATE_LOST_BY_RULE,
+    MISMATCH_FATE_VANISHED,
+    MISMATCH_FATE_DROPPED,
+    MISMATCH_FATE_DUPLICATED,
+    MISMATCH_FATE_FAILED,
     MISMATCH_KINDS,
 };
 

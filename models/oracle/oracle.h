@@ -46,7 +46,7 @@ struct oracle_config {
     uint8_t controllers; /* see struct broker_config */
     uint8_t topics;      /* 1 + the most groups of a topic: the host calls oracle_step_topics(); 0: there is no topic */
     uint8_t timing;      /* enum timing_subject. Unless it is 0, the host also calls oracle_step_timing() */
-    uint8_t reserved;
+    uint8_t fates;       /* a fate_bit() for each one that is watched: the host also calls oracle_step_fates() */
     uint32_t spare; /* pairs of a queue and a producer whose dead letters enter it, or of a queue and the guest */
     uint32_t followed_sequence;
 };
@@ -86,7 +86,10 @@ struct oracle_queue {
     uint8_t forwards : 1; /* a follower keeps its clients, even while it reaches no leader */
     uint8_t rejects : 1;  /* publishes are rejected while no node serves the queue */
     uint8_t guest_uses;   /* bits of enum guest_use, from which shape_promise() derives the promises */
-    uint8_t reserved2[3];
+    /* only with config.fates */
+    uint8_t fates;             /* a fate_bit() for each fate that is watched in its messages */
+    uint8_t rejects_processed; /* a consumer can reject a message that it has processed */
+    uint8_t outlasts_run;      /* no run is long enough for one of its messages to expire */
 };
 
 /* The kind of a client. A guest stands for all real programs, which publish to any queue and consume from any. Its host
@@ -187,6 +190,9 @@ enum check_subject {
     CHECKED_SEND_PERIOD,  /* between its heartbeats */
     CHECKED_CHECK_PERIOD, /* between its checks */
 };
+
+/* The `tag` of an OBSERVE_QUIET in a state to which the world returns for ever. Consumers may be at work. */
+enum { QUIET_ON_CYCLE = 1 };
 
 struct oracle; /* begins with a struct arena */
 

@@ -3,6 +3,7 @@
  * in use. Sequence numbers identify messages and stay as they are. */
 #include <string.h>
 
+#include "models/oracle/fates.h"
 #include "models/oracle/timing.h"
 #include "models/oracle/topics.h"
 
@@ -233,6 +234,11 @@ void oracle_canonical(const struct oracle *oracle, const struct anchor *anchors,
     if (oracle->config.rules) { /* without the shadow queues, for the same reason */
         rules_state(ret_oracle)->alarmed = rules_state(oracle)->alarmed;
         copy_map(oracle, &rules_state(oracle)->views, 0, ret_oracle, &rules_state(ret_oracle)->views);
+    }
+    if (oracle->config.fates != 0) {
+        copy_map(oracle, &oracle_fates(oracle)->open, 0, ret_oracle, &oracle_fates(ret_oracle)->open);
+        copy_map(oracle, &oracle_fates(oracle)->processed.runs, 0, ret_oracle,
+                 &oracle_fates(ret_oracle)->processed.runs);
     }
     if (oracle->config.topics != 0)
         memcpy(topic_view(ret_oracle, 0), topic_view(oracle, 0), topics_bytes(&oracle->config));

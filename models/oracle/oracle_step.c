@@ -1,6 +1,7 @@
 /* One step of the judge: it passes the observation to the properties that it concerns. */
 #include <string.h>
 
+#include "models/oracle/fates.h"
 #include "models/oracle/shadow_queue.h"
 #include "models/oracle/timing.h"
 #include "models/oracle/topics.h"
@@ -26,6 +27,8 @@ uint64_t oracle_block_bytes(const struct oracle_config *config, uint64_t message
         message += config->nodes * 4 * sizeof(struct log_event);
     if (config->rules) /* an item and a timed delivery in their maps, and gaps in `sent` */
         message += config->shadows * config->nodes * (sizeof(struct item) + 8 * UNIT_BYTES) + 8 * UNIT_BYTES;
+    if (config->fates) /* an entry in each map of struct fates, and room for that struct */
+        message += 4 * UNIT_BYTES + sizeof(struct fates);
     if (config->shadows && config->spare != 0)
         messages_max += CIRCLING_MESSAGES;
     uint64_t subscribers = config->shadows * clients * config->nodes * 16 * UNIT_BYTES;
@@ -80,6 +83,8 @@ void oracle_lay_out(struct oracle *oracle, const struct oracle_config *config, u
     oracle->config = *config;
     oracle->clients = (uint16_t)clients;
     oracle->views = clients + config->further;
+    if (config->fates != 0)
+        arena_reserve(&oracle->arena, units_of(sizeof(struct fates)));
     oracle->node_table = arena_reserve(&oracle->arena, units_of(config->nodes * sizeof(struct node_view)));
     oracle->queue_table =
         config->queues == 0 ? 0 : arena_reserve(&oracle->arena, units_of(config->queues * sizeof(struct queue_state)));

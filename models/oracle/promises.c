@@ -5,7 +5,7 @@
 
 static const struct {
     const char *name, *description;
-} properties[PROPERTY_COUNT] = {
+} properties[PROPERTY_FATES_END] = {
     [PROPERTY_DURABILITY] = {"durability",
                              "a confirmed message is settled by a consumer, or held by a node that can deliver it"},
     [PROPERTY_NO_PHANTOM] = {"no-phantom", "every delivered message was published to that queue, with the same bytes"},
@@ -65,6 +65,12 @@ static const struct {
                                          "a time-out while most controllers work"},
     [PROPERTY_SOCKET_TIMEOUT] = {"socket-timeout", "a producer without confirms leaves a full socket after its "
                                                    "time-out, and not before"},
+    [PROPERTY_NONE_LOST] = {"none-lost", "each accepted message is processed, rejected by a consumer, or in a queue"},
+    [PROPERTY_NONE_LOST_BY_RULE] = {"none-lost-by-rule", "no TTL or limit removes an unprocessed message for good"},
+    [PROPERTY_NONE_VANISHED] = {"none-vanished", "each confirmed message is delivered, removed by a rule, or kept"},
+    [PROPERTY_NONE_DROPPED] = {"none-dropped", "no consumer rejects a message for good"},
+    [PROPERTY_NONE_DUPLICATED] = {"none-duplicated", "no message is processed more than once"},
+    [PROPERTY_NONE_FAILED] = {"none-failed", "each publish is confirmed"},
 };
 
 const char *property_name(enum property property)
@@ -84,8 +90,8 @@ struct property_set property_covers(enum property property)
 
 struct property_set properties_named(const char *name)
 {
-    for (enum property property = 0; name != NULL && property < PROPERTY_COUNT; property++)
-        if (strcmp(name, properties[property].name) == 0)
+    for (enum property property = 0; name != NULL && property < PROPERTY_FATES_END; property++)
+        if (property != PROPERTY_COUNT && strcmp(name, properties[property].name) == 0)
             return property_covers(property);
     return PROPERTIES_NONE;
 }

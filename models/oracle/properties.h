@@ -58,12 +58,28 @@ enum property {
     PROPERTY_HAND_OVER,
     PROPERTY_SOCKET_TIMEOUT,
     PROPERTY_COUNT,
+    /* No message meets this fate (fates.h). No queue promises that, and only a check judges it, for an expectation */
+    PROPERTY_NONE_LOST,
+    PROPERTY_NONE_LOST_BY_RULE,
+    PROPERTY_NONE_VANISHED,
+    PROPERTY_NONE_DROPPED,
+    PROPERTY_NONE_DUPLICATED,
+    PROPERTY_NONE_FAILED,
+    PROPERTY_FATES_END,
 };
 
 const char *property_name(enum property property);        /* "durability" */
 const char *property_description(enum property property); /* one line, for `crashq list properties` */
 
-#define PROPERTY_WORDS BITS_WORDS(PROPERTY_COUNT)
+#define FATES (PROPERTY_FATES_END - PROPERTY_NONE_LOST)
+
+static inline uint8_t fate_bit(enum property fate)
+{
+    return (uint8_t)(1u << (fate - PROPERTY_NONE_LOST));
+}
+
+#define PROPERTY_WORDS BITS_WORDS(PROPERTY_FATES_END)
+#define PROPERTY_BITS (64 * PROPERTY_WORDS) /* those behind the fates are free for the host */
 
 struct property_set {
     uint64_t words[PROPERTY_WORDS];
@@ -174,7 +190,7 @@ static inline struct property_set properties_before(unsigned end)
 }
 
 /* An index for tables: bit k says whether the set has the property 8 * octet + k. */
-#define PROPERTY_OCTETS ((PROPERTY_COUNT + 7) / 8)
+#define PROPERTY_OCTETS (PROPERTY_BITS / 8)
 static inline uint8_t properties_octet(struct property_set set, unsigned octet)
 {
     return (uint8_t)(set.words[octet / 8] >> octet % 8 * 8);
@@ -186,6 +202,7 @@ static inline uint8_t properties_octet(struct property_set set, unsigned octet)
 #define PROPERTIES_OF_LIVENESS PROPERTIES_BETWEEN(PROPERTY_DELIVERED, PROPERTY_REDUNDANCY_RETURNS)
 #define PROPERTIES_OF_RULES PROPERTIES_BETWEEN(PROPERTY_TTL, PROPERTY_ALARM)
 #define PROPERTIES_OF_TIMING PROPERTIES_BETWEEN(PROPERTY_LAG_TIMEOUT, PROPERTY_SOCKET_TIMEOUT)
+#define PROPERTIES_OF_FATES PROPERTIES_BETWEEN(PROPERTY_NONE_LOST, PROPERTY_NONE_FAILED)
 /* In a topic, these need a history of the partition and of its groups that no fault cuts short. */
 #define PROPERTIES_OF_OFFSETS PROPERTIES(PROPERTY_REDELIVERY_CAUSE, PROPERTY_SINGLE_ACTIVE_CONSUMER, PROPERTY_FIFO)
 

@@ -38,7 +38,8 @@ struct check_options {
     /* Compare the canonical forms whenever two fingerprints are equal, and count collisions. */
     bool exact;
     uint8_t fingerprint_bits; /* 0: all 128. Tests set fewer to provoke collisions */
-    /* Properties that count as promised, even if the configuration does not promise them. */
+    /* Properties that count as promised, even if the configuration does not promise them. Those of liveness are
+     * also judged on cycles. */
     struct property_set expected;
     /* The same, but only in schedules without faults. Most promises allow for faults, so a bug that needs none could
      * otherwise pass for a consequence of faults. */
@@ -64,7 +65,7 @@ enum check_verdict {
     CHECK_TRUNCATED, /* a limit was reached; no promised property is broken in the rounds that were covered */
 };
 
-#define CHECK_TRACES_MAX (PROPERTY_COUNT + 1)
+#define CHECK_TRACES_MAX PROPERTY_FATES_END
 
 struct check_result {
     enum check_verdict verdict;
@@ -80,7 +81,7 @@ struct check_result {
     uint64_t bytes;          /* memory in use at the end of the largest search */
     /* The probability that two states had equal fingerprints, so that one was not explored: n^2 / 2^129. */
     double omission_probability;
-    uint64_t exercised[PROPERTY_COUNT]; /* transitions that tested the property */
+    uint64_t exercised[PROPERTY_BITS]; /* transitions that tested the property, or reached the goal */
     struct property_set found;          /* the checked properties that were broken in some state */
     struct property_set broken_at_start; /* promised ones in the first state. No trace leads to that state */
     struct check_round *rounds;         /* owned; in the order in which they were covered */

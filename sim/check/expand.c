@@ -427,6 +427,22 @@ static bool state_is_quiet(const struct expansion *expansion)
     return true;
 }
 
+enum pace worker_pace(struct worker *worker, const uint32_t *tuple)
+{
+    struct expansion expansion;
+    expansion_begin(&expansion, worker, tuple, worker->active);
+    const struct offer *usual = find_usual(&expansion, (struct usual_search){0});
+    if (usual != NULL && usual->order != ORDER_TIMER)
+        return PACE_BUSY;
+    for (uint32_t node = 0; node < worker->explorer->shape->node_count; node++) {
+        const struct offers *content = part_content(&expansion, node);
+        for (uint32_t i = 0; i < content->faults; i++)
+            if (content->list[i].progress && !offer_is_allowed(worker->explorer, tuple, &content->list[i]))
+                return PACE_BOUNDED;
+    }
+    return PACE_IDLE;
+}
+
 /* ---- the transitions of one cost ---- */
 
 /* The transitions that one pass over a state computes. */

@@ -76,7 +76,7 @@ static double omission_probability(uint64_t states, unsigned bits)
 
 static void explorer_sum_exercised(const struct explorer *explorer, struct check_result *result)
 {
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
+    for (uint32_t property = 0; property < PROPERTY_BITS; property++)
         for (uint32_t octet = 0; octet <= UINT8_MAX; octet++)
             if ((octet & properties_octet(PROPERTIES(property), property / 8)) != 0)
                 result->exercised[property] += explorer->exercised_by_octet[property / 8][octet];
@@ -109,8 +109,11 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     memory_limit(memory, options->memory_max_bytes);
     explorer->shape = shape;
     explorer->options = options;
-    explorer->checked = shape->scenario->check.properties;
+    explorer->checked = shape_checked_properties(shape);
     explorer->expected = options->expected;
+    explorer->on_cycles = properties_and(options->expected, PROPERTIES_OF_LIVENESS);
+    if (properties_any(explorer->on_cycles))
+        visited_init(&explorer->paying, memory, 128, false);
     catalogue_init(&explorer->catalogue, shape, memory);
     contents_init(&explorer->contents, &explorer->catalogue);
     memo_init(&explorer->memo, &explorer->contents, options->memo_off);
@@ -145,6 +148,8 @@ static void explorer_close(struct explorer *explorer)
     for (uint32_t i = 0; i < explorer->worker_count; i++)
         worker_close(&explorer->workers[i]);
     host_release(explorer->workers, explorer->worker_count * sizeof *explorer->workers);
+    if (properties_any(explorer->on_cycles))
+        visited_clear(&explorer->paying);
     memo_clear(&explorer->memo);
     contents_clear(&explorer->contents);
     catalogue_clear(&explorer->catalogue);

@@ -48,6 +48,8 @@ struct trace_end {
     struct property_set breached;
     struct property_set stopping; /* those of them that end the search */
     const struct host_failure *failure;
+    const uint32_t *cycle; /* actions before the transition, which lead from `state` back to it */
+    uint32_t cycle_length;
 };
 
 struct candidate {
@@ -101,6 +103,8 @@ struct explorer {
     struct memo memo;
     struct property_set checked, expected;
     struct check_result *result;
+    struct property_set on_cycles; /* see cycles.c */
+    struct visited paying;
 
     /* the current search */
     struct search_rules rules;
@@ -158,6 +162,7 @@ struct wave_work {
 /* wave.c */
 void wave_open(struct wave_work *work, struct explorer *explorer);
 void wave_close(struct wave_work *work);
+void chunk_clear(struct chunk *chunk);
 /* Computes the next wave from the sources. */
 void wave_run(struct wave_work *work);
 /* Lets all threads, or only the calling one, walk or compute chunks until nothing is left. */
@@ -175,6 +180,12 @@ bool search_run(struct wave_work *work, const struct search_rules *rules);
 /* The most faults that a schedule can contain; CHECK_UNLIMITED: any number. */
 uint32_t faults_most(const struct world_shape *shape);
 
+/* Adds the trace to this end to the result. */
+void explorer_report(struct explorer *explorer, const struct trace_end *end);
+
+/* cycles.c: ends the search if one of these states lies on a cycle that breaks a property of `on_cycles`. */
+void cycles_find(struct wave_work *work, struct wave wave);
+
 /* walk.c: whether no fault can follow. */
 bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);
 
@@ -184,6 +195,12 @@ bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);
  * are those of the states; NULL in a walk. */
 void worker_expand_tuples(struct worker *worker, const uint32_t *const *tuples, const uint32_t *numbers, uint32_t count,
                           uint32_t cost);
+enum pace {
+    PACE_BUSY,
+    PACE_IDLE,    /* only timers are pending */
+    PACE_BOUNDED, /* ... and a bound of the check forbids one of a node that would make progress */
+};
+enum pace worker_pace(struct worker *worker, const uint32_t *tuple);
 /* Makes the next state of the start: the usual one, as long as no client publishes. False: the start is over. */
 bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, uint32_t *ret_tuple,
                    struct state_link *ret_link);

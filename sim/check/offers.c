@@ -59,7 +59,9 @@ static struct offer offer_of(struct catalogue *catalogue, const struct action *a
     };
     CHECK(offer.order <= ORDER_FAULT);
     if (action->kind == ACTION_TIMER && shape_timer_is_timeout(shape, action->actor, action->argument))
-        offer.timeout = 1 + action->early;
+        offer.timeout = offer.order == ORDER_ANY_TIME ? 0 : 1 + action->early;
+    if (action->kind == ACTION_STALL || action->kind == ACTION_RESUME)
+        offer.timeout = 1;
     uint32_t node = action_node(shape, action);
     if (node != UINT32_MAX) {
         bool down = action->kind == ACTION_REFUSE || action->kind == ACTION_CORRUPT;

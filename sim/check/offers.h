@@ -10,7 +10,7 @@ struct offer {
     uint32_t action;  /* number in the catalogue */
     uint8_t order;    /* enum action_order */
     uint8_t progress; /* action_is_progress() */
-    uint8_t timeout;  /* 1: a timeout that expires when only timers are pending; 2: one that expires earlier */
+    uint8_t timeout;  /* 1: it waits until only timers are pending, as a timeout does; 2: an early timeout */
     uint8_t needs;    /* enum offer_needs */
     uint16_t budgets; /* action_budgets() */
     uint16_t node;    /* action_node(); only if `needs` is set */

@@ -60,18 +60,22 @@ static uint32_t level_depth_max(const struct explorer *explorer, uint32_t level)
     return depth;
 }
 
+void explorer_report(struct explorer *explorer, const struct trace_end *end)
+{
+    struct check_result *result = explorer->result;
+    struct check_trace *trace = &result->traces[result->trace_count++];
+    CHECK(result->trace_count <= CHECK_TRACES_MAX);
+    trace_rebuild(explorer, end, trace);
+    explorer->walks.paused = false;
+    if (explorer->options->found != NULL)
+        explorer->options->found(explorer->options->context, trace);
+}
+
 /* Makes the traces that the last wave found. */
 static void ends_report(struct explorer *explorer)
 {
-    struct check_result *result = explorer->result;
-    for (uint32_t i = 0; i < explorer->end_count; i++) {
-        struct check_trace *trace = &result->traces[result->trace_count++];
-        CHECK(result->trace_count <= CHECK_TRACES_MAX);
-        trace_rebuild(explorer, &explorer->ends[i], trace);
-        explorer->walks.paused = false;
-        if (explorer->options->found != NULL)
-            explorer->options->found(explorer->options->context, trace);
-    }
+    for (uint32_t i = 0; i < explorer->end_count; i++)
+        explorer_report(explorer, &explorer->ends[i]);
     explorer->end_count = 0;
 }
 
@@ -94,6 +98,8 @@ static void level_run(struct wave_work *work, uint32_t level)
         if (work->states > 0)
             wave_run(work);
         ends_report(explorer);
+        if (properties_any(explorer->on_cycles))
+            cycles_find(work, states_wave(states, level, depth));
         if (level >= reach && !explorer->options->exact)
             states_forget(states, level - reach, depth - 1);
         if (level == explorer->rules.cost_max && !explorer->options->exact) /* no later level needs them */

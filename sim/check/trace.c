@@ -11,7 +11,7 @@
 
 static uint32_t trace_length(const struct states *states, const struct trace_end *end)
 {
-    uint32_t length = end->action != 0;
+    uint32_t length = end->cycle_length + (end->action != 0);
     for (uint32_t state = end->state; states_link(states, state)->parent != UINT32_MAX;
          state = states_link(states, state)->parent)
         length++;
@@ -24,6 +24,8 @@ static void trace_fill(const struct explorer *explorer, const struct trace_end *
     uint32_t at = trace->length;
     if (end->action != 0)
         trace->actions[--at] = catalogue_at(&explorer->catalogue, end->action)->action;
+    for (uint32_t i = end->cycle_length; i-- > 0;)
+        trace->actions[--at] = catalogue_at(&explorer->catalogue, end->cycle[i])->action;
     for (uint32_t state = end->state; at > 0; state = states_link(&explorer->states, state)->parent)
         trace->actions[--at] =
             catalogue_at(&explorer->catalogue, states_link(&explorer->states, state)->action)->action;

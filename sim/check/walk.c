@@ -169,7 +169,8 @@ static bool walks_are_wanted(const struct explorer *explorer)
 {
     const struct check_options *options = explorer->options;
     return explorer->rules.cost_max == 0 && explorer->rules.in_order && explorer->shape->pair_count > 0 &&
-           !options->walks_off && !options->exact && options->fingerprint_bits == 0;
+           !options->walks_off && !options->exact && options->fingerprint_bits == 0 &&
+           !properties_any(explorer->on_cycles);
 }
 
 bool walks_run(struct wave_work *work)

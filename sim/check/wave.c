@@ -305,7 +305,7 @@ void wave_close(struct wave_work *work)
     memory_free(memory, work->ready, work->chunk_room * sizeof *work->ready);
 }
 
-static void chunk_clear(struct chunk *chunk)
+void chunk_clear(struct chunk *chunk)
 {
     chunk->candidate_count = chunk->looked_up = chunk->tested_count = chunk->end_count = 0;
     chunk->transitions = chunk->bounds_hit = 0;

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/scenario/check_treatment.h"
+
 /* A kind of mapping in a scenario. */
 enum key_place {
     IN_SCENARIO,
@@ -98,6 +100,7 @@ struct key {
     const char *fallback;   /* default, as written in a file; NULL: none, or computed by the section */
     const char *line;
     enum key_tier tier;
+    enum key_treatment checked;
     /* The values that `hunt --swarm` draws (commands/lab/search/range.h). NAMED, LIST: the number of entries. NULL:
      * they follow from the shape and the default. */
     const char *range;

@@ -4,6 +4,7 @@
 
 #include "models/oracle/oracle.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/path.h"
 #include "sim/scenario/tables.h"
 #include "sim/scenario/value.h"
 
@@ -13,7 +14,7 @@ static void property_read(struct loading *loading, const struct tree_node *node,
     if (!text)
         return;
     properties_join(properties, properties_named(text));
-    if (properties_any(properties_named(text)))
+    if (properties_any(properties_and(properties_named(text), PROPERTIES_ALL)))
         return;
     struct nearest nearest = {.text = text};
     for (enum property property = 0; property < PROPERTY_COUNT; property++)
@@ -92,11 +93,61 @@ static void disk_bounds_read(struct loading *loading, const struct tree_node *ma
         damage_check(loading, corruptions->at);
 }
 
+static const char *const fate_measures[PROPERTY_FATES_END] = {
+    [PROPERTY_NONE_LOST] = "lost_total", [PROPERTY_NONE_LOST_BY_RULE] = "lost_by_rule",
+    [PROPERTY_NONE_VANISHED] = "lost",   [PROPERTY_NONE_DROPPED] = "dropped",
+    [PROPERTY_NONE_FAILED] = "failed",   [PROPERTY_NONE_DUPLICATED] = "duplicated",
+};
+
+/* A search can show that a count stays 0, but not that it reaches a number in each run. */
+static bool holds_at_zero(const struct scenario_expectation *expectation)
+{
+    bool limits = expectation->condition == CONDITION_EQUAL || expectation->condition == CONDITION_BETWEEN
+                      ? expectation->low == 0
+                  : expectation->condition == CONDITION_LESS ? expectation->low > 0
+                                                             : expectation->condition == CONDITION_AT_MOST;
+    return limits && expectation->over == EXPECT_EVERY_RUN && expectation->list == EXPECT_VALUE;
+}
+
+/* Whether `messages.lost` also depends on the records that retention removes. A group that it overtakes can skip. */
+static bool logs_widen_losses(const struct scenario *scenario)
+{
+    bool widen = scenario->has_logs && scenario->counts_all_losses;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        uint32_t queue = scenario->consumers[i].queue;
+        widen |= scenario->consumers[i].member.resets_to_latest && queue < scenario->queue_count &&
+                 (scenario->queues[queue].retention_ns != 0 || scenario->queues[queue].retention_bytes != 0);
+    }
+    return widen;
+}
+
+static void fate_read(const struct scenario *scenario, struct scenario_expectation *expectation)
+{
+    if (expectation->path == NULL || !holds_at_zero(expectation))
+        return;
+    g_autofree char *problem = NULL;
+    g_autoptr(GArray) parts = path_split(expectation->path, &(uint32_t){0}, &problem);
+    expectation->fate_queue = ALL_QUEUES;
+    for (uint32_t queue = 0; parts != NULL && parts->len == 4 && queue < scenario->queue_count; queue++)
+        if (g_str_equal(path_at(parts, 0)->text, "queues") &&
+            g_strcmp0(path_at(parts, 1)->text, scenario->queues[queue].name) == 0)
+            expectation->fate_queue = queue;
+    guint first = expectation->fate_queue == ALL_QUEUES ? 0 : 2;
+    if (parts == NULL || parts->len != first + 2 || !g_str_equal(path_at(parts, first)->text, "messages"))
+        return;
+    bool wide = expectation->plain || logs_widen_losses(scenario);
+    for (enum property fate = PROPERTY_NONE_LOST; fate < PROPERTY_FATES_END; fate++)
+        if (g_str_equal(path_at(parts, first + 1)->text, fate_measures[fate]))
+            expectation->fate = fate == PROPERTY_NONE_VANISHED && wide ? PROPERTY_NONE_LOST : fate;
+}
+
 void load_check(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *map = tree_get(root, "check");
     struct scenario_check *check = &loading->scenario->check;
     check->properties = PROPERTIES_ALL;
+    for (uint32_t i = 0; i < loading->scenario->expectation_count; i++)
+        fate_read(loading->scenario, &loading->scenario->expectations[i]);
     if (map && map->kind != TREE_MAP)
         map = NULL;
     const struct tree_node *properties = map ? tree_get(map, "properties") : NULL;

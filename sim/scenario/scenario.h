@@ -12,6 +12,7 @@
 #include "models/contract/contract.h"
 #include "models/detector/detector.h"
 #include "models/oracle/properties.h"
+#include "sim/scenario/check_treatment.h"
 
 enum model_kind { MODEL_BROKER, MODEL_JOURNAL }; /* the first rows of sim/world/models.c; further ones need no name */
 
@@ -303,6 +304,7 @@ struct fault_kind {
     uint8_t scope;          /* enum fault_scope */
     uint8_t targets;        /* OF_ACTORS, OF_BORDER: enum fault_targets */
     uint8_t effects;        /* enum fault_effects */
+    enum fault_treatment checked;
     const char *ends_with;  /* the key that sets its length: "for" or "restart"; NULL: it has no duration */
     bool of_process;        /* it also ends when the process of its target dies */
     uint8_t slows;          /* OF_ACTORS: enum fault_slows */
@@ -460,7 +462,10 @@ struct scenario_expectation {
     bool bare;         /* written without `every-run` or `mean`, so the runs can be pooled: see expect_pooled.c */
     double low, high;  /* BETWEEN; NEAR: value and the half-width allowed, absolute */
     double *permits;   /* EXPECT_HARM: by scenario_tables.harms, the most that is permitted; NAN: not named */
+    enum property fate;  /* that it limits, of PROPERTIES_OF_FATES; 0: none, so a check cannot test it */
+    uint32_t fate_queue; /* ... in the messages of this queue, or ALL_QUEUES */
 };
+#define ALL_QUEUES UINT32_MAX
 
 /* Bounds of the model checker. */
 #define CHECK_UNLIMITED UINT32_MAX

@@ -32,6 +32,9 @@
     ROW(ALARM,       "alarm",       ACTOR,    NONE,  ACTOR,    UP,   ACTOR_ALARM,            NOTHING,     FAULT)      \
     ROW(SESSIONS,    "sessions",    ACTOR,    NONE,  ACTOR,    UP,   ACTOR_SESSIONS,         NOTHING,     NEVER)      \
     ROW(BLOCK,       "block",       FROM_END, NONE,  END,      NONE, CONNECTION_BLOCK,       NOTHING,     NEVER)      \
+    ROW(STALL,       "stall",       TO_END,   NONE,  END,      NONE, CONNECTION_BLOCK,       STALLS,      ANY_TIME)   \
+    ROW(RESUME,      "resume",      TO_END,   NONE,  END,      NONE, CONNECTION_WRITABLE,    NOTHING,     ANY_TIME)   \
+    ROW(REPEAT,      "repeat",      COUNT,    NONE,  NONE,     NONE, MONITOR_OBSERVE,        NOTHING,     NEVER)      \
     ROW(BREAK,       "break",       BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       DISCONNECTS, FAULT)
 /* clang-format on */
 

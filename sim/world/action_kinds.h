@@ -10,6 +10,7 @@
 enum action_names {
     NAMES_ACTOR,    /* n1 */
     NAMES_DISK,     /* n1, for the disk of this node */
+    NAMES_COUNT,    /* 3: its argument. It concerns the monitor */
     NAMES_OPENING,  /* web.1 -> n1: a connection, from its opener to its acceptor */
     NAMES_BOTH,     /* web.1 - n1: a connection, with its opener first */
     NAMES_TO_END,   /* web.1 -> n1: one end, behind the arrow */

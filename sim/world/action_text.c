@@ -7,6 +7,7 @@
  *   crash n1 power kept 2 torn short in-flight lost        crash n1 wiped             crash worker.1
  *   accept n2 -> n1            deliver n1 -> n2            give-up n1 -> n2           break n2 - n1 keep 0 1
  *   beat n1 -> n2              heartbeat n1 -> n2          look n2 -> n1
+ *   stall worker.1 -> n1       resume worker.1 -> n1       repeat 3
  *   disk-error n1 kept 1 torn short                        corrupt n1 bit 32 back 2   corrupt n1 block   corrupt n1 end
  *
  * An arrow points from the sender to the receiver of a frame, of an opening or of the notice that a connection is gone.
@@ -129,6 +130,8 @@ void action_text(const struct world_shape *shape, const struct action *action, c
     text_put(&writer, " ");
     if (action_has_connection(action))
         put_pair(&writer, shape, action);
+    else if (action_rows[action->kind].names == NAMES_COUNT)
+        text_put_number(&writer, action->argument);
     else
         text_put(&writer, shape->actors[action->actor].name);
     put_values(&writer, shape, action);
@@ -293,6 +296,8 @@ static bool take_names(struct text_reader *reader, const struct world_shape *sha
     enum action_names names = action_rows[action->kind].names;
     if (action_has_connection(action))
         return take_pair(reader, shape, names, action);
+    if (names == NAMES_COUNT)
+        return take_u32(reader, &action->argument);
     struct text_reader before = *reader;
     uint32_t actor;
     if (!take_actor(reader, shape, &actor))

@@ -46,6 +46,8 @@ uint32_t action_part(const struct world_shape *shape, const struct action *actio
         bool exists = action->connection < shape->connection_count && action->end <= 1;
         return exists ? shape_part_connection(shape, action->connection) : UINT32_MAX;
     }
+    if (action_rows[action->kind].names == NAMES_COUNT)
+        return shape_part_monitor(shape);
     bool of_disk = action_rows[action->kind].names == NAMES_DISK;
     /* the disk offers the crashes of a node, because the images depend on its contents */
     if (action->actor < shape->node_count && (of_disk || action->kind == ACTION_CRASH))
@@ -57,10 +59,12 @@ static void input_set_values(struct part_input *input, const struct action *acti
 {
     switch ((enum action_values)action_rows[action->kind].values) {
     case VALUES_NONE:
-        input->flags = action->kind == ACTION_RESTART || action->kind == ACTION_SERVE;
+        input->flags = action->kind == ACTION_RESTART || action->kind == ACTION_SERVE || action->kind == ACTION_STALL;
         input->value = action->kind == ACTION_ALARM || action->kind == ACTION_SESSIONS ? action->argument : 0;
         if (action->kind == ACTION_SESSIONS)
             input->u.frame = (struct frame){.tag = action->value};
+        if (action->kind == ACTION_REPEAT)
+            input->u.observation = (struct observation){.kind = OBSERVE_QUIET, .tag = QUIET_ON_CYCLE};
         return;
     case VALUES_TIMER:
         input->timer = (uint16_t)action->argument;
@@ -148,17 +152,27 @@ static bool disk_offers_damage(const struct world_shape *shape, const struct dis
     return shape->oracle.damages && action->argument <= DAMAGE_END && action->kept < disk_sound_records(disk);
 }
 
-/* A check crashes no clients. */
 static bool client_offers_crash(const struct world_shape *shape, const struct actor *actor, const struct action *action)
 {
-    return shape->purpose != SHAPE_CHECK && actor->up && !action->power && action->kept == 0 &&
-           action->torn == TORN_NOTHING && action->argument <= ACTION_IN_FLIGHT_LOST;
+    return (shape->purpose != SHAPE_CHECK || goals_kill(shape, action->actor)) && actor->up && !action->power &&
+           action->kept == 0 && action->torn == TORN_NOTHING && action->argument <= ACTION_IN_FLIGHT_LOST;
 }
 
 static bool timeouts_may_be_early(const struct world_shape *shape, const struct action *action)
 {
-    return shape->purpose == SHAPE_CHECK && shape->scenario->check.timeouts > 0 &&
+    return shape->purpose == SHAPE_CHECK &&
+           (shape->scenario->check.timeouts > 0 || shape_timer_has_goal(shape, action->actor, action->argument)) &&
            shape_timer_is_timeout(shape, action->actor, action->argument);
+}
+
+/* The node sees a full connection, as it does in a run when the buffers of a stalled consumer have filled. */
+static bool consumer_may_stall(const struct world_shape *shape, const struct connection *connection,
+                               const struct action *action)
+{
+    if (shape->purpose != SHAPE_CHECK || shape->goals.stalls == 0 || shape_joins_nodes(shape, action->connection))
+        return false;
+    return action->end == 1 && connection->end[1] == END_OPEN && !connection->blocked[1] &&
+           shape->actors[shape_actor_at(shape, action->connection, 0)].kind == CLIENT_CONSUMER;
 }
 
 static bool detector_may_act(const struct world_shape *shape, const struct action *action)
@@ -217,7 +231,7 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_NOTICE:
         return connection->disconnected[end] && connection->inbound[end].count == 0;
     case ACTION_WRITABLE:
-        return connection->blocked[end] && connection->inbound[1 - end].count <= shape->window_frames / 2;
+        return connection->blocked[end] == 1 && connection->inbound[1 - end].count <= shape->window_frames / 2;
     case ACTION_GIVE_UP:
         return connection->end[end] == END_OPEN && (shape->purpose != SHAPE_CHECK || detector_may_act(shape, action));
     case ACTION_HANG_UP:
@@ -234,6 +248,12 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
     case ACTION_BREAK:
         return connection->end[0] != END_NONE && connection->end[1] != END_NONE && !connection->disconnected[0] &&
                action->keep[0] <= connection->inbound[0].count && action->keep[1] <= connection->inbound[1].count;
+    case ACTION_STALL:
+        return consumer_may_stall(shape, connection, action);
+    case ACTION_RESUME:
+        return connection->blocked[end] == BLOCKED_BY_STALL;
+    case ACTION_REPEAT:
+        return shape->purpose == SHAPE_CHECK;
     case ACTION_GUEST: /* the host offers it */
     case ACTION_NONE:
     case ACTION_KINDS:
@@ -398,7 +418,8 @@ bool action_is_progress(const struct world_shape *shape, const struct action *ac
         return false; /* the messages of a run do not end */
     if (action->kind == ACTION_RESTART)
         return !shape_is_node(shape, action->actor); /* the oracle expects work from all clients */
-    return action_rows[action->kind].order <= ORDER_TIMER || action->kind == ACTION_TRUST;
+    return action_rows[action->kind].order <= ORDER_TIMER || action->kind == ACTION_TRUST ||
+           action->kind == ACTION_RESUME;
 }
 
 enum action_order action_order(const struct world_shape *shape, const struct action *action)
@@ -406,6 +427,8 @@ enum action_order action_order(const struct world_shape *shape, const struct act
     enum action_order order = action_rows[action->kind].order;
     if (order == ORDER_MESSAGE && shape_joins_nodes(shape, action->connection))
         return ORDER_PEER_MESSAGE;
+    if (action->early && shape_timer_has_goal(shape, action->actor, action->argument))
+        return ORDER_ANY_TIME;
     bool delays = action->argument == BROKER_TIMER_FSYNC || action->argument == BROKER_TIMER_SHIP;
     return order == ORDER_TIMER && shape_is_node(shape, action->actor) && delays ? ORDER_DELAY : order;
 }

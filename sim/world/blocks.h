@@ -64,13 +64,15 @@ enum end_state {
     END_OPEN,
 };
 
+enum { BLOCKED_BY_STALL = 2 };
+
 /* A connection: two ends, and the frames on their way to each. The frames of both directions are interleaved, so that
  * the used part of the block is short: slot i of inbound[e] is frames[2 * i + e]. */
 struct connection {
     uint8_t end[2]; /* enum end_state */
     /* this end is disconnected but has not received its NOTICE yet; frames that it sends do not arrive */
     uint8_t disconnected[2];
-    uint8_t blocked[2];  /* this end has been told that its send window is full */
+    uint8_t blocked[2];  /* this end has been told that its send window is full: 1, or BLOCKED_BY_STALL */
     uint8_t established; /* the acceptor is connected, and the answer to the opener is on its way */
     /* the opener has reopened it, but the acceptor has not noticed the end of the old connection yet: it opens when the
      * slot is free */
@@ -101,6 +103,8 @@ enum budget_item {
     BUDGET_STOPS,
     BUDGET_DISK_ERRORS,
     BUDGET_CORRUPTIONS,
+    BUDGET_STALLS,
+    BUDGET_EXPIRIES, /* of the timers of goals, before their turn */
     BUDGET_ITEMS
 };
 #define BUDGET_NOTHING BUDGET_ITEMS

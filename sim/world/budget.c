@@ -13,6 +13,13 @@ static uint32_t producer_count(const struct world_shape *shape)
     return producers;
 }
 
+/* A leader finds a follower lagging at its third look (models/replication/passive_lag.c). */
+static uint32_t expiries_max(const struct world_shape *shape)
+{
+    uint32_t needed = shape->goals.timers >> BROKER_TIMER_LAG & 1 ? 3 : 1;
+    return shape->scenario->check.timeouts > needed ? shape->scenario->check.timeouts : needed;
+}
+
 static uint32_t budget_limit(const struct world_shape *shape, enum budget_item item)
 {
     const struct scenario_check *check = &shape->scenario->check;
@@ -43,6 +50,10 @@ static uint32_t budget_limit(const struct world_shape *shape, enum budget_item i
         return check->faults;
     case BUDGET_ARRIVALS:
         return check->messages * producer_count(shape);
+    case BUDGET_STALLS:
+        return shape->goals.stalls;
+    case BUDGET_EXPIRIES:
+        return expiries_max(shape);
     case BUDGET_ITEMS:
         break;
     }
@@ -59,6 +70,8 @@ static enum budget_item timer_item(const struct world_shape *shape, const struct
     if (!shape_is_node(shape, action->actor) && action->argument == TIMER_POLL &&
         client_is_member(&shape->client[action->actor - shape->node_count]))
         return BUDGET_TIMEOUTS; /* it always races with the end of the work */
+    if (action->early && shape_timer_has_goal(shape, action->actor, action->argument))
+        return BUDGET_EXPIRIES;
     if (shape_timer_is_timeout(shape, action->actor, action->argument))
         return action->early ? BUDGET_TIMEOUTS : BUDGET_NOTHING;
     if (shape_is_node(shape, action->actor))
@@ -77,8 +90,10 @@ uint32_t budget_items_of(const struct world_shape *shape, const struct action *a
         item = timer_item(shape, action);
     else if (action->kind == ACTION_CRASH && action->power)
         item = BUDGET_POWER_OFFS;
+    else if (action->kind == ACTION_CRASH && !shape_is_node(shape, action->actor))
+        item = BUDGET_DISCONNECTS;
     else if (action->kind == ACTION_RESTART && !shape_is_node(shape, action->actor))
-        item = BUDGET_NOTHING; /* it was down at the start of the check */
+        item = BUDGET_NOTHING; /* a consumer always returns */
     uint32_t items = item != BUDGET_NOTHING ? budget_bit(shape, item) : 0;
     return action_rows[action->kind].order == ORDER_FAULT ? items | budget_bit(shape, BUDGET_FAULTS) : items;
 }

@@ -15,14 +15,14 @@ static void producer_setup(const struct scenario_producer *producer, bool timed,
 {
     config->priority = (int16_t)producer->priority;
     config->ttl_hint = producer->has_ttl ? 1 + (uint64_t)((producer->ttl_ns + NS_PER_MS - 1) / NS_PER_MS) : 0;
+    if (!config->confirms && config->replicas == 0)
+        config->attempts_max = 1;
     if (!timed)
         return;
     config->socket_bytes = producer->socket_bytes;
     config->batch_bytes = producer->batch_bytes;
     config->linger_ns = producer->linger_ns;
     config->check_ms = (uint32_t)(producer->retry_check_ns / NS_PER_MS);
-    if (!config->confirms && config->replicas == 0)
-        config->attempts_max = 1;
 }
 
 /* Kafka's clients wait for an answer at most until the deadline: librdkafka 2.0.2 shortens the request
@@ -47,12 +47,9 @@ static void retries_setup(const struct scenario *scenario, const struct scenario
         config->retry_timeout_ns = config->deadline_ns;
 }
 
-/* A check needs no states for a task that runs on: it has the schedule in which the task ends just before the client
- * notices the loss. */
 static void consumer_setup(const struct scenario_consumer *consumer, bool timed, struct client_config *config)
 {
-    bool covered = !timed && consumer->after_disconnect == AFTER_DISCONNECT_ABANDON;
-    config->after_disconnect = covered ? AFTER_DISCONNECT_INTERRUPT : consumer->after_disconnect;
+    config->after_disconnect = consumer->after_disconnect;
     config->priority = consumer->priority;
     config->nacks = consumer->nacks;
     config->crashes = consumer->reject_method == REJECT_BY_CRASH;
@@ -85,8 +82,9 @@ bool consumer_may_lose_acks(const struct scenario *scenario, const struct scenar
            !consumer->auto_ack && consumer->ack_every <= 1 && consumer->reject_method != REJECT_BY_CRASH;
 }
 
-void client_setup(const struct scenario *scenario, uint32_t group, bool timed, struct client_config *config)
+void client_setup(const struct world_shape *shape, uint32_t group, bool timed, struct client_config *config)
 {
+    const struct scenario *scenario = shape->scenario;
     const struct scenario_access *access = group_access(scenario, config->kind, group);
     for (uint32_t i = 0; i < access->address_count; i++)
         config->addresses |= (uint64_t)access->addresses[i] << CLIENT_ADDRESS_BITS * i;
@@ -103,6 +101,10 @@ void client_setup(const struct scenario *scenario, uint32_t group, bool timed, s
         consumer_setup(&scenario->consumers[group], timed, config);
     if (config->kind == CLIENT_PRODUCER)
         retries_setup(scenario, &scenario->producers[group], timed, config);
+    /* Only the fate of a message depends on a task that runs on. For the promises, a check has the schedule in which
+     * the task ends just before the client notices the loss, and needs fewer states. */
+    if (!timed && shape->goals.fates == 0 && config->after_disconnect == AFTER_DISCONNECT_ABANDON)
+        config->after_disconnect = AFTER_DISCONNECT_INTERRUPT;
     if (config->kind != CLIENT_CONSUMER || !timed)
         return;
     const struct scenario_consumer *consumer = &scenario->consumers[group];

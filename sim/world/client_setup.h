@@ -6,7 +6,7 @@
 #include "sim/world/shape.h"
 
 /* Completes the configuration of a client of this group. `timed`: it behaves as in a run. */
-void client_setup(const struct scenario *scenario, uint32_t group, bool timed, struct client_config *config);
+void client_setup(const struct world_shape *shape, uint32_t group, bool timed, struct client_config *config);
 /* Then, if a simulator is its host. */
 void client_setup_metadata(const struct scenario *scenario, const struct scenario_producer *producer,
                            struct client_config *config);

@@ -128,7 +128,7 @@ bool connection_push(const struct world_shape *shape, struct connection *connect
 static void connection_block(const struct part_context *context, struct connection *connection,
                              const struct part_input *in, struct part_effects *effects)
 {
-    connection->blocked[in->end] = 1;
+    connection->blocked[in->end] = in->kind == PART_CONNECTION_BLOCK && in->flags ? BLOCKED_BY_STALL : 1;
     connection_input(context, in, effects, PART_ACTOR_BLOCKED, in->end);
 }
 

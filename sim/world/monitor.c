@@ -3,6 +3,7 @@
 #include "sim/world/monitor.h"
 
 #include "models/base/units.h"
+#include "models/oracle/fates.h"
 #include "sim/world/client_setup.h"
 #include "sim/world/guest.h"
 
@@ -42,6 +43,24 @@ static void socket_describe(const struct world_shape *shape, uint32_t actor, int
     ret_range_ns[1] = ns_later(ret_range_ns[0], producer->retry_check_ns);
 }
 
+/* The run before a check only follows the messages. */
+static bool goals_judge(const struct world_shape *shape, struct oracle *oracle,
+                        const struct circumstances *circumstances, const struct observation *seen,
+                        struct verdict *verdict)
+{
+    const struct message *message = &seen->message;
+    bool letter = message_deaths(message) > 0 && message->trail < shape->scenario->trail_count;
+    const struct fate_context context = {
+        .circumstances = circumstances,
+        .origin = letter ? (uint16_t)shape->scenario->trail_origin[message->trail] : message->route,
+        .unrouted = shape->goals.unrouted,
+        .announces = shape->purpose == SHAPE_CHECK,
+    };
+    if (context.announces)
+        properties_join(&verdict->exercised, goals_reached(shape, seen));
+    return shape->oracle.fates == 0 || oracle_step_fates(oracle, &context, seen, verdict);
+}
+
 bool monitor_judge_ruled(const struct part_context *context, struct oracle *oracle, const struct observation *seen,
                          struct verdict *ret_verdict)
 {
@@ -69,5 +88,5 @@ bool monitor_judge_ruled(const struct part_context *context, struct oracle *orac
                                           : oracle_step(oracle, seen, ret_verdict);
     if (shape->oracle.timing != 0)
         oracle_step_timing(oracle, &circumstances, seen, ret_verdict);
-    return fits;
+    return fits && (!shape->goals.asked || goals_judge(shape, oracle, &circumstances, seen, ret_verdict));
 }

@@ -12,7 +12,8 @@ bool monitor_judge_ruled(const struct part_context *context, struct oracle *orac
 static inline bool monitor_judge(const struct part_context *context, struct oracle *oracle,
                                  const struct observation *seen, struct verdict *ret_verdict)
 {
-    if (context->shape->oracle.rules | context->shape->oracle.topics | context->shape->oracle.timing)
+    const struct world_shape *shape = context->shape;
+    if (shape->oracle.rules | shape->oracle.topics | shape->oracle.timing | shape->goals.asked)
         return monitor_judge_ruled(context, oracle, seen, ret_verdict);
     return oracle_step(oracle, seen, ret_verdict);
 }

@@ -28,7 +28,6 @@
 /* Limits of a check. The window is small enough for a burst to fill; the rest follows from the number of messages. */
 #define CHECK_WINDOW_FRAMES 4u
 #define CHECK_OPERATIONS 8u
-#define CHECK_DELIVERY_LIMIT_MAX 3u /* schedules that reach a higher one are too long, and counting multiplies states */
 /* Limits of a check that starts with the state of a run. The state must have room, but its unused parts must not make
  * each content larger. */
 #define START_MESSAGES (UINT64_C(1) << 16)
@@ -204,7 +203,7 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .delivers_committed = scenario->delivers_committed,
         .unclean = scenario->unclean,
         .fall_back_ns = scenario->fall_back_ns,
-        .rules = shape_queue_rules(shape->scenario, scenario, runs),
+        .rules = shape_queue_rules(shape, scenario, runs),
         .ack_buffer = shape_ack_buffer(shape->scenario, scenario, runs),
         .topic = shape_topic_config(shape, scenario, runs),
         .votes_by_log = scenario->votes_by_log,
@@ -218,8 +217,7 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .remembered = shape->scenario->guest == NULL ? (uint16_t)scenario->remembered : 0,
         .session_ns = scenario_fences_queue(shape->scenario, scenario) ? suspicion_session_ns(shape->scenario) : 0,
         .lag_ns = queue_has_in_sync_set(scenario) ? scenario->lag_timeout_ns : 0,
-        .delivery_limit =
-            runs || scenario->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)scenario->delivery_limit : 0,
+        .delivery_limit = shape_delivery_limit(shape, scenario, runs),
     };
 }
 
@@ -396,7 +394,7 @@ static void shape_add_client(struct world_shape *shape, uint32_t *actor, struct 
     if (config.kind == CLIENT_CONSUMER)
         config.dispatch_hint = dispatch_hint(scenario, &scenario->consumers[group], *actor);
     client_replicate(scenario, &config);
-    client_setup(scenario, group, is_run(scenario, shape->purpose), &config);
+    client_setup(shape, group, is_run(scenario, shape->purpose), &config);
     if (config.kind == CLIENT_PRODUCER && shape->purpose == SHAPE_RUN)
         client_setup_metadata(scenario, &scenario->producers[group], &config);
     shape->client[client] = config;
@@ -475,6 +473,7 @@ static void shape_configure_oracle(struct world_shape *shape)
     if (scenario->guest != NULL)
         shape_admit_guest(shape);
     shape_promise(shape);
+    goals_watch_fates(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
 }
@@ -569,6 +568,7 @@ struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpos
     shape->model = &models[scenario->model];
     shape->silence_ns = scenario_silence_ns(scenario);
     shape_count(shape);
+    shape_find_goals(shape);
     shape->broker = (struct broker_config *)(memory + 1);
     shape->queue = (struct queue_config *)(shape->broker + shape->node_count);
     shape->client = (struct client_config *)(shape->queue + scenario_queue_room(scenario));

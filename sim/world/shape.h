@@ -24,6 +24,7 @@
 #include "models/oracle/oracle.h"
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/logs.h"
+#include "sim/world/goals.h"
 #include "sim/world/models.h"
 
 enum shape_purpose {
@@ -89,6 +90,7 @@ struct world_shape {
     bool counts_crashes;         /* for INPUT_BOOT: a partition without replication can lose records */
     bool keeps_sessions;         /* the simulator does, for the controllers (sim/run/brokers/sessions.c) */
     int64_t recovery_ns; /* in a run, the time that recovery may take after the last fault; NS_NEVER: unlimited */
+    struct goals goals;
 };
 
 struct world_shape *shape_new(const struct scenario *scenario, enum shape_purpose purpose);
@@ -190,6 +192,17 @@ static inline uint32_t shape_connection_of(const struct world_shape *s, uint32_t
  * within the budget. */
 const char *shape_timer_name(const struct world_shape *shape, uint32_t actor, uint32_t timer);
 bool shape_timer_is_timeout(const struct world_shape *shape, uint32_t actor, uint32_t timer);
+
+/* Whether it is the timer of a goal, which a check lets expire at any moment. */
+static inline bool shape_timer_has_goal(const struct world_shape *s, uint32_t actor, uint32_t timer)
+{
+    return shape_is_node(s, actor) && (s->goals.timers >> timer & 1);
+}
+/* The properties whose breaches a check reports. */
+static inline struct property_set shape_checked_properties(const struct world_shape *s)
+{
+    return properties_or(s->scenario->check.properties, PROPERTIES_OF_FATES);
+}
 
 static inline uint32_t shape_part_disk(const struct world_shape *s, uint32_t node) { return s->actor_count + node; }
 static inline uint32_t shape_part_connection(const struct world_shape *s, uint32_t connection)

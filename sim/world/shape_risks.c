@@ -117,7 +117,7 @@ bool shape_may_restart(const struct world_shape *shape)
 bool shape_may_crash_clients(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+    for (uint32_t i = 0; (shape_runs(shape) || shape->goals.asked) && i < scenario->fault_count; i++)
         if (fault_crashes(&scenario->faults[i], true))
             return true;
     return false;
@@ -155,7 +155,7 @@ static bool may_seem_silent(const struct world_shape *shape)
 bool shape_may_disconnect(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
-    if (shape_checks(shape) && (scenario->check.disconnects | scenario->check.timeouts) > 0)
+    if (shape_checks(shape) && (scenario->check.disconnects | scenario->check.timeouts | shape->goals.timers) > 0)
         return true;
     if (!shape_runs(shape))
         return false;

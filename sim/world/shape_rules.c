@@ -4,11 +4,22 @@
 
 #include "models/base/units.h"
 
-/* Like the time-outs of clients, that of a consumer is armed in a check only if its budget permits one. */
-struct queue_rules shape_queue_rules(const struct scenario *scenario, const struct scenario_queue *queue, bool timed)
+#define CHECK_DELIVERY_LIMIT_MAX 3u
+
+/* A search has too few faults to reach a higher limit, and counting multiplies its states. Rejections reach any. */
+uint16_t shape_delivery_limit(const struct world_shape *shape, const struct scenario_queue *queue, bool timed)
+{
+    bool reached =
+        shape->goals.asked && consumers_requeue(shape->scenario, (uint32_t)(queue - shape->scenario->queues));
+    return timed || reached || queue->delivery_limit <= CHECK_DELIVERY_LIMIT_MAX ? (uint16_t)queue->delivery_limit : 0;
+}
+
+/* The time-out of a consumer is armed in a check only if its budget permits one, or if it is a goal. */
+struct queue_rules shape_queue_rules(const struct world_shape *shape, const struct scenario_queue *queue, bool timed)
 {
     struct queue_rules rules = queue->rules;
-    if (!timed && scenario->check.timeouts == 0)
+    if (!timed && shape->scenario->check.timeouts == 0 &&
+        !goals_have(shape, GOAL_CONSUMER_TIMEOUT, (uint32_t)(queue - shape->scenario->queues)))
         rules.consumer_timeout_ns = 0;
     if (!timed)
         rules.consumer_tick_ns = 0;

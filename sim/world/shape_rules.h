@@ -5,7 +5,8 @@
 
 #include "sim/world/shape.h"
 
-struct queue_rules shape_queue_rules(const struct scenario *scenario, const struct scenario_queue *queue, bool timed);
+struct queue_rules shape_queue_rules(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);
+uint16_t shape_delivery_limit(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);
 struct ack_buffer_config shape_ack_buffer(const struct scenario *scenario, const struct scenario_queue *queue,
                                           bool timed);
 struct variate shape_suspicion_wait(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);

@@ -34,9 +34,10 @@ static bool clocks_fail(const struct scenario *scenario)
 static struct retention retention_within(const struct world_shape *shape, struct retention retention, bool timed)
 {
     const struct scenario *scenario = shape->scenario;
-    if (retention.time_ns > run_end_ns(scenario) && (!timed || !clocks_fail(scenario)))
+    if (retention.time_ns > run_end_ns(scenario) && (!(timed || shape->goals.asked) || !clocks_fail(scenario)))
         retention.time_ns = 0;
-    bool checks = timed ? retention.check_ns <= run_end_ns(scenario) : scenario->check.timeouts > 0;
+    bool checks =
+        timed ? retention.check_ns <= run_end_ns(scenario) : scenario->check.timeouts > 0 || shape->goals.asked;
     return checks && (retention.time_ns != 0 || retention.bytes != 0) ? retention : (struct retention){0};
 }
 

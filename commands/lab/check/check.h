@@ -17,16 +17,17 @@ struct checked {
     struct property_set broken_before; /* of check_start() */
     struct property_set expected;      /* see properties_expected() */
     bool running;                      /* `result` has only the rounds and traces so far */
-    char losing_run[112];              /* of checked_compare_runs(): the options of a run with a loss, or "" */
+    const char *refuted;               /* of checked_confirm(): the expectation that the run fails, or NULL */
     gint64 began_us;
     double seconds;
 };
 
-/* Whether a check can test an expectation of this kind. */
-bool expectation_is_checked(const struct scenario *scenario, const struct scenario_expectation *expectation);
-/* A search has no clock and few messages, so it can miss a loss that needs a certain timing or load. After the search,
- * this looks for one in a few runs of the scenario, with its own faults and with single crashes. */
-void checked_compare_runs(struct checked *checked);
+/* Whether the run before the check has had all strikes of a fault. */
+bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
+/* Names a fault or a rule that the search has not exercised, with a remedy; NULL: none. Free it with g_free(). */
+char *checked_unexercised(const struct checked *checked);
+/* If the check would pass, runs the scenario once, so that `check` and `run` do not contradict each other. */
+void checked_confirm(struct checked *checked);
 /* A list of struct judgement. */
 GArray *checked_judgements(const struct checked *checked);
 /* The text of result.json. `wall` adds memory and time, which differ between machines and are therefore not written to

@@ -85,15 +85,6 @@ static void json_fault_kinds(struct json *json, const struct checked *checked)
     json_close(json, ']');
 }
 
-/* Whether the run before the check has had all strikes of a fault. */
-static bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault)
-{
-    if (scenario->check.from != CHECK_FROM_RUN || fault->when.given || fault->random != NULL || fault->kind->ways)
-        return false;
-    int64_t last_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
-    return last_ns < scenario->check.from_ns;
-}
-
 static void json_faults_left_out(struct json *json, const struct scenario *scenario)
 {
     json_open(json, "faults_left_out", '[');
@@ -107,7 +98,7 @@ static void json_expectations_left_out(struct json *json, const struct scenario 
 {
     json_open(json, "expectations_left_out", '[');
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        if (!expectation_is_checked(scenario, &scenario->expectations[i]))
+        if (scenario->expectations[i].fate == 0)
             json_string(json, NULL, scenario->expectations[i].text);
     json_close(json, ']');
 }
@@ -116,7 +107,10 @@ static void json_check_properties(struct json *json, const struct checked *check
 {
     const struct check_result *result = &checked->result;
     json_open(json, "properties", '[');
-    for (uint32_t property = 0; property < PROPERTY_COUNT; property++) {
+    for (uint32_t property = 0; property < PROPERTY_FATES_END; property++) {
+        if (property == PROPERTY_COUNT ||
+            (property > PROPERTY_COUNT && !(checked->shape->goals.fates & fate_bit(property))))
+            continue;
         json_open(json, NULL, '{');
         json_string(json, "name", property_name((enum property)property));
         json_bool(json, "promised", properties_has(checked->shape->promised, property));

@@ -1,21 +1,21 @@
 /* Decides the verdict of `crashq check`, the model checker. It passes only if the search has tested each expectation of
- * the scenario. A search has no clock and no counters, so it can test only the expectation that no message is lost. */
+ * the scenario. A search has no clock and no counters, so it can test only that no message meets a certain fate. */
+#include "analysis/measures/expect.h"
 #include "analysis/text/judgement.h"
 #include "analysis/text/words.h"
-#include "commands/lab/check/losses.h"
+#include "commands/lab/check/check.h"
+#include "commands/study/experiment/experiment.h"
 
-/* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name
- * or expects it. */
+#define RUN_EVENTS_MAX 50000000 /* a longer run confirms nothing */
+
+/* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name. */
 static char *property_untested(const struct checked *checked)
 {
-    const struct scenario_check *asked = &checked->scenario->check;
-    struct property_set wanted =
-        properties_equal(asked->properties, PROPERTIES_ALL) ? PROPERTIES_NONE : asked->properties;
+    struct property_set wanted = scenario_named_properties(checked->scenario);
     if (properties_has(wanted, PROPERTY_DETECTION)) /* a test of the whole is enough */
         properties_drop(&wanted, PROPERTIES_OF_TIMING);
-    for (uint32_t i = 0; asked->messages > 0 && i < checked->scenario->expectation_count; i++)
-        if (expectation_is_checked(checked->scenario, &checked->scenario->expectations[i]))
-            properties_join(&wanted, properties_and(asked->properties, PROPERTIES(PROPERTY_DURABILITY)));
+    if (checked->shape->client_count > 0 && (checked->shape->goals.fates & fate_bit(PROPERTY_NONE_VANISHED)))
+        properties_add(&wanted, PROPERTY_DURABILITY); /* both are about confirmed messages */
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if (properties_has(wanted, property) && checked->result.exercised[property] == 0)
             return g_strdup_printf("no step of the search could have broken '%s' (%s). Add the clients or the "
@@ -24,20 +24,40 @@ static char *property_untested(const struct checked *checked)
     return NULL;
 }
 
+static char *fate_undecided(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const char *text = scenario->expectations[i].text;
+        enum property fate = scenario->expectations[i].fate;
+        if (fate == 0)
+            continue;
+        if (properties_has(checked->result.found, fate))
+            return g_strdup_printf("'%s' was not tested: the scenario permits some such messages, and a check does not "
+                                   "count them. Use 'crashq hunt'",
+                                   text);
+        if (checked->result.exercised[fate] == 0)
+            return g_strdup_printf("'%s' was not tested, because %s", text,
+                                   checked->shape->client_count == 0
+                                       ? "the search has no messages. Raise check.messages"
+                                       : "no schedule comes to rest. Use 'crashq hunt'");
+    }
+    return NULL;
+}
+
 static char *expectations_untested(const struct checked *checked)
 {
     const struct scenario *scenario = checked->scenario;
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        if (!expectation_is_checked(scenario, &scenario->expectations[i]))
+        if (scenario->expectations[i].fate == 0)
             g_ptr_array_add(texts, g_strdup_printf("'%s'", scenario->expectations[i].text));
     if (texts->len == 0)
         return NULL;
     g_autofree char *list = list_words(texts);
-    return g_strdup_printf("a check cannot test %s. Use 'crashq run' or 'crashq hunt' for %s, and check with "
-                           "--set 'expect={%s}'",
-                           list, texts->len > 1 ? "these" : "that",
-                           properties_has(checked->expected, PROPERTY_DURABILITY) ? "lost: 0" : "");
+    const char *them = texts->len > 1 ? "these" : "that";
+    return g_strdup_printf("a check cannot test %s. Use 'crashq run' or 'crashq hunt' for %s, and check without %s",
+                           list, them, them);
 }
 
 #define OR_SMALLER ", or lower check.messages or check.restarts"
@@ -63,9 +83,33 @@ static char *checked_untested(const struct checked *checked)
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by, limit_remedy(result));
     char *reason = property_untested(checked);
-    if (reason == NULL)
-        reason = losses_undecided(checked);
-    return reason != NULL ? reason : expectations_untested(checked);
+    reason = reason != NULL ? reason : expectations_untested(checked);
+    reason = reason != NULL ? reason : fate_undecided(checked);
+    reason = reason != NULL ? reason : checked_unexercised(checked);
+    if (reason != NULL || checked->refuted == NULL)
+        return reason;
+    return g_strdup_printf("'%s' holds within the bounds, but fails with the times and the load of the scenario. See "
+                           "'crashq run'",
+                           checked->refuted);
+}
+
+/* It ignores Ctrl-C, because the result would otherwise be stored as passed. */
+void checked_confirm(struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    g_autofree char *untested = checked_untested(checked);
+    if (untested != NULL || checked->result.verdict == CHECK_VIOLATION || scenario->expectation_count == 0)
+        return;
+    struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
+    struct run_result *run = run_one_bounded(shape, scenario->seed, RUN_EVENTS_MAX);
+    const struct measures *runs[] = {run->measures};
+    g_autoptr(GArray) judged = run->failure == NULL ? expect_judge(scenario, runs, &run->seed, 1) : NULL;
+    for (guint i = 0; judged != NULL && checked->refuted == NULL && i < judged->len; i++) {
+        const struct expectation_result *one = &g_array_index(judged, struct expectation_result, i);
+        checked->refuted = one->verdict == OUTCOME_FAILED ? one->expectation->text : NULL;
+    }
+    run_result_free(run);
+    shape_free(shape);
 }
 
 GArray *checked_judgements(const struct checked *checked)

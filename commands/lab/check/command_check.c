@@ -223,8 +223,10 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
     struct checked checked = {.scenario = scenario, .shape = shape, .expected = properties_expected(scenario)};
     if (!check_start(scenario, &checked.start, &checked.broken_before))
         return EXIT_VACUOUS;
+    if (properties_any(checked.broken_before)) /* a counterexample would not show the cause */
+        properties_drop(&checked.expected, PROPERTIES_OF_FATES);
     checked_run(&checked, options);
-    checked_compare_runs(&checked);
+    checked_confirm(&checked);
     int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;
     int status = exit_worst(check_status(&checked), stored);
     g_autofree char *json = checked_json(&checked, TRUE);
@@ -307,7 +309,8 @@ static const char about[] =
     "Prints the schedules that were covered, and a list of actions for each property that can break. The results are\n"
     "written to out/NAME-check: result.json, and repro.yaml for 'crashq replay' if a property broke.\n"
     "\n"
-    "Of the expectations, a check tests only 'lost: 0'. With any other one, its exit status is at best 3.";
+    "A check tests the expectations that no message is lost, dropped or duplicated, and that no publish fails. It\n"
+    "passes them only if it has exercised each fault and rule of the scenario. Any other expectation is UNSURE.";
 
 #define OPTIONS struct check_command_options
 static const struct option_row rows[] = {

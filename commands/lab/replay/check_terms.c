@@ -5,10 +5,12 @@
 
 #include "analysis/measures/expect.h"
 #include "analysis/measures/expect_harm.h"
+#include "analysis/measures/expect_plain.h"
 
-bool expectation_forbids_loss(const struct scenario_expectation *expectation)
+static bool expectation_forbids_loss(const struct scenario_expectation *expectation)
 {
     return (g_str_has_suffix(expectation->path, "messages.lost") ||
+            g_str_has_suffix(expectation->path, "messages.lost_total") ||
             g_str_has_suffix(expectation->path, "messages.missing")) &&
            expectation->over != EXPECT_MEAN && expectation_accepts(expectation, 0) &&
            !expectation_accepts(expectation, 1);
@@ -23,9 +25,29 @@ static bool forbids_any_loss(const struct scenario *scenario, const struct scena
                        (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages.")));
 }
 
+/* Whether one message with this fate fails an expectation, in whichever queue the fate is watched. */
+static bool fate_is_forbidden(const struct scenario *scenario, enum property fate)
+{
+    bool forbidden = false, permitted = false;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const struct scenario_expectation *expectation = &scenario->expectations[i];
+        if (expectation->fate != fate)
+            continue;
+        bool permits = expectation_accepts(expectation, 1) || expectation_leaves_losses(scenario, expectation);
+        if (!permits && expectation->fate_queue == ALL_QUEUES)
+            return true;
+        forbidden |= !permits;
+        permitted |= permits;
+    }
+    return forbidden && !permitted;
+}
+
 struct property_set properties_expected(const struct scenario *scenario)
 {
-    struct property_set expected = {0};
+    struct property_set expected = scenario_named_properties(scenario);
+    for (enum property fate = PROPERTY_NONE_LOST; fate < PROPERTY_FATES_END; fate++)
+        if (fate_is_forbidden(scenario, fate))
+            properties_add(&expected, fate);
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
         if (forbids_any_loss(scenario, &scenario->expectations[i]))
             properties_add(&expected, PROPERTY_DURABILITY);

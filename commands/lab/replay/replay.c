@@ -71,7 +71,7 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
 struct playing {
     struct replay *replay;
     struct property_set breached, promised; /* a property counts as promised if it was so when it broke */
-    struct mismatch mismatches[PROPERTY_COUNT];
+    struct mismatch mismatches[PROPERTY_FATES_END];
 };
 
 /* After the actions comes the quiet state, in which liveness properties are broken. */

@@ -22,12 +22,10 @@ guint64 check_memory_default(void);
 
 /* ---- check_terms.c ---- */
 
-/* The properties that the scenario expects to hold. If it expects that no message is lost, durability is included,
- * even if the configuration does not promise it. */
+/* The properties that the scenario names, and those whose breach fails one of its expectations. */
 struct property_set properties_expected(const struct scenario *scenario);
 /* The properties that all queues promise as long as no fault happens. */
 struct property_set properties_without_faults(const struct scenario *scenario);
-bool expectation_forbids_loss(const struct scenario_expectation *expectation); /* in at least one queue */
 /* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */
 const char *trace_name(const struct check_trace *trace);
 /* The texts of its actions (char*); free with g_ptr_array_unref. */

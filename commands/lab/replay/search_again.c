@@ -25,7 +25,7 @@ static void search_progress(void *context, uint64_t states, uint64_t transitions
 static void search_found(void *context, const struct check_trace *trace)
 {
     struct searching *searching = context;
-    if (trace->property < PROPERTY_COUNT && g_strcmp0(trace_name(trace), searching->property) == 0)
+    if (trace->property != PROPERTY_COUNT && g_strcmp0(trace_name(trace), searching->property) == 0)
         searching->found = !properties_has(searching->shape->promised, trace->property);
 }
 

@@ -43,8 +43,7 @@ static bool retelling_open(struct retelling *ret, const struct subject *subject,
     guint64 settled = 0;
     if (field_is(first, "kind", "start") && field_whole(first, "last", 0, count, &settled))
         ret->trace.settled = (uint32_t)settled;
-    while (ret->trace.property < PROPERTY_COUNT && !field_is(stored, "property", trace_name(&ret->trace)))
-        ret->trace.property++;
+    ret->trace.property = properties_first(properties_named(field_text(stored, "property")));
     if (!subject->wishes.stories || count == 0 || ret->trace.property == PROPERTY_COUNT ||
         !reproducer_open(&ret->run, subject, REPRO_LISTED) || !check_start(ret->run.scenario, &ret->start, NULL))
         return false;

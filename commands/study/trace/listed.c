@@ -38,6 +38,6 @@ bool listed_breaks(const struct world_shape *shape, const struct world_effects *
 {
     struct property_set broken = {0}, wanted = property != NULL ? properties_named(property) : PROPERTIES_ALL;
     for (uint32_t i = 0; i < effects->observation_count; i++)
-        properties_join(&broken, properties_and(effects->verdicts[i].breached, shape->scenario->check.properties));
+        properties_join(&broken, properties_and(effects->verdicts[i].breached, shape_checked_properties(shape)));
     return properties_any(properties_and(broken, wanted));
 }

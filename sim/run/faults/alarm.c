@@ -11,6 +11,7 @@ static const struct key alarm_keys[] = {
 
 const struct fault_kind fault_alarm = {
     .keys = alarm_keys,
+    .checked = STANDS_NOTHING,
     .targets = FAULT_NODES,
     .effects = FAULT_DELAYS | FAULT_BLOCKS,
     .ends_with = "for",

@@ -88,6 +88,7 @@ static bool chaos_may_begin(const struct simulator *sim, uint32_t fault)
 
 const struct fault_kind fault_chaos = {
     .keys = chaos_keys,
+    .checked = STANDS_PARTS,
     .part = chaos_part,
     .may_begin = chaos_may_begin,
 };

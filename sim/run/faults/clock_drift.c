@@ -14,6 +14,7 @@ static const struct key clock_drift_keys[] = {
 
 const struct fault_kind fault_clock_drift = {
     .keys = clock_drift_keys,
+    .checked = STANDS_SILENCE,
     .needs_key = true,
     .targets = FAULT_NODES,
     .effects = FAULT_DELAYS,

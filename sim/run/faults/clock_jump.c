@@ -16,6 +16,7 @@ static const struct key clock_jump_keys[] = {
 
 const struct fault_kind fault_clock_jump = {
     .keys = clock_jump_keys,
+    .checked = STANDS_TIMERS,
     .needs_key = true,
     .targets = FAULT_NODES,
     .ends_with = "for",

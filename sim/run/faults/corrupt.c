@@ -33,6 +33,7 @@ static bool corrupt_begin(struct simulator *sim, uint32_t fault, uint32_t node)
 
 const struct fault_kind fault_corrupt = {
     .keys = corrupt_keys,
+    .checked = STANDS_CORRUPTION,
     .targets = FAULT_NODES,
     .disk = FAULT_DAMAGES_DISK,
     .begin = corrupt_begin,

@@ -10,6 +10,7 @@ static const struct key cut_keys[] = {
 
 const struct fault_kind fault_cut = {
     .keys = cut_keys,
+    .checked = STANDS_SILENCE,
     .scope = FAULT_OF_LINK,
     .effects = FAULT_SILENCES,
     .ends_with = "for",

@@ -23,6 +23,7 @@ static void degrade_change_lane(struct lane *lane, uint32_t fault, bool begins)
 
 const struct fault_kind fault_degrade = {
     .keys = degrade_keys,
+    .checked = STANDS_SILENCE,
     .needs_key = true,
     .scope = FAULT_OF_LINK,
     .effects = FAULT_DELAYS,

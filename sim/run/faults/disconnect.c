@@ -30,6 +30,7 @@ static bool disconnect_begin(struct simulator *sim, uint32_t fault, uint32_t act
 
 const struct fault_kind fault_disconnect = {
     .keys = disconnect_keys,
+    .checked = STANDS_DISCONNECT,
     .targets = FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS,
     .effects = FAULT_DISCONNECTS,
     .begin = disconnect_begin,

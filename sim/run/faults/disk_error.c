@@ -62,6 +62,7 @@ bool disk_error_strikes(struct simulator *sim, uint32_t node)
 
 const struct fault_kind fault_disk_error = {
     .keys = disk_error_keys,
+    .checked = STANDS_DISK_ERROR,
     .targets = FAULT_NODES,
     .effects = FAULT_CRASHES | FAULT_LOSES_POWER,
     .disk = FAULT_FAILS_DISK,

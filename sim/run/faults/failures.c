@@ -123,5 +123,6 @@ bool fault_wipes(const struct scenario_fault *fault, uint64_t seed, int64_t begi
 
 const struct fault_kind fault_failures = {
     .keys = failures_keys,
+    .checked = STANDS_PARTS,
     .part = failures_part,
 };

@@ -11,6 +11,7 @@ static const struct key full_disk_keys[] = {
 
 const struct fault_kind fault_full_disk = {
     .keys = full_disk_keys,
+    .checked = STANDS_NOTHING,
     .targets = FAULT_NODES,
     .effects = FAULT_DELAYS | FAULT_BLOCKS,
     .ends_with = "for",

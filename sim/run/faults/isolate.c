@@ -10,6 +10,7 @@ static const struct key isolate_keys[] = {
 
 const struct fault_kind fault_isolate = {
     .keys = isolate_keys,
+    .checked = STANDS_SILENCE,
     .scope = FAULT_OF_BORDER,
     .targets = FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS,
     .effects = FAULT_SILENCES,

@@ -19,6 +19,7 @@ static bool kill_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_kill = {
     .keys = kill_keys,
+    .checked = STANDS_KILL,
     .targets = FAULT_NODES | FAULT_CONSUMERS | FAULT_PROGRAM,
     .effects = FAULT_CRASHES,
     .ends_with = "restart",

@@ -10,6 +10,7 @@ static const struct key overload_keys[] = {
 
 const struct fault_kind fault_overload = {
     .keys = overload_keys,
+    .checked = STANDS_STALL,
     .needs_key = true,
     .targets = FAULT_PRODUCERS,
     .effects = FAULT_DELAYS,

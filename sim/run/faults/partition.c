@@ -11,6 +11,7 @@ static const struct key partition_keys[] = {
 
 const struct fault_kind fault_partition = {
     .keys = partition_keys,
+    .checked = STANDS_SILENCE,
     .scope = FAULT_OF_GROUPS,
     .effects = FAULT_SILENCES,
     .ends_with = "for",

@@ -29,6 +29,7 @@ static void pause_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_pause = {
     .keys = pause_keys,
+    .checked = STANDS_SILENCE,
     .targets = FAULT_NODES | FAULT_PRODUCERS | FAULT_CONSUMERS | FAULT_PROGRAM,
     .effects = FAULT_SILENCES,
     .ends_with = "for",

@@ -17,6 +17,7 @@ static bool power_off_begin(struct simulator *sim, uint32_t fault, uint32_t acto
 
 const struct fault_kind fault_power_off = {
     .keys = power_off_keys,
+    .checked = STANDS_POWER_OFF,
     .targets = FAULT_NODES,
     .effects = FAULT_CRASHES | FAULT_LOSES_POWER,
     .ends_with = "restart",

@@ -96,6 +96,7 @@ bool rolling_restart_may_continue(struct simulator *sim, uint32_t fault)
 
 const struct fault_kind fault_rolling_restart = {
     .keys = rolling_restart_keys,
+    .checked = STANDS_PARTS,
     .targets = FAULT_NODES,
     .effects = FAULT_CRASHES,
     .ends_with = "restart",

@@ -12,6 +12,7 @@ static const struct key slow_cpu_keys[] = {
 
 const struct fault_kind fault_slow_cpu = {
     .keys = slow_cpu_keys,
+    .checked = STANDS_SILENCE,
     .needs_key = true,
     .targets = FAULT_NODES | FAULT_CONSUMERS,
     .effects = FAULT_DELAYS,

@@ -11,6 +11,7 @@ static const struct key slow_disk_keys[] = {
 
 const struct fault_kind fault_slow_disk = {
     .keys = slow_disk_keys,
+    .checked = STANDS_SILENCE,
     .needs_key = true,
     .targets = FAULT_NODES,
     .effects = FAULT_DELAYS,

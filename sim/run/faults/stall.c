@@ -24,6 +24,7 @@ static void stall_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_stall = {
     .keys = stall_keys,
+    .checked = STANDS_STALL,
     .targets = FAULT_CONSUMERS,
     .ends_with = "for",
     .of_process = true,

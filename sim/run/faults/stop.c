@@ -122,6 +122,7 @@ static void stop_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_stop = {
     .keys = stop_keys,
+    .checked = STANDS_KILL,
     .targets = FAULT_NODES | FAULT_CONSUMERS | FAULT_PROGRAM,
     .effects = FAULT_CRASHES,
     .ends_with = "restart",

@@ -24,6 +24,7 @@ static void unbind_end(struct simulator *sim, uint32_t fault, uint32_t actor)
 
 const struct fault_kind fault_unbind = {
     .keys = unbind_keys,
+    .checked = STANDS_NOTHING,
     .targets = FAULT_PROGRAM,
     .ends_with = "for",
     .begin = unbind_begin,

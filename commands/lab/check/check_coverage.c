@@ -1,0 +1,197 @@
+/* Decides whether a search of the model checker has exercised the scenario: each of its faults, and each of its rules
+ * that can decide an expectation (sim/world/goals.h). Only then can an expectation pass. */
+#include "commands/lab/check/check.h"
+#include "models/base/bits.h"
+#include "sim/scenario/keys.h"
+#include "sim/world/shape_risks.h"
+
+/* What stands for a fault of the scenario. */
+struct need {
+    const char *key; /* below `check`; NULL: no bound limits it */
+    uint32_t bound;
+    uint32_t faults; /* of the search; CHECK_IN_ROUNDS: any number */
+};
+
+bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    if (scenario->check.from != CHECK_FROM_RUN || fault->when.given || fault->random != NULL || fault->kind->ways)
+        return false;
+    int64_t last_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
+    return last_ns < scenario->check.from_ns;
+}
+
+static bool hits_clients(const struct scenario_fault *fault)
+{
+    return (fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER) &&
+           (fault->target.kind == SELECT_PRODUCER || fault->target.kind == SELECT_CONSUMER);
+}
+
+/* Nodes that do not hear each other all suspect each other. */
+static uint32_t fault_cost(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    const struct scenario_selector *target = &fault->target;
+    if (fault->recurring)
+        return CHECK_IN_ROUNDS;
+    if (hits_clients(fault))
+        return 1;
+    if (fault_treatment(fault) == STANDS_SILENCE)
+        return MAX(2 * (scenario->node_count - 1), 1);
+    if (target->kind == SELECT_NODES)
+        return bits_count((uint16_t)target->nodes);
+    return target->kind == SELECT_PRIMARY ? 1 : target->count > 0 ? target->count : scenario->node_count;
+}
+
+static struct need fault_need(const struct world_shape *shape, const struct scenario_fault *fault)
+{
+    const struct scenario_check *bounds = &shape->scenario->check;
+    uint32_t cost = fault_cost(shape->scenario, fault);
+    const struct need disconnects = {"disconnects", bounds->disconnects, cost};
+    switch (fault_treatment(fault)) {
+    case STANDS_KILL:
+        return hits_clients(fault) ? disconnects : (struct need){"kills", bounds->kills, cost};
+    case STANDS_POWER_OFF:
+        return (struct need){"power-offs", bounds->power_offs, cost};
+    case STANDS_DISK_ERROR:
+        return (struct need){"disk-errors", bounds->disk_errors, cost};
+    case STANDS_CORRUPTION:
+        return (struct need){"corruptions", bounds->corruptions, cost};
+    case STANDS_DISCONNECT:
+        return disconnects;
+    case STANDS_SILENCE:
+        return hits_clients(fault) || shape->pair_count == 0 ? disconnects
+                                                             : (struct need){"suspicions", bounds->suspicions, cost};
+    default:
+        return (struct need){0};
+    }
+}
+
+/* The most faults in a schedule that the search has covered. */
+static uint32_t faults_covered(const struct checked *checked)
+{
+    uint32_t most = checked->result.verdict == CHECK_COMPLETE ? checked->scenario->check.faults : 0;
+    for (uint32_t i = 0; i < checked->result.round_count; i++)
+        most = MAX(most, checked->result.rounds[i].faults);
+    return most;
+}
+
+/* Whether all queues promise what is asked, under all faults of the scenario together. */
+static bool is_promised(const struct world_shape *shape, const struct world_shape *of_run)
+{
+    struct property_set asked = properties_without(scenario_named_properties(shape->scenario), of_run->oracle.promised);
+    if (shape->goals.fates & (fate_bit(PROPERTY_NONE_DUPLICATED) | fate_bit(PROPERTY_NONE_FAILED)))
+        return false;
+    if (shape->goals.fates != 0)
+        properties_add(&asked, PROPERTY_DURABILITY);
+    for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++) {
+        const struct oracle_queue *judged = &of_run->oracle_queue[queue];
+        if (shape->goals.fates != 0 && shape->oracle_queue[queue].fates == 0 && !shape->scenario->has_dead_letters &&
+            !properties_any(scenario_named_properties(shape->scenario)))
+            continue;
+        if (judged->risks_early || properties_any(properties_without(asked, judged->promised)))
+            return false;
+    }
+    return true;
+}
+
+/* The faults of the search that the first `count` faults need together: of one bound, or with NULL of check.faults. */
+static uint64_t needs_sum(const struct world_shape *shape, uint32_t count, const char *key)
+{
+    uint64_t sum = 0;
+    for (const struct scenario_fault *fault = shape->scenario->faults; count-- > 0; fault++) {
+        struct need need = fault_need(shape, fault);
+        bool counts = key != NULL ? g_strcmp0(key, need.key) == 0 : fault_treatment(fault) != STANDS_CORRUPTION;
+        sum += counts && !fault_precedes_check(shape->scenario, fault) ? need.faults : 0;
+    }
+    return MIN(sum, CHECK_IN_ROUNDS);
+}
+
+/* A promise holds for any number of faults, so one of each kind tests it. Otherwise one schedule must have them all. */
+static char *fault_unexercised(const struct checked *checked, uint32_t number, bool promised)
+{
+    const struct scenario_fault *fault = &checked->scenario->faults[number];
+    struct need need = fault_need(checked->shape, fault);
+    if (fault_precedes_check(checked->scenario, fault))
+        return NULL;
+    if (fault_treatment(fault) <= STANDS_NOTHING || fault->wipe)
+        return g_strdup_printf("the fault '%s' was not tested, because a check has none like it. Test it with "
+                               "'crashq hunt', and check without it",
+                               fault->name);
+    if (need.key == NULL)
+        return NULL;
+    uint64_t all = promised ? 1 : needs_sum(checked->shape, number + 1, NULL);
+    uint64_t own = promised ? 1 : needs_sum(checked->shape, number + 1, need.key);
+    bool restarts = !promised && !hits_clients(fault) && (fault_effects(fault) & FAULT_CRASHES) != 0;
+    struct need short_one =
+        all > faults_covered(checked) ? (struct need){"faults", 0, (uint32_t)all}
+        : own > need.bound            ? (struct need){need.key, 0, (uint32_t)own}
+                           : (struct need){"restarts", checked->scenario->check.restarts, restarts ? (uint32_t)own : 0};
+    if (short_one.faults <= short_one.bound)
+        return NULL;
+    if (short_one.faults == CHECK_IN_ROUNDS)
+        return g_strdup_printf("the fault '%s' was not tested as often as it can strike. Test it with 'crashq hunt', "
+                               "and check without it",
+                               fault->name);
+    return g_strdup_printf("the fault '%s' was not tested%s. That needs a finished search with check.%s=%u, or "
+                           "'crashq hunt'",
+                           fault->name, short_one.faults > need.faults ? " together with those before it" : "",
+                           short_one.key, short_one.faults);
+}
+
+/* A node has one file for all its queues, unlike Kafka. */
+static bool fsyncs_hide_power_loss(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool differ = false, exposed = false;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        exposed |= shape->oracle_queue[queue].fates != 0 && !fsync_before_confirm(scenario->queues[queue].fsync);
+        differ |= scenario->queues[queue].fsync != scenario->queues[0].fsync;
+    }
+    return differ && exposed && scenario->has_logs && scenario->check.power_offs > 0;
+}
+
+/* Settings can cause faults, too: a lossy network breaks connections, and `minority: stop` ends processes. */
+static char *faults_unexercised(const struct checked *checked)
+{
+    const struct scenario *scenario = checked->scenario;
+    struct world_shape *of_run = shape_new(scenario, SHAPE_RUN);
+    bool promised = is_promised(checked->shape, of_run);
+    const char *lacking = shape_may_disconnect(of_run) && scenario->check.disconnects == 0 ? "disconnects"
+                          : shape_may_crash(of_run, false) && scenario->check.kills == 0   ? "kills"
+                                                                                           : NULL;
+    shape_free(of_run);
+    char *reason = NULL;
+    for (uint32_t i = 0; reason == NULL && i < scenario->fault_count; i++)
+        reason = fault_unexercised(checked, i, promised);
+    if (reason != NULL || lacking == NULL || promised || scenario->check.from == CHECK_FROM_RUN)
+        return reason;
+    return g_strdup_printf("a run can have %s, and that was not tested. Set check.%s and check.faults to 1 or more",
+                           lacking, lacking);
+}
+
+static char *goal_unreached(const struct checked *checked)
+{
+    const struct goals *goals = &checked->shape->goals;
+    for (uint32_t i = 0; i < goals->count; i++) {
+        if (checked->result.exercised[PROPERTY_FATES_END + i] > 0)
+            continue;
+        const struct key *key = keys;
+        while (key->checked != goals->list[i].rule)
+            key++;
+        return g_strdup_printf("'%s' of %s was not tested, because the search never reached it. %s; 'crashq hunt' "
+                               "tests it as it is",
+                               key->name, goal_subject_name(checked->scenario, goals->list[i]),
+                               goal_remedy(goals->list[i]));
+    }
+    return goals->too_many ? g_strdup_printf("a check follows at most %d rules. Check fewer queues", GOALS_MAX) : NULL;
+}
+
+char *checked_unexercised(const struct checked *checked)
+{
+    if (!checked->shape->goals.asked)
+        return NULL;
+    if (fsyncs_hide_power_loss(checked->shape))
+        return g_strdup("a power loss was not tested, because the fsyncs of one queue also save another. That needs a "
+                        "check of each queue alone");
+    char *reason = faults_unexercised(checked);
+    return reason != NULL ? reason : goal_unreached(checked);
+}

@@ -1,0 +1,47 @@
+/* The ways in which the model checker can treat a key or a kind of fault. Each declares one in its own table. */
+#ifndef CRASHQ_SCENARIO_CHECK_TREATMENT_H
+#define CRASHQ_SCENARIO_CHECK_TREATMENT_H
+
+enum key_treatment {
+    CHECKED_AS_ABOVE, /* only below a key that is not AS_RUN */
+    CHECKED_AS_RUN,   /* the checked nodes and clients follow it */
+    CHECKED_UNTIMED,  /* it decides when things happen. The orders and faults of the search stand for it */
+    CHECKED_APART,    /* it is no setting of the simulated system */
+    CHECKED_BY_KIND,  /* see enum fault_treatment */
+    /* Rules: a check passes only if it has seen them act (sim/world/goals.c) */
+    GOAL_TTL,
+    GOAL_MAX_LENGTH,
+    GOAL_MAX_BYTES,
+    GOAL_RETENTION,
+    GOAL_DELIVERY_LIMIT,
+    GOAL_CONSUMER_TIMEOUT,
+    GOAL_FALL_BACK,
+    GOAL_LAG,
+    GOAL_MEMORY,
+    GOAL_DISK_CAPACITY,
+    GOAL_NO_HEALING,
+    GOAL_DEADLINE,
+    GOAL_ATTEMPTS,
+    GOAL_POISON,
+    GOAL_DEDUPE_WINDOW,
+    GOAL_POLL_TIMEOUT,
+    GOAL_CONSUMER_COUNT,
+    KEY_TREATMENTS,
+};
+
+/* The action of the search that stands for a fault. */
+enum fault_treatment {
+    STANDS_UNDECLARED,
+    STANDS_NOTHING, /* so a check cannot pass an expectation */
+    STANDS_PARTS,   /* it consists of faults of other kinds */
+    STANDS_KILL,
+    STANDS_POWER_OFF,
+    STANDS_DISK_ERROR,
+    STANDS_CORRUPTION,
+    STANDS_DISCONNECT,
+    STANDS_SILENCE, /* suspicions between nodes, and disconnects of clients */
+    STANDS_STALL,
+    STANDS_TIMERS, /* each rule with a time can act, however long that is */
+};
+
+#endif
