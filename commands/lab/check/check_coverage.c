@@ -121,10 +121,11 @@ static char *fault_unexercised(const struct checked *checked, uint32_t number, b
     uint64_t all = promised ? 1 : needs_sum(checked->shape, number + 1, NULL);
     uint64_t own = promised ? 1 : needs_sum(checked->shape, number + 1, need.key);
     bool restarts = !promised && !hits_clients(fault) && (fault_effects(fault) & FAULT_CRASHES) != 0;
-    struct need short_one =
-        all > faults_covered(checked) ? (struct need){"faults", 0, (uint32_t)all}
-        : own > need.bound            ? (struct need){need.key, 0, (uint32_t)own}
-                           : (struct need){"restarts", checked->scenario->check.restarts, restarts ? (uint32_t)own : 0};
+    struct need short_one = {"faults", faults_covered(checked), (uint32_t)all};
+    if (short_one.faults <= short_one.bound)
+        short_one = (struct need){need.key, need.bound, (uint32_t)own};
+    if (short_one.faults <= short_one.bound && restarts)
+        short_one = (struct need){"restarts", checked->scenario->check.restarts, (uint32_t)own};
     if (short_one.faults <= short_one.bound)
         return NULL;
     if (short_one.faults == CHECK_IN_ROUNDS)
