@@ -156,7 +156,7 @@ static struct review run_review(const struct scenario *scenario, const struct sc
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++) {
         size_t limit = tally_of(expectation, kind);
         bool exceeded = tallies[limit].most[0] > harm_permitted(expectation, kind);
-        /* Whoever permits stuck messages permits their wait. */
+        /* A limit for stuck messages permits their wait. */
         bool left = harm_is_time(kind) && harm_permitted(expectation, harm_kind_named("stuck")) > 0;
         tally_add(&tallies[limit], scenario, run, kind, expectation->plain && !left);
         worst[limit] = exceeded ? worst[limit] : kind;

@@ -242,6 +242,7 @@ struct producer_record {
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     uint32_t hindrances;                   /* the same, with the faults that only slow it down */
     int64_t hindered_ns, relieved_ns;
+    int64_t released_ns;                   /* when it last let go of a message that a fault had held up */
     int64_t others_completed_ns;           /* `completed_ns` of its queue at relieved_ns */
     struct consumer_work work;             /* of a consumer */
     struct replica_work from[NODES_MAX];   /* ... of an active queue, by node */

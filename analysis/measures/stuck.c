@@ -34,7 +34,15 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     outages_consumer_hangs(consumer, event->time_ns);
 }
 
-/* A wait at a hindered consumer is an outage while no other one finishes a message. If this one is only slow, or the
+/* Whether the consumer has finished nothing for ten times as long as its slowest usual message takes. */
+static bool crawls(const struct producer_record *consumer, int64_t since_ns, int64_t now_ns)
+{
+    int64_t idle_ns = now_ns - MAX(since_ns, consumer->released_ns) - consumer->traffic->serving.min_length_ns;
+    return consumer->consumes != NULL &&
+           idle_ns / 10 > variate_at(&consumer->consumes->service, UINT64_MAX / 1000 * 999);
+}
+
+/* A wait at a hindered consumer is an outage while no other one finishes a message. If this one is a bit slow, or the
  * others have worked beside it, a short wait is ordinary. */
 static void standstill_judge(const struct recorder *recorder, struct queue_traffic *traffic,
                              const struct producer_record *consumer, int64_t held_ns, int64_t now_ns)
@@ -43,7 +51,8 @@ static void standstill_judge(const struct recorder *recorder, struct queue_traff
     int64_t since_ns = MAX(held_ns, MAX(consumer->hindered_ns, others_ns));
     int64_t until_ns = consumer->hindrances > 0 ? now_ns : consumer->relieved_ns;
     bool alone = others_ns <= consumer->hindered_ns;
-    if ((alone ? now_ns : until_ns) - since_ns > recorder->scenario->deadline_ns)
+    if ((alone ? now_ns : until_ns) - since_ns > recorder->scenario->deadline_ns ||
+        (alone && crawls(consumer, since_ns, now_ns)))
         processing_waited(recorder, traffic, since_ns, until_ns);
     else if (alone)
         processing_waited(recorder, traffic, MAX(since_ns, consumer->hung_ns),
@@ -56,11 +65,12 @@ void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struc
     uint32_t client = holder.actor - recorder->nodes;
     if (client >= recorder->clients || (entry->flags & LEDGER_COMPLETED) != 0)
         return;
-    const struct producer_record *consumer = &recorder->producers[client];
+    struct producer_record *consumer = &recorder->producers[client];
     int64_t relieved_ns = consumer->hindrances > 0 ? now_ns : consumer->relieved_ns;
     if (relieved_ns <= holder.since_ns)
         return;
     standstill_judge(recorder, traffic, consumer, holder.since_ns, now_ns);
+    consumer->released_ns = now_ns;
     int64_t hindered_ns =
         relieved_ns - MAX(holder.since_ns, MAX(consumer->hindered_ns, recorder->scenario->warm_up_ns));
     traffic->consumer_wait_ns = MAX(traffic->consumer_wait_ns, hindered_ns);

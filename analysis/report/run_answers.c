@@ -153,7 +153,7 @@ static bool topic_is_covered(const struct answer *answer, enum topic_id id, enum
 {
     double amount = answer->scores[id].value.centre, other = answer->scores[told].value.centre;
     if (id >= PUBLISHING && told >= PUBLISHING)
-        return id == told || amount < other * (told == PUBLISHING ? 2 : 0.1);
+        return id == told || amount < other * (told == PUBLISHING || id == DOWNTIME ? 2 : 0.1);
     if (told == STUCK && (id == LATE_DELIVERIES || id == DELIVERY))
         return !(amount > 2 * summary_over(answer->result, "system.stuck_max").most);
     return id == told || (told == LOST && id == LETTERS_LOST && amount <= other);
@@ -229,6 +229,14 @@ static bool lies_behind_delivery(const struct answer *answer, enum topic_id id)
            !(summary_over(answer->result, "outage.delivery.longest").most > answer->scores[id].worst / 2);
 }
 
+/* Without a fault, the search for a cause can only blame the speed of consumers that repeat their work. */
+static bool comes_with_requeues(const struct answer *answer, enum topic_id id)
+{
+    return (id == UNFINISHED || id == DUPLICATED || id == DELIVERY) &&
+           field_number(answer->result, "summary.first_run.fault_count") == 0 &&
+           field_is(answer->result, "summary.settings.requeues", "true");
+}
+
 static char *event_words(struct answer *answer, enum topic_id id)
 {
     GString *text = g_string_new(NULL);
@@ -239,7 +247,8 @@ static char *event_words(struct answer *answer, enum topic_id id)
     queue_append(text, answer->result, topic_path(id));
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
     char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
-    if (id != DROPPED && !lies_behind_delivery(answer, id) && g_strcmp0(cause, answer->cause) != 0)
+    if (id != DROPPED && !comes_with_requeues(answer, id) && !lies_behind_delivery(answer, id) &&
+        g_strcmp0(cause, answer->cause) != 0)
         g_string_append(text, cause);
     g_free(answer->cause);
     answer->cause = cause;
@@ -265,6 +274,8 @@ static char *circumstance_words(struct json_object *result, enum topic_id id)
 
 static char *reason_words(const struct answer *answer, enum topic_id id)
 {
+    if (comes_with_requeues(answer, id))
+        return g_strdup("a consumer rejects and requeues messages, so they are delivered again");
     if (lies_behind_delivery(answer, id))
         return g_strdup(summary_over(answer->result, "outage.consumer_wait").most > answer->scores[id].worst / 2
                             ? "messages waited in the buffer of a consumer that a fault had frozen or slowed"

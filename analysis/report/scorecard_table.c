@@ -80,8 +80,12 @@ static void short_form_fill(struct page_table *table, const GArray *columns)
         bool alike =
             g_str_equal(first, second) && (pairs[i].row < SCORE_CONFIRM_MEDIAN || !is_measured(card, pairs[i].row));
         cell_add(table, pairs[i].name);
-        cell_take(table, alike ? g_strdup(first)
-                               : g_strdup_printf("%s %s, %s %s", pairs[i].first, first, pairs[i].second, second));
+        bool beside_failures = pairs[i].row == SCORE_PUBLISH_AVAILABILITY &&
+                               card->scores[pairs[i].row].value.centre == 1 &&
+                               card->scores[SCORE_LOST].hits + card->scores[SCORE_FAILED].hits > 0;
+        cell_take(table,
+                  alike ? g_strconcat(first, beside_failures ? " of the time, though single messages failed" : "", NULL)
+                        : g_strdup_printf("%s %s, %s %s", pairs[i].first, first, pairs[i].second, second));
     }
     g_autofree char *done = score_cell(card, SCORE_THROUGHPUT), *offered = score_words(card, SCORE_OFFERED);
     cell_add(table, "throughput");

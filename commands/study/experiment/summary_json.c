@@ -27,6 +27,11 @@ static void settings_json(struct json *json, const struct scenario *scenario)
     bool fans_out = false;
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         fans_out = fans_out || scenario->producers[i].further_count > 0;
+    bool requeues = false;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *consumer = &scenario->consumers[i];
+        requeues |= consumer->requeue && (consumer->reject_ppm > 0 || consumer->poison_every > 0);
+    }
     json_open(json, "settings", '{');
     json_number(json, "deadline", in_seconds(scenario->deadline_ns));
     json_number(json, "window", in_seconds(scenario->window_ns));
@@ -36,6 +41,8 @@ static void settings_json(struct json *json, const struct scenario *scenario)
     json_bool(json, "dead_letters", scenario->has_dead_letters);
     json_bool(json, "routes_by_headers", scenario_has_headers(scenario));
     json_bool(json, "fans_out", fans_out);
+    if (requeues)
+        json_bool(json, "requeues", true);
     if (scenario->has_logs)
         json_bool(json, "logs", true);
     json_close(json, '}');
