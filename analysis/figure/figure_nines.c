@@ -10,8 +10,9 @@ enum { ESTIMATES_MAX = 64, TARGETS_MAX = 8 };
 struct nines_drawing {
     struct drawing *drawing;
     GPtrArray *rows, *remarks, *targets;
-    guint standings;    /* bit per enum standing that occurs */
-    double least, most; /* on the axis */
+    guint standings;            /* bit per enum standing that occurs */
+    double least, most;         /* on the axis */
+    struct json_object *winner; /* of a tuning, or NULL */
 };
 
 enum standing { STANDING_MEETS = 1, STANDING_MISSES, STANDING_UNSURE, STANDING_NO_TARGET };
@@ -72,8 +73,8 @@ static void estimate_draw(struct nines_drawing *shown, struct json_object *estim
                              : low >= target ? STANDING_MEETS
                              : high < target ? STANDING_MISSES
                                              : STANDING_UNSURE;
-    char *name = row_name(estimate, with_variant);
-    g_ptr_array_add(shown->rows, name);
+    g_autofree char *name = row_name(estimate, with_variant);
+    g_ptr_array_add(shown->rows, g_strconcat(estimate == shown->winner ? "winner: " : "", name, NULL));
     g_ptr_array_add(shown->remarks, g_strdup(!isnan(nines.centre) ? "" : low >= 1 ? "no downtime" : "no estimate"));
     shown->standings |= (guint)!isnan(nines.centre) << standing;
     table_text(drawing, name);
@@ -132,6 +133,9 @@ int figure_nines(struct drawing *drawing, const struct results *results)
                          remarks = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) targets = g_ptr_array_new_with_free_func(g_free), keys = field_keys(first, "values");
     struct nines_drawing shown = {drawing, rows, remarks, targets, .least = INFINITY};
+    guint64 winner;
+    if (field_whole(results->trees->pdata[0], "winner", 0, G_MAXUINT, &winner))
+        shown.winner = field_item(results->trees->pdata[0], "estimates", (guint)winner);
     guint all = estimates->len, count = MIN(all, ESTIMATES_MAX);
     bool variants = !field_is(estimates->pdata[all - 1], "variant", field_text(first, "variant"));
     table_begin(drawing, "candidates", "estimate,nines,low,high,target");

@@ -8,6 +8,7 @@
 
 enum { BRIEF_ESTIMATES_MAX = 6 };
 #define DAY_S 86400.0
+#define LEAST_SHOWN 0.0001
 #define NINES_MAX 9 /* result.json has no more digits */
 
 double period_number(struct json_object *estimate, enum period_id row, const char *part)
@@ -26,7 +27,7 @@ static struct unit_scale scale_of(enum period_id row, double size)
     return (struct unit_scale){1, " s"};
 }
 
-/* Two significant digits; of an availability, those of its rest. */
+/* Two significant digits; of an availability, those of its rest. A tiny number is rounded up. */
 static char *digits_words(enum period_id row, double number)
 {
     if (!isfinite(number))
@@ -34,17 +35,28 @@ static char *digits_words(enum period_id row, double number)
     if (row >= PERIOD_COSTS)
         number = fmin(number, 100 - pow(10, 2 - NINES_MAX));
     double telling = row >= PERIOD_COSTS ? 100 - number : number;
-    if (row < PERIOD_COSTS && number < 1e-4)
-        return g_strdup_printf("%.1g", number);
+    if (row < PERIOD_COSTS && number <= LEAST_SHOWN)
+        return g_strdup(number > 0 ? G_STRINGIFY(LEAST_SHOWN) : "0");
     double decimals = fmin(1 - floor(log10(telling / 0.995)), NINES_MAX - 2), step = pow(10, -decimals);
     return g_strdup_printf("%.*f", (int)fmax(0, decimals), round(number / step) * step);
 }
 
-char *period_number_words(enum period_id row, double number)
+static bool is_tiny(enum period_id row, double number)
+{
+    return row < PERIOD_COSTS && number > 0 && number < LEAST_SHOWN;
+}
+
+char *period_bound_words(enum period_id row, double number)
 {
     struct unit_scale scale = scale_of(row, number);
     g_autofree char *digits = digits_words(row, number * scale.factor);
     return g_strconcat(digits, scale.name, NULL);
+}
+
+char *period_number_words(enum period_id row, double number)
+{
+    g_autofree char *words = period_bound_words(row, number);
+    return g_strconcat(is_tiny(row, number * scale_of(row, number).factor) ? "< " : "", words, NULL);
 }
 
 static char *total_cell(struct json_object *total, enum period_id row)
@@ -53,7 +65,8 @@ static char *total_cell(struct json_object *total, enum period_id row)
         return g_strdup("none seen");
     double factor = scale_of(row, field_number(total, "value")).factor;
     g_autofree char *value = period_number_words(row, field_number(total, "value"));
-    g_autofree char *low = digits_words(row, field_number(total, "low") * factor);
+    double least = field_number(total, "low") * factor;
+    g_autofree char *low = digits_words(row, is_tiny(row, least) ? 0 : least);
     g_autofree char *high = digits_words(row, field_number(total, "high") * factor);
     return g_str_equal(low, high) ? g_steal_pointer(&value) : g_strdup_printf("%s (%s to %s)", value, low, high);
 }
@@ -66,9 +79,9 @@ char *period_cell(struct json_object *estimate, enum period_id row)
         return g_strdup("none, as promised");
     bool rises = row >= PERIOD_COSTS;
     double bound = period_number(estimate, row, rises ? "low" : "high");
-    if (period_number(estimate, row, "value") != rises || period_rows[row].unit == MEASURE_COUNT)
+    if (period_number(estimate, row, "value") != rises)
         return total_cell(field(field(estimate, "period"), period_rows[row].key), row);
-    g_autofree char *words = period_number_words(row, bound);
+    g_autofree char *words = period_bound_words(row, bound);
     return g_strconcat(rises ? "at least " : "none seen, up to ", words, NULL);
 }
 
@@ -135,7 +148,7 @@ static void causes_table_add(const struct subject *subject, struct json_object *
             continue;
         double times = field_number(cause, "episodes");
         cell_add(table, field_text(cause, "name"));
-        cell_take(table, isnan(times) ? g_strdup("") : digits_words(PERIOD_LOST, times));
+        cell_take(table, isnan(times) ? g_strdup("") : period_number_words(PERIOD_LOST, times));
         for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++)
             cell_take(table, total_cell(field(cause, period_rows[row].key), row));
         cell_add(table, field_text(cause, "example"));

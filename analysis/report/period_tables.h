@@ -8,6 +8,8 @@
 /* `part` is "value", "low", "high" or "hits". */
 double period_number(struct json_object *estimate, enum period_id row, const char *part);
 char *period_number_words(enum period_id row, double number); /* "3.8 min", "99.9993 %" */
+/* The same, but a tiny number is rounded up. */
+char *period_bound_words(enum period_id row, double number);
 /* "3.8 min (3.1 to 4.6)", "below 0.8 %" or "none seen" */
 char *period_cell(struct json_object *estimate, enum period_id row);
 char *horizon_words(struct json_object *estimate); /* "a year", "30 days" */

@@ -31,13 +31,20 @@ static char *estimate_words(struct json_object *estimate)
 
 /* ---- the verdict ---- */
 
-static char *expectation_words(struct json_object *estimate, struct json_object *expectation)
+static enum period_id expectation_row(struct json_object *expectation)
 {
     enum period_id row = 0;
     while (row + 1 < PERIOD_ROWS && !field_is(expectation, "row", period_rows[row].key))
         row++;
-    g_autofree char *value = period_cell(estimate, row);
-    return g_strdup_printf("%s, expected %s", value, field_text(expectation, "text"));
+    return row;
+}
+
+static char *expectation_words(struct json_object *estimate, struct json_object *expectation)
+{
+    const char *text = field_text(expectation, "text"), *condition = text + strcspn(text, " ");
+    g_autofree char *value = period_cell(estimate, expectation_row(expectation));
+    return g_strdup_printf("%.*s: %s, expected %s", (int)(condition - text), text, value,
+                           condition + strspn(condition, " ="));
 }
 
 /* The first expectation with the outcome of its estimate. */
@@ -134,18 +141,31 @@ static void sentence_add(const struct subject *subject, struct json_object *esti
     *sentence = g_ascii_toupper(*sentence);
 }
 
+static char *downtime_clause(struct json_object *cause)
+{
+    static const char *const clauses[][2] = {{"overlap", "when failures overlap"},
+                                             {"majority-down", "because a majority is down"},
+                                             {"all-down", "because all replicas are down"},
+                                             {"maintenance-overlap", "because maintenance overlaps"},
+                                             {"no-failure", "without any failure"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(clauses); i++)
+        if (field_is(cause, "key", clauses[i][0]))
+            return g_strdup(clauses[i][1]);
+    return g_strdup_printf("because of the fault '%s'", field_text(cause, "name"));
+}
+
 static void downtime_tell(const struct subject *subject, struct json_object *estimate)
 {
     enum period_id side = worse_side(estimate);
     struct json_object *cause = main_cause(estimate);
     g_autofree char *time = period_number_words(side, period_number(estimate, side, "value"));
-    g_autofree char *span = horizon_words(estimate);
+    g_autofree char *span = horizon_words(estimate), *clause = downtime_clause(cause);
     if (cause == NULL)
         sentence_add(subject, estimate, "no episode had an outage");
     else
-        sentence_add(subject, estimate, "%s stops for %s in %s, %.0f %% of it by '%s'",
+        sentence_add(subject, estimate, "%s stops for %s in %s, %.0f %% of that %s",
                      side == PERIOD_PUBLISH_DOWNTIME ? "publishing" : "delivery", time, span,
-                     100 * cause_share(estimate, cause), field_text(cause, "name"));
+                     100 * cause_share(estimate, cause), clause);
 }
 
 /* The estimate with the highest value of `sign` times the row. NULL: none has figures. */
@@ -176,6 +196,25 @@ static void winner_tell(const struct subject *subject, struct json_object *winne
                goal != NULL ? goal : "number of nodes");
 }
 
+/* Proposes a limit that these episodes prove, with room for its rounding. */
+static void provable_tell(const struct subject *subject, struct json_object *estimate, struct json_object *expectation)
+{
+    const double room = 1.1;
+    const char *text = field_text(expectation, "text");
+    enum period_id row = expectation_row(expectation);
+    bool rises = row >= PERIOD_COSTS;
+    double bound = rises ? fmax(0, 1 - room * (1 - period_number(estimate, row, "low")))
+                         : room * period_number(estimate, row, "high");
+    g_autofree char *limit = period_bound_words(row, bound);
+    limit[strcspn(limit, " ")] = '\0';
+    sentence_add(subject, estimate,
+                 "no sample can rule out a rare %s: expect a mean instead, such as '%.*s: at %s %s%s'",
+                 rises                ? "outage"
+                 : row == PERIOD_LOST ? "loss"
+                                      : "case",
+                 (int)strcspn(text, " "), text, rises ? "least" : "most", limit, rises ? "%" : "");
+}
+
 /* Says what would decide the first estimate that is open. Returns it, or NULL. */
 static struct json_object *open_tell(const struct subject *subject)
 {
@@ -191,8 +230,7 @@ static struct json_object *open_tell(const struct subject *subject)
                          field_text(estimate, "episodes"), field_text(expectation, "text"),
                          field_text(estimate, "episodes"));
         else
-            sentence_add(subject, estimate, "no sample can prove '%s': expect a limit that permits a little",
-                         field_text(expectation, "text"));
+            provable_tell(subject, estimate, expectation);
         break;
     }
     return estimate;
@@ -220,25 +258,21 @@ static const char *sentences_add(const struct subject *subject)
 static void assumptions_add(const struct subject *subject)
 {
     struct json_object *estimate;
-    double by_samples = 0;
-    bool independent = false;
+    bool independent = false, trusts = false;
     for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++) {
         independent |= field_is(estimate, "independent", "true") && field(estimate, "period") != NULL;
-        if (field_number(estimate, "loss_promise.share") > 0)
-            by_samples = fmax(by_samples, field_number(estimate, "loss_promise.chance_without"));
+        trusts |= field_number(estimate, "loss_promise.share") > 0;
         if (field(estimate, "excluded") != NULL)
             report_labelled(subject->report, BLOCK_ANSWER, "note", "excluded: %s", field_text(estimate, "excluded"));
         if (field(estimate, "evidence") != NULL && !field_is(estimate, "evidence", EVIDENCE_NO_PROFILE))
             report_labelled(subject->report, BLOCK_ANSWER, "evidence", "%s", field_text(estimate, "evidence"));
     }
-    g_autofree char *bound = period_number_words(PERIOD_LOSS, by_samples);
     if (independent)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "assumes that nodes fail independently; for a rack or a zone, add 'together: true'");
-    if (by_samples > 0)
+    if (trusts)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "the chance of a loss trusts promised durability; samples alone %s%s",
-                        by_samples < 0.9 ? "permit up to " : "cannot bound it", by_samples < 0.9 ? bound : "");
+                        "assumes no loss in failures that the configuration promises to survive");
 }
 
 static GString *horizon_command(const struct subject *subject)

@@ -14,6 +14,7 @@
 #define TILTED_WIPE 0.75
 
 enum { MIXES = 61 };
+G_STATIC_ASSERT((int)NODES_MAX <= WINDOW_FAILURES_MAX);
 
 double stream_uniform(struct stream *stream)
 {
@@ -30,8 +31,7 @@ double failure_model_load(const struct failure_model *model)
     double load = 0;
     for (guint i = 0; i < model->source_count; i++) {
         const struct failure_source *source = &model->sources[i];
-        double turn_s = (double)variate_mean(&source->repair) / NS_PER_S + source->turn_gap_s;
-        load += (turn_s * (source->in_turn ? units_count(source->units) : 1) + model->settle_s) / source->mtbf_s;
+        load += (source_length_s(source, variate_mean(&source->repair)) + model->settle_s) / source->mtbf_s;
     }
     return load;
 }
@@ -118,9 +118,10 @@ static bool wipe_draw(struct schedule *schedule, const struct failure_source *so
     return wipe;
 }
 
-static void failure_add(struct schedule *schedule)
+/* Returns the time of its last repair. */
+static double failure_add(struct schedule *schedule, guint number, double at_s)
 {
-    struct episode_failure failure = {.source = source_draw(schedule), .at_s = schedule->now_s};
+    struct episode_failure failure = {.source = number, .at_s = at_s};
     const struct failure_source *source = &schedule->model->sources[failure.source];
     double repair_s = repair_draw_s(schedule, source);
     guint64 left = source->units;
@@ -134,8 +135,32 @@ static void failure_add(struct schedule *schedule)
         failure.at_s = failure.until_s + source->turn_gap_s;
         failure.turn++;
     } while (left != 0);
-    schedule->repaired_s[failure.source] = failure.until_s;
     schedule->end_s = MAX(schedule->end_s, failure.until_s + schedule->model->settle_s);
+    return failure.until_s;
+}
+
+/* No other window begins until this one has settled. */
+static void window_add(struct schedule *schedule, const GArray *windows)
+{
+    const struct failure_model *model = schedule->model;
+    struct window window = g_array_index(windows, struct window, stream_next(&schedule->stream) % windows->len);
+    double end_s = 0;
+    for (const struct appointment *next = window.first; next < window.first + window.count; next++)
+        end_s = fmax(end_s, failure_add(schedule, next->source, schedule->now_s + (next->at_s - window.first->at_s)));
+    for (guint i = 0; i < model->source_count; i++)
+        if (model->sources[i].windows != NULL)
+            schedule->repaired_s[i] = fmax(schedule->repaired_s[i], end_s + model->settle_s);
+}
+
+static void schedule_extend(struct schedule *schedule)
+{
+    guint source = source_draw(schedule);
+    const GArray *windows = schedule->model->sources[source].windows;
+    schedule->episode->planned = windows != NULL && schedule->episode->count == 0;
+    if (windows != NULL)
+        window_add(schedule, windows);
+    else
+        schedule->repaired_s[source] = failure_add(schedule, source, schedule->now_s);
 }
 
 /* Returns the likelihood ratio. Failures are forced until each source could be down, and one more. */
@@ -148,12 +173,14 @@ static double schedule_draw(const struct episode_pool *pool, guint number, struc
         schedule.tilted[tilt] = number >> tilt & 1;
         schedule.odds[tilt] = 1;
     }
+    for (guint i = 0; i < pool->model.source_count; i++) /* some occur only in the windows of others */
+        repaired_s[i] = isinf(pool->model.sources[i].mtbf_s) ? INFINITY : 0;
     double ratio = 1;
     ret->count = 0;
-    for (guint failures = 1; ret->count + NODES_MAX <= EPISODE_FAILURES_MAX; failures++) {
-        failure_add(&schedule);
+    for (guint failures = 1; ret->count + WINDOW_FAILURES_MAX <= EPISODE_FAILURES_MAX; failures++) {
+        schedule_extend(&schedule);
         double another = -expm1(-hazard_until(&schedule, schedule.end_s));
-        double forced = failures <= pool->model.source_count ? MAX(another, FORCED_CHANCE) : another;
+        double forced = another > 0 && failures <= pool->model.source_count ? MAX(another, FORCED_CHANCE) : another;
         if (stream_uniform(&schedule.stream) >= forced) {
             ratio *= (1 - another) / (1 - forced);
             break;
@@ -222,7 +249,7 @@ static enum episode_depth depth_at(const struct failure_model *model, const stru
 static struct stratum episode_classify(const struct failure_model *model, const struct episode *episode,
                                        struct pool_member *member, double *ret_length_s)
 {
-    struct stratum key = {0};
+    struct stratum key = {.planned = episode->planned};
     guint wipes = 0;
     guint64 entries = 0;
     for (guint i = 0; i < episode->count; i++) {
@@ -251,7 +278,7 @@ static struct stratum episode_classify(const struct failure_model *model, const 
 
 static int stratum_rank(const struct stratum *stratum)
 {
-    guint cause = stratum->overlaps ? G_MAXUINT16 : stratum->entry;
+    guint cause = stratum->overlaps ? (guint)G_MAXUINT16 - stratum->planned : stratum->entry;
     return (int)((cause * EPISODE_DEPTHS + stratum->depth) * EPISODE_WIPES + stratum->wipes);
 }
 

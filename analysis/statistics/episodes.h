@@ -16,8 +16,10 @@
 #include "models/base/variate.h"
 
 enum { EPISODE_FAILURES_MAX = 96, EPISODE_POOL_USUAL = 100000 };
+enum { WINDOW_FAILURES_MAX = 32, APPOINTMENTS_MAX = 200000 };
+#define ONE_IN_A_MILLION (UINT64_MAX - UINT64_MAX / 1000000) /* for variate_at() */
 
-struct failure_source { /* something that fails and is repaired independently of the others */
+struct failure_source { /* something that fails and is repaired, at random or by a fixed schedule */
     guint entry;        /* sources of one entry of `faults` are one cause */
     double mtbf_s;      /* the mean of an exponential time from a repair to the next failure */
     struct variate repair;
@@ -25,6 +27,9 @@ struct failure_source { /* something that fails and is repaired independently of
     guint64 units; /* bit per node or client that goes down */
     bool in_turn;  /* ... one after the other, with pauses of `turn_gap_s` */
     double turn_gap_s;
+    guint64 times; /* of a fixed schedule in the period; 0: it has none */
+    double from_s, every_s;
+    GArray *windows; /* struct window: those that begin with it. NULL without a fixed schedule */
 };
 
 struct failure_model {
@@ -48,6 +53,7 @@ struct episode {
     guint64 seed;       /* for its simulation */
     double weight;      /* the mean of weight * cost over the picks of a stratum is the stratum's cost in the period */
     double pool_weight; /* how often it occurs in the period, as a member of the pool */
+    bool planned;       /* it is one window, and nothing else */
     guint count;
     struct episode_failure failures[EPISODE_FAILURES_MAX]; /* the first one is at 0 */
 };
@@ -57,6 +63,7 @@ enum episode_wipes { WIPES_NONE, WIPES_TOLERATED, WIPES_MORE, EPISODE_WIPES };
 
 struct stratum {
     bool overlaps; /* otherwise its episodes have one failure, of `entry` */
+    bool planned;  /* as in its episodes */
     guint entry;
     enum episode_depth depth;
     enum episode_wipes wipes;
@@ -84,6 +91,24 @@ void episode_pick(const struct episode_pool *pool, guint stratum, guint number, 
 guint episode_moments(const struct episode *episode, double ret_s[2 * EPISODE_FAILURES_MAX]);
 /* A number above 0 and below 1. */
 double stream_uniform(struct stream *stream);
+
+/* ---- calendar.c ---- */
+
+struct appointment { /* an occurrence of a fixed schedule */
+    guint source;
+    double at_s;
+};
+
+struct window { /* appointments that can meet */
+    const struct appointment *first;
+    guint count;
+};
+
+/* From its first failure to its last repair. */
+double source_length_s(const struct failure_source *source, int64_t repair_ns);
+/* Gives each fixed schedule its `windows`, which the caller frees, and their `mtbf_s`. Returns the appointments to
+ * which they point, or NULL if these are too many, in all or for one window. */
+GArray *calendar_new(struct failure_source *sources, guint count, double settle_s, double horizon_s);
 
 /* ---- tally.c ---- */
 

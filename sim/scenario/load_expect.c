@@ -245,8 +245,10 @@ static void condition_bind(struct loading *loading, const struct subject *subjec
         return;
     g_autofree char *wanted = g_strstrip(g_strdup(text));
     struct condition condition = {0};
+    bool is_mean = subject->unit == MEASURE_COUNT && loading->scenario->horizon_ns > 0;
+    enum measure_unit unit = is_mean ? MEASURE_NUMBER : subject->unit;
     char *problem = strlen(wanted) > 200 ? g_strdup("a condition has at most 200 characters")
-                                         : condition_read(wanted, subject->unit, subject->bare, &condition);
+                                         : condition_read(wanted, unit, subject->bare, &condition);
     if (!problem && over == EXPECT_MEAN && condition.kind != CONDITION_NEAR)
         problem = g_strdup("'mean' needs a value and its tolerance, such as 2 +- 1%");
     if (!problem && over == EXPECT_MEAN && (subject->list == EXPECT_ALL || subject->list == EXPECT_ANY))

@@ -20,18 +20,29 @@ double producer_steady_rate(const struct scenario_producer *producer)
     return steady ? producer->count / in_seconds(MAX(1, variate_mean(&producer->interval))) : 0;
 }
 
+static bool fault_takes_down(const struct scenario_fault *fault)
+{
+    bool of_actors = fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER;
+    return of_actors && (fault_effects(fault) & (FAULT_CRASHES | FAULT_SILENCES)) != 0;
+}
+
 /* Only nodes count as units. A role has none, because it is known only in a run. */
 static guint64 fault_units(const struct scenario *scenario, const struct scenario_fault *fault)
 {
-    bool of_nodes = fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER;
-    if (!of_nodes || (fault_effects(fault) & (FAULT_CRASHES | FAULT_SILENCES)) == 0)
+    if (!fault_takes_down(fault))
         return 0;
     if (fault->target.kind == SELECT_ALL_NODES)
         return (UINT64_C(1) << scenario->node_count) - 1;
     return fault->target.kind == SELECT_NODES ? fault->target.nodes : 0;
 }
 
-/* Failures come at random times, so they meet maintenance as often as if that came at random times too. */
+guint64 fault_times(const struct scenario_fault *fault)
+{
+    if (fault->renews || fault->at.kind != VARIATE_CONSTANT)
+        return 0;
+    return (guint64)(MAX(0, fault->until_ns - fault->from_ns) / MAX(1, variate_mean(&fault->at)));
+}
+
 static struct failure_source source_of(const struct scenario *scenario, const struct scenario_fault *fault)
 {
     struct failure_source source = {.entry = fault->entry,
@@ -39,12 +50,13 @@ static struct failure_source source_of(const struct scenario *scenario, const st
                                     .repair = fault->ends ? fault->length : variate_constant(0),
                                     .wipe = fault->wipe_ppm > 0 ? fault->wipe_ppm / 1e6 : fault->wipe,
                                     .units = fault_units(scenario, fault),
+                                    .times = fault_times(fault),
+                                    .from_s = in_seconds(fault->from_ns),
+                                    .every_s = in_seconds(variate_mean(&fault->at)),
                                     .in_turn = fault->kind->in_turn,
                                     .turn_gap_s = fault->kind->in_turn ? in_seconds(fault->gap_ns) : 0};
-    double turns = source.in_turn ? __builtin_popcountll(source.units) : 1;
-    double length_s = turns * in_seconds(variate_mean(&source.repair)) + (turns - 1) * source.turn_gap_s;
     if (!fault->renews)
-        source.mtbf_s = fmax(source.mtbf_s - length_s, FLT_MIN);
+        source.mtbf_s = fmax(source.mtbf_s - source_length_s(&source, variate_mean(&source.repair)), FLT_MIN);
     return source;
 }
 
@@ -149,15 +161,55 @@ struct design design_of(const struct scenario *scenario)
                                           .wipes_tolerated = tolerated,
                                           .settle_s = settle_time_s(scenario),
                                           .horizon_s = in_seconds(scenario->horizon_ns)};
+    design.calendar =
+        calendar_new((void *)design.sources->data, design.sources->len, design.model.settle_s, design.model.horizon_s);
     limits_find(&design);
     return design;
 }
 
 void design_clear(struct design *design)
 {
+    for (guint i = 0; i < design->sources->len; i++)
+        g_clear_pointer(&g_array_index(design->sources, struct failure_source, i).windows, g_array_unref);
+    g_clear_pointer(&design->calendar, g_array_unref);
     g_array_unref(design->sources);
     g_array_unref(design->groups);
     g_array_unref(design->limits);
+}
+
+static bool worker_is_down(const struct scenario *scenario, const struct episode *episode, double time_s,
+                           uint32_t consumer, uint32_t member)
+{
+    for (guint i = 0; i < episode->count; i++) {
+        const struct episode_failure *failure = &episode->failures[i];
+        const struct scenario_fault *fault = &scenario->faults[failure->source];
+        bool hit = fault->target.kind == SELECT_CONSUMER && fault->target.client == consumer &&
+                   (fault->target.member == 0 || fault->target.member == member);
+        if (hit && fault_takes_down(fault) && failure->at_s <= time_s && time_s < failure->until_s)
+            return true;
+    }
+    return false;
+}
+
+/* A short run cannot tell a backlog that grows slowly from chance, but the rates can. */
+bool consumers_fall_behind(const struct scenario *scenario, const struct episode *episode, double time_s)
+{
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
+        double load = 0, capacity = 0;
+        for (uint32_t i = 0; i < scenario->producer_count; i++)
+            load += scenario_producer_enters(&scenario->producers[i], queue)
+                        ? producer_steady_rate(&scenario->producers[i])
+                        : 0;
+        for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+            const struct scenario_consumer *consumer = &scenario->consumers[i];
+            for (uint32_t member = 1; consumer->queue == queue && member <= consumer->count; member++)
+                if (!worker_is_down(scenario, episode, time_s, i, member))
+                    capacity += 1 / in_seconds(MAX(1, variate_mean(&consumer->service)));
+        }
+        if (capacity > 0 && capacity < load)
+            return true;
+    }
+    return false;
 }
 
 /* `durability` covers only confirmed messages that no rule and no automatic acknowledgement has removed. */

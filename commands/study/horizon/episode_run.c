@@ -148,6 +148,8 @@ static void measures_read(const struct script *script, const struct recorder *re
         struct gap_reading *seen = &reading->gaps[gap];
         if (isinf(script->real_s[gap]))
             seen->unsteady = is_stalled(seen);
+        else if (gap_cut_s(script, gap) > 0 && script->overloaded[gap])
+            seen->unsteady = !is_stalled(seen);
         else if (gap_cut_s(script, gap) > 0)
             seen->unsteady = gap_will_change(script, gap, is_stalled(seen), scenario, measures->timeline);
         reading->stalled_s += is_stalled(seen) ? script->kept_s[gap] : 0;
@@ -370,6 +372,8 @@ struct episode_cost episode_run(const struct design *design, const struct episod
                                 struct script *ret_script)
 {
     script_begin(ret_script, design, episode, episode->count > 0 ? 1 : PROBE_STRETCH);
+    if (episode->count == 0 && consumers_fall_behind(design->scenario, episode, 0))
+        return (struct episode_cost){.flaw = FLAW_OVERLOADED};
     struct episode_cost cost = script_cost(ret_script);
     warm_up_deduct(ret_script, &cost);
     cost.of[PERIOD_LOSS] = cost.of[PERIOD_LOST] > 0;

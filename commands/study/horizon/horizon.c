@@ -5,6 +5,7 @@
 
 #include <math.h>
 
+#include "analysis/report/period_tables.h"
 #include "analysis/report/report.h"
 #include "analysis/result/json.h"
 #include "sim/scenario/load.h"
@@ -218,6 +219,23 @@ static int result_store(const struct estimating *estimating, char *json, GArray 
     return EXIT_HELD;
 }
 
+static void interrupt_tell(const struct estimating *estimating)
+{
+    cli_say(stderr, "crashq: interrupted in estimate %u of %u, after %u of its episodes: no result is written\n",
+            estimating->current + 1, estimating->scenarios->len, estimating->periods[estimating->current].done);
+    for (const struct period *period = estimating->periods; period < estimating->periods + estimating->current;
+         period++) {
+        g_autofree char *name = configuration_name(period->design.scenario);
+        g_autofree char *share =
+            period->flaw != FLAW_NONE
+                ? g_strdup("unknown")
+                : period_number_words(PERIOD_AVAILABILITY, period_total(period, PERIOD_AVAILABILITY).value);
+        bool judged = period->design.scenario->expectation_count > 0;
+        cli_say(stderr, "  %-6s  %s: availability %s\n", judged ? outcome_rows[period_outcome(period)].shown : "", name,
+                share);
+    }
+}
+
 static int estimates_finish(struct estimating *estimating)
 {
     const struct horizon_study *study = estimating->study;
@@ -236,7 +254,7 @@ static int estimates_finish(struct estimating *estimating)
     study->resume->runner.expected = 0;
     if (cli_interrupted()) {
         g_free(json_finish(&json));
-        cli_say(stderr, "crashq: interrupted before the estimate was finished: there is no result\n");
+        interrupt_tell(estimating);
         return EXIT_INTERRUPTED;
     }
     if (study->goal != NULL && outcome != OUTCOME_BUG)
@@ -314,6 +332,8 @@ int horizon_run(const struct horizon_study *study, const char *directory)
     estimating.limit = LIMIT_FACTOR * estimating.first;
     if (!estimates_possible(&estimating))
         return EXIT_USAGE;
+    if (study->goal != NULL && !isnan(goal_setting(study->goal, scenarios->pdata[0])))
+        estimating.precision = PRECISION_ROUGH;
     estimating.periods = g_new0(struct period, scenarios->len);
     for (guint i = 0; i < scenarios->len; i++)
         estimating.periods[i].design = design_of(scenarios->pdata[i]);

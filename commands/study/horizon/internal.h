@@ -17,9 +17,10 @@ struct design { /* what an estimate needs to know of a scenario */
     const struct scenario *scenario;
     struct failure_model model; /* source i is fault i. Quiet gaps are cut to about `settle_s` */
     GArray *sources, *groups;
-    GArray *limits;  /* struct backlog_limit */
-    double rate;     /* messages per second */
-    double buffer_s; /* after an outage of this length, the producers have their most messages in flight */
+    GArray *calendar; /* see calendar_new() */
+    GArray *limits;   /* struct backlog_limit */
+    double rate;      /* messages per second */
+    double buffer_s;  /* after an outage of this length, the producers have their most messages in flight */
 };
 
 #define OUTAGE_MESSAGES_MAX 200000 /* no outage is simulated for longer to reach a limit */
@@ -27,6 +28,10 @@ struct design { /* what an estimate needs to know of a scenario */
 struct design design_of(const struct scenario *scenario);
 void design_clear(struct design *design);
 double producer_steady_rate(const struct scenario_producer *producer); /* 0: it ends, or has no rate */
+/* Of a fixed schedule in the period. 0: it has none, or begins too late. */
+guint64 fault_times(const struct scenario_fault *fault);
+/* Whether a queue has consumers at this time of an episode, but too few for its load. */
+bool consumers_fall_behind(const struct scenario *scenario, const struct episode *episode, double time_s);
 const struct tree_node *fault_written(const struct scenario *scenario, guint entry);
 /* Whether the configuration excludes each kind of loss under the faults of this shape. */
 bool shape_excludes_loss(const struct world_shape *shape);
@@ -42,6 +47,7 @@ struct script { /* an episode with its gaps cut. Gap i ends with moment i, and t
     double moments_s[GAPS_MAX];
     double real_s[GAPS_MAX]; /* INFINITY for the first and the last one */
     double kept_s[GAPS_MAX];
+    bool overloaded[GAPS_MAX];               /* see consumers_fall_behind() */
     guint earlier[NODES_MAX], earlier_count; /* sources that fail before the first gap */
 };
 
@@ -56,6 +62,7 @@ struct tree_node *script_tree(const struct script *script, bool whole);
 
 enum episode_flaw { /* why an episode permits no estimate */
                     FLAW_NONE,
+                    FLAW_OVERLOADED,
                     FLAW_OUTAGE_STAYS,
                     FLAW_REPLICA_STAYS_BEHIND,
                     FLAW_GAPS_MATTER,
@@ -80,6 +87,7 @@ struct episode_cost episode_run(const struct design *design, const struct episod
 
 enum { FIRST_EPISODES = 100, LIMIT_FACTOR = 20 };
 #define PRECISION_USUAL 0.2
+#define PRECISION_ROUGH 0.5 /* for a choice by verdicts and settings */
 
 struct pick {
     guint stratum, number;
@@ -131,6 +139,8 @@ struct example_files {
     const char *prefix; /* of their names */
 };
 
+/* Its variant and its varied values. The caller frees it. */
+char *configuration_name(const struct scenario *scenario);
 /* Writes the members of an entry of `estimates`, and adds its examples. */
 void period_json(struct json *json, const struct period *period, const struct example_files *examples);
 

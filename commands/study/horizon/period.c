@@ -77,7 +77,7 @@ struct episode_cost period_run(const struct period *period, struct pick pick, st
                                struct script *ret_script)
 {
     pick_draw(period, pick, ret_episode);
-    bool single = ret_episode->count > 0 && !period->samples[pick.stratum].stratum.overlaps;
+    bool single = ret_episode->planned || (ret_episode->count > 0 && !period->samples[pick.stratum].stratum.overlaps);
     return episode_run(&period->design, ret_episode, single && pick.number < PROBED_PICKS, ret_script);
 }
 
@@ -178,14 +178,21 @@ static struct total cost_total(const struct period *period, enum period_id cost,
     return total;
 }
 
+static bool stratum_is_regular(const struct scenario *scenario, const struct stratum *stratum)
+{
+    for (uint32_t i = 0; i < scenario->fault_count && !stratum->overlaps; i++)
+        if (scenario->faults[i].entry == stratum->entry)
+            return scenario->faults[i].at.kind != VARIATE_EXPONENTIAL;
+    return stratum->planned;
+}
+
 /* The chance of at least one of so many expected events. Regular maintenance cannot stay away, as failures can. */
 static double chance_of(const struct period *period, enum period_id cost, double events, double estimated)
 {
     double spared = 1, scale = estimated > 0 ? events / estimated : 0;
     for (guint i = 0; i + 1 < period->sample_count; i++) {
         const struct sample *sample = &period->samples[i];
-        if (sample->stratum.overlaps ||
-            tree_get(fault_written(period->design.scenario, sample->stratum.entry), "every") == NULL)
+        if (!stratum_is_regular(period->design.scenario, &sample->stratum))
             continue;
         double own = scale * samples_total(sample, 1, cost).value, times = fmax(1, sample->stratum.episodes);
         spared *= pow(fmax(0, 1 - own / times), times);

@@ -11,10 +11,12 @@
 static const struct {
     const char *key, *text;
 } flaws[FLAWS] = {
+    [FLAW_OVERLOADED] = {"overloaded", "the consumers are too slow even without a failure: raise their 'count'"},
     [FLAW_OUTAGE_STAYS] = {"outage_stays", "the service does not return although nothing is down"},
     [FLAW_REPLICA_STAYS_BEHIND] = {"replica_stays_behind",
                                    "a replica does not catch up after its repair, so failures add up over time"},
-    [FLAW_GAPS_MATTER] = {"gaps_matter", "an episode has another result when its quiet gaps are longer"},
+    [FLAW_GAPS_MATTER] = {"gaps_matter", "the harm of a failure keeps changing while it lasts: "
+                                         "remove 'horizon', and measure a long 'duration'"},
     [FLAW_STOPPED] = {"stopped", "an episode exceeds a limit of the simulator"},
     [FLAW_VIOLATED] = {"violated", "a promised property broke in an episode"},
     [FLAW_BUG] = {"bug", "an internal check of crashq failed in an episode"},
@@ -112,6 +114,8 @@ static char *cause_key(const struct period *period, guint index)
     const struct stratum *stratum = &period->samples[index].stratum;
     if (index + 1 == period->sample_count)
         return g_strdup("no-failure");
+    if (stratum->overlaps && stratum->planned)
+        return g_strdup("maintenance-overlap");
     return stratum->overlaps ? g_strdup(depths[stratum->depth]) : g_strdup_printf("fault%u", stratum->entry + 1);
 }
 
@@ -136,10 +140,12 @@ static char *entry_words(const struct scenario *scenario, guint entry)
 
 static char *cause_words(const struct period *period, guint index)
 {
-    static const char *const depths[] = {"overlap, majority up", "overlap, majority down", "overlap, all down"};
+    static const char *const depths[] = {"overlap, majority up", "majority down", "all replicas down"};
     const struct stratum *stratum = &period->samples[index].stratum;
     if (index + 1 == period->sample_count)
         return g_strdup("no failure");
+    if (stratum->overlaps && stratum->planned)
+        return g_strdup("overlapping maintenance");
     return stratum->overlaps ? g_strdup(depths[stratum->depth]) : entry_words(period->design.scenario, stratum->entry);
 }
 
@@ -191,20 +197,28 @@ static void verdicts_json(struct json *json, const struct period *period)
     json_number(json, "target", target);
 }
 
+char *configuration_name(const struct scenario *scenario)
+{
+    GString *name = g_string_new(scenario->varied_count > 0 ? scenario->variant : scenario_variant(scenario));
+    for (uint32_t i = 0; i < scenario->varied_count; i++)
+        g_string_append_printf(name, "%s%s", name->len > 0 ? ", " : "", scenario->varied[i].value);
+    return g_string_free(name, FALSE);
+}
+
 static void configuration_json(struct json *json, const struct scenario *scenario)
 {
-    g_autoptr(GString) name = g_string_new(scenario->varied_count > 0 ? scenario->variant : scenario_variant(scenario));
-    g_autofree char *evidence = evidence_text(scenario);
-    bool independent = scenario->node_count > 1;
+    g_autofree char *name = configuration_name(scenario), *evidence = evidence_text(scenario);
+    bool independent = false;
     json_open(json, "values", '{');
-    for (uint32_t i = 0; i < scenario->varied_count; i++) {
+    for (uint32_t i = 0; i < scenario->varied_count; i++)
         json_string(json, scenario->varied[i].path, scenario->varied[i].value);
-        g_string_append_printf(name, "%s%s", name->len > 0 ? ", " : "", scenario->varied[i].value);
-    }
     json_close(json, '}');
     for (uint32_t i = 0; i < scenario->fault_count; i++)
+        independent |=
+            scenario->node_count > 1 && scenario->faults[i].renews && scenario->faults[i].target.kind < SELECT_PRODUCER;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
         independent &= !scenario->faults[i].together || scenario->faults[i].target.kind >= SELECT_PRODUCER;
-    json_string(json, "name", name->str);
+    json_string(json, "name", name);
     json_string(json, "variant", scenario_variant(scenario));
     json_string(json, "evidence", evidence);
     json_number(json, "horizon", in_seconds(scenario->horizon_ns));

@@ -5,8 +5,6 @@
 
 #include "sim/scenario/load.h"
 
-#define ONE_IN_A_MILLION (UINT64_MAX - UINT64_MAX / 1000000)
-
 struct refusing {
     const struct scenario *scenario;
     struct problems *problems;
@@ -44,13 +42,13 @@ static bool is_role(const struct scenario_selector *selector)
     return selector->kind > SELECT_NODES && selector->kind < SELECT_PRODUCER;
 }
 
-static bool coincides(const struct scenario *scenario, const struct scenario_fault *fault)
+/* Such schedules are neither independent of each other, nor do they meet at known times. */
+static bool drifts_beside_another(const struct scenario *scenario, const struct scenario_fault *fault)
 {
-    for (const struct scenario_fault *other = scenario->faults; other < fault; other++)
-        if (other->recurring && other->at.kind == VARIATE_CONSTANT && fault->at.kind == VARIATE_CONSTANT &&
-            other->from_ns == fault->from_ns && other->at.a == fault->at.a)
-            return true;
-    return false;
+    guint schedules = 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++)
+        schedules += scenario->faults[i].recurring && scenario->faults[i].at.kind != VARIATE_EXPONENTIAL;
+    return schedules > 1 && fault->at.kind != VARIATE_CONSTANT && fault->at.kind != VARIATE_EXPONENTIAL;
 }
 
 static const char *fault_problem(const struct scenario *scenario, const struct scenario_fault *fault)
@@ -59,7 +57,11 @@ static const char *fault_problem(const struct scenario *scenario, const struct s
         return "must have a rate: use 'failures', or 'every' for maintenance";
     if (fault->renews && fault->at.kind != VARIATE_EXPONENTIAL)
         return "needs a constant failure rate: give 'mtbf' as a plain duration";
-    if (fault->until_ns < scenario->horizon_ns || fault->from_ns > (fault->renews ? 0 : variate_mean(&fault->at)))
+    bool fixed = fault->at.kind == VARIATE_CONSTANT;
+    if (fixed && fault_times(fault) == 0)
+        return "never occurs, as its first time is 'from' plus 'every': shorten them, or lengthen the period";
+    if (!fixed &&
+        (fault->until_ns < scenario->horizon_ns || fault->from_ns > (fault->renews ? 0 : variate_mean(&fault->at))))
         return "must apply to the whole period: remove 'from' and 'until'";
     if (fault->kind->disk == FAULT_DAMAGES_DISK)
         return "leaves damage for a later episode: use 'failures' with 'wipe'";
@@ -70,7 +72,9 @@ static const char *fault_problem(const struct scenario *scenario, const struct s
     if ((fault->kind->in_turn || (fault->renews && !fault->together && fault->kind->scope == FAULT_OF_LINK)) &&
         (is_role(&fault->target) || is_role(&fault->other)))
         return "needs the names of its nodes, or 'all'";
-    return coincides(scenario, fault) ? "would always coincide with other maintenance: shift it with 'from'" : NULL;
+    if (drifts_beside_another(scenario, fault))
+        return "can meet other maintenance at unknown times: give 'every' as a plain duration";
+    return NULL;
 }
 
 static void faults_check(struct refusing *refusing)
@@ -129,6 +133,11 @@ static void design_check(struct refusing *refusing)
         refuse(refusing, tree_get(refusing->scenario->tree, "faults"),
                "these faults are too frequent for 'horizon', because the system is seldom healthy between them: "
                "remove 'horizon', and measure a long 'duration' with --runs");
+    else if (design.calendar == NULL)
+        refuse(refusing, tree_get(refusing->scenario->tree, "faults"),
+               "with 'horizon', maintenance may strike %d times without a pause, and %d times in all: "
+               "lengthen 'every', or give 'restart' and 'for' as short, plain durations",
+               WINDOW_FAILURES_MAX, APPOINTMENTS_MAX);
     for (guint i = 0; i < design.model.source_count; i++)
         repair_s = fmax(repair_s, in_seconds(variate_at(&design.model.sources[i].repair, ONE_IN_A_MILLION)));
     for (guint i = 0; i < design.limits->len; i++) {

@@ -10,7 +10,8 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/value.h"
 
-#define START_S 1 /* for the clients to connect */
+#define START_S 1          /* for the clients to connect */
+#define OVERLOAD_STRETCH 8 /* a backlog grows more slowly while some consumers work */
 
 static const struct place nowhere;
 
@@ -67,6 +68,8 @@ void script_begin(struct script *script, const struct design *design, const stru
     script->kept_s[script->gaps - 1] = settle_s * stretch;
     for (guint gap = 1; gap + 1 < script->gaps; gap++) {
         double usual_s = settle_s * stretch * (1 + stream_uniform(&stream) / 2);
+        script->overloaded[gap] = consumers_fall_behind(design->scenario, episode, script->moments_s[gap - 1]);
+        usual_s *= script->overloaded[gap] ? OVERLOAD_STRETCH : 1;
         script->real_s[gap] = script->moments_s[gap] - script->moments_s[gap - 1];
         script->kept_s[gap] =
             fmin(script->real_s[gap], is_paced(script, script->moments_s[gap - 1]) ? INFINITY : usual_s);
