@@ -192,8 +192,9 @@ static bool worker_is_down(const struct scenario *scenario, const struct episode
 }
 
 /* A short run cannot tell a backlog that grows slowly from chance, but the rates can. */
-bool consumers_fall_behind(const struct scenario *scenario, const struct episode *episode, double time_s)
+double consumers_reserve(const struct scenario *scenario, const struct episode *episode, double time_s)
 {
+    double least = INFINITY;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         double load = 0, capacity = 0;
         for (uint32_t i = 0; i < scenario->producer_count; i++)
@@ -206,10 +207,10 @@ bool consumers_fall_behind(const struct scenario *scenario, const struct episode
                 if (!worker_is_down(scenario, episode, time_s, i, member))
                     capacity += 1 / in_seconds(MAX(1, variate_mean(&consumer->service)));
         }
-        if (capacity > 0 && capacity < load)
-            return true;
+        if (capacity > 0 && load > 0)
+            least = fmin(least, capacity - load);
     }
-    return false;
+    return least;
 }
 
 /* `durability` covers only confirmed messages that no rule and no automatic acknowledgement has removed. */

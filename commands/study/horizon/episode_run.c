@@ -372,7 +372,7 @@ struct episode_cost episode_run(const struct design *design, const struct episod
                                 struct script *ret_script)
 {
     script_begin(ret_script, design, episode, episode->count > 0 ? 1 : PROBE_STRETCH);
-    if (episode->count == 0 && consumers_fall_behind(design->scenario, episode, 0))
+    if (episode->count == 0 && consumers_reserve(design->scenario, episode, 0) < 0)
         return (struct episode_cost){.flaw = FLAW_OVERLOADED};
     struct episode_cost cost = script_cost(ret_script);
     warm_up_deduct(ret_script, &cost);

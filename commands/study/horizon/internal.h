@@ -30,8 +30,9 @@ void design_clear(struct design *design);
 double producer_steady_rate(const struct scenario_producer *producer); /* 0: it ends, or has no rate */
 /* Of a fixed schedule in the period. 0: it has none, or begins too late. */
 guint64 fault_times(const struct scenario_fault *fault);
-/* Whether a queue has consumers at this time of an episode, but too few for its load. */
-bool consumers_fall_behind(const struct scenario *scenario, const struct episode *episode, double time_s);
+/* How many more messages per second the consumers could process at this time of an episode: the least of all queues
+ * that have any left. */
+double consumers_reserve(const struct scenario *scenario, const struct episode *episode, double time_s);
 const struct tree_node *fault_written(const struct scenario *scenario, guint entry);
 /* Whether the configuration excludes each kind of loss under the faults of this shape. */
 bool shape_excludes_loss(const struct world_shape *shape);
@@ -47,7 +48,7 @@ struct script { /* an episode with its gaps cut. Gap i ends with moment i, and t
     double moments_s[GAPS_MAX];
     double real_s[GAPS_MAX]; /* INFINITY for the first and the last one */
     double kept_s[GAPS_MAX];
-    bool overloaded[GAPS_MAX];               /* see consumers_fall_behind() */
+    bool overloaded[GAPS_MAX];               /* the consumers that are left fall behind */
     guint earlier[NODES_MAX], earlier_count; /* sources that fail before the first gap */
 };
 

@@ -10,8 +10,9 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/value.h"
 
-#define START_S 1          /* for the clients to connect */
-#define OVERLOAD_STRETCH 8 /* a backlog grows more slowly while some consumers work */
+#define START_S 1       /* for the clients to connect */
+#define BUSY_STRETCH 8  /* the backlog of busy consumers comes slowly, or only now and then */
+#define RESERVE_AMPLE 8 /* messages within the deadline: about exp(-8) of the waits are then too long */
 
 static const struct place nowhere;
 
@@ -53,6 +54,11 @@ static bool is_paced(const struct script *script, double time_s)
     return false;
 }
 
+static double busy_stretch(const struct scenario *scenario, double reserve)
+{
+    return reserve * in_seconds(scenario->deadline_ns) < RESERVE_AMPLE ? BUSY_STRETCH : 1;
+}
+
 /* The lengths are random, so that failures and repairs meet heartbeats and back-offs in each phase. */
 void script_begin(struct script *script, const struct design *design, const struct episode *episode, double stretch)
 {
@@ -62,14 +68,17 @@ void script_begin(struct script *script, const struct design *design, const stru
     script->gaps = MAX(1, episode_moments(episode, script->moments_s)) + 1;
     if (episode->count > 0)
         earlier_draw(script, &stream);
-    double settle_s = design->model.settle_s;
+    double settle_s = design->model.settle_s, healthy = consumers_reserve(design->scenario, episode, INFINITY);
+    if (episode->count == 0)
+        stretch *= busy_stretch(design->scenario, healthy);
     script->real_s[0] = script->real_s[script->gaps - 1] = INFINITY;
     script->kept_s[0] = settle_s * (0.25 + stream_uniform(&stream) / 2);
     script->kept_s[script->gaps - 1] = settle_s * stretch;
     for (guint gap = 1; gap + 1 < script->gaps; gap++) {
         double usual_s = settle_s * stretch * (1 + stream_uniform(&stream) / 2);
-        script->overloaded[gap] = consumers_fall_behind(design->scenario, episode, script->moments_s[gap - 1]);
-        usual_s *= script->overloaded[gap] ? OVERLOAD_STRETCH : 1;
+        double reserve = consumers_reserve(design->scenario, episode, script->moments_s[gap - 1]);
+        script->overloaded[gap] = reserve < 0;
+        usual_s *= reserve < healthy ? busy_stretch(design->scenario, reserve) : 1;
         script->real_s[gap] = script->moments_s[gap] - script->moments_s[gap - 1];
         script->kept_s[gap] =
             fmin(script->real_s[gap], is_paced(script, script->moments_s[gap - 1]) ? INFINITY : usual_s);
