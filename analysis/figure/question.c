@@ -33,14 +33,30 @@ static bool ends_with_stall(const struct scorecard *cards, guint count, struct j
     return false;
 }
 
+/* Whether the panels of the two outages would look the same. */
+static bool outages_coincide(const struct scorecard *cards, guint count)
+{
+    double longest = 0, apart = 0;
+    for (guint i = 0; i < count; i++) {
+        double publishing = cards[i].scores[SCORE_PUBLISH_OUTAGE].value.centre;
+        longest = fmax(longest, publishing);
+        apart = fmax(apart, fabs(publishing - cards[i].scores[SCORE_DELIVERY_OUTAGE].value.centre));
+    }
+    return count > 1 && apart < 0.1 * longest;
+}
+
 GPtrArray *answer_paths(const struct scorecard *cards, guint count, struct json_object *entry, const GArray *limits)
 {
     static const enum score_id overview[] = {SCORE_LOST, SCORE_PUBLISH_OUTAGE, SCORE_END_TO_END_P99};
     GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
     enum score_id rows[SCORE_ROWS];
     size_t named = scores_ranked(cards, count, rows) - ends_with_stall(cards, count, entry);
-    for (size_t i = 0; i < named; i++)
-        text_index(paths, score_rows[rows[i]].path);
+    for (size_t i = 0; i < named; i++) {
+        bool repeats =
+            rows[i] == SCORE_DELIVERY_OUTAGE && outages_coincide(cards, count) &&
+            g_ptr_array_find_with_equal_func(paths, score_rows[SCORE_PUBLISH_OUTAGE].path, g_str_equal, NULL);
+        text_index(paths, score_rows[repeats ? SCORE_CONFIRM_MEDIAN : rows[i]].path);
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(overview) && (named == 0 || count == 1); i++)
         text_index(paths, score_rows[overview[i]].path);
     for (guint i = 0; i < limits->len; i++)

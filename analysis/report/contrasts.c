@@ -23,14 +23,13 @@ static void group_narrow(GPtrArray *group, struct json_object *speaker)
     g_ptr_array_add(group, speaker);
 }
 
-/* Entries join the worst or the best one if they are nearly as far from the other. No loss may look safe. */
+/* Entries join the worst or the best one if they are nearly as far from the other. */
 static void groups_fill(struct contrast *contrast, const struct scorecard *cards, const struct score_finding *finding)
 {
     enum score_id row = finding->row;
     double whole = score_gap(&cards[finding->worse], &cards[finding->better], row);
     for (guint i = 0; i < contrast->all->len; i++) {
-        double behind = score_gap(&cards[i], &cards[finding->better], row);
-        if (whole == 0 ? cards[i].scores[row].value.centre > 0 : behind > (row == SCORE_LOST ? 0 : 0.7 * whole))
+        if (score_is_behind(cards, finding, i))
             g_ptr_array_add(contrast->behind, contrast->all->pdata[i]);
         else if (score_gap(&cards[finding->worse], &cards[i], row) > SCORE_AHEAD * whole && whole > 0)
             g_ptr_array_add(contrast->ahead, contrast->all->pdata[i]);
@@ -51,24 +50,10 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
 
 /* ---- how much ---- */
 
-/* "3.9 s", or "3.9 s to 4.2 s" */
 static char *entries_score_words(const GPtrArray *entries, enum score_id row)
 {
-    struct scorecard least = scorecard_read(entries_extreme(entries, score_rows[row].path, -1));
-    struct scorecard most = scorecard_read(entries_extreme(entries, score_rows[row].path, +1));
-    g_autofree char *low = score_words(&least, row), *high = score_words(&most, row);
-    if (g_str_equal(low, high))
-        return g_steal_pointer(&low);
-    double top = 0, centre = most.scores[row].value.centre;
-    for (guint i = 0; i < entries->len; i++) {
-        struct interval value = entry_interval(entries->pdata[i], score_rows[row].path);
-        top = fmax(top, range_high(value.centre, value.range));
-    }
-    if (top == centre && least.scores[row].value.range.censored == 0)
-        return g_strconcat(low, " to ", high, NULL);
-    g_autofree char *from = rounded_words(score_rows[row].unit, least.scores[row].value.centre);
-    g_autofree char *to = rounded_words(score_rows[row].unit, isinf(top) ? centre : top);
-    return g_strconcat(from, " to ", to, isinf(top) ? " or more" : "", NULL);
+    g_autofree struct scorecard *cards = entries_cards(entries);
+    return scores_span_words(cards, entries->len, row);
 }
 
 static bool group_has_none(const GPtrArray *group, enum score_id row)
@@ -164,6 +149,10 @@ static char *reason_words(const struct contrast *contrast)
     if (row == SCORE_LOST && contrast->ahead->len == 0 && field(contrast->worst, "reasons.capacity") != NULL &&
         (field_is(contrast->worst, "reasons.loss", "ttl") || field_is(contrast->worst, "reasons.loss", "max-length")))
         return common_reason(contrast->behind, backlog_reason);
+    bool split = field_number(contrast->best, "runs_with.two_primaries.hits") > 0;
+    const char *of_best = split ? "deposed" : field_text(contrast->best, "reasons.duplicates");
+    if (row == SCORE_DUPLICATED && contrast->ahead->len > 0 && field_is(contrast->worst, "reasons.duplicates", of_best))
+        return NULL;
     if (row == SCORE_LOST || row == SCORE_DUPLICATED)
         return each_reason(contrast, row == SCORE_LOST ? loss_reason_words : duplicate_reason_words);
     bool deposed = field_is(entry_summary(contrast->worst), "reasons.publishing", "false-suspicion");
@@ -217,14 +206,14 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     g_autoptr(GPtrArray) variants = entries_values(behind, NULL);
     g_autofree char *names = entries_words(entries, behind, "or"), *parts = failover_parts_words(worst);
     g_autofree char *observed = reason_words(&contrast), *settings = deciding_settings(worst, row);
-    bool alone = variants->len == 1; /* the settings were found only for the worst one */
+    bool alone = variants->len == 1;
     bool news = settings != NULL && strstr(names, settings) == NULL && (alone || spare) &&
                 g_hash_table_add(told, g_strdup(settings));
     const char *reason = observed == NULL && (parts == NULL || row != SCORE_PUBLISH_OUTAGE || contrast.lossy) &&
                                  alone && !(news && spare)
                              ? deciding_effect(worst, row)
                              : observed;
-    bool single = field_count(field(field(worst, "deciding"), score_rows[row].key), "settings") == 1;
+    bool single = field_count(deciding_of(worst, row), "settings") == 1;
     struct sentence sentence = {0};
     g_string_printf(clause_add(&sentence, HARM), "%s %s", finding->drawback ? "But with" : "With", names);
     if (news && !spare && single && field(worst, "values") == NULL && !g_str_equal(strrchr(settings, ' ') + 1, names))
@@ -243,12 +232,15 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     against_add(&sentence, &contrast, finding->both_outages, explained);
     if (explained)
         g_string_printf(clause_add(&sentence, REASON), " because %s", reason);
+    if (behind->len == 1 && field(deciding_of(worst, row), "needs_faults") != NULL)
+        g_string_append(clause_add(&sentence, AGAINST), " (a run without faults shows no such gap)");
     g_autofree char *text = sentence_finish(&sentence);
     report_add(report, BLOCK_ANSWER, "%s", text);
     if (!news || !spare)
         return 1;
     g_autofree char *cause = deciding_sentence(worst, row, alone ? NULL : entry_name(worst), observed == NULL);
-    report_add(report, BLOCK_ANSWER, "%s", cause);
+    g_autofree char *causes = alone ? NULL : causes_sentence(behind, row);
+    report_add(report, BLOCK_ANSWER, "%s", causes != NULL ? causes : cause);
     if (deciding_effect(worst, row) != NULL)
         g_hash_table_add(told, g_strdup(deciding_effect(worst, row)));
     return 2;
@@ -260,7 +252,7 @@ size_t contrasts_add(struct report *report, const GPtrArray *entries, const stru
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     size_t used = 0, needed = count - (count > 2 && findings[count - 1].gap > 0 && !findings[count - 1].drawback);
     for (size_t i = 0; i < count && used < sentences; i++)
-        if (i == 0 || findings[i].row != SCORE_FRAMES || count - i <= sentences - used)
+        if (i == 0 || findings[i].row != SCORE_FRAMES || (sentences == SENTENCES_MAX && count - i <= sentences - used))
             used += finding_tell(report, entries, &findings[i], told, used + MAX(needed - i, 1) < sentences);
     return used;
 }

@@ -170,7 +170,7 @@ void entries_scorecard_add(const struct subject *subject, struct json_object *li
         g_autofree char *name = axes_words(axes, entries->pdata[i], true);
         scorecard_column_add(columns, name, entries->pdata[i]);
     }
-    g_autofree char *faults = shared_faults_words(subject->result);
+    g_autofree char *faults = shared_setup_words(subject->result);
     GString *caption = g_string_new(faults);
     struct page_block *block =
         many ? ranges_add(subject->report, entries, columns, further) : scorecard_add(subject->report, columns);

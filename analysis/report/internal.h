@@ -49,7 +49,7 @@ enum { SENTENCES_MAX = 3 };
 char *entry_reason(struct json_object *entry);
 /* Those of score_findings(), without an outage that the scenario has ordered with a stall. */
 size_t entries_findings(const GPtrArray *entries, struct score_finding ret[SCORE_FINDINGS_MAX]);
-/* Tells them in at most so many sentences, and returns their number. */
+/* Tells them in at most so many sentences, and returns their number. Frames give way to the trends of a sweep. */
 size_t contrasts_add(struct report *report, const GPtrArray *entries, const struct score_finding *findings,
                      size_t count, size_t sentences);
 /* What follows "changing" for a varied key with `length` values. */

@@ -306,6 +306,12 @@ static void report_write(GString *out, const struct report *report)
         if (has_intervals(block->table.scorecards))
             g_string_prepend(
                 notes, "Means (medians for latencies), with their 95 % confidence interval after ± or in brackets. ");
+        for (guint at = 0; at < report->blocks->len && block->table.scorecards != NULL; at++) {
+            const struct page_block *note = report->blocks->pdata[at];
+            g_autofree char *text = g_strcmp0(note->label, "note") == 0 ? advice_remove(note->text) : NULL;
+            if (text != NULL && !note->detail)
+                g_string_append_printf(notes, " %s", text);
+        }
         g_autofree char *study = study_words(report, block);
         g_autofree char *caption =
             g_strconcat(block->table.scorecards != NULL ? "Loss, availability and latency. " : "", block->text,

@@ -1,6 +1,8 @@
 /* The words for a difference between scorecards: its row, the settings that decide it, and the shared faults. */
 #include "analysis/result/score_ranking.h"
 
+#include <math.h>
+
 #include "analysis/result/result.h"
 #include "analysis/text/sentence.h"
 #include "analysis/text/setting_effects.h"
@@ -26,6 +28,28 @@ const struct score_phrase score_phrases[SCORE_ROWS] = {
     [SCORE_FRAMES] = {"a message cost ", " frames"},
 };
 
+char *scores_span_words(const struct scorecard *cards, size_t count, enum score_id row)
+{
+    const struct scorecard *least = cards, *most = cards;
+    double top = 0;
+    for (const struct scorecard *card = cards; card < cards + count; card++) {
+        struct interval value = card->scores[row].value;
+        bool first = isnan(least->scores[row].value.centre);
+        least = first || value.centre < least->scores[row].value.centre ? card : least;
+        most = first || value.centre > most->scores[row].value.centre ? card : most;
+        top = fmax(top, range_high(value.centre, value.range));
+    }
+    g_autofree char *low = score_words(least, row), *high = score_words(most, row);
+    if (g_str_equal(low, high))
+        return g_steal_pointer(&low);
+    double centre = most->scores[row].value.centre;
+    if (top == centre && least->scores[row].value.range.censored == 0)
+        return g_strconcat(low, " to ", high, NULL);
+    g_autofree char *from = rounded_words(score_rows[row].unit, least->scores[row].value.centre);
+    g_autofree char *to = rounded_words(score_rows[row].unit, isinf(top) ? centre : top);
+    return g_strconcat(from, " to ", to, isinf(top) ? " or more" : "", NULL);
+}
+
 char *backlog_reason(struct json_object *entry)
 {
     struct json_object *capacity = field(entry, "reasons.capacity");
@@ -44,12 +68,14 @@ static char *setting_words(struct json_object *setting)
 {
     const char *path = field_text(setting, "key"), *value = field_text(setting, "value"), *dot = strchr(path, '.');
     const char *key = dot != NULL && strchr(dot + 1, '.') != NULL && !g_str_has_prefix(path, "faults") ? dot + 1 : path;
+    if (field(setting, "other_fault") != NULL && dot != NULL && strlen(value) <= VALUE_BYTES_MAX)
+        return g_strconcat(strrchr(path, '.') + 1, " ", value, NULL);
     if (*value == '\0' || strlen(value) > VALUE_BYTES_MAX)
         return g_strconcat(*value == '\0' ? "the lack of " : "its ", key, NULL);
     return g_strconcat(key, " = ", value, NULL);
 }
 
-static struct json_object *deciding_of(struct json_object *entry, enum score_id row)
+struct json_object *deciding_of(struct json_object *entry, enum score_id row)
 {
     return field(field(entry, "deciding"), score_rows[row].key);
 }
@@ -88,6 +114,12 @@ char *deciding_sentence(struct json_object *entry, enum score_id row, const char
                     several ? "lies in" : "is", list);
     if (!several && *other != '\0' && strchr(other, ' ') == NULL && strstr(list, " = ") != NULL)
         g_string_printf(clause_add(&sentence, 3), " instead of %s", other);
+    const char *fault = field_text(field_item(deciding, "settings", 0), "other_fault");
+    if (!several && *fault != '\0')
+        g_string_printf(clause_add(&sentence, 1), " instead of %s", fault);
+    g_autofree char *partner = setting_words(field(deciding, "only_with"));
+    if (field(deciding, "only_with") != NULL)
+        g_string_printf(clause_add(&sentence, 0), ", together with %s", partner);
     if (with_effect && effect != NULL)
         g_string_printf(clause_add(&sentence, 1), ": %s", effect);
     if (field(deciding, "timeout.key") != NULL && strstr(list, timeout) == NULL)
@@ -95,11 +127,40 @@ char *deciding_sentence(struct json_object *entry, enum score_id row, const char
     return sentence_finish(&sentence);
 }
 
-char *shared_faults_words(struct json_object *result)
+char *causes_sentence(const GPtrArray *variants, enum score_id row)
 {
-    g_autoptr(GPtrArray) faults = field_texts(result, "shared_faults");
-    if (faults->len == 0)
-        return g_strdup(field(result, "shared_faults") != NULL ? "Without faults." : "");
-    g_autofree char *names = names_words(faults, SETTINGS_MAX);
-    return g_strdup_printf("Fault%s: %s.", plural_ending(faults->len), names);
+    g_autoptr(GPtrArray) causes = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < variants->len; i++) {
+        g_ptr_array_add(causes, deciding_settings(variants->pdata[i], row));
+        if (causes->pdata[i] == NULL)
+            return NULL;
+    }
+    GString *text = g_string_new("The cause is ");
+    for (guint i = 0, first = 0; i < causes->len; i++) {
+        if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) && first < i)
+            continue;
+        g_autoptr(GPtrArray) names = g_ptr_array_new();
+        for (guint at = i; at < causes->len; at++)
+            if (g_str_equal(causes->pdata[at], causes->pdata[i]))
+                g_ptr_array_add(names, (char *)field_text(variants->pdata[at], "name"));
+        g_autofree char *list = list_words(names);
+        g_string_append_printf(text, "%s%s for %s", i > 0 ? ", and " : "", (char *)causes->pdata[i], list);
+    }
+    g_string_append_c(text, '.');
+    return g_string_free(text, text->len > SENTENCE_BYTES_MAX);
+}
+
+char *shared_setup_words(struct json_object *result)
+{
+    g_autoptr(GPtrArray) faults = field_texts(result, "shared_faults"), setup = field_texts(result, "shared_setup");
+    GString *text = g_string_new(field(result, "shared_faults") != NULL ? "Without faults." : "");
+    if (faults->len > 0) {
+        g_autofree char *names = names_words(faults, SETTINGS_MAX);
+        g_string_printf(text, "Fault%s: %s.", plural_ending(faults->len), names);
+    }
+    if (setup->len > 0) {
+        g_autofree char *parts = list_words(setup);
+        g_string_append_printf(text, "%sSetup: %s.", text->len > 0 ? " " : "", parts);
+    }
+    return g_string_free(text, FALSE);
 }

@@ -81,6 +81,14 @@ double score_gap(const struct scorecard *own, const struct scorecard *other, enu
     return scales[row].weight * log((high + scales[row].trifle) / (low + scales[row].trifle));
 }
 
+bool score_is_behind(const struct scorecard *cards, const struct score_finding *finding, size_t index)
+{
+    enum score_id row = finding->row;
+    double whole = score_gap(&cards[finding->worse], &cards[finding->better], row);
+    double behind = score_gap(&cards[index], &cards[finding->better], row);
+    return whole == 0 ? centre(&cards[index], row) > 0 : behind > (row == SCORE_LOST ? 0 : 0.7 * whole);
+}
+
 struct ranking {
     const struct scorecard *cards;
     size_t count, found;

@@ -20,6 +20,8 @@ struct score_finding {
     bool drawback;        /* of the card that the earlier findings favour */
 };
 enum { SCORE_FINDINGS_MAX = 4 };
+/* Whether a card is nearly as far behind as the worse one. No loss may look safe. */
+bool score_is_behind(const struct scorecard *cards, const struct score_finding *finding, size_t index);
 
 /* A loss, the largest difference, the drawback of the card that is ahead in these, and a large harm of all cards.
  * Returns their number, which can be 0. */
@@ -35,6 +37,8 @@ struct score_finding score_trend(const struct scorecard *cards, size_t count, si
 extern const struct score_phrase {
     const char *before, *after;
 } score_phrases[SCORE_ROWS];
+/* "3.9 s", or "3.9 s to 4.2 s", of at least one card. The caller frees it. */
+char *scores_span_words(const struct scorecard *cards, size_t count, enum score_id row);
 /* What limited overloaded consumers, or NULL. The caller frees it. */
 char *backlog_reason(struct json_object *entry);
 /* "q.fsync = each", which the caller frees. NULL: the entry has no deciding settings for the row. */
@@ -43,8 +47,11 @@ char *deciding_settings(struct json_object *entry, enum score_id row);
 const char *deciding_effect(struct json_object *entry, enum score_id row);
 /* "For NAME, the cause is ...", of an entry with such settings. `name` can be NULL. The caller frees it. */
 char *deciding_sentence(struct json_object *entry, enum score_id row, const char *name, bool with_effect);
+/* "The cause is X for a and b, and Y for c." NULL: one has none, or it is too long. The caller frees it. */
+char *causes_sentence(const GPtrArray *variants, enum score_id row);
+struct json_object *deciding_of(struct json_object *entry, enum score_id row);
 #define FRAMES_DEFINITION "A frame is one transmission, such as a message, a copy, an ack or a heartbeat."
-/* "Fault: power-off leader.", or "" if the configurations differ in theirs. The caller frees it. */
-char *shared_faults_words(struct json_object *result);
+/* "Fault: power-off leader. Setup: 3 nodes, ...", as far as all configurations agree. The caller frees it. */
+char *shared_setup_words(struct json_object *result);
 
 #endif

@@ -2,12 +2,13 @@
  *
  * All configurations ran with the same seeds, so the cause lies in the settings that differ. The worse and the better
  * one exchange them one by one, and repeat a typical seed. If the worse one stays bad and the better one good, the
- * setting is cleared and remains exchanged. An invalid mixture or a lack of time leaves a setting too many. */
+ * setting is cleared and remains exchanged. Of several that remain, only those with a proven effect are named. */
 #include <math.h>
 
 #include "analysis/result/json.h"
 #include "analysis/result/score_ranking.h"
 #include "commands/lab/run/internal.h"
+#include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/stored_tree.h"
@@ -39,6 +40,8 @@ struct difference {
     struct side worse, better; /* which have the key, or lack it */
     double left;               /* the share of the difference that stays without it; NAN: unknown */
     bool inseparable;          /* exchanging it alone gives no valid scenario */
+    bool proven;               /* exchanging it changed one of the two */
+    const char *other_action;  /* of the better fault, if the key is the action of the worse one */
 };
 
 struct pair {
@@ -146,10 +149,20 @@ static void differences_add(GArray *differences, const char *prefix, struct side
                 differences_add(differences, fault, side_item(own, at), side_item(other, at));
             }
         } else {
-            struct difference difference = {g_steal_pointer(&path), g_strdup(key), worse, better, NAN, false};
+            struct difference difference = {g_steal_pointer(&path), g_strdup(key), worse, better, .left = NAN};
             g_array_append_val(differences, difference);
         }
     }
+}
+
+/* NULL: the mapping is no fault. */
+static const char *action_of(const struct scenario *scenario, struct side root, struct side map)
+{
+    const struct tree_node *faults = tree_get(root.written, "faults");
+    guint at = 0;
+    bool found = node_is(faults, TREE_LIST) && faults->items->len == scenario->fault_count &&
+                 g_ptr_array_find(faults->items, map.written, &at);
+    return found ? scenario->faults[at].kind->keys[0].name : NULL;
 }
 
 static struct pair pair_of(const struct scenario *base, const struct experiment *worse, const struct experiment *better)
@@ -160,6 +173,11 @@ static struct pair pair_of(const struct scenario *base, const struct experiment 
                         g_array_new(FALSE, FALSE, sizeof(struct difference))};
     g_array_set_clear_func(pair.differences, difference_clear);
     differences_add(pair.differences, "", pair.roots[0], pair.roots[1]);
+    for (guint i = 0; i < pair.differences->len; i++) {
+        struct difference *one = &g_array_index(pair.differences, struct difference, i);
+        if (g_strcmp0(one->key, action_of(worse->scenario, pair.roots[0], one->worse)) == 0)
+            one->other_action = action_of(better->scenario, pair.roots[1], one->better);
+    }
     return pair;
 }
 
@@ -253,18 +271,26 @@ static double share_with(struct trial *trial, const char *file, const struct tre
 }
 
 /* Keys keep their positions, because the order of clients and queues affects a run. */
+static void value_put(struct side side, const char *key, const struct tree_node *value)
+{
+    if (value != NULL)
+        tree_put(side.written, key, tree_copy(value));
+    else
+        tree_remove(side.written, key);
+}
+
 static void values_exchange(const struct difference *difference)
 {
-    struct tree_node *maps[] = {difference->worse.written, difference->better.written}, *values[2];
-    for (int i = 0; i < 2; i++) {
-        const struct tree_node *value = tree_get(maps[1 - i], difference->key);
-        values[i] = value != NULL ? tree_copy(value) : NULL;
-    }
-    for (int i = 0; i < 2; i++)
-        if (values[i] != NULL)
-            tree_put(maps[i], difference->key, values[i]);
-        else
-            tree_remove(maps[i], difference->key);
+    struct tree_node *before = tree_copy(difference->worse.written);
+    value_put(difference->worse, difference->key, tree_get(difference->better.written, difference->key));
+    value_put(difference->better, difference->key, tree_get(before, difference->key));
+    tree_free(before);
+}
+
+static bool names_kind(const struct difference *difference)
+{
+    return g_str_equal(difference->key, "replication") || g_str_equal(difference->key, "kind") ||
+           difference->other_action != NULL;
 }
 
 /* It begins at the end, because later keys depend on earlier ones. */
@@ -275,7 +301,14 @@ static void differences_clear(struct pair *pair, struct trial *trial)
         values_exchange(difference);
         const char *file = pair->worse->scenario->file;
         difference->left = share_with(trial, file, pair->roots[0].written, &difference->inseparable);
-        if (difference->left > MOST && share_with(trial, file, pair->roots[1].written, &(bool){0}) < MOST)
+        bool invalid = false;
+        double gained = difference->left > MOST ? share_with(trial, file, pair->roots[1].written, &invalid) : NAN;
+        bool foreign =
+            invalid && tree_get(difference->worse.written, difference->key) == NULL && !names_kind(difference);
+        difference->proven = difference->left <= MOST || gained >= MOST;
+        if (foreign) /* the better one cannot have this key, so both go without it */
+            tree_remove(difference->better.written, difference->key);
+        if (foreign || gained < MOST)
             g_array_remove_index(pair->differences, i);
         else
             values_exchange(difference);
@@ -289,10 +322,10 @@ static bool decides_alone(const struct difference *difference)
     return difference->left < 1 - SCORE_AHEAD;
 }
 
-/* Among keys that only work together, the kind of a queue or detector says most, and a missing key least. */
+/* Among keys that only work together, the kind of a queue, detector or fault says most, and a missing key least. */
 static int key_rank(const struct difference *difference)
 {
-    if (g_str_equal(difference->key, "replication") || g_str_equal(difference->key, "kind"))
+    if (names_kind(difference))
         return 2;
     return side_value(side_below(difference->worse, difference->key)) != NULL;
 }
@@ -311,22 +344,81 @@ static bool is_secondary(const GArray *differences, const struct difference *dif
     return secondary && !decides_alone(difference);
 }
 
+/* Gives files their stored names, after which the pair cannot run. */
+static void names_store(const struct deciding *deciding, const struct pair *pair)
+{
+    g_autoptr(GPtrArray) recordings = resume_recordings(deciding->base);
+    for (int i = 0; i < 2 && pair->differences->len > 0; i++)
+        recordings_take(recordings, deciding->base, pair->roots[i].written);
+}
+
+static void difference_json(struct json *json, const char *name, const struct difference *one)
+{
+    g_autofree char *value = value_text(one->worse, one->key), *other = value_text(one->better, one->key);
+    json_open(json, name, '{');
+    json_string(json, "key", one->path);
+    json_string(json, "value", value);
+    json_string(json, "other", other);
+    if (one->other_action != NULL) {
+        g_autofree char *target = value_text(one->better, one->other_action);
+        g_autofree char *fault = g_strjoin(" ", one->other_action, target, NULL);
+        json_string(json, "other_fault", fault);
+    }
+    json_close(json, '}');
+}
+
 static void differences_json(struct json *json, const GArray *differences)
 {
+    guint candidates = 0;
+    for (guint i = 0; i < differences->len; i++)
+        candidates += !is_secondary(differences, &g_array_index(differences, struct difference, i));
     json_open(json, "settings", '[');
     for (guint i = 0; i < differences->len; i++) {
         const struct difference *one = &g_array_index(differences, struct difference, i);
-        if (is_secondary(differences, one))
-            continue;
-        g_autofree char *value = value_text(one->worse, one->key);
-        g_autofree char *other = value_text(one->better, one->key);
-        json_open(json, NULL, '{');
-        json_string(json, "key", one->path);
-        json_string(json, "value", value);
-        json_string(json, "other", other);
-        json_close(json, '}');
+        if (!is_secondary(differences, one) && (one->proven || candidates == 1))
+            difference_json(json, NULL, one);
     }
     json_close(json, ']');
+}
+
+/* A third variant can point to a value without which the deciding setting at `path` does no harm. */
+static void partner_json(struct json *json, const struct deciding *deciding, const struct score_finding *finding,
+                         const char *path, struct trial *trial)
+{
+    struct pair pair = pair_of(deciding->base, deciding->experiments->pdata[finding->worse],
+                               deciding->experiments->pdata[finding->better]);
+    bool found = false;
+    for (guint i = 0; i < pair.differences->len && !found; i++) {
+        struct difference *one = &g_array_index(pair.differences, struct difference, i);
+        const struct tree_node *value = side_value(side_below(one->worse, one->key));
+        if (g_str_equal(one->path, path) || value == NULL)
+            continue;
+        values_exchange(one);
+        one->left = share_with(trial, deciding->base->file, pair.roots[0].written, &one->inseparable);
+        values_exchange(one);
+        found = decides_alone(one);
+        if (found) {
+            names_store(deciding, &pair);
+            difference_json(json, "only_with", one);
+        }
+    }
+    pair_clear(&pair);
+}
+
+/* A median reads as the price of normal operation, so it matters if the two are alike without their faults. */
+static bool needs_faults(const struct pair *pair, struct trial *trial)
+{
+    double shares[2];
+    if ((trial->row != SCORE_CONFIRM_MEDIAN && trial->row != SCORE_END_TO_END_MEDIAN) ||
+        pair->worse->scenario->fault_count == 0)
+        return false;
+    for (int i = 0; i < 2; i++) {
+        struct tree_node *calm = tree_copy(pair->roots[i].written);
+        tree_remove(calm, "faults");
+        shares[i] = share_with(trial, pair->worse->scenario->file, calm, &(bool){0});
+        tree_free(calm);
+    }
+    return shares[0] - shares[1] < 1 - SCORE_AHEAD;
 }
 
 /* A timeout that all configurations share can make the outage of one of them long. */
@@ -350,21 +442,26 @@ static void long_wait_json(struct json *json, const struct pair *pair, struct tr
     run_result_free(run);
 }
 
-static void finding_json(struct json *json, const struct deciding *deciding, const struct score_finding *finding)
+static void finding_json(struct json *json, const struct deciding *deciding, const struct score_finding *finding,
+                         bool worst)
 {
     struct pair pair = nearest_pair(deciding, finding);
-    struct trial trial = {.row = finding->row, .events_left = deciding->events_each};
+    struct trial trial = {.row = finding->row,
+                          .events_left = deciding->events_each / (worst ? 1 : deciding->experiments->len)};
     if (!scenario_is_real(pair.worse->scenario) && !scenario_is_real(pair.better->scenario))
         seed_choose(&trial, pair.worse->results, pair.better->results);
     json_open(json, score_rows[finding->row].key, '{');
-    if (trial.worse != NULL) {
+    if (trial.worse != NULL)
         differences_clear(&pair, &trial);
+    if (trial.worse != NULL && worst && pair.differences->len > 0) {
         if (finding->row == SCORE_PUBLISH_OUTAGE || finding->row == SCORE_DELIVERY_OUTAGE)
             long_wait_json(json, &pair, &trial);
+        if (needs_faults(&pair, &trial))
+            json_bool(json, "needs_faults", true);
+        if (pair.differences->len == 1 && pair.better != deciding->experiments->pdata[finding->better])
+            partner_json(json, deciding, finding, g_array_index(pair.differences, struct difference, 0).path, &trial);
     }
-    g_autoptr(GPtrArray) recordings = resume_recordings(deciding->base); /* gives files their stored names */
-    for (int i = 0; i < 2 && pair.differences->len > 0; i++)
-        recordings_take(recordings, deciding->base, pair.roots[i].written);
+    names_store(deciding, &pair);
     differences_json(json, pair.differences);
     json_close(json, '}');
     pair_clear(&pair);
@@ -394,11 +491,15 @@ void deciding_free(struct deciding *deciding)
 
 void deciding_json(struct json *json, const struct deciding *deciding, guint index)
 {
+    bool swept = ((const struct experiment *)deciding->experiments->pdata[index])->scenario->varied_count > 0;
     json_open(json, "deciding", '{');
     for (size_t i = 0; i < deciding->count; i++) {
-        const struct score_finding *finding = &deciding->findings[i];
-        if (finding->worse == index && finding->gap > 0 && (i == 0 || finding->row != SCORE_FRAMES))
-            finding_json(json, deciding, finding);
+        struct score_finding finding = deciding->findings[i];
+        bool worst = finding.worse == index,
+             named = worst || (!swept && score_is_behind(deciding->cards, &finding, index));
+        finding.worse = index;
+        if (named && finding.gap > 0 && (i == 0 || finding.row != SCORE_FRAMES))
+            finding_json(json, deciding, &finding, worst);
     }
     json_close(json, '}');
 }

@@ -34,6 +34,7 @@ void deciding_json(struct json *json, const struct deciding *deciding, guint ind
 
 /* Nothing if the variants differ in the actions or targets of their faults. */
 void shared_faults_json(struct json *json, const GPtrArray *variants);
+void shared_setup_json(struct json *json, const GPtrArray *experiments);
 
 /* ---- determinism.c ----
  * --verify-determinism: runs the same scenario in two processes and compares all events. The processes have different

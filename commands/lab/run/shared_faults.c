@@ -1,12 +1,14 @@
-/* Writes the faults that all variants share into result.json. */
+/* Writes the faults and the setup that all variants share into result.json. */
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
+#include "analysis/result/scorecard.h"
+#include "analysis/text/words.h"
 #include "commands/lab/run/internal.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/stored_tree.h"
 #include "sim/scenario/yaml_tree.h"
 
-/* "kill leader" for each fault. */
+/* "kill leader" for each fault. NULL: one has no such name. */
 static GStrv faults_words(const struct scenario *scenario)
 {
     const struct tree_node *faults = tree_get(scenario->tree, "faults");
@@ -15,7 +17,11 @@ static GStrv faults_words(const struct scenario *scenario)
          i++) {
         const char *action = scenario->faults[i].kind->keys[0].name;
         const struct tree_node *target = stored_tree_member(faults->items->pdata[i], action);
-        g_autofree char *text = target != NULL ? tree_inline(target) : NULL;
+        if (target == NULL) { /* `chaos` stands for several faults */
+            g_strfreev(words);
+            return NULL;
+        }
+        g_autofree char *text = tree_inline(target);
         words[i] = g_strjoin(" ", action, text, NULL);
     }
     return words;
@@ -24,13 +30,46 @@ static GStrv faults_words(const struct scenario *scenario)
 void shared_faults_json(struct json *json, const GPtrArray *variants)
 {
     g_auto(GStrv) first = faults_words(variants->pdata[0]);
-    for (guint i = 1; i < variants->len; i++) {
+    for (guint i = 0; i < variants->len; i++) {
         g_auto(GStrv) own = faults_words(variants->pdata[i]);
-        if (!g_strv_equal((const char *const *)first, (const char *const *)own))
+        if (own == NULL || !g_strv_equal((const char *const *)first, (const char *const *)own))
             return;
     }
     json_open(json, "shared_faults", '[');
     for (char **fault = first; *fault != NULL; fault++)
         json_string(json, NULL, *fault);
+    json_close(json, ']');
+}
+
+enum setup_part { SETUP_NODES, SETUP_LOAD, SETUP_DURATION, SETUP_PARTS };
+
+/* NULL: it is not known. */
+static char *setup_words(const struct experiment *experiment, enum setup_part part)
+{
+    const struct scenario *scenario = experiment->scenario;
+    if (part == SETUP_NODES)
+        return g_strdup_printf("%u node%s", scenario->node_count, plural_ending(scenario->node_count));
+    if (part == SETUP_DURATION) {
+        g_autofree char *time = value_words(MEASURE_SECONDS, in_seconds(scenario->duration_ns));
+        return g_strconcat(time, " per run", NULL);
+    }
+    double offered = estimate_interval(experiment, "throughput.offered").centre;
+    g_autofree char *rate = rounded_words(MEASURE_NUMBER, offered);
+    return offered > 0 ? g_strdup_printf("about %s messages/s", rate) : NULL;
+}
+
+void shared_setup_json(struct json *json, const GPtrArray *experiments)
+{
+    json_open(json, "shared_setup", '[');
+    for (enum setup_part part = 0; part < SETUP_PARTS; part++) {
+        g_autofree char *first = setup_words(experiments->pdata[0], part);
+        bool shared = first != NULL;
+        for (guint i = 1; i < experiments->len && shared; i++) {
+            g_autofree char *own = setup_words(experiments->pdata[i], part);
+            shared = g_strcmp0(first, own) == 0;
+        }
+        if (shared)
+            json_string(json, NULL, first);
+    }
     json_close(json, ']');
 }

@@ -82,6 +82,7 @@ char *sweep_json(const struct sweep *sweep, int status)
     precision_json(&json, sweep->experiments, sweep->request->seeds.precision);
     if (!varies_faults(first->scenario))
         shared_faults_json(&json, sweep->variants);
+    shared_setup_json(&json, sweep->experiments);
     struct deciding *deciding = deciding_new(sweep->experiments, sweep->base);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)
