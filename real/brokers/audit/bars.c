@@ -25,6 +25,19 @@ static const char *unmovable_stream(const struct audit *audit)
     return NULL;
 }
 
+/* Only its limits remove the messages of such a stream of NATS. */
+static bool keeps_acknowledged(const struct audit *audit, uint32_t queue)
+{
+    const struct imported_queue *origin = plan_origin(audit, queue);
+    const struct tree_node *stream;
+    for (guint i = 0; origin != NULL && (stream = entry_at(audit->input.imported->description, "streams", i)) != NULL;
+         i++)
+        if (g_str_equal(text_of(stream, "name", ""), origin->name))
+            return !g_strv_contains((const char *const[]){"workqueue", "interest", NULL},
+                                    text_of(stream, "retention", ""));
+    return false;
+}
+
 void bars_find(struct audit *audit)
 {
     const struct scenario *scenario = audit->input.scenario;
@@ -35,67 +48,104 @@ void bars_find(struct audit *audit)
         of_all = remedies_named("quorum followers");
     for (unsigned remedy = 0; remedies[remedy].name != NULL; remedy++)
         of_queue |= remedies[remedy].queue_lacks != NULL ? remedy_bit(remedy) : 0;
-    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         audit->barred[queue] |= of_all | (audit->unknown->pdata[queue] != NULL ? of_queue : 0);
+        if (keeps_acknowledged(audit, queue))
+            audit->barred[queue] |= remedies_named("no-limit no-ttl");
+    }
 }
 
-/* The largest barred remedy that the queue lacks and that fits a remaining harm, or NULL. */
-static const struct remedy *remedy_missed(const struct audit *audit, uint32_t queue)
+/* The changes of a barred remedy that fits a remaining harm of the queue; otherwise none. */
+static GPtrArray *sets_missed(const struct audit *audit, uint32_t queue, unsigned remedy)
 {
     const struct table *table = audit->plan != NULL ? audit->plan->table : audit->table;
     remedy_set fitting = 0;
-    for (guint i = 0; audit->barred[queue] != 0 && i < table->trials->len * HARMS; i++)
+    for (guint i = 0; remedy_is_in(audit->barred[queue], remedy) && i < table->trials->len * HARMS; i++)
         if (finding_is_avoidable(audit_finding(audit, table, (struct audit_row){queue, i / HARMS}, i % HARMS)))
             fitting |= remedies_against(i % HARMS, table_trial(table, i / HARMS)->failure);
     struct remedy_target target = {table->setup->scenario, table->setup->tree, table->place[table->kinds->of[queue]]};
-    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
-    for (unsigned remedy = 0; remedies[remedy].name != NULL; remedy++) {
-        if (remedy_is_in(fitting & audit->barred[queue], remedy))
-            remedy_sets(&remedies[remedy], &target, sets);
-        if (sets->len > 0)
-            return &remedies[remedy];
-    }
-    return NULL;
+    GPtrArray *sets = g_ptr_array_new_with_free_func(g_free);
+    if (remedy_is_in(fitting, remedy))
+        remedy_sets(&remedies[remedy], &target, sets);
+    return sets;
 }
 
-static char *reason_words(const struct audit *audit, uint32_t queue, const struct remedy *remedy)
+static char *unknown_words(const struct audit *audit, const char *part, const GPtrArray *sets)
 {
-    const char *part = audit->unknown->pdata[queue];
-    bool replicates = remedy_is_in(remedies_named("quorum followers"), (unsigned)(remedy - remedies));
-    if (part != NULL)
-        return g_strdup_printf("The audit does not understand %s. %s", part,
-                               audit->input.imported->definitions != NULL
-                                   ? "Move the clients to a new queue. Or stop the publishers, take that part out once "
-                                     "it holds no message, and audit a new export"
-                                   : "Make the change yourself if it is safe with that");
+    if (audit->input.imported->definitions != NULL)
+        return g_strdup_printf("The audit does not understand %s. Move the clients to a new queue. Or stop the "
+                               "publishers, take that part out once it holds no message, and audit a new export",
+                               part);
+    g_autofree char *setting = NULL;
+    for (guint i = 0; setting == NULL && i < sets->len; i++)
+        setting = remedy_setting_text(audit->input.scenario, sets->pdata[i]);
+    return g_strdup_printf("The audit does not understand %s. Try %s on a test broker with that part and a backlog. "
+                           "If each message still arrives once, make the change yourself",
+                           part, setting != NULL ? setting : "it");
+}
+
+static char *reason_words(const struct audit *audit, struct rulebook *book, uint32_t queue, unsigned remedy)
+{
+    bool replicates = remedy_is_in(remedies_named("quorum followers"), remedy);
     if (replicates && nodes_are_fixed(audit))
         return g_strdup("The plan keeps the nodes that --set names. For replicas, audit with --set cluster.nodes=3");
     if (replicates && unmovable_stream(audit) != NULL)
         return g_strdup_printf("A new cluster must also take over %s, which the audit does not understand. Move the "
                                "streams yourself; if you have a cluster, audit with --set cluster.nodes=3",
                                unmovable_stream(audit));
-    return g_strdup("A plan keeps temporary queues, streams and limits before a dead end, and neither lifts nor adds "
-                    "the limit of an operator policy. If that is not intended, change it and audit again");
+    if (keeps_acknowledged(audit, queue))
+        return g_strdup("With the retention 'limits', the stream would then grow for ever. If consumers need each "
+                        "message, raise the limit until it covers your longest outage");
+    g_autofree char *policy = book != NULL ? rewrite_barring_policy(book, audit->input.imported->definitions,
+                                                                    plan_origin(audit, queue), remedy)
+                                           : NULL;
+    if (policy != NULL)
+        return g_strdup_printf("The operator policy '%s' %s. Change that policy, and audit a new export", policy,
+                               replicates ? "would give it a new limit" : "sets the limit");
+    return g_strdup(remedy_is_in(remedies_named("quorum durable"), remedy)
+                        ? "A plan keeps temporary queues and streams. If that is not intended, declare a durable queue"
+                        : "Its dead letters reach no queue. Bind one, and audit again");
+}
+
+/* Why the queue does not get each remedy that it misses. An unknown part bars all, so only the largest is named. */
+static GPtrArray *refusals_list(const struct audit *audit, struct rulebook *book, uint32_t queue)
+{
+    const struct imported_queue *origin = plan_origin(audit, queue);
+    const char *part = audit->unknown->pdata[queue];
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
+    for (unsigned remedy = 0; remedies[remedy].name != NULL && (part == NULL || texts->len == 0); remedy++) {
+        g_autoptr(GPtrArray) sets = sets_missed(audit, queue, remedy);
+        if (sets->len == 0)
+            continue;
+        g_autofree char *reason =
+            part != NULL ? unknown_words(audit, part, sets) : reason_words(audit, book, queue, remedy);
+        bool has_type = remedy == remedy_named("quorum") && origin != NULL && g_strcmp0(origin->type, "quorum") == 0;
+        const char *advice = remedies[has_type ? remedy_named("followers") : remedy].advice;
+        if (texts->len == 0 || !g_str_has_suffix(texts->pdata[texts->len - 1], reason))
+            g_ptr_array_add(texts, g_strconcat(advice, ". ", reason, NULL));
+    }
+    return texts;
 }
 
 void bars_tell(struct audit *audit)
 {
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) groups = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
+    struct rulebook *book = NULL;
+    if (rewrite_is_possible(audit->input.scenario, audit->input.imported))
+        book = rulebook_new(audit->input.imported->definitions, audit->input.scenario->profile);
     for (uint32_t queue = 0; queue < audit->input.scenario->queue_count; queue++) {
-        const struct remedy *remedy = remedy_missed(audit, queue);
-        if (remedy == NULL)
-            continue;
-        g_autofree char *reason = reason_words(audit, queue, remedy);
-        g_autofree char *text = g_strconcat(remedy->advice, ". ", reason, NULL);
-        guint at;
-        if (!g_ptr_array_find_with_equal_func(texts, text, g_str_equal, &at)) {
-            at = texts->len;
-            g_ptr_array_add(texts, g_steal_pointer(&text));
-            g_ptr_array_add(groups, g_ptr_array_new());
+        g_autoptr(GPtrArray) own = refusals_list(audit, book, queue);
+        for (guint i = 0, at; i < own->len; i++) {
+            if (!g_ptr_array_find_with_equal_func(texts, own->pdata[i], g_str_equal, &at)) {
+                at = texts->len;
+                g_ptr_array_add(texts, g_strdup(own->pdata[i]));
+                g_ptr_array_add(groups, g_ptr_array_new());
+            }
+            g_ptr_array_add(groups->pdata[at], (char *)audit_queue_name(audit, queue));
         }
-        g_ptr_array_add(groups->pdata[at], (char *)audit_queue_name(audit, queue));
     }
+    g_clear_pointer(&book, rulebook_free);
     for (guint i = 0; i < texts->len; i++) {
         g_autofree char *names = names_words(groups->pdata[i], 4);
         g_ptr_array_add(audit->withheld, g_strconcat(names, ": ", texts->pdata[i], NULL));

@@ -219,6 +219,9 @@ struct rewrite {
 bool rewrite_is_possible(const struct scenario *scenario, const struct imported *imported);
 /* By queue: the remedies that its definitions do not permit, or that would only hide a mistake. The caller frees it. */
 remedy_set *rewrite_bars(const struct scenario *scenario, const struct imported *imported, const GPtrArray *mistakes);
+/* The name of the operator policy that bars a remedy, which the caller frees; or NULL. */
+char *rewrite_barring_policy(struct rulebook *book, const struct tree_node *definitions,
+                             const struct imported_queue *queue, unsigned remedy);
 
 /* `wanted` is by queue of the imported scenario. `imported` must outlive the result. */
 struct rewrite *rewrite_new(const struct scenario *scenario, const struct imported *imported, const remedy_set *wanted);

@@ -62,6 +62,8 @@ void plan_settings_add(const struct audit *audit, unsigned remedy, uint32_t queu
 
 /* plan_files.c */
 void plan_files_add(struct plan *plan, const struct audit *audit);
+/* NULL: no file of a broker has this queue. */
+const struct imported_queue *plan_origin(const struct audit *audit, uint32_t queue);
 bool plan_adds_replicas(const struct plan *plan);
 /* The audit has guessed a cluster of RabbitMQ, which the user may not have. */
 bool plan_assumes_nodes(const struct audit *audit);

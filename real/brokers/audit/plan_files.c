@@ -64,7 +64,7 @@ static void line_add(struct sheets *sheets, GString *sheet, char *line)
 
 /* ---- settings ---- */
 
-static const struct imported_queue *origin_of(const struct audit *audit, uint32_t queue)
+const struct imported_queue *plan_origin(const struct audit *audit, uint32_t queue)
 {
     return audit->input.imported != NULL ? imported_queue(audit->input.imported, audit_queue_name(audit, queue)) : NULL;
 }
@@ -82,13 +82,13 @@ static bool is_of(const struct audit *audit, const char *broker)
 /* An operator of Kubernetes adds the nodes and writes their files, and would undo a change by a command. */
 static bool is_operated(const struct audit *audit)
 {
-    return comes_from(origin_of(audit, 0), "operator") || comes_from(origin_of(audit, 0), "strimzi");
+    return comes_from(plan_origin(audit, 0), "operator") || comes_from(plan_origin(audit, 0), "strimzi");
 }
 
 /* Adds "step KIND NAME REST". If the files have no queue, the audit has run an example, so the user names them. */
 static void queue_step_add(struct sheets *sheets, enum stage stage, const char *kind, uint32_t queue, const char *rest)
 {
-    const struct imported_queue *origin = origin_of(sheets->audit, queue);
+    const struct imported_queue *origin = plan_origin(sheets->audit, queue);
     g_autofree char *name = text_shell_quoted(origin != NULL ? origin->name : audit_queue_name(sheets->audit, queue));
     const char *space = *rest != '\0' ? " " : "";
     if (origin != NULL || sheets->audit->input.imported == NULL)
@@ -99,9 +99,32 @@ static void queue_step_add(struct sheets *sheets, enum stage stage, const char *
                    is_of(sheets->audit, "NATS") ? "STREAMS" : "TOPICS", kind, space, rest);
 }
 
+/* "KEY VALUE AUDITED" for a step, which refuses to replace another value than the audited one. A switch has no third
+ * value. The scenario of a topic does not show all its settings, so its description comes first. */
+static char *setting_words(const struct audit *audit, const struct real_setting *real, uint32_t queue)
+{
+    const struct scenario_queue *before = &audit->input.scenario->queues[queue];
+    const struct imported_queue *origin = plan_origin(audit, queue);
+    const struct tree_node *topic =
+        origin != NULL ? entry_member(entry_member(audit->input.imported->description, "topics"), origin->name) : NULL;
+    const struct {
+        const char *key;
+        guint64 value;
+    } simulated[] = {{"max_msgs", before->rules.max_length},
+                     {"max_bytes", before->rules.max_bytes},
+                     {"max_age", (guint64)before->rules.ttl_ns},
+                     {"min.insync.replicas", MAX(before->min_in_sync, 1)}};
+    guint64 audited = g_ascii_strtoull(text_of(entry_member(topic, "config"), real->name, ""), NULL, 10);
+    for (size_t i = 0; audited == 0 && i < G_N_ELEMENTS(simulated); i++)
+        if (g_str_equal(simulated[i].key, real->name))
+            audited = simulated[i].value;
+    return audited > 0 ? g_strdup_printf("%s %s %" G_GUINT64_FORMAT, real->name, real->value, audited)
+                       : g_strconcat(real->name, " ", real->value, NULL);
+}
+
 static bool kafka_setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
 {
-    const struct imported_queue *origin = origin_of(sheets->audit, queue);
+    const struct imported_queue *origin = plan_origin(sheets->audit, queue);
     bool replicas = g_str_equal(real->name, "replication.factor");
     if (g_str_equal(real->name, "offsets.topic.replication.factor")) {
         script_add(sheets->script, STAGE_REPLICAS, "step replicas __consumer_offsets %s", real->value);
@@ -112,7 +135,7 @@ static bool kafka_setting_write(struct sheets *sheets, const struct real_setting
     }
     if ((real->flags & SETTING_OF_TOPIC) == 0)
         return false;
-    g_autofree char *setting = g_strconcat(real->name, " ", real->value, NULL);
+    g_autofree char *setting = setting_words(sheets->audit, real, queue);
     if (comes_from(origin, "strimzi"))
         line_add(sheets, sheets->queues,
                  g_strdup_printf("KafkaTopic %s: spec.%s%s = %s%s", origin->name, replicas ? "replicas" : "config.",
@@ -129,7 +152,7 @@ static bool kafka_setting_write(struct sheets *sheets, const struct real_setting
 
 static bool nats_setting_write(struct sheets *sheets, const struct real_setting *real, uint32_t queue)
 {
-    g_autofree char *setting = g_strconcat(real->name, " ", real->value, NULL);
+    g_autofree char *setting = setting_words(sheets->audit, real, queue);
     if (g_str_equal(real->name, "storage")) {
         queue_step_add(sheets, STAGE_STORAGE, "storage", queue, "");
     } else if (g_str_equal(real->name, "sync_interval")) {

@@ -104,8 +104,7 @@ static void change_add(GPtrArray *texts, const struct audit *audit, const struct
 {
     const struct scenario *scenario = audit->plan->intended->scenario;
     const struct imported *imported = audit->input.imported;
-    const struct imported_queue *origin =
-        imported != NULL ? imported_queue(imported, audit_queue_name(audit, queue)) : NULL;
+    const struct imported_queue *origin = plan_origin(audit, queue);
     char *text = imported_setting_text(imported, change->set, remedy_setting_text(scenario, change->set));
     if (text == NULL && scenario->profile != NULL)
         text = g_strdup_printf("%s (the code of the %s)", remedies[change->remedy].advice,
@@ -259,7 +258,8 @@ static void step_describe(struct plan_step *step, const struct plan *plan, const
         text_add(texts, anew && is_of_broker(before, "RabbitMQ"),
                  "its virtual host is closed to clients for some seconds");
         text_add(texts, nats && (anew || (replicates(step->remedy) && before->node_count == 1)),
-                 "the stream refuses publishes during its backup and restore");
+                 "the stream refuses publishes during its backup and restore, and forgets the Nats-Msg-Id of removed "
+                 "messages, such as the acknowledged ones of a work queue");
         if (replicates(step->remedy))
             side_effects_add(texts, &before->queues[queue], &after->queues[queue],
                              setup_remedies(plan->intended, queue));

@@ -65,14 +65,11 @@ static bool is_harmless(const struct tree_node *definition, const char *key)
     return g_str_equal(key, "delivery-limit") ? value < 0 || value >= DELIVERIES_USUAL : g_strv_contains(keys, key);
 }
 
-/* A temporary queue and a stream are so on purpose, and no policy of a user lifts the limit of an operator. */
-static remedy_set bars_of(struct rulebook *book, const struct imported_queue *queue)
+/* No policy of a user lifts the limit of an operator. */
+static remedy_set operator_bars(struct rulebook *book, const struct imported_queue *queue)
 {
     const struct tree_node *limits = rulebook_operator_policy(book, queue->entry, queue->type);
     remedy_set bars = 0;
-    if (is_true(queue->entry, "auto_delete") || is_true(queue->entry, "exclusive") ||
-        g_str_has_prefix(queue->name, "amq.") || g_str_equal(queue->type, "stream"))
-        bars |= remedies_named("quorum durable");
     const struct tree_node *as_quorum = rulebook_operator_policy(book, queue->entry, "quorum");
     const char *key;
     for (guint i = 0; (key = entry_key(as_quorum, i)) != NULL; i++)
@@ -85,6 +82,30 @@ static remedy_set bars_of(struct rulebook *book, const struct imported_queue *qu
     if (entry_member(limits, "delivery-limit") != NULL)
         bars |= remedies_named("deliveries");
     return bars;
+}
+
+/* A temporary queue and a stream are so on purpose. */
+static remedy_set bars_of(struct rulebook *book, const struct imported_queue *queue)
+{
+    bool stays = is_true(queue->entry, "auto_delete") || is_true(queue->entry, "exclusive") ||
+                 g_str_has_prefix(queue->name, "amq.") || g_str_equal(queue->type, "stream");
+    return operator_bars(book, queue) | (stays ? remedies_named("quorum durable") : 0);
+}
+
+char *rewrite_barring_policy(struct rulebook *book, const struct tree_node *definitions,
+                             const struct imported_queue *queue, unsigned remedy)
+{
+    const char *type = remedy == remedy_named("quorum") ? "quorum" : queue->type;
+    if (!remedy_is_in(operator_bars(book, queue), remedy))
+        return NULL;
+    const struct tree_node *definition = rulebook_operator_policy(book, queue->entry, type), *entry;
+    static const char *const sections[] = {"parameters", "operator_policies"};
+    for (size_t section = 0; section < G_N_ELEMENTS(sections); section++)
+        for (guint i = 0; (entry = entry_at(definitions, sections[section], i)) != NULL; i++)
+            if (entry_member(entry, "definition") == definition ||
+                entry_member(entry_member(entry, "value"), "definition") == definition)
+                return problem_shown(text_of(entry, "name", "?"));
+    return g_strdup("?");
 }
 
 remedy_set *rewrite_bars(const struct scenario *scenario, const struct imported *imported, const GPtrArray *mistakes)

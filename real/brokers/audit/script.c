@@ -10,7 +10,8 @@ static const struct dialect {
      "# connections, and refuses new ones until the queues are back.\n"},
     {"NATS", steps_nats,
      "# It needs jq, and the tool nats with a context or NATS_URL for the account of the streams.\n"
-     "# --downtime lets a stream refuse publishes from its backup until its restore.\n"},
+     "# --downtime lets a stream refuse publishes from its backup until its restore. It then forgets the\n"
+     "# Nats-Msg-Id of removed messages, such as the acknowledged ones of a work queue.\n"},
     {"Kafka", steps_kafka,
      "# It needs jq, and the folder bin of Kafka in the PATH. BROKER is the address of a broker, and COMMAND_CONFIG "
      "can\n"

@@ -14,6 +14,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/text/words.h"
 #include "real/brokers/audit/plan.h"
 #include "sim/scenario/yaml_tree.h"
 
@@ -342,16 +343,32 @@ static bool loss_recurs(struct search *search, const struct goal *loss, const re
     return excess_of(search->audit, loss->row, loss->harm, value_in(search, probe, loss)) > 0;
 }
 
+/* What must change before a remedy can no longer make this loss larger. */
+static char *cause_words(const struct scenario_queue *queue, enum harm harm)
+{
+    g_autoptr(GPtrArray) limits = g_ptr_array_new();
+    if (queue->rules.has_max_length || queue->rules.has_max_bytes)
+        g_ptr_array_add(limits, "length limit");
+    if (queue->rules.has_ttl)
+        g_ptr_array_add(limits, "TTL");
+    if (limits->len == 0 && queue->delivery_limit > 0)
+        g_ptr_array_add(limits, "delivery limit");
+    if (harm == HARM_LOST || limits->len == 0)
+        return g_strdup("First move its clients to a durable queue with replicas");
+    g_autofree char *names = names_words(limits, limits->len);
+    return g_strconcat("First raise its ", names, NULL);
+}
+
 static void loss_tell(struct audit *audit, const struct goal *loss, bool for_all, const char *advice)
 {
     const char *queue = audit_queue_name(audit, loss->row.queue);
+    g_autofree char *cause = cause_words(&audit->input.scenario->queues[loss->row.queue], loss->harm);
     g_ptr_array_add(
         audit->withheld,
-        g_strdup_printf("%s: %s. A plan with it gives %s %.0f %s messages instead of %.0f (%s). Remove the cause "
-                        "of that loss, and audit again",
+        g_strdup_printf("%s: %s. A plan with it gives %s %.0f %s messages instead of %.0f (%s). %s, and audit again",
                         for_all ? "any queue" : queue, advice, queue, loss->now.value, harm_name(loss->harm),
                         audit_figure(audit->table, loss->row, loss->harm)->value,
-                        table_trial(audit->table, loss->row.failure)->failure->name));
+                        table_trial(audit->table, loss->row.failure)->failure->name, cause));
 }
 
 /* Takes the remedies away until the loss ends, the smallest first, and each from its own kind before all others. The

@@ -89,7 +89,7 @@ const struct key_rule keys_of_nats_stream[] = {
     {IRRELEVANT(".*/(description|subjects|metadata|max_(consumers|waiting)|compression|(allow|mirror)_direct|"
                 "first_seq|deny_(delete|purge)|deliver_(subject|group)|sample_freq|idle_heartbeat|flow_control)")},
     {IRRELEVANT(".*_(policy|mode)"), ONE_OF("all|instant|default|none|")},
-    {IRRELEVANT(".*(?<!_policy)"), ONE_OF("(0|-1)(\\.0)?|")},
+    {IRRELEVANT(".*(?<!_policy)"), ONE_OF("(0|-1)(\\.0)?|0001-01-01T00:00:00Z|")},
     {"/(duplicate_window|placement|max_(msg_size|batch|bytes|expires)|republish|subject_transform|filter_subjects?|"
      "replay_policy|rate_limit_bps|priority_\\w+|allow_(atomic|batched)|template_owner)$",
      .reason = "is not simulated", .harmless = true},

@@ -116,7 +116,6 @@ static void consumer_put(const struct stream *stream, const struct tree_node *co
         notes_add(import->gaps, config->at,
                   "an acknowledgement also covers all earlier messages, which is not simulated", "stream", stream->name,
                   NULL);
-    others_note(stream, config);
 }
 
 /* ConsumerConfig.replicas(): 0 stands for those of the stream, or for one if the consumer is ephemeral. */
@@ -160,6 +159,7 @@ static void consumers_put(const struct stream *stream, struct tree_node *consume
         else
             notes_add(import->gaps, config->at, "only the first consumer of a stream is simulated, and not", "consumer",
                       text_at(config, "durable_name", text_at(config, "name", "?")), NULL);
+        others_note(stream, config);
     }
     if (found == 0)
         notes_add(import->notes, stream->config->at,
@@ -238,6 +238,10 @@ static void buckets_remove(struct import *import)
             continue;
         notes_add(import->gaps, item_at(streams, i)->at,
                   "buckets, object stores and the state of MQTT are no queues, and are left out", "stream", name, NULL);
+        if (streams->items->len == 1)
+            problem_add(&import->problems, item_at(streams, i)->at,
+                        "the files have no queue, only buckets, object stores or the state of MQTT: add the output of "
+                        "'nats stream info NAME --json' for a stream of messages");
         g_ptr_array_remove_index(streams->items, i--);
     }
 }

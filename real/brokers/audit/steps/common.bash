@@ -123,5 +123,6 @@ steps_run() {
     await step_call 'done' "$index"
   done
   printf '\nThe broker reports all steps as done.\n'
+  rest_tell
   for file in queues.txt clients.txt; do [ ! -e $file ] || echo "The changes in $file are left to you."; done
 }

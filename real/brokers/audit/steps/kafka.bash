@@ -10,6 +10,11 @@ broker_prepare() {
 }
 unfinished_tell() { :; }
 broker_give_up() { :; }
+rest_tell() {
+  topic_query '' true
+  ! query -nR '[inputs | capture("^Topic: ?(?<name>\\S+).*ReplicationFactor: ?1\\b").name] | join(" ")' "$answers/topics" ||
+    echo "These topics still have one replica: $found. To plan more, audit a new export."
+}
 
 # topic_query TOPIC FILTER [JQ_ARGUMENT...]: the filter gets the lines of this topic, each as an object
 topic_query() {
@@ -82,6 +87,9 @@ topic_say() { echo "set $2=$3 for $1"; }
 topic_done() { topic_query "$1" 'any(.[].Configs // empty | split(",")[]; . == $setting)' --arg setting "$2=$3"; }
 topic_check() {
   topic_require "$1"
+  topic_query "$1" 'first(.[].Configs // empty | split(",")[] | split("=") | select(.[0] == $key)[1]) //
+    {"min.insync.replicas": "1", "flush.messages": "9223372036854775807"}[$key]' --arg key "$2" || true
+  audited_check "$@"
   [ "$2" != min.insync.replicas ] || [ -n "${planned["replicas $1"]:-}" ] || replicas_done "$1" "$3" ||
     stop "a partition of $1 has fewer than $3 replicas in sync. With $2=$3, Kafka would refuse its writes."
 }

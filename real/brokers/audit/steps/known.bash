@@ -45,7 +45,14 @@ knowing='def pattern($list): "(?x)\\A(?:" + $ENV["known_" + $list] + ")\\z";
   def unknown($list): select(tostring | test(pattern($list)) | not);
   def unknown_settings($list): to_entries[] | select(any(.value | .. | scalars | unknown("blanks"); true)).key | unknown($list);'
 
-by_hand='Make this change yourself if it is safe with that: the next run verifies it. Or remove the lines with this name from commands.sh.'
+by_hand='Try this change on a test broker with that part and a backlog. If each message still arrives once, make it yourself:
+the next run verifies it. Or remove the lines with this name from commands.sh.'
 
 # unknown_stop PARTS ADVICE...
 unknown_stop() { stop "this script cannot tell whether it is safe to $(step_call say "$index"). It does not know:" "$@"; }
+
+# audited_check NAME KEY VALUE [AUDITED]: stops unless the present value, in $found, is the one that the audit saw
+audited_check() {
+  [ "$found" = "${4:-$found}" ] || stop "$2 of $1 is $found, but the audit saw $4." \
+    'Audit a new export. Or remove this step from commands.sh, to keep the present value.'
+}

@@ -25,6 +25,18 @@ unfinished_tell() {
   echo 'A stream that is missing exists only in its backup, or on the old server. Run this script again to restore it.'
 }
 
+rest_tell() {
+  local name
+  streams_find
+  for name in "${streams[@]}"; do
+    ! stream_query "$name" '.config.num_replicas < 2' ||
+      echo "The stream $name still has one replica. In a cluster, the line 'step replicas $name 3' in commands.sh adds two."
+    consumers_find "$name" 1 '.config | .durable_name and .mem_storage'
+    [ "${#lacking[@]}" -eq 0 ] ||
+      echo "These consumers of $name keep their position only in memory: ${lacking[*]}. Only a new one without mem_storage has it in files."
+  done
+}
+
 # A stream that lacks messages of its backup stays closed.
 broker_give_up() {
   local folder
@@ -116,6 +128,8 @@ closing_check() {
   local name=${1##*/}
   known_check "$name" "$instead"
   [ -n "$downtime" ] || stop "the stream $name must refuse publishes from its backup until its restore." \
+    'A restored stream forgets the Nats-Msg-Id of removed messages, such as the acknowledged ones of a work queue, and accepts them again.' \
+    'To prevent that, stop its publishers one duplicate_window earlier.' \
     'Stop the publishers that do not wait for an acknowledgement, and the clients that create or update streams.' \
     'Then run this script with --downtime.'
   ! stream_is_closed "$name" || [ -e "$saved/storage/$name/subjects" ] || [ -e "$saved/cluster/$name/subjects" ] ||
@@ -227,7 +241,11 @@ stream_restore() {
   until { error=$(restore_try "$1" 2>&1 >&3); } 3>&1; do
     sleep 6 # the server gives a restore up after 5 s
     forget
-    if [ $((++tries)) -eq 5 ] || stream_query "$name" true; then echo "$error" >&2; exit 1; fi
+    if [ $((++tries)) -eq 5 ] || stream_query "$name" true; then
+      stop "the server has not restored the stream $name." "${error#*Stopped: }" \
+        'Its log has the reason. Each server needs at least the limits of the old one, such as max_payload and max_file_store.' \
+        'Correct them, restart the servers, and run this script again.'
+    fi
   done
   forget
   [ ! -e "$1/subjects" ] || stream_is_closed "$name" ||
@@ -244,9 +262,14 @@ stream_check() {
   ! is_bucket "$1" || stop "the stream $1 carries a bucket, whose limits are part of its meaning. Remove this step from commands.sh."
   stream_query "$1" '.config.sealed | not' || stop "the stream $1 is sealed or missing. Remove its lines from commands.sh."
   known_check "$1"
+  api_exact "STREAM.INFO.$1" '{}' '.config[$key] | tojson' --arg key "$2"
+  audited_check "$@"
+  # A step without an audited value is the operator's own.
+  [ $# -eq 3 ] || stream_query "$1" '.config.retention != "limits"' ||
+    stop "the stream $1 keeps acknowledged messages, so it could grow for ever without $2. Remove this step from commands.sh."
   planned["$2 $1"]=$3
 }
-stream_apply() { stream_edit "$@" "--${2//_/-}=$3"; }
+stream_apply() { stream_edit "${@:1:3}" "--${2//_/-}=$3"; }
 
 storage_say() { echo "move the stream $1 from memory to files, with its messages and consumers"; }
 storage_done() { [ ! -e "$saved/storage/$1" ] && known_query "$1" '.config.storage == "file"'; }
@@ -316,7 +339,8 @@ cluster_apply() {
 All streams of this account are closed, and have a backup in $saved/cluster.
   1. If other accounts have streams, back them up with 'nats backup account', after you have stopped their publishers.
   2. Stop the server. Keep its store_dir as it is, and never start it with a block cluster: the server would delete its streams.
-  3. Start $1 servers. Each needs its own server_name, a NEW AND EMPTY store_dir, the accounts of the old server, and a block
+  3. Start $1 servers. Give each a copy of the whole old configuration: the restore needs its accounts and limits, such as max_payload.
+     Each also needs its own server_name and addresses, a NEW AND EMPTY store_dir, and a block
        cluster { name: NAME, listen: HOST:6222, routes: [nats://HOST1:6222, nats://HOST2:6222, nats://HOST3:6222] }
      If the plan has a file nats-server.conf, add its line now.
   4. Keep clients that create streams away until this script has restored the streams.

@@ -5,6 +5,7 @@
 # declared anew only while it is empty and its virtual host accepts no connection. Meanwhile saved/hosts has the host's old limits,
 # exchanges and bindings.
 
+rest_tell() { :; }
 broker_prepare() { needs rabbitmqctl rabbitmq-queues; }
 
 unfinished_tell() {

@@ -182,7 +182,7 @@ static void each_remedy_of_the_definitions_has_a_real_case(G_GNUC_UNUSED void **
 static void a_topic_that_needs_all_replicas_gets_a_spare_one(G_GNUC_UNUSED void **state)
 {
     struct weakness strict = {"3", "replication: passive, min-in-sync: 3", "", ""};
-    assert_files("kafka-4", strict, "spare min-in-sync", "*\nstep topic 'q' min.insync.replicas 2\n\n*");
+    assert_files("kafka-4", strict, "spare min-in-sync", "*\nstep topic 'q' min.insync.replicas 2 3\n\n*");
     assert_files("kafka-4", strict, "deadline", "*delivery.timeout.ms = 86400000*");
     assert_files("kafka-4", strict, "pause-minority", "");
 }
