@@ -326,8 +326,7 @@ static void larger_losses_find(const struct audit *audit, const struct table *ta
             const struct cell *after = table_cell(table, row.failure, row.queue);
             double lost = excess_of(audit, row, HARM_LOST, after->figures[HARM_LOST].value);
             double expired = excess_of(audit, row, HARM_EXPIRED, after->figures[HARM_EXPIRED].value);
-            bool was_safe = worst_loss(audit->table, row.queue) == 0;
-            if (lost + expired <= 0 && !(was_safe && lost > 0))
+            if (lost <= 0 && lost + expired <= 0) /* fewer expired messages do not make up for lost ones */
                 continue;
             enum harm harm = expired > lost ? HARM_EXPIRED : HARM_LOST;
             g_array_append_vals(losses, &(struct goal){.row = row, .harm = harm, .now = after->figures[harm]}, 1);

@@ -148,6 +148,17 @@ static void lavinmq_note(const struct settings *settings, const char *type)
                                 settings_value(settings, ignored[i]));
 }
 
+/* A single member still syncs before each confirm (ra_log_wal.erl), which a classic queue of version 4 does not. The
+ * imitation of RabbitMQ keeps its released behaviour. */
+static void queue_quorum(const struct settings *settings)
+{
+    const struct import *import = settings->import;
+    gint64 members = members_of(settings, "quorum-initial-group-size", import->defaults.quorum_size);
+    if (!queue_replicate(settings, members, "quorum") && import->version >= VERSION(4, 0) &&
+        import->served_hosts == NULL)
+        put_text(settings->queue, "fsync", "each");
+}
+
 static void queue_stream(const struct settings *settings, struct place at)
 {
     if (queue_replicate(settings, members_of(settings, "initial-cluster-size", ALL_NODES), "quorum"))
@@ -182,8 +193,7 @@ static void queue_add(struct import *import, const struct tree_node *entry, cons
     if (import->broker == BROKER_LAVINMQ)
         lavinmq_note(&settings, type);
     else if (settings.type == TYPE_QUORUM)
-        queue_replicate(&settings, members_of(&settings, "quorum-initial-group-size", import->defaults.quorum_size),
-                        "quorum");
+        queue_quorum(&settings);
     else if (settings.type == TYPE_STREAM)
         queue_stream(&settings, entry->at);
     else

@@ -34,17 +34,6 @@ static enum effect effect_of(const struct sheet *sheet, const struct sheet_row *
     return shown ? EFFECT_ADDED : EFFECT_NONE;
 }
 
-/* The search counts lost and expired messages together. Returns their present sum if a harm is one of the two, and
- * the plan lowers that sum; otherwise 0. */
-static double traded_for(const struct sheet_row *row, guint failure, size_t harm)
-{
-    size_t lost = (size_t)(sheet_harm_named("lost") - sheet_harms),
-           expired = (size_t)(sheet_harm_named("expired") - sheet_harms);
-    const struct sheet_figure *now = row->figures[SIDE_NOW][failure], *after = row->figures[SIDE_PLAN][failure];
-    double sum = now[lost].value + now[expired].value;
-    return (harm == lost || harm == expired) && after[lost].value + after[expired].value < sum ? sum : 0;
-}
-
 struct balance {
     guint risks, removed;    /* the risks include the outages of the only node that the plan changes */
     GString *words[EFFECTS]; /* the worst figure of each harm */
@@ -53,7 +42,6 @@ struct balance {
 static void balance_add(struct balance *balance, const struct sheet *sheet, size_t harm)
 {
     struct sheet_tally worst[EFFECTS] = {0};
-    double traded[EFFECTS] = {0};
     for (guint i = 0; i < sheet->rows->len * sheet->failures->len; i++) {
         const struct sheet_row *row = sheet_row(sheet, i / sheet->failures->len);
         guint failure = i % sheet->failures->len;
@@ -62,11 +50,9 @@ static void balance_add(struct balance *balance, const struct sheet *sheet, size
         if (effect != EFFECT_NONE && row->figures[SIDE_NOW][failure][harm].finding >= SHEET_ONLY_NODE)
             balance->risks += row->queues->len;
         balance->removed += effect == EFFECT_REMOVED ? row->queues->len : 0;
-        if (worst[effect].queue == NULL || after.value > worst[effect].worst.value) {
-            traded[effect] = traded_for(row, failure, harm);
+        if (worst[effect].queue == NULL || after.value > worst[effect].worst.value)
             worst[effect] = (struct sheet_tally){
                 .worst = after, .queue = row->queues->pdata[0], .failure = sheet->failures->pdata[failure]};
-        }
     }
     for (enum effect effect = EFFECT_LEFT; effect < EFFECTS; effect++) {
         GString *text = balance->words[effect];
@@ -76,9 +62,6 @@ static void balance_add(struct balance *balance, const struct sheet *sheet, size
                                    worst[effect].worst.at_least ? "" : "up to ", words, worst[effect].queue,
                                    worst[effect].failure);
     }
-    if (traded[EFFECT_ADDED] > 0)
-        g_string_append_printf(balance->words[EFFECT_ADDED], " instead of %.0f that are lost or expired now",
-                               traded[EFFECT_ADDED]);
 }
 
 /* The first mistake that a step corrects, or NULL. */

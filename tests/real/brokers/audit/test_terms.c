@@ -156,7 +156,7 @@ static void a_stream_in_memory_is_created_anew_in_files(G_GNUC_UNUSED void **sta
 static void a_topic_gets_its_replicas_before_it_demands_them(G_GNUC_UNUSED void **state)
 {
     assert_files("kafka-4", (struct weakness){"1", "", "", ""}, "fsync followers",
-                 "*step brokers 3\n*step replicas 'q' 3\n*min.insync.replicas 2\n*step controllers 3\n*");
+                 "*step brokers 3\n*step replicas 'q' 3\n*min.insync.replicas 2 1\n*step controllers 3\n*");
 }
 
 static void a_change_without_a_step_comes_with_its_dangers(G_GNUC_UNUSED void **state)
