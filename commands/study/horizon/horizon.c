@@ -5,9 +5,9 @@
 
 #include <math.h>
 
-#include "analysis/report/period_tables.h"
 #include "analysis/report/report.h"
 #include "analysis/result/json.h"
+#include "analysis/text/numbers.h"
 #include "sim/scenario/load.h"
 
 struct estimating {
@@ -229,7 +229,7 @@ static void interrupt_tell(const struct estimating *estimating)
         g_autofree char *share =
             period->flaw != FLAW_NONE
                 ? g_strdup("unknown")
-                : period_number_words(PERIOD_AVAILABILITY, period_total(period, PERIOD_AVAILABILITY).value);
+                : value_words_precise(MEASURE_SHARE, period_total(period, PERIOD_AVAILABILITY).value);
         bool judged = period->design.scenario->expectation_count > 0;
         cli_say(stderr, "  %-6s  %s: availability %s\n", judged ? outcome_rows[period_outcome(period)].shown : "", name,
                 share);
