@@ -16,5 +16,5 @@ consumers:
   billing: {queue: orders}
 faults: [{name: hang, at: 10s, stall: consumer scaler 1, for: 60s}]
 variants:
-  unlimited: {expect: {lost: 0, queues.orders.outage.publish.longest: 35s..45s}}
+  unlimited: {expect: {lost: 0, queues.orders.availability.publish.max_outage: 35s..45s}}
   prefetch-10: {consumers.scaler.prefetch: 10, expect: {alarms.memory: 0, outage.publish.longest: 0s}}

@@ -13,16 +13,16 @@ producers: {web: {queue: orders, connect: n1, rate: 200/s}}
 consumers: {worker: {queue: orders}}
 faults:
   - {name: hang, at: uniform(10s..15s), pause: random followers of orders, for: 20s}
-expect: {lost: 0, outage.publish.longest: 6900ms..13200ms}
+expect: {lost: 0, availability.publish.max_outage: 6900ms..13200ms}
 variants:
   confirmed-by-all: {}
   shorter-timeout:
     cluster: {detector: {interval: 500ms, alpha: 1500ms}}
-    expect: {lost: 0, outage.publish.longest: 1400ms..6200ms}
+    expect: {lost: 0, availability.publish.max_outage: 1400ms..6200ms}
   confirmed-by-one:
     queues: {orders: {confirm-after: one}}
-    expect: {lost: 0, outage.publish.longest: below 300ms}
+    expect: {lost: 0, availability.publish.max_outage: below 300ms}
   quorum:
     profile: rabbitmq-4.2
     queues: {orders: {replication: quorum}}
-    expect: {lost: 0, outage.publish.longest: below 300ms}
+    expect: {lost: 0, availability.publish.max_outage: below 300ms}

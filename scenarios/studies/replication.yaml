@@ -15,21 +15,21 @@ faults:
 variants:
   active-majority:
     queues.orders: {replication: active, confirm-after: majority}
-    expect: {lost: 0, outage.publish.longest: 0s, queues.orders.divergent_messages: at least 500}
+    expect: {lost: 0, availability.publish.max_outage: 0s, queues.orders.divergent_messages: at least 500}
   active-all:
     queues.orders: {replication: active}
-    expect: {lost: 0, outage.publish.longest: below 3s}
+    expect: {lost: 0, availability.publish.max_outage: below 3s}
   active-catch-up:
     queues.orders: {replication: active, confirm-after: majority, catch-up: true}
-    expect: {lost: 0, outage.publish.longest: 0s, queues.orders.divergent_messages: 0}
+    expect: {lost: 0, availability.publish.max_outage: 0s, queues.orders.divergent_messages: 0}
   passive-all:
-    expect: {lost: 0, outage.publish.longest: below 3s}
+    expect: {lost: 0, availability.publish.max_outage: below 3s}
   passive-one:
     queues.orders.confirm-after: one
-    expect: {lost: 0, outage.publish.longest: below 3s}
+    expect: {lost: 0, availability.publish.max_outage: below 3s}
   passive-primary:
     queues.orders.confirm-after: primary
-    expect: {outage.publish.longest: below 3s}
+    expect: {availability.publish.max_outage: below 3s}
   passive-batches:
     queues.orders: {confirm-after: primary, ship: {every: 100ms}}
-    expect: {outage.publish.longest: below 3s}
+    expect: {availability.publish.max_outage: below 3s}
