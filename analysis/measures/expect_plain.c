@@ -305,7 +305,11 @@ static struct measure term_measure(const struct question *question, const struct
         else if (isnan(worst.value) || own.value < worst.value)
             worst = own;
     }
-    return unread && !measures_path_is_of_a_queue(question->expectation->path) ? worst : all;
+    all = unread && !measures_path_is_of_a_queue(question->expectation->path) ? worst : all;
+    double unstuck = 1 - amount_of(question, "stuck") / value_beside(question, "messages.attempted");
+    if (unstuck < all.value && all.range.censored == 0 && !is_left(question, "stuck", "system.stuck_max"))
+        all.value = unstuck; /* a stuck message has missed its deadline, too */
+    return all;
 }
 
 struct measure expectation_term(const struct scenario *scenario, const struct scenario_expectation *expectation,

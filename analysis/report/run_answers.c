@@ -302,7 +302,7 @@ static char *remedy_words(struct json_object *result)
     return quoted->len > 0 ? g_strconcat("to prevent this loss, set ", list, NULL) : NULL;
 }
 
-/* A shorter timeout can cause false alarms, so this gives no value. */
+/* A shorter timeout can cause false alarms, so this gives no value, and names the harm that its trial added. */
 static char *timeout_key_words(struct json_object *result, enum topic_id id)
 {
     struct json_object *timeout = field(result, "summary.proof.timeout");
@@ -314,8 +314,9 @@ static char *timeout_key_words(struct json_object *result, enum topic_id id)
         g_regex_split_simple("^(producers|consumers)\\.(?:\"[^\"]*\"|[^.]*)\\.", field_text(timeout, "key"), 0, 0);
     g_autofree char *key = g_strv_length(parts) == 3 ? g_strdup_printf("'%s' of the %s", parts[2], parts[1])
                                                      : g_strdup_printf("'%s'", field_text(timeout, "key"));
-    return g_strdup_printf("lowering %s (%s) shortens the outage of %s", key, field_text(timeout, "value"),
-                           of_delivery ? "delivery" : "publishing");
+    return g_strdup_printf("lowering %s (%s) shortens the outage of %s%s%s", key, field_text(timeout, "value"),
+                           of_delivery ? "delivery" : "publishing", field(timeout, "adds") != NULL ? ", but adds " : "",
+                           field_text(timeout, "adds"));
 }
 
 static void topic_tell(struct answer *answer, enum topic_id id)

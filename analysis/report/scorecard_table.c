@@ -83,9 +83,9 @@ static void short_form_fill(struct page_table *table, const GArray *columns)
         bool beside_failures = pairs[i].row == SCORE_PUBLISH_AVAILABILITY &&
                                card->scores[pairs[i].row].value.centre == 1 &&
                                card->scores[SCORE_LOST].hits + card->scores[SCORE_FAILED].hits > 0;
-        cell_take(table,
-                  alike ? g_strconcat(first, beside_failures ? " of the time, though single messages failed" : "", NULL)
-                        : g_strdup_printf("%s %s, %s %s", pairs[i].first, first, pairs[i].second, second));
+        cell_take(table, alike
+                             ? g_strconcat(first, beside_failures ? " of the time, but not of the messages" : "", NULL)
+                             : g_strdup_printf("%s %s, %s %s", pairs[i].first, first, pairs[i].second, second));
     }
     g_autofree char *done = score_cell(card, SCORE_THROUGHPUT), *offered = score_words(card, SCORE_OFFERED);
     cell_add(table, "throughput");
