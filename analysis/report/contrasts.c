@@ -183,7 +183,7 @@ static void against_add(struct sentence *sentence, const struct contrast *contra
         return;
     GString *text = g_string_append(clause_add(sentence, AGAINST), aside ? " (" : ", ");
     if (none && group_was_slow(contrast->behind, row))
-        g_string_append(text, "but never");
+        g_string_append(text, "but on time");
     else
         amount_append(text, "against ", ahead, row);
     if (both_outages && !none)

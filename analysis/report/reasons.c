@@ -181,7 +181,7 @@ char *loss_reason_words(struct json_object *entry)
 static char *stored_reason_words(struct json_object *entry, const char *path)
 {
     static const char *const reasons[][2] = {
-        {"no-dedupe", "each replica delivers a copy, and the consumers have no 'dedupe'"},
+        {"no-dedupe", "each replica delivers a copy, and the consumers' 'dedupe' is off"},
         {"deposed", "a live leader was taken for dead, and its successor repeated messages"},
         {"redelivered", "a consumer lost its connection before it had acknowledged processed messages"},
         {"retry-timeout", "confirms took longer than 'retry.timeout', and the producer sent the messages again"},
