@@ -71,9 +71,10 @@ static void drawbacks_say(const struct subject *subject, const GPtrArray *sides,
 {
     struct score_finding findings[SCORE_FINDINGS_MAX];
     size_t kept = 0;
-    bool loses = entry_interval(sides->pdata[1], score_rows[SCORE_LOST].path).centre > 0;
     for (size_t i = 0, count = entries_findings(sides, findings); i < count && kept + 1 < SENTENCES_MAX; i++) {
-        bool harms = findings[i].gap == 0 || findings[i].worse == 1 || (findings[i].row == SCORE_LOST && loses);
+        bool remains = (findings[i].row == SCORE_LOST || findings[i].row == SCORE_DELIVERY_OUTAGE) &&
+                       entry_interval(sides->pdata[1], score_rows[findings[i].row].path).centre > 0;
+        bool harms = findings[i].gap == 0 || findings[i].worse == 1 || remains;
         findings[i].drawback = false;
         if (harms && !g_str_equal(score_rows[findings[i].row].path, path))
             findings[kept++] = findings[i];
