@@ -5,6 +5,8 @@
 #include "analysis/text/words.h"
 #include "real/brokers/audit/plan.h"
 
+#define CLUSTER_WARNING ". Never add a 'cluster' block to a server with streams: it deletes them"
+
 /* Replicas would need more nodes than --set names. */
 static bool nodes_are_fixed(const struct audit *audit)
 {
@@ -38,6 +40,13 @@ static bool keeps_acknowledged(const struct audit *audit, uint32_t queue)
     return false;
 }
 
+/* A queue for one message holds a latest value or a lock. */
+static bool holds_one(const struct audit *audit, uint32_t queue)
+{
+    const struct queue_rules *rules = &audit->input.scenario->queues[queue].rules;
+    return plan_origin(audit, queue) != NULL && rules->has_max_length && rules->max_length == 1;
+}
+
 void bars_find(struct audit *audit)
 {
     const struct scenario *scenario = audit->input.scenario;
@@ -52,6 +61,8 @@ void bars_find(struct audit *audit)
         audit->barred[queue] |= of_all | (audit->unknown->pdata[queue] != NULL ? of_queue : 0);
         if (keeps_acknowledged(audit, queue))
             audit->barred[queue] |= remedies_named("no-limit no-ttl");
+        if (holds_one(audit, queue))
+            audit->barred[queue] |= remedies_named("no-limit");
     }
 }
 
@@ -80,8 +91,9 @@ static char *unknown_words(const struct audit *audit, const char *part, const GP
     for (guint i = 0; setting == NULL && i < sets->len; i++)
         setting = remedy_setting_text(audit->input.scenario, sets->pdata[i]);
     return g_strdup_printf("The audit does not understand %s. Try %s on a test broker with that part and a backlog. "
-                           "If each message still arrives once, make the change yourself",
-                           part, setting != NULL ? setting : "it");
+                           "If each message still arrives once, make the change yourself%s",
+                           part, setting != NULL ? setting : "it",
+                           unmovable_stream(audit) != NULL ? CLUSTER_WARNING : "");
 }
 
 static char *reason_words(const struct audit *audit, struct rulebook *book, uint32_t queue, unsigned remedy)
@@ -90,9 +102,12 @@ static char *reason_words(const struct audit *audit, struct rulebook *book, uint
     if (replicates && nodes_are_fixed(audit))
         return g_strdup("The plan keeps the nodes that --set names. For replicas, audit with --set cluster.nodes=3");
     if (replicates && unmovable_stream(audit) != NULL)
-        return g_strdup_printf("A new cluster must also take over %s, which the audit does not understand. Move the "
-                               "streams yourself; if you have a cluster, audit with --set cluster.nodes=3",
-                               unmovable_stream(audit));
+        return g_strdup_printf(
+            "A new cluster must also take over %s, which the audit does not understand. Move the "
+            "streams yourself; if you have a cluster, audit with --set cluster.nodes=3" CLUSTER_WARNING,
+            unmovable_stream(audit));
+    if (remedy == remedy_named("no-limit") && holds_one(audit, queue))
+        return g_strdup("A limit of 1 keeps a latest value or a lock. If consumers need each message, raise it");
     if (keeps_acknowledged(audit, queue))
         return g_strdup("With the retention 'limits', the stream would then grow for ever. If consumers need each "
                         "message, raise the limit until it covers your longest outage");

@@ -143,6 +143,9 @@ closing_check() {
       "To lift the limit, put the line 'step stream $name max_age 0' before the other steps in commands.sh. Set it again afterwards."
   ! stream_query "$name" '.config.allow_msg_ttl and .state.messages > 0' ||
     stop "messages of the stream $name can have their own TTL, which could pass while no consumer can reach them." "$instead"
+  consumers_find "$name" 1 '.config.deliver_policy == "last_per_subject" and .num_pending > 0'
+  [ "${#lacking[@]}" -eq 0 ] || stop "after a restore, these consumers of $name can get outdated messages (last_per_subject): ${lacking[*]}" \
+    'Let them read their pending messages first.'
   local needed=.config.durable_name
   if stream_query "$name" '.config.retention == "interest"'; then needed=true; fi
   consumers_find "$name" 1 "$needed and (.config.inactive_threshold // 0 | . > 0 and . < $day_ns)"

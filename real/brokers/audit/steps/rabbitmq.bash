@@ -177,7 +177,8 @@ filled_find() {
 }
 filled_stop() {
   stop 'a queue can be declared anew only while it is empty, also of unacknowledged messages.' "$1" \
-    'Stop the publishers of these queues, and let their consumers finish, or move the messages to another queue with a shovel.'
+    'Stop the publishers of these queues, and let their consumers finish, or move the messages to another queue with a shovel.' \
+    'Remove that shovel before you run this script again.'
 }
 
 # host_query HOST FILTER: the filter gets each queue of the host, and has the state of the host as $its
