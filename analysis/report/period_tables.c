@@ -81,6 +81,8 @@ char *period_cell(struct json_object *estimate, enum period_id row)
     double bound = period_number(estimate, row, rises ? "low" : "high");
     if (period_number(estimate, row, "value") != rises)
         return total_cell(field(field(estimate, "period"), period_rows[row].key), row);
+    if (!rises && period_rows[row].unit == MEASURE_SHARE && bound >= 0.995) /* it would read "up to 100 %" */
+        return g_strdup("unknown: raise --runs");
     g_autofree char *words = period_bound_words(row, bound);
     return g_strconcat(rises ? "at least " : "none seen, up to ", words, NULL);
 }

@@ -141,7 +141,7 @@ static void sentence_add(const struct subject *subject, struct json_object *esti
     *sentence = g_ascii_toupper(*sentence);
 }
 
-static char *downtime_clause(struct json_object *cause)
+static const char *downtime_clause(struct json_object *cause)
 {
     static const char *const clauses[][2] = {{"overlap", "when failures overlap"},
                                              {"majority-down", "because a majority is down"},
@@ -150,8 +150,38 @@ static char *downtime_clause(struct json_object *cause)
                                              {"no-failure", "without any failure"}};
     for (size_t i = 0; i < G_N_ELEMENTS(clauses); i++)
         if (field_is(cause, "key", clauses[i][0]))
-            return g_strdup(clauses[i][1]);
-    return g_strdup_printf("because of the fault '%s'", field_text(cause, "name"));
+            return clauses[i][1];
+    return "from one fault at a time";
+}
+
+/* A frequent fault is in each long episode by chance. So of those in most of the downtime, the rarest ranks highest. */
+static double fault_rank(struct json_object *estimate, struct json_object *fault)
+{
+    double share = cause_share(estimate, fault);
+    return share > 0.5 ? 1 + 1 / field_number(fault, "times") : share;
+}
+
+static struct json_object *main_fault(struct json_object *estimate, const struct json_object *except)
+{
+    struct json_object *best = NULL, *fault;
+    for (guint i = 0; (fault = field_item(estimate, "faults", i)) != NULL; i++)
+        if (fault != except && fault_rank(estimate, fault) > fmax(0, fault_rank(estimate, best)))
+            best = fault;
+    return best;
+}
+
+static char *blame_words(struct json_object *estimate, struct json_object *cause)
+{
+    if (field_item(estimate, "faults", 1) == NULL || field_is(cause, "key", "no-failure"))
+        return g_strdup_printf("%.0f %% of that %s", 100 * cause_share(estimate, cause), downtime_clause(cause));
+    struct json_object *first = main_fault(estimate, NULL), *second = main_fault(estimate, first);
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "%.0f %% of that in episodes with %s", 100 * cause_share(estimate, first),
+                    field_text(first, "text"));
+    if (cause_share(estimate, second) > 0.5)
+        g_string_append_printf(text, ", and %.0f %% with %s", 100 * cause_share(estimate, second),
+                               field_text(second, "text"));
+    return g_string_free(text, FALSE);
 }
 
 static void downtime_tell(const struct subject *subject, struct json_object *estimate)
@@ -159,13 +189,12 @@ static void downtime_tell(const struct subject *subject, struct json_object *est
     enum period_id side = worse_side(estimate);
     struct json_object *cause = main_cause(estimate);
     g_autofree char *time = period_number_words(side, period_number(estimate, side, "value"));
-    g_autofree char *span = horizon_words(estimate), *clause = downtime_clause(cause);
+    g_autofree char *span = horizon_words(estimate), *blame = blame_words(estimate, cause);
     if (cause == NULL)
         sentence_add(subject, estimate, "no episode had an outage");
     else
-        sentence_add(subject, estimate, "%s stops for %s in %s, %.0f %% of that %s",
-                     side == PERIOD_PUBLISH_DOWNTIME ? "publishing" : "delivery", time, span,
-                     100 * cause_share(estimate, cause), clause);
+        sentence_add(subject, estimate, "%s stops for %s in %s, %s",
+                     side == PERIOD_PUBLISH_DOWNTIME ? "publishing" : "delivery", time, span, blame);
 }
 
 /* The estimate with the highest value of `sign` times the row. NULL: none has figures. */
@@ -192,8 +221,9 @@ static void winner_tell(const struct subject *subject, struct json_object *winne
     g_autofree char *name = estimate_words(winner);
     const char *goal = field_text_or_null(subject->result, "goal");
     const char *extreme = field_is(subject->result, "maximize", "true") ? "highest" : "lowest";
-    report_add(subject->report, BLOCK_ANSWER, "Choose %s: of those that pass, it has the %s %s.", name, extreme,
-               goal != NULL ? goal : "number of nodes");
+    report_add(subject->report, BLOCK_ANSWER, "Choose %s: of those that pass, it has the %s %s%s.", name, extreme,
+               goal != NULL ? goal : "number of nodes",
+               g_strcmp0(goal, "availability") != 0 ? ", and among equals the highest availability" : "");
 }
 
 /* Proposes a limit that these episodes prove, with room for its rounding. */

@@ -9,6 +9,11 @@
 #define GAP_MESSAGES 20 /* of each producer, so that a gap shows whether it is served */
 #define GAP_LEAST_S 10
 
+guint fault_entries(const struct scenario *scenario)
+{
+    return tree_get(scenario->tree, "faults")->items->len;
+}
+
 const struct tree_node *fault_written(const struct scenario *scenario, guint entry)
 {
     return tree_get(scenario->tree, "faults")->items->pdata[entry];

@@ -74,14 +74,26 @@ static bool task_accept(void *estimating, const struct task *task, void *cost)
     return period->flaw == FLAW_NONE;
 }
 
+/* Outages are simulated up to the longest limit within reach. Without one, the messages take the time. */
+static const char *costly_key(const struct design *design)
+{
+    struct backlog_limit longest = {"rate", design->model.settle_s};
+    for (guint i = 0; i < design->limits->len; i++) {
+        struct backlog_limit limit = g_array_index(design->limits, struct backlog_limit, i);
+        if (limit.after_s > longest.after_s && limit.after_s * design->rate <= OUTAGE_MESSAGES_MAX)
+            longest = limit;
+    }
+    return longest.key;
+}
+
 static char *tasks_progress(void *context, guint64 done, guint64 whole)
 {
     const struct estimating *estimating = context;
     const struct period *period = &estimating->periods[estimating->current];
-    if (estimating->study->request->shards.number > 0)
-        return g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " episodes", done, whole);
-    return g_strdup_printf("estimate %u of %u: %u of at least %u episodes", estimating->current + 1,
-                           estimating->scenarios->len, period->done, period->picks->len);
+    g_autofree char *hint = g_strdup_printf("faster with a lower '%s'", costly_key(&period->design));
+    if (estimating->study->resume->runner.progress.terminal) /* the bar leaves no more room */
+        return g_steal_pointer(&hint);
+    return g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " planned episodes (%s)", done, whole, hint);
 }
 
 static struct work episodes_work(struct estimating *estimating)
@@ -105,7 +117,10 @@ static bool period_estimate(struct estimating *estimating, struct period *period
         work.locate = task_locate;
         work.seed = estimating->seed + period->done;
         work.tasks = period->picks->len - period->done;
-        runner_run(&estimating->study->resume->runner, &work);
+        struct runner *runner = &estimating->study->resume->runner;
+        guint64 later = estimating->scenarios->len - estimating->current - 1;
+        runner->expected = runner->done + work.tasks + later * estimating->first;
+        runner_run(runner, &work);
         if (cli_interrupted())
             return false;
         period_plan(period, estimating->precision, estimating->limit);
@@ -219,6 +234,21 @@ static int result_store(const struct estimating *estimating, char *json, GArray 
     return EXIT_HELD;
 }
 
+/* Silent until each stratum has a variance. */
+static void provisional_tell(const struct period *period)
+{
+    for (guint i = 0; i < period->sample_count; i++)
+        if (period->flaw != FLAW_NONE || period->samples[i].tallies[0].picks < MIN(2, period->samples[i].planned))
+            return;
+    struct total total = period_total(period, PERIOD_AVAILABILITY);
+    g_autofree char *name = configuration_name(period->design.scenario);
+    g_autofree char *value = value_words_precise(MEASURE_SHARE, total.value);
+    g_autofree char *low = value_words_precise(MEASURE_SHARE, total.low);
+    g_autofree char *high = value_words_precise(MEASURE_SHARE, total.high);
+    if (total.value < 1)
+        cli_say(stderr, "          %s: provisional availability %s (%s to %s), no verdict\n", name, value, low, high);
+}
+
 static void interrupt_tell(const struct estimating *estimating)
 {
     cli_say(stderr, "crashq: interrupted in estimate %u of %u, after %u of its episodes: no result is written\n",
@@ -234,6 +264,7 @@ static void interrupt_tell(const struct estimating *estimating)
         cli_say(stderr, "  %-6s  %s: availability %s\n", judged ? outcome_rows[period_outcome(period)].shown : "", name,
                 share);
     }
+    provisional_tell(&estimating->periods[estimating->current]);
 }
 
 static int estimates_finish(struct estimating *estimating)
@@ -248,7 +279,6 @@ static int estimates_finish(struct estimating *estimating)
     json_unsigned(&json, "first_episodes", estimating->first);
     json_unsigned(&json, "limit", estimating->limit);
     json_number(&json, "wanted_precision", estimating->precision);
-    study->resume->runner.expected = RUNNER_ENDLESS;
     enum outcome_kind outcome = estimates_json(&json, estimating, (struct example_files){files, recordings, NULL});
     progress_end(&study->resume->runner.progress);
     study->resume->runner.expected = 0;

@@ -33,6 +33,7 @@ guint64 fault_times(const struct scenario_fault *fault);
 /* How many more messages per second the consumers could process at this time of an episode: the least of all queues
  * that have any left. */
 double consumers_reserve(const struct scenario *scenario, const struct episode *episode, double time_s);
+guint fault_entries(const struct scenario *scenario);
 const struct tree_node *fault_written(const struct scenario *scenario, guint entry);
 /* Whether the configuration excludes each kind of loss under the faults of this shape. */
 bool shape_excludes_loss(const struct world_shape *shape);
@@ -101,6 +102,7 @@ struct sample { /* the picks of a stratum */
     bool promised;
     double worst[PERIOD_COSTS];
     guint worst_number[PERIOD_COSTS];
+    double (*involved)[PERIOD_COSTS]; /* by entry of `faults`: the part of each tally's sum from episodes with it */
 };
 
 struct period { /* the estimate for one configuration */

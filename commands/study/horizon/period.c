@@ -34,6 +34,11 @@ static bool loss_needs_wipe(const struct scenario *scenario)
     return excludes;
 }
 
+static int pick_compare(const void *one, const void *other)
+{
+    return (int)((const struct pick *)one)->number - (int)((const struct pick *)other)->number;
+}
+
 void period_open(struct period *period, guint64 seed, guint picks)
 {
     const struct episode_pool *pool = period->pool = episode_pool_new(&period->design.model, seed, EPISODE_POOL_USUAL);
@@ -47,6 +52,7 @@ void period_open(struct period *period, guint64 seed, guint picks)
         struct sample *sample = &period->samples[i];
         sample->stratum = is_calm(period, i) ? calm : pool->strata[i];
         sample->promised = !sample->stratum.overlaps || (mixes_are_safe && sample->stratum.wipes != WIPES_MORE);
+        sample->involved = g_malloc0_n(fault_entries(period->design.scenario), sizeof *sample->involved);
         least += sample->stratum.first_picks;
     }
     for (guint i = 0; i < period->sample_count; i++) { /* the simplest episodes first, as examples of a flaw */
@@ -54,6 +60,7 @@ void period_open(struct period *period, guint64 seed, guint picks)
         double scale = fmax(1, (double)picks / least);
         picks_add(period, stratum, (guint)ceil(scale * period->samples[stratum].stratum.first_picks));
     }
+    g_array_sort(period->picks, pick_compare); /* stable: the strata take turns, for an early provisional figure */
 }
 
 void period_clear(struct period *period)
@@ -61,6 +68,8 @@ void period_clear(struct period *period)
     design_clear(&period->design);
     g_clear_pointer(&period->pool, episode_pool_free);
     g_clear_pointer(&period->picks, g_array_unref);
+    for (guint i = 0; i < period->sample_count; i++)
+        g_free(period->samples[i].involved);
     g_free(period->samples);
 }
 
@@ -81,6 +90,14 @@ struct episode_cost period_run(const struct period *period, struct pick pick, st
     return episode_run(&period->design, ret_episode, single && pick.number < PROBED_PICKS, ret_script);
 }
 
+static bool episode_involves(const struct scenario *scenario, const struct episode *episode, guint entry)
+{
+    for (guint i = 0; i < episode->count; i++)
+        if (scenario->faults[episode->failures[i].source].entry == entry)
+            return true;
+    return false;
+}
+
 void period_accept(struct period *period, const struct episode_cost *cost)
 {
     struct pick pick = g_array_index(period->picks, struct pick, period->done++);
@@ -91,6 +108,9 @@ void period_accept(struct period *period, const struct episode_cost *cost)
     sample->promised &= cost->promised && cost->of[PERIOD_LOST] == 0;
     for (enum period_id row = 0; row < PERIOD_COSTS; row++) {
         cost_tally_add(&sample->tallies[row], episode.weight, episode.pool_weight, cost->of[row]);
+        for (guint entry = 0; entry < fault_entries(period->design.scenario); entry++)
+            if (episode_involves(period->design.scenario, &episode, entry))
+                sample->involved[entry][row] += episode.weight * cost->of[row];
         if (cost->of[row] > sample->worst[row]) {
             sample->worst[row] = cost->of[row];
             sample->worst_number[row] = pick.number;

@@ -28,6 +28,19 @@ struct writing {
     const struct example_files *examples;
 };
 
+/* Moves all else behind what tells the episode. */
+static void settings_move_last(struct tree_node *tree)
+{
+    static const char *const first[] = {"name", "description", "faults", NULL};
+    struct tree_node *before = tree_copy(tree);
+    for (guint i = 0; i < before->items->len; i += 2) {
+        const struct tree_node *key = before->items->pdata[i];
+        if (!g_strv_contains(first, key->text))
+            tree_put(tree, key->text, tree_take(tree, key->text));
+    }
+    tree_free(before);
+}
+
 /* The journal has only costs, so the episode runs again for the lengths of its gaps. */
 static void example_json(const struct writing *writing, struct pick pick, const char *key)
 {
@@ -37,12 +50,16 @@ static void example_json(const struct writing *writing, struct pick pick, const 
     struct tree_node *tree = script_tree(&script, true);
     char *file = g_strconcat(writing->examples->prefix, key, ".yaml", NULL);
     g_autofree char *name = g_strdup_printf("%s, %s", writing->period->design.scenario->name, key);
-    g_autofree char *about =
-        g_strdup_printf("An episode of %.0f s from the first failure to the last repair, with its quiet gaps cut.%s",
-                        script.moments_s[script.gaps - 2],
-                        script.earlier_count > 0 ? " The faults in the warm-up only move leaders and clients." : "");
+    g_autofree char *about = g_strdup_printf(
+        "An episode of %.0f s from the first failure to the last repair, with its quiet gaps cut.%s",
+        script.moments_s[script.gaps - 2],
+        script.earlier_count > 0
+            ? " crashq added the faults named 'earlier' to move leaders and clients, as past failures would. "
+              "A run of this file counts the messages that they lose or duplicate, but the estimate does not."
+            : "");
     tree_put(tree, "name", tree_text(name, tree->at));
     tree_put(tree, "description", tree_text(about, tree->at));
+    settings_move_last(tree);
     recordings_take(writing->examples->recordings, writing->period->design.scenario, tree);
     json_string(writing->json, "example", file);
     result_files_add(writing->examples->files, file, tree_yaml_short(tree));
@@ -119,8 +136,8 @@ static char *cause_key(const struct period *period, guint index)
     return stratum->overlaps ? g_strdup(depths[stratum->depth]) : g_strdup_printf("fault%u", stratum->entry + 1);
 }
 
-/* The user's name of an entry of `faults`, or else what it does. */
-static char *entry_words(const struct scenario *scenario, guint entry)
+/* The user's name of an entry of `faults`, or else what it does. A sentence has its number too. */
+static char *entry_words(const struct scenario *scenario, guint entry, bool in_sentence)
 {
     const struct tree_node *written = fault_written(scenario, entry), *name = tree_get(written, "name");
     const struct scenario_fault *fault = scenario->faults;
@@ -129,7 +146,9 @@ static char *entry_words(const struct scenario *scenario, guint entry)
     const char *action = fault->kind->keys[0].name;
     g_autofree char *usual = g_strdup_printf("%s%u", fault->renews ? "failures" : action, entry + 1);
     if (!g_str_equal(name->text, usual))
-        return g_strdup(name->text);
+        return in_sentence ? g_strdup_printf("the fault '%s'", name->text) : g_strdup(name->text);
+    if (in_sentence)
+        return g_strdup_printf("fault %u (%s)", entry + 1, action);
     if (!fault->renews)
         return g_strconcat("regular ", action, NULL);
     g_autofree char *of = tree_inline(tree_get(tree_get(written, "failures"), "of"));
@@ -146,7 +165,8 @@ static char *cause_words(const struct period *period, guint index)
         return g_strdup("no failure");
     if (stratum->overlaps && stratum->planned)
         return g_strdup("overlapping maintenance");
-    return stratum->overlaps ? g_strdup(depths[stratum->depth]) : entry_words(period->design.scenario, stratum->entry);
+    return stratum->overlaps ? g_strdup(depths[stratum->depth])
+                             : entry_words(period->design.scenario, stratum->entry, false);
 }
 
 /* Returns the number of its strata, which follow each other. */
@@ -173,6 +193,30 @@ static guint cause_json(const struct writing *writing, guint first)
     worst_json(writing, first, count, PERIOD_PUBLISH_DOWNTIME, PERIOD_DELIVERY_DOWNTIME, key);
     json_close(writing->json, '}');
     return count;
+}
+
+static void entry_json(struct json *json, const struct period *period, guint entry)
+{
+    const struct failure_model *model = &period->design.model;
+    double times = 0;
+    for (const struct failure_source *source = model->sources; source < model->sources + model->source_count; source++)
+        if (source->entry == entry)
+            times += source->times > 0 ? (double)source->times : model->horizon_s / source->mtbf_s;
+    if (times == 0)
+        return;
+    g_autofree char *text = entry_words(period->design.scenario, entry, true);
+    json_open(json, NULL, '{');
+    json_string(json, "text", text);
+    json_number(json, "times", times);
+    for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++) {
+        double downtime_s = 0;
+        for (guint i = 0; i < period->sample_count; i++)
+            downtime_s += period->samples[i].involved[entry][row] / period->samples[i].tallies[row].picks;
+        json_open(json, period_rows[row].key, '{');
+        json_number(json, "value", downtime_s);
+        json_close(json, '}');
+    }
+    json_close(json, '}');
 }
 
 static void verdicts_json(struct json *json, const struct period *period)
@@ -239,6 +283,10 @@ void period_json(struct json *json, const struct period *period, const struct ex
     }
     rows_json(&writing);
     promise_json(json, period);
+    json_open(json, "faults", '[');
+    for (guint entry = 0; entry < fault_entries(period->design.scenario); entry++)
+        entry_json(json, period, entry);
+    json_close(json, ']');
     json_open(json, "causes", '[');
     for (guint first = 0; first < period->sample_count;)
         first += cause_json(&writing, first);
