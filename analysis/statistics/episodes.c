@@ -13,7 +13,7 @@
 #define FORCED_CHANCE 0.6 /* of a further failure */
 #define TILTED_WIPE 0.75
 
-enum { MIXES = 61 };
+enum { MIXES = 61, WIDTHS = 6 };
 G_STATIC_ASSERT((int)NODES_MAX <= WINDOW_FAILURES_MAX);
 
 double stream_uniform(struct stream *stream)
@@ -250,21 +250,25 @@ static struct stratum episode_classify(const struct failure_model *model, const 
                                        struct pool_member *member, double *ret_length_s)
 {
     struct stratum key = {.planned = episode->planned};
-    guint wipes = 0;
+    guint wipes = 0, width = 0;
+    bool beyond_units = false;
     guint64 entries = 0;
     for (guint i = 0; i < episode->count; i++) {
         const struct episode_failure *failure = &episode->failures[i];
         key.overlaps |= i > 0 && failure->turn == 0;
+        beyond_units |= failure->units == 0;
         wipes += failure->wipe ? MAX(1, units_count(failure->units)) : 0;
         entries |= UINT64_C(1) << model->sources[failure->source].entry % 64;
         member->sources |= UINT64_C(1) << failure->source % 64;
     }
-    double moments_s[2 * EPISODE_FAILURES_MAX], spent_s[EPISODE_DEPTHS] = {0};
+    double moments_s[2 * EPISODE_FAILURES_MAX], spent_s[EPISODE_DEPTHS] = {0}, wide_s[WIDTHS] = {0};
     guint count = episode_moments(episode, moments_s);
     *ret_length_s = model->settle_s;
     for (guint i = 0, failures; i + 1 < count; i++) {
         enum episode_depth depth = depth_at(model, episode, moments_s[i], &failures);
         key.depth = MAX(key.depth, depth);
+        width = MAX(width, MIN(failures, WIDTHS - 1));
+        wide_s[MIN(failures, WIDTHS - 1)] += moments_s[i + 1] - moments_s[i];
         *ret_length_s += moments_s[i + 1] - moments_s[i];
         if (depth > DEPTH_MINORITY || failures > key.overlaps)
             spent_s[depth] += moments_s[i + 1] - moments_s[i];
@@ -272,14 +276,16 @@ static struct stratum episode_classify(const struct failure_model *model, const 
     key.entry = key.overlaps ? 0 : model->sources[episode->failures[0].source].entry;
     key.wipes = wipes == 0 ? WIPES_NONE : wipes <= model->wipes_tolerated ? WIPES_TOLERATED : WIPES_MORE;
     member->mix = (guint)(entries % MIXES);
-    member->critical_s = spent_s[key.depth] + model->settle_s;
+    key.width = beyond_units && width > 2 && key.depth == DEPTH_MINORITY && wipes == 0 ? width : 0;
+    member->critical_s = (key.width > 0 ? wide_s[width] : spent_s[key.depth]) + model->settle_s;
     return key;
 }
 
 static int stratum_rank(const struct stratum *stratum)
 {
     guint cause = stratum->overlaps ? (guint)G_MAXUINT16 - stratum->planned : stratum->entry;
-    return (int)((cause * EPISODE_DEPTHS + stratum->depth) * EPISODE_WIPES + stratum->wipes);
+    return (int)(((cause * EPISODE_DEPTHS + stratum->depth) * EPISODE_WIPES + stratum->wipes) * WIDTHS +
+                 stratum->width);
 }
 
 static void member_file(GArray *strata, struct stratum key, struct pool_member member)
@@ -308,7 +314,8 @@ static void stratum_finish(struct stratum *stratum, double scale)
     g_array_sort(stratum->members, members_compare);
     struct pool_member *first = &g_array_index(stratum->members, struct pool_member, 0);
     struct pool_member *end = first + stratum->members->len;
-    double critical = 0, of_mix[MIXES] = {0}, shares = 0, by_weight = stratum->depth == DEPTH_MINORITY ? 0.75 : 0.25;
+    double critical = 0, of_mix[MIXES] = {0}, shares = 0,
+           by_weight = stratum->depth == DEPTH_MINORITY && stratum->width == 0 ? 0.75 : 0.25;
     guint mixes = 0;
     guint64 sources = 0;
     for (struct pool_member *member = first; member < end; member++) {
@@ -326,7 +333,7 @@ static void stratum_finish(struct stratum *stratum, double scale)
         stratum->weight_max = MAX(stratum->weight_max, member->weight / member->share);
     }
     stratum->first_picks = stratum->overlaps && (stratum->wipes != WIPES_NONE || stratum->depth == DEPTH_ALL) ? 4 : 12;
-    if (stratum->wipes == WIPES_NONE && stratum->depth == DEPTH_MINORITY)
+    if (stratum->wipes == WIPES_NONE && stratum->depth == DEPTH_MINORITY && stratum->width <= 3)
         stratum->first_picks += 4 * units_count(sources);
 }
 

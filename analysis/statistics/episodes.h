@@ -67,6 +67,7 @@ struct stratum {
     guint entry;
     enum episode_depth depth;
     enum episode_wipes wipes;
+    guint width;       /* links and clients have no depth, so this counts their failures at once; 0: fewer than 3 */
     double episodes;   /* expected in the period */
     double weight_max; /* of any pick */
     guint first_picks; /* so many are needed before its variance means something */

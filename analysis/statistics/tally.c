@@ -1,7 +1,8 @@
 /* Adds up the weighted costs of episodes (episodes.h), and gives the sum an interval.
  *
  * Costs are skewed, and a normal interval from few hits is too narrow. So the ends are quantiles of a gamma
- * distribution, and the upper one assumes one more hit of the largest size, as for a weighted sum of Poisson counts. */
+ * distribution, and the upper one assumes one more hit of the largest size, as for a weighted sum of Poisson counts.
+ * The lower one allows for one more pick without a cost. */
 #include "analysis/statistics/episodes.h"
 
 #include <math.h>
@@ -32,9 +33,15 @@ static double tally_step(const struct cost_tally *tally)
     return tally->hits == 0 ? 0 : MAX(0, tally->largest - tally->sum / tally->picks) / tally->picks;
 }
 
+/* How far it would move with one more pick that costs nothing. */
+static double tally_drop(const struct cost_tally *tally)
+{
+    return tally->hits == 0 ? 0 : tally->sum / tally->picks / (tally->picks + 1);
+}
+
 double tally_uncertainty(const struct cost_tally *tally)
 {
-    return tally_variance(tally) + tally_step(tally) * tally_step(tally);
+    return tally_variance(tally) + pow(fmax(tally_step(tally), tally_drop(tally)), 2);
 }
 
 double tally_unseen(const struct cost_tally *tally, const struct stratum *stratum)
@@ -52,14 +59,15 @@ static double gamma_quantile(double mean, double variance, double deviations)
 
 struct total tallies_total(const struct cost_tally *tallies, guint count)
 {
-    double mean = 0, variance = 0, step = 0;
+    double mean = 0, variance = 0, step = 0, drop = 0;
     for (const struct cost_tally *tally = tallies; tally < tallies + count; tally++) {
         if (tally->hits == 0)
             continue;
         mean += tally->sum / tally->picks;
         variance += tally_variance(tally) + tally->pool_squares / tally->picks;
         step = MAX(step, tally_step(tally));
+        drop = MAX(drop, tally_drop(tally));
     }
-    return (struct total){mean, gamma_quantile(mean, variance, -NORMAL_975),
+    return (struct total){mean, gamma_quantile(mean, variance + drop * drop, -NORMAL_975),
                           gamma_quantile(mean + step, variance + step * step, NORMAL_975)};
 }

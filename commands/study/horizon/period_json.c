@@ -15,8 +15,9 @@ static const struct {
     [FLAW_OUTAGE_STAYS] = {"outage_stays", "the service does not return although nothing is down"},
     [FLAW_REPLICA_STAYS_BEHIND] = {"replica_stays_behind",
                                    "a replica does not catch up after its repair, so failures add up over time"},
-    [FLAW_GAPS_MATTER] = {"gaps_matter", "the harm of a failure keeps changing while it lasts: "
-                                         "remove 'horizon', and measure a long 'duration'"},
+    [FLAW_GAPS_MATTER] = {"gaps_matter",
+                          "the harm of a failure keeps changing while it lasts: "
+                          "give the consumers more reserve, or measure a long 'duration' without 'horizon'"},
     [FLAW_STOPPED] = {"stopped", "an episode exceeds a limit of the simulator"},
     [FLAW_VIOLATED] = {"violated", "a promised property broke in an episode"},
     [FLAW_BUG] = {"bug", "an internal check of crashq failed in an episode"},
