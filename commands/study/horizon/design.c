@@ -106,6 +106,21 @@ static void limit_add(struct design *design, const char *key, double after_s)
         g_array_append_vals(design->limits, &(struct backlog_limit){key, after_s}, 1);
 }
 
+/* Consumers take this many messages of a backlog at once, so only a larger one prolongs an outage. 0: they need less
+ * than a hundredth of the time for the load, and thus for its backlog. */
+static double consumers_buffer(const struct scenario *scenario, uint32_t queue, double rate)
+{
+    double messages = 0, busiest = 0;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        const struct scenario_consumer *it = &scenario->consumers[i];
+        if (it->queue != queue)
+            continue;
+        messages += (double)it->count * (scenario->queues[queue].is_log ? it->member.poll_records : it->prefetch);
+        busiest = fmax(busiest, rate * in_seconds(variate_mean(&it->service)) / it->count);
+    }
+    return busiest >= 0.01 && messages <= OUTAGE_MESSAGES_MAX ? messages : 0;
+}
+
 /* Returns the bytes that enter the queue in a second. */
 static double queue_limits_add(struct design *design, uint32_t number)
 {
@@ -121,6 +136,7 @@ static double queue_limits_add(struct design *design, uint32_t number)
     if (rate == 0)
         return 0;
     limit_add(design, "ttl", queue->rules.has_ttl ? in_seconds(queue->rules.ttl_ns) : 0);
+    limit_add(design, queue->is_log ? "poll-records" : "prefetch", consumers_buffer(scenario, number, rate) / rate);
     limit_add(design, "max-length", queue->rules.has_max_length ? (double)queue->rules.max_length / rate : 0);
     limit_add(design, "max-bytes", queue->rules.has_max_bytes ? (double)queue->rules.max_bytes / bytes : 0);
     limit_add(design, "retention", in_seconds(queue->retention_ns));
