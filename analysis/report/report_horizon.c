@@ -1,4 +1,4 @@
-/* Builds the report of a scenario with `horizon`: the verdict, the sentences, and what the figures assume. A run has
+/* Builds the report of a scenario with `horizon`: the verdict, the sentences, and the assumptions. A run has
  * one entry in `estimates`, and a comparison, a sweep or a tuning has several. */
 #include <json-c/json.h>
 #include <math.h>

@@ -47,7 +47,7 @@ static uint32_t repeat_action(struct explorer *explorer, uint32_t actions)
     return catalogue_action(&explorer->catalogue, &(struct action){.kind = ACTION_REPEAT, .argument = actions});
 }
 
-/* What the oracle says if the world returns to this state for ever. */
+/* The oracle's verdict if the world returns to this state for ever. */
 static struct successor rest_judged(struct worker *worker, const uint32_t *tuple)
 {
     struct successor rest = {.tuple = worker->walked};

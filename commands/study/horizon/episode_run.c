@@ -31,7 +31,7 @@ struct gap_reading {
 struct reading { /* of one run */
     struct episode_cost cost;
     struct gap_reading gaps[GAPS_MAX];
-    double stalled_s, cut_s;    /* what the run has of the stalled gaps, and what it lacks */
+    double stalled_s, cut_s;    /* the simulated and the omitted time of the stalled gaps */
     double backlog_s[SIDES];    /* the part of its outages in which a backlog was worked off */
     double standstill_s[SIDES]; /* the other part */
 };

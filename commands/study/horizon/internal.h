@@ -13,7 +13,7 @@ struct backlog_limit { /* a setting that acts only after a long outage */
     double after_s;
 };
 
-struct design { /* what an estimate needs to know of a scenario */
+struct design { /* the failure model, load and limits of a scenario */
     const struct scenario *scenario;
     struct failure_model model; /* source i is fault i. Quiet gaps are cut to about `settle_s` */
     GArray *sources, *groups;

@@ -39,7 +39,7 @@ void bars_find(struct audit *audit);
 /* After the search: adds to audit.withheld. */
 void bars_tell(struct audit *audit);
 
-/* ---- known.c: what a plan understands ---- */
+/* ---- known.c: finds unknown settings and plugins ---- */
 
 /* See audit.unknown. `imported` can be NULL. The caller frees the list. */
 GPtrArray *unknown_parts_find(const struct scenario *scenario, const struct imported *imported);
