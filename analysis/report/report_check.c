@@ -65,7 +65,7 @@ static void found_add(const struct subject *subject, struct json_object *trace)
         why = unpromised ? ", which this configuration does not promise"
                          : " where this configuration does not promise it";
     else if (field_is(trace, "expected", "true"))
-        why = ", although the scenario expects it";
+        why = ", but the scenario requires it";
     else if (unpromised)
         why = " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));

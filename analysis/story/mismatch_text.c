@@ -108,6 +108,7 @@ static const struct {
     ROW(UNANSWERED, "%Q answers its open publishes",
         "it answered none in the time that a recovery may take (working: %s0; leader: %s1)"),
     ROW(PRODUCER_WAITS, "each publish of %C to %Q gets an answer", "%C still waits (working: %s0; leader: %s1)"),
+    ROW(TOO_FEW, "%Q confirms publishes while a majority works", "it lacks replicas (working: %s0; leader: %s1)"),
     ROW(NO_LEADER, "the working nodes (%s0) elect a leader of %Q", "none leads it; the last leader had term %n1"),
     ROW(NOT_IN_SYNC, "the replicas of %Q on the working nodes (%s0) are in sync again", "the in-sync set stays %s1"),
     ROW(REPLICA_BEHIND, "%a0 catches up with the leader of %Q, which is at %p1", "it stays at %p2"),

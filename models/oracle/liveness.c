@@ -93,21 +93,35 @@ static bool producer_is_held_up(const struct oracle *oracle, const struct client
 
 /* ---- at rest ---- */
 
+/* A promise yields to settings such as `min-in-sync` or `catch-up: false`. A property that the user names does not: a
+ * working majority must be enough, once no time-out is pending. */
+static bool is_demanded(const struct judgement *judgement, uint16_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    return queue_state(oracle, queue)->config.no_excuses && judgement->seen->value == 0 &&
+           2 * bits_count(nodes_up(oracle)) > oracle->config.nodes;
+}
+
 static void live_at_rest(struct judgement *judgement, struct live *live, const struct message *message)
 {
     const struct oracle *oracle = judgement->oracle;
-    if (message->route >= oracle->config.queues || !queue_is_whole(oracle, message->route, nodes_up(oracle)))
+    if (message->route >= oracle->config.queues)
         return;
-    replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
+    bool whole = queue_is_whole(oracle, message->route, nodes_up(oracle));
+    if (whole)
+        replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
+    else if (!is_demanded(judgement, message->route))
+        return;
     const struct oracle_queue *config = &queue_state(oracle, message->route)->config;
     if (!live_is_owed(live) || config->consumers == 0 || (config->awaits && judgement->seen->value != 0))
         return;
     judge_exercise(judgement, PROPERTY_DELIVERED);
-    if (live->in_flight > 0) /* no delivery is on its way any more, so this one was lost */
+    if (live->in_flight > 0 && whole) /* no delivery is on its way any more, so this one was lost */
         judge_breach(judgement, PROPERTY_DURABILITY, message, MISMATCH(DELIVERY_LOST, 0));
     else if (live->held == 0 && !successor_may_wait(oracle, message->route) &&
              !prefetch_has_holder(oracle, message_producer(oracle, message), message->sequence))
-        judge_breach(judgement, PROPERTY_DELIVERED, message, MISMATCH(UNDELIVERED, live_holders(oracle, live)));
+        (whole ? judge_breach : judge_finding)(judgement, PROPERTY_DELIVERED, message,
+                                               MISMATCH(UNDELIVERED, live_holders(oracle, live)));
 }
 
 static void exercise_settled(struct judgement *judgement)
@@ -174,10 +188,30 @@ static void queue_at_rest(struct judgement *judgement, uint16_t queue)
         judge_breach(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
 }
 
+static void demands_at_rest(struct judgement *judgement, uint16_t queue)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct queue_state *state = queue_state(oracle, queue);
+    uint32_t nodes = nodes_up(oracle), replicas = state->config.replicas, leaders = queue_leaders(state, nodes);
+    struct message message = {.route = queue};
+    if (!is_demanded(judgement, queue))
+        return;
+    bool passive = state->config.replication == REPLICATION_PASSIVE;
+    uint32_t confirming = bits_count(passive ? state->in_sync & nodes : replicas & nodes);
+    if (passive && leaders == 0)
+        judge_finding(judgement, PROPERTY_LEADER_RETURNS, &message, MISMATCH(NO_LEADER, nodes, state->epoch));
+    if (!queue_works(oracle, state, nodes) || !queue_confirms(state, nodes) || confirming < state->config.min_in_sync)
+        judge_finding(judgement, PROPERTY_SERVES, &message, MISMATCH(TOO_FEW, nodes, leaders));
+    if (passive && (replicas & ~nodes) == 0 && state->in_sync != replicas)
+        judge_finding(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
+}
+
 void liveness_quiet(struct judgement *judgement)
 {
-    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++)
+    for (uint16_t queue = 0; queue < judgement->oracle->config.queues; queue++) {
         queue_at_rest(judgement, queue);
+        demands_at_rest(judgement, queue);
+    }
     exercise_settled(judgement);
     live_foreach(judgement, live_at_rest);
     answers_at_rest(judgement);

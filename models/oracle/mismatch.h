@@ -88,6 +88,7 @@ enum mismatch_kind {
     MISMATCH_QUEUE_IDLE,     /* set that works, set that leads */
     MISMATCH_UNANSWERED,     /* set that works, set that leads */
     MISMATCH_PRODUCER_WAITS, /* set that works, set that leads */
+    MISMATCH_TOO_FEW,        /* set that works, set that leads */
     MISMATCH_NO_LEADER,      /* set that works, term */
     MISMATCH_NOT_IN_SYNC,    /* set that works, in-sync set */
     MISMATCH_REPLICA_BEHIND, /* node, position of the leader, its own */

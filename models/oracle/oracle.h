@@ -77,7 +77,7 @@ struct oracle_queue {
     uint8_t hides : 1;   /* PASSIVE: each later leader has every message that was delivered; see enum exposure */
     uint8_t risks_early : 1;    /* it promises durability only to the producers that are not `early` */
     uint8_t risks_repeated : 1; /* ... fifo only to the idempotent ones */
-    uint8_t reserved : 1;
+    uint8_t no_excuses : 1;     /* the user demands liveness, also where the settings do not promise it */
     uint8_t delivery_limit; /* a message is removed when its delivery fails more often; 0: never */
     /* for the audit */
     uint8_t dispatch : 3; /* enum dispatch_policy */

@@ -236,9 +236,12 @@ void shape_find_goals(struct world_shape *shape)
     goals->stalls = stalls_needed(shape);
 }
 
-void goals_watch_fates(struct world_shape *shape)
+void goals_tell_oracle(struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
+    struct property_set demanded = properties_and(scenario_named_properties(scenario), PROPERTIES_OF_LIVENESS);
+    for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++)
+        shape->oracle_queue[queue].no_excuses = shape->goals.asked && properties_any(demanded);
     shape->oracle.fates = shape->goals.fates;
     if (shape->oracle.fates == 0)
         return;

@@ -29,8 +29,8 @@ struct world_shape;
 
 /* Sets shape->goals, before the actors are configured. A run has none. */
 void shape_find_goals(struct world_shape *shape);
-/* Tells the oracle which fates to watch. */
-void goals_watch_fates(struct world_shape *shape);
+/* Tells the oracle which fates to watch, and whether liveness is demanded. */
+void goals_tell_oracle(struct world_shape *shape);
 bool goals_have(const struct world_shape *shape, enum key_treatment rule, uint32_t subject);
 /* Whether a check kills this client. */
 bool goals_kill(const struct world_shape *shape, uint32_t actor);

@@ -473,7 +473,7 @@ static void shape_configure_oracle(struct world_shape *shape)
     if (scenario->guest != NULL)
         shape_admit_guest(shape);
     shape_promise(shape);
-    goals_watch_fates(shape);
+    goals_tell_oracle(shape);
     uint64_t messages = messages_room(shape, RUN_ORACLE_MESSAGES);
     shape->oracle_bytes = block_bytes(oracle_block_bytes(&shape->oracle, messages));
 }
