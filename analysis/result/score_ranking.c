@@ -10,6 +10,7 @@
 #define LEAST_RATIO 1.1 /* a smaller difference can vanish in two digits, however narrow the intervals are */
 #define ENOUGH_RUNS 6   /* for the interval of a median */
 #define LARGE_SECONDS 1.0
+#define SMALL_SECONDS 0.05
 #define LARGE_SHARE 0.01 /* of the messages */
 #define SMALL_GAP 0.1
 #define LARGE_GAP 0.5
@@ -168,6 +169,23 @@ static struct score_finding widest_in(const struct ranking *ranking, enum score_
     return finding;
 }
 
+static double difference(const struct ranking *ranking, struct score_finding finding)
+{
+    return centre(&ranking->cards[finding.worse], finding.row) - centre(&ranking->cards[finding.better], finding.row);
+}
+
+/* Seconds of an outage come before milliseconds of latency, whatever their ratios are. */
+static struct score_finding outage_before(const struct ranking *ranking, struct score_finding latency, size_t first,
+                                          size_t end)
+{
+    for (enum score_id row = SCORE_PUBLISH_OUTAGE; row <= SCORE_DELIVERY_OUTAGE; row++) {
+        struct score_finding outage = widest_in(ranking, row, first, end);
+        if (!ranking->told[row] && outage.gap > LARGE_GAP && difference(ranking, outage) >= LARGE_SECONDS)
+            return outage;
+    }
+    return latency;
+}
+
 static struct score_finding widest_untold(const struct ranking *ranking, size_t first, size_t end)
 {
     struct score_finding widest = {0};
@@ -176,6 +194,8 @@ static struct score_finding widest_untold(const struct ranking *ranking, size_t 
         if (!ranking->told[scales[row].topic] && finding.gap > widest.gap)
             widest = finding;
     }
+    if (score_rows[widest.row].unit == MEASURE_SECONDS && difference(ranking, widest) < SMALL_SECONDS)
+        return outage_before(ranking, widest, first, end);
     if (widest.row != SCORE_THROUGHPUT && widest.row != SCORE_UNFINISHED)
         return widest;
     /* A long outage comes before the work that it left undone. */

@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "analysis/result/result.h"
+#include "analysis/result/score_ranking.h"
 #include "analysis/result/scorecard.h"
 
 static void assert_words(char *words, const char *expected)
@@ -78,6 +79,25 @@ static void a_stored_scorecard_keeps_the_worst_run_and_the_rows_without_a_value(
     assert_words(score_cell(&card, SCORE_PUBLISH_OUTAGE), "not measured");
 }
 
+static struct scorecard card_with(double confirm_s, double outage_s)
+{
+    struct scorecard card = scorecard_read(NULL);
+    card.runs = 30;
+    card.scores[SCORE_CONFIRM_MEDIAN].value = (struct interval){confirm_s, 0.99 * confirm_s, .high = 1.01 * confirm_s};
+    card.scores[SCORE_PUBLISH_OUTAGE].value = (struct interval){outage_s, 0.99 * outage_s, .high = 1.01 * outage_s};
+    return card;
+}
+
+static void seconds_of_an_outage_come_before_milliseconds_of_latency(void **state)
+{
+    (void)state;
+    struct score_finding findings[SCORE_FINDINGS_MAX];
+    assert_int_equal(score_findings((struct scorecard[]){card_with(0.0002, 6), card_with(0.01, 3)}, 2, findings), 2);
+    assert_int_equal(findings[0].row, SCORE_PUBLISH_OUTAGE);
+    score_findings((struct scorecard[]){card_with(0.0002, 6), card_with(0.5, 3)}, 2, findings);
+    assert_int_equal(findings[0].row, SCORE_CONFIRM_MEDIAN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -85,6 +105,7 @@ int main(void)
         cmocka_unit_test(only_a_run_without_an_outage_is_fully_available),
         cmocka_unit_test(an_interval_limits_the_digits),
         cmocka_unit_test(a_rounded_bound_stays_true),
+        cmocka_unit_test(seconds_of_an_outage_come_before_milliseconds_of_latency),
         cmocka_unit_test(a_stored_scorecard_keeps_the_worst_run_and_the_rows_without_a_value),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
