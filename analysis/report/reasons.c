@@ -12,7 +12,7 @@
 
 static GString *clause_begin(GString *text)
 {
-    return g_string_append(text, text->len > 0 ? "; " : "");
+    return g_string_append(text, text->len > 0 ? "\n" : "");
 }
 
 static void seed_append(GString *text, struct json_object *entry, struct json_object *failure)
@@ -126,16 +126,22 @@ static void passes_append(GString *text, struct json_object *entry)
     }
 }
 
-char *verdict_reason(struct json_object *entry)
+char **verdict_reasons(struct json_object *entry)
 {
-    GString *text = g_string_new(NULL);
+    g_autoptr(GString) text = g_string_new(NULL);
     if (result_outcome(entry) == OUTCOME_HELD)
         passes_append(text, entry);
     else if (result_outcome(entry) == OUTCOME_UNTESTED)
         doubts_append(text, entry);
     else
         failures_append(text, entry);
-    return g_string_free(text, text->len == 0);
+    return g_strsplit(text->str, "\n", -1);
+}
+
+char *verdict_reason(struct json_object *entry)
+{
+    g_auto(GStrv) reasons = verdict_reasons(entry);
+    return *reasons != NULL ? g_strjoinv("; ", reasons) : NULL;
 }
 
 /* ---- harm ---- */

@@ -11,6 +11,7 @@ struct json_object;
 /* What follows PASS, FAIL or UNSURE: "lost: 261 messages, expected 0". NULL: it passed, and expects nothing. It reads
  * the members of failures_json(), and `verdict` and `vacuous`. */
 char *verdict_reason(struct json_object *entry);
+char **verdict_reasons(struct json_object *entry); /* its parts; never NULL */
 /* The parts of the scorecard's longest outage of publishing, to follow a colon: "2.1 s until the failure was detected,
  * 1.2 s for the election and 2.3 s until the producers resumed". */
 char *failover_parts_words(struct json_object *entry);

@@ -4,16 +4,30 @@
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 
+/* The reasons share a line if it fits the screen. The last line has all further ones. */
+static void reasons_add(const struct subject *subject)
+{
+    enum { LINE_WIDTH = 92, LINES_MAX = 4 };
+    g_auto(GStrv) reasons = verdict_reasons(subject->result);
+    g_autoptr(GString) line = g_string_new(NULL);
+    for (guint i = 0, lines = 1; reasons[i] != NULL; i++) {
+        g_string_append_printf(line, "%s%s", line->len > 0 ? "; " : "", reasons[i]);
+        if (reasons[i + 1] != NULL && (lines == LINES_MAX || line->len + strlen(reasons[i + 1]) < LINE_WIDTH))
+            continue;
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", line->str);
+        g_string_truncate(line, 0);
+        lines++;
+    }
+}
+
 /* The first broken promise takes two sentences, and the others may be its consequences. A real program takes one. */
 static void answers_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *broken = field_item(result, "broken", 0);
-    g_autofree char *reason = verdict_reason(result);
     g_autofree char *mismatch = mismatch_words(field_is(broken, "violation", "true") ? broken : NULL);
     if (program_failures_add != NULL)
         program_failures_add(subject);
-    if (reason != NULL)
-        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", reason);
+    reasons_add(subject);
     guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL);
     run_answers_add(subject, RUN_SENTENCES_MAX - taken);
     if (*mismatch != '\0')
