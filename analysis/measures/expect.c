@@ -295,7 +295,7 @@ static char *narrow_advice(const struct scenario *scenario, struct scenario_expe
     bool held = result.verdict == OUTCOME_HELD;
     result_clear(&result);
     const char *name = narrow.list == EXPECT_HARM ? EXPECT_NARROW_HARM_KEY : narrow.path;
-    return held ? g_strdup_printf(". Release 0.5.0 passed this, because it tested only '%s'", name) : NULL;
+    return held ? g_strdup_printf(". Before release 0.6, this expectation tested only '%s'", name) : NULL;
 }
 
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,

@@ -29,7 +29,9 @@ enum outcome_kind expectation_verdict(const struct scenario_expectation *expecta
 
 /* expect_lists.c: the expected measure; of a list, the deciding entry or the count. The value NAN: not measured. */
 struct measure expectation_measure(const struct scenario_expectation *expectation, const struct measures *run);
-/* expect_ranges.c: the range of the measure, unless other expectations cover all that it lacks. */
+/* expect_ranges.c: the share of the messages that a latency ignores: 1 % for p99, and none for a mean or a maximum. */
+double latency_share_beyond(const char *path);
+/* The range of the measure, unless other expectations cover all that it lacks. */
 struct value_range expectation_range(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                      const struct measures *run);
 /* Why a harm that the measure cannot see could break an expectation that it meets, such as "nothing was acknowledged".

@@ -57,17 +57,15 @@ static bool harm_can_occur(const struct scenario *scenario, const struct measure
     return !g_str_has_prefix(kind->path, "outage.delivery.") || delivers || !isnan(measures_get(run, kind->path).value);
 }
 
-/* How long a message must have waited in the buffer of a consumer, if that exceeds the deadline. Otherwise 0. With an
- * outage or dead letters, the time can be that of a redelivery. */
-static double buffer_wait(const struct scenario *scenario, const struct measures *run)
+/* The longest wait at a frozen or slowed consumer, if it is far beyond its usual work, and neither an outage nor the
+ * stuck messages tell it. Otherwise 0. */
+static double consumer_delay(const struct scenario *scenario, const struct measures *run)
 {
-    double work_s = 0;
+    double wait_s = run_value(run, "outage.consumer_wait"), work_s = 0;
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        work_s = fmax(work_s, (double)variate_at(&scenario->consumers[i].service, UINT64_MAX - UINT32_MAX) / NS_PER_S);
-    double wait_s = run_value(run, "latency.completion.max") - run_value(run, "latency.delivery.max") - work_s;
-    bool only_cause =
-        scenario->guest == NULL && !scenario->has_dead_letters && run_value(run, "outage.processing") == 0;
-    return only_cause && wait_s * NS_PER_S > (double)scenario->deadline_ns ? wait_s : 0;
+        work_s = fmax(work_s, in_seconds(variate_mean(&scenario->consumers[i].service)));
+    bool told = wait_s <= 2 * run_value(run, "outage.processing") || run_value(run, "messages.stuck") > 0;
+    return wait_s > 10 * work_s && !told ? wait_s : 0;
 }
 
 /* Widens a kind to what the scorecard shows of it. A dead letter is no first delivery, so it has no delay. */
@@ -78,7 +76,7 @@ static struct measure plain_harm(const struct scenario *scenario, const struct m
     if (g_str_equal(kind->key, "delivery_outage") && !isnan(processing.value))
         return processing;
     if (g_str_equal(kind->key, "delivery_delay") && !isnan(processing.value))
-        narrow.value = fmax(buffer_wait(scenario, run), narrow.value);
+        narrow.value = fmax(consumer_delay(scenario, run), narrow.value);
     if (g_str_equal(kind->key, "discarded")) {
         double removed = run_value(run, "messages.lost_by_rule") - run_value(run, "messages.expired") -
                          measures_harm(scenario, run, harm_kind_named("undelivered"));

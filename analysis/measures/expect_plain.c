@@ -350,15 +350,6 @@ static struct measure terms_read(const struct question *question, const struct t
 
 /* ---- messages that a measure leaves out ---- */
 
-/* The share of the messages that may never arrive: 1 % for p99, and none for a mean or a maximum. */
-static double share_beyond(const char *path)
-{
-    const char *last = strrchr(path, '.') + 1;
-    if (*last == 'p')
-        return 1 - g_ascii_strtod(last + 1, NULL) / pow(10, (double)strlen(last + 1));
-    return g_str_equal(last, "count") ? 1 : 0;
-}
-
 /* They add to a count, and make a time endless. Returns the first that counts, or NULL. */
 static const struct omission *omissions_add(const struct question *question, struct measure *measure, GString *words)
 {
@@ -374,7 +365,7 @@ static const struct omission *omissions_add(const struct question *question, str
         first = first != NULL ? first : row;
         sum += amount;
     }
-    if (sum == 0 || sum <= share_beyond(question->expectation->path) * value_beside(question, "messages.attempted"))
+    if (sum == 0 || sum <= latency_share_beyond(question->expectation->path) * value_beside(question, "messages.attempted"))
         return NULL;
     if (is_about(question->expectation, "messages.*")) {
         measure->value += sum;

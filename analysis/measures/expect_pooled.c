@@ -8,6 +8,7 @@
 #include <math.h>
 
 #include "analysis/measures/expect_plain.h"
+#include "analysis/measures/sampling.h"
 #include "analysis/measures/timeline.h"
 #include "analysis/text/numbers.h"
 
@@ -113,6 +114,18 @@ static double share_missed(const struct sample *sample)
     return fmin(1, fmax(sum, depth_share(scenario, OF_CLUSTER, depth_missed(sample, OF_CLUSTER))));
 }
 
+static double share_unseen(const struct sample *sample)
+{
+    double sum = 0;
+    for (size_t i = 0; i < sample->count; i++) {
+        const struct measures *run = sample->runs[i];
+        double outages =
+            fmax(measures_get(run, "outage.publish.count").value, measures_get(run, "outage.delivery.count").value);
+        sum += unseen_outage_share(sample->scenario, run, OUTAGES_OF_ALL, outages);
+    }
+    return sum / (double)sample->count;
+}
+
 /* ---- the verdict ---- */
 
 struct pooled_term {
@@ -172,10 +185,16 @@ void pooled_judge(const struct scenario *scenario, struct expectation_result *re
     result->half_width = worst.mean.half_width;
     result->range = worst.mean.range;
     result->seed = seeds[worst.worst_run];
-    double missed = share_missed(&sample);
-    if (worst.verdict == OUTCOME_FAILED || expectation_accepts(result->expectation, fmax(worst.mean.low - missed, 0)))
+    double missed = share_missed(&sample), unseen = share_unseen(&sample);
+    if (worst.verdict == OUTCOME_FAILED ||
+        expectation_accepts(result->expectation, fmax(worst.mean.low - missed - unseen, 0)))
         return;
     result->verdict = OUTCOME_UNTESTED;
+    if (expectation_accepts(result->expectation, fmax(worst.mean.low - missed, 0))) {
+        result->gap = g_strdup(SPARSE_LOAD_REASON);
+        result->advice = g_strdup(SPARSE_LOAD_ADVICE);
+        return;
+    }
     result->gap = worst.verdict == OUTCOME_UNTESTED
                       ? g_strdup_printf("the runs give %s%s, on both sides of the limit", mean, worst.words)
                       : g_strdup_printf("the runs hardly met failures or overlaps that fill up to %.*f %% of the time",

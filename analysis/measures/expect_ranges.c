@@ -9,6 +9,7 @@
 #include "analysis/measures/censored_words.h"
 #include "analysis/measures/expect.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/sampling.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
 #include "sim/scenario/formats.h"
@@ -59,6 +60,14 @@ static bool is_expected(const struct question *question, const char *name)
             return true;
     }
     return false;
+}
+
+double latency_share_beyond(const char *path)
+{
+    const char *last = strrchr(path, '.') + 1;
+    if (*last == 'p')
+        return 1 - g_ascii_strtod(last + 1, NULL) / pow(10, (double)strlen(last + 1));
+    return g_str_equal(last, "count") ? 1 : 0;
 }
 
 /* ---- what other expectations cover ---- */
@@ -307,6 +316,37 @@ static double with_rest_of_fault(const struct question *question, GString *why)
     return scope_value(question, question->name) * load_s / (left.end_s - seconds(scenario->warm_up_ns));
 }
 
+static double with_sparse_load(const struct question *question, GString *why)
+{
+    if (!g_str_has_suffix(question->name, ".uptime"))
+        return NAN;
+    uint32_t queue = *question->scope == '\0' ? OUTAGES_OF_ALL : 0;
+    while (queue < question->scenario->queue_count && !scope_has(question, queue))
+        queue++;
+    const char *count = strstr(question->name, ".publish.") != NULL ? "outage.publish.count" : "outage.delivery.count";
+    double unseen = unseen_outage_share(question->scenario, question->run, queue, scope_value(question, count));
+    g_string_assign(why, SPARSE_LOAD_REASON);
+    g_string_assign(question->advice, SPARSE_LOAD_ADVICE);
+    return fmax(0, scope_value(question, question->name) - unseen);
+}
+
+/* With `reject.probability`, a message is complete before its rejection, so its latency lacks the way to a retry. */
+static double with_retries(const struct question *question, GString *why)
+{
+    const struct scenario *scenario = question->scenario;
+    bool rejects = false;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        rejects |= scenario->consumers[i].reject_ppm > 0 && scope_has(question, scenario->consumers[i].queue);
+    if (!rejects || !question->expectation->plain || !g_str_has_prefix(question->name, "latency.completion.") ||
+        is_expected(question, "outage.dead_letter_wait") ||
+        !(scope_value(question, "messages.dead_lettered") >
+          latency_share_beyond(question->name) * scope_value(question, "messages.attempted")))
+        return NAN;
+    g_string_assign(why, "rejected messages waited for a retry after their first processing");
+    g_string_assign(question->advice, ". Limit that wait with 'outage.dead_letter_wait'");
+    return scope_value(question, question->name) + scope_value(question, "outage.dead_letter_wait");
+}
+
 double expectation_least_share(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                const struct measures *run)
 {
@@ -331,6 +371,8 @@ static const struct blind_spot {
     {" messages.rejected ", with_given_up, false},
     {" max-outage ", with_dead_partition, false},
     {" diluted ", with_rest_of_fault, false},
+    {" diluted ", with_sparse_load, false},
+    {" diluted latency.completion.max ", with_retries, false},
     {OF_PUBLISHING, with_downtime, false},
     {OF_PUBLISHING "outage.processing outage.delivery.longest outage.delivery.total outage.delivery.count ",
      with_unmet_fault, true},

@@ -126,6 +126,12 @@ int64_t wait_end_ns(const struct recorder *recorder, int64_t end_ns); /* no wait
 
 void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
                        int64_t until_ns);
+/* `entry` is NULL if the message was processed before. */
+void processing_finished(const struct recorder *recorder, struct producer_record *consumer,
+                         const struct ledger_entry *entry, int64_t now_ns);
+/* A rule has removed a message that waited for its delivery since then; NS_NEVER: it did not wait. */
+void processing_removed(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
+                        int64_t now_ns);
 void processing_judge(const struct recorder *recorder, struct processing *all);
 int64_t periods_in_load_ns(const struct recorder *recorder, const GArray *periods);
 

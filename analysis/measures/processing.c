@@ -1,6 +1,7 @@
 /* Measures the outages of processing, which the scorecard shows as the side of delivery. One of delivery ends when
- * a message first reaches a consumer. But the work also stands still while a frozen consumer buffers the messages, and
- * while dead letters find no consumer. These waits are collected here, and join the outages of delivery at the end. */
+ * a message first reaches a consumer, or leaves its queue. But the work also waits in the buffer of a consumer, as dead
+ * letters, and while rules remove the messages that no consumer takes. These waits are collected here, and join the
+ * outages of delivery at the end. */
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 
@@ -20,6 +21,35 @@ void processing_waited(const struct recorder *recorder, struct queue_traffic *tr
         periods_unite(
             g_array_append_vals(processing->waits, &(struct outage){.start_ns = since_ns, .end_ns = until_ns}, 1));
     processing->last_ns = MAX(processing->last_ns, until_ns);
+}
+
+/* A consumer works in order, so it took this message up when it had finished the one before. stuck.c judges the waits
+ * that a fault of the consumer has caused. */
+void processing_finished(const struct recorder *recorder, struct producer_record *consumer,
+                         const struct ledger_entry *entry, int64_t now_ns)
+{
+    int64_t began_ns = consumer->finished_ns;
+    consumer->finished_ns = now_ns;
+    if (entry == NULL || began_ns - entry->delivered_ns <= recorder->scenario->deadline_ns)
+        return;
+    bool hindered = consumer->hindrances > 0 || consumer->relieved_ns > entry->delivered_ns;
+    if (consumer->consumes != NULL && !hindered && entry->consumer == recorder->nodes + (consumer - recorder->producers))
+        processing_waited(recorder, consumer->traffic, entry->delivered_ns, began_ns);
+}
+
+/* A TTL or a length limit cuts each wait short. So the messages that it removes while no consumer works form one. */
+void processing_removed(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
+                        int64_t now_ns)
+{
+    const struct serving *serving = &traffic->serving;
+    struct processing *processing = &traffic->processing;
+    if (since_ns == NS_NEVER || serving->working > 0 || !delivery_is_measured(recorder, traffic))
+        return;
+    int64_t idle_ns = MAX(serving->spare.idle_since_ns, serving->subscribed_ns);
+    if (processing->removed_ns <= idle_ns)
+        processing->removing_since_ns = MAX(since_ns, idle_ns);
+    processing->removed_ns = now_ns;
+    processing_waited(recorder, traffic, processing->removing_since_ns, now_ns);
 }
 
 static int64_t load_end_ns(const struct recorder *recorder)

@@ -213,8 +213,9 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     struct queue_traffic *traffic = producer != NULL ? producer->traffic : client_traffic(recorder, seen->actor);
     struct ledger_entry *entry = producer == NULL ? NULL : ledger_find(producer->ledger, seen->message.sequence);
     if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients) {
-        const struct producer_record *consumer = &recorder->producers[seen->actor - recorder->nodes];
+        struct producer_record *consumer = &recorder->producers[seen->actor - recorder->nodes];
         recorder->completed_by[seen->actor - recorder->nodes]++;
+        processing_finished(recorder, consumer, entry, now_ns);
         if (consumer->hindrances == 0)
             (consumer->consumes != NULL ? consumer->traffic : traffic)->completed_ns = now_ns;
     }

@@ -140,6 +140,7 @@ struct processing { /* see processing.c */
     GArray *waits;   /* struct outage, united; NULL: none */
     int64_t last_ns; /* the end of the last one */
     bool of_letters; /* dead letters have reached a queue with consumers */
+    int64_t removed_ns, removing_since_ns; /* the latest series of removals while no consumer worked */
     int64_t longest_ns, in_load_ns; /* computed at the end of the run */
 };
 
@@ -244,6 +245,7 @@ struct producer_record {
     int64_t hindered_ns, relieved_ns;
     int64_t released_ns;                   /* when it last let go of a message that a fault had held up */
     int64_t others_completed_ns;           /* `completed_ns` of its queue at relieved_ns */
+    int64_t finished_ns;                   /* of a consumer: when it last finished a message */
     struct consumer_work work;             /* of a consumer */
     struct replica_work from[NODES_MAX];   /* ... of an active queue, by node */
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */

@@ -138,6 +138,9 @@ void rules_removed(struct recorder *recorder, int64_t now_ns, const struct messa
         traffic_of(recorder, message->route)->counts.withdrawn++;
     if (entry != NULL && !letter) {
         entry->flags |= LEDGER_REMOVED;
+        if (!spare && (reason == REMOVAL_EXPIRED || reason == REMOVAL_OVERFLOW))
+            processing_removed(recorder, traffic_of(recorder, message->route), entry->waits_since_ns[SIDE_DELIVERY],
+                               now_ns);
         outages_undelivered(recorder, recorder_record(recorder, message), message->sequence, entry, now_ns);
     }
     if (entry != NULL && !repeated)

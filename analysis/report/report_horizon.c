@@ -255,6 +255,8 @@ static struct json_object *open_tell(const struct subject *subject)
             sentence_add(subject, estimate, "there is no figure, because %s", field_text(estimate, "no_figure"));
         else if (result_outcome(estimate) != OUTCOME_UNTESTED)
             continue;
+        else if (field_is(expectation, "needs_rate", "true"))
+            sentence_add(subject, estimate, "short outages can hide between two messages: raise the producers' 'rate'");
         else if (field_is(expectation, "provable", "true"))
             sentence_add(subject, estimate, "the limit of %s episodes leaves '%s' open: try --runs %s",
                          field_text(estimate, "episodes"), field_text(expectation, "text"),

@@ -187,6 +187,13 @@ static void count_append(GString *text, const struct answer *answer, enum topic_
                            score->worst == 1 ? " was" : "s were", topics[id].words);
 }
 
+/* Whether most of the outage came after first deliveries. The proof of causes does not see that part. */
+static bool lies_behind_delivery(const struct answer *answer, enum topic_id id)
+{
+    return id == DELIVERY && outages_are_exact(answer->result) &&
+           !(summary_over(answer->result, "outage.delivery.longest").most > answer->scores[id].worst / 2);
+}
+
 /* The mean if each run had the harm, and otherwise the longest. */
 static void time_append(GString *text, const struct answer *answer, enum topic_id id)
 {
@@ -199,7 +206,7 @@ static void time_append(GString *text, const struct answer *answer, enum topic_i
     g_string_append_printf(text, "%s ", topics[id].noun);
     if (topics[id].row != NO_ROW && outage_was_slow(answer->result, topics[id].row))
         g_string_append(text, "was too slow for");
-    else if (topics[id].row != NO_ROW && answer->card.runs == 1 && count > 1)
+    else if (topics[id].row != NO_ROW && answer->card.runs == 1 && count > 1 && !lies_behind_delivery(answer, id))
         g_string_append_printf(text, "had %.0f outages, the longest of", count);
     else
         g_string_append(text, topics[id].words);
@@ -222,13 +229,6 @@ static void queue_append(GString *text, struct json_object *result, const char *
         g_string_append_printf(text, " (queue %s)", (const char *)harmed->pdata[0]);
 }
 
-/* Whether most of the outage came after first deliveries. The proof of causes does not see that part. */
-static bool lies_behind_delivery(const struct answer *answer, enum topic_id id)
-{
-    return id == DELIVERY && outages_are_exact(answer->result) &&
-           !(summary_over(answer->result, "outage.delivery.longest").most > answer->scores[id].worst / 2);
-}
-
 /* Without a fault, the search for a cause can only blame the speed of consumers that repeat their work. */
 static bool comes_with_requeues(const struct answer *answer, enum topic_id id)
 {
@@ -246,9 +246,10 @@ static char *event_words(struct answer *answer, enum topic_id id)
     (id < PUBLISHING ? count_append : time_append)(text, answer, id);
     queue_append(text, answer->result, topic_path(id));
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
+    if (id == DROPPED || comes_with_requeues(answer, id) || lies_behind_delivery(answer, id))
+        return g_string_free(text, FALSE);
     char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
-    if (id != DROPPED && !comes_with_requeues(answer, id) && !lies_behind_delivery(answer, id) &&
-        g_strcmp0(cause, answer->cause) != 0)
+    if (g_strcmp0(cause, answer->cause) != 0)
         g_string_append(text, cause);
     g_free(answer->cause);
     answer->cause = cause;
@@ -272,16 +273,23 @@ static char *circumstance_words(struct json_object *result, enum topic_id id)
     return NULL;
 }
 
+static char *buffer_reason_words(struct json_object *result, double outage)
+{
+    if (outage_was_slow(result, SCORE_DELIVERY_OUTAGE))
+        return g_strdup("a consumer could not keep up, so messages piled up in its buffer");
+    if (summary_over(result, "outage.consumer_wait").most > outage / 2)
+        return g_strdup("messages waited in the buffer of a consumer that a fault had frozen or slowed");
+    bool letters = summary_over(result, "outage.dead_letter_wait").most > outage / 2 ||
+                   field(result, "bounded.outage.dead_letter_wait") != NULL;
+    return letters ? g_strdup("dead letters waited for a consumer of their next queue") : NULL;
+}
+
 static char *reason_words(const struct answer *answer, enum topic_id id)
 {
     if (comes_with_requeues(answer, id))
         return g_strdup("a consumer rejects and requeues messages, so they are delivered again");
     if (lies_behind_delivery(answer, id))
-        return g_strdup(summary_over(answer->result, "outage.consumer_wait").most > answer->scores[id].worst / 2
-                            ? "messages waited in the buffer of a consumer that a fault had frozen or slowed"
-                        : summary_over(answer->result, "outage.consumer_wait").hits == 0
-                            ? "dead letters waited for a consumer of their next queue"
-                            : NULL);
+        return buffer_reason_words(answer->result, answer->scores[id].worst);
     g_autofree char *parts = id == PUBLISHING ? failover_parts_words(answer->result) : NULL;
     if (parts != NULL && answer->scores[id].hits == answer->card.runs)
         return g_strconcat(answer->card.runs > 1 ? "on average, it took " : "it took ", parts, NULL);
@@ -340,6 +348,10 @@ static char *harmless_words(const struct answer *answer)
         return g_strdup("no message was published");
     if (isnan(answer->scores[LOST].value.centre))
         return g_strdup("losses were not measured");
+    double held = summary_over(answer->result, "outage.consumer_wait").most;
+    g_autofree char *wait = rounded_words(MEASURE_SECONDS, held);
+    if (held > 0 && result_outcome(answer->result) == OUTCOME_FAILED)
+        return g_strdup_printf("messages waited for up to %s at a consumer that a fault had frozen or slowed", wait);
     double slowest = summary_over(answer->result, "latency.completion.max").most;
     g_autofree char *time = rounded_words(MEASURE_SECONDS, slowest);
     return was_late(answer->result)
@@ -357,8 +369,8 @@ void run_answers_add(const struct subject *subject, guint room)
     topic_tell(&answer, first);
     topic_tell(&answer, topic_after(&answer, first));
     g_free(answer.cause);
-    if (first == TOPICS && (result_outcome(result) != OUTCOME_FAILED || was_late(result)) &&
-        result_kind(result) != RESULT_REPLAY)
+    bool waited = was_late(result) || summary_over(result, "outage.consumer_wait").hits > 0;
+    if (first == TOPICS && (result_outcome(result) != OUTCOME_FAILED || waited) && result_kind(result) != RESULT_REPLAY)
         sentence_take(&answer, harmless_words(&answer));
     if (answer.card.runs > 1 && answer.scores[LOST].value.centre == 0 && answer.card.scores[SCORE_MESSAGES].hits > 0) {
         g_autofree char *bound = bound_sentence(result, "a loss");

@@ -132,6 +132,10 @@ static const char *publishing_reason(const struct scenario *scenario, const stru
 static const char *delivery_reason(const struct scenario *scenario, const struct run_result *run)
 {
     double outage_s = result_value(run, "outage.delivery.longest");
+    bool buffered = result_value(run, "outage.processing") > 2 * outage_s && !scenario->has_dead_letters &&
+                    result_value(run, "outage.consumer_wait") == 0 && result_value(run, "messages.lost_total") == 0;
+    if (buffered)
+        return "backlog";
     double stop_s = result_value(run, "availability.delivery.max_gap") + result_value(run, "outage.publish.longest");
     return !scenario->has_logs && outage_s > in_seconds(scenario->deadline_ns) && outage_s > 3 * stop_s ? "backlog"
                                                                                                         : NULL;

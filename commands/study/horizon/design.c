@@ -19,12 +19,6 @@ const struct tree_node *fault_written(const struct scenario *scenario, guint ent
     return tree_get(scenario->tree, "faults")->items->pdata[entry];
 }
 
-double producer_steady_rate(const struct scenario_producer *producer)
-{
-    bool steady = producer->messages == 0 && producer->arrivals <= ARRIVALS_PERIODIC;
-    return steady ? producer->count / in_seconds(MAX(1, variate_mean(&producer->interval))) : 0;
-}
-
 static bool fault_takes_down(const struct scenario_fault *fault)
 {
     bool of_actors = fault->kind->scope == FAULT_OF_ACTORS || fault->kind->scope == FAULT_OF_BORDER;
@@ -164,6 +158,21 @@ static void limits_find(struct design *design)
     }
 }
 
+double source_times(const struct failure_model *model, const struct failure_source *source)
+{
+    return source->times > 0 ? (double)source->times : model->horizon_s / source->mtbf_s;
+}
+
+/* Each failure can begin an outage that only the next message reveals. */
+static double unseen_downtime_s(const struct design *design)
+{
+    const struct failure_model *model = &design->model;
+    double failures = 0;
+    for (const struct failure_source *source = model->sources; source < model->sources + model->source_count; source++)
+        failures += source_times(model, source) * (source->in_turn ? __builtin_popcountll(source->units) : 1);
+    return failures * message_gap_s(design->scenario, OUTAGES_OF_ALL);
+}
+
 struct design design_of(const struct scenario *scenario)
 {
     struct design design = {.scenario = scenario,
@@ -185,6 +194,7 @@ struct design design_of(const struct scenario *scenario)
     design.calendar =
         calendar_new((void *)design.sources->data, design.sources->len, design.model.settle_s, design.model.horizon_s);
     limits_find(&design);
+    design.unseen_s = unseen_downtime_s(&design);
     return design;
 }
 

@@ -2,6 +2,7 @@
 #ifndef CRASHQ_HORIZON_INTERNAL_H
 #define CRASHQ_HORIZON_INTERNAL_H
 
+#include "analysis/measures/sampling.h"
 #include "analysis/statistics/episodes.h"
 #include "commands/study/horizon/horizon.h"
 #include "sim/scenario/tree.h"
@@ -21,15 +22,17 @@ struct design { /* the failure model, load and limits of a scenario */
     GArray *limits;   /* struct backlog_limit */
     double rate;      /* messages per second */
     double buffer_s;  /* after an outage of this length, the producers have their most messages in flight */
+    double unseen_s;  /* a bound of the downtime in the period that falls between two messages */
 };
 
 #define OUTAGE_MESSAGES_MAX 200000 /* no outage is simulated for longer to reach a limit */
 
 struct design design_of(const struct scenario *scenario);
 void design_clear(struct design *design);
-double producer_steady_rate(const struct scenario_producer *producer); /* 0: it ends, or has no rate */
 /* Of a fixed schedule in the period. 0: it has none, or begins too late. */
 guint64 fault_times(const struct scenario_fault *fault);
+/* How often a source strikes in the period, on average. */
+double source_times(const struct failure_model *model, const struct failure_source *source);
 /* How many more messages per second the consumers could process at this time of an episode: the least of all queues
  * that have any left. */
 double consumers_reserve(const struct scenario *scenario, const struct episode *episode, double time_s);
@@ -130,6 +133,8 @@ guint period_hits(const struct period *period, enum period_id row);
 double period_loss_by_samples(const struct period *period); /* the upper bound of its chance without any promise */
 bool period_is_promised(const struct period *period);       /* in all strata */
 enum outcome_kind period_judge(const struct period *period, const struct scenario_expectation *expectation);
+/* Whether it is open only because the load is too sparse, so that more episodes cannot decide it. */
+bool period_needs_rate(const struct period *period, const struct scenario_expectation *expectation);
 /* False: it demands perfection, which no sample can show. */
 bool period_can_show(const struct scenario_expectation *expectation);
 enum outcome_kind period_outcome(const struct period *period);

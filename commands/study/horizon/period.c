@@ -237,6 +237,7 @@ struct total period_total(const struct period *period, enum period_id row)
     /* With a promise for all strata, the bound would be 0. It then tells what the samples alone show. */
     struct total total = cost_total(period, row_cost(period, row), !period_is_promised(period));
     double whole_s = period->design.model.horizon_s;
+    total.high += period_rows[row_cost(period, row)].unit == MEASURE_SECONDS ? period->design.unseen_s : 0;
     if (row >= PERIOD_COSTS)
         return (struct total){fmax(0, 1 - total.value / whole_s), fmax(0, 1 - total.high / whole_s),
                               fmax(0, 1 - total.low / whole_s)};
@@ -260,6 +261,23 @@ enum outcome_kind period_judge(const struct period *period, const struct scenari
         return OUTCOME_HELD;
     return low || high || (total.low < expectation->low && expectation->low < total.high) ? OUTCOME_UNTESTED
                                                                                           : OUTCOME_FAILED;
+}
+
+/* As if the messages had met each outage from its beginning. */
+static struct period period_as_sampled(const struct period *period)
+{
+    struct period sampled = *period;
+    sampled.design.unseen_s = 0;
+    return sampled;
+}
+
+bool period_needs_rate(const struct period *period, const struct scenario_expectation *expectation)
+{
+    const struct period sampled = period_as_sampled(period);
+    if (period_judge(period, expectation) != OUTCOME_UNTESTED || period_judge(&sampled, expectation) != OUTCOME_HELD)
+        return false;
+    double best = period_total(period, period_row_of(expectation->path, expectation->plain)).value;
+    return !expectation_accepts(expectation, best - period->design.unseen_s / period->design.model.horizon_s);
 }
 
 bool period_can_show(const struct scenario_expectation *expectation)
@@ -290,14 +308,16 @@ static enum period_id cost_in_need(const struct period *period, double precision
     double downtime_s =
         fmax(period_total(period, PERIOD_PUBLISH_DOWNTIME).value, period_total(period, PERIOD_DELIVERY_DOWNTIME).value);
     const struct scenario *scenario = period->design.scenario;
+    const struct period sampled = period_as_sampled(period);
     for (enum period_id row = PERIOD_PUBLISH_DOWNTIME; row <= PERIOD_DELIVERY_DOWNTIME; row++) {
-        struct total total = period_total(period, row);
+        struct total total = period_total(&sampled, row);
         if (total.value > 0 && total.high - total.low > 2 * precision * downtime_s)
             return row;
     }
     for (uint32_t i = 0; i < scenario->expectation_count && period_outcome(period) == OUTCOME_UNTESTED; i++) {
         const struct scenario_expectation *expectation = &scenario->expectations[i];
-        if (period_judge(period, expectation) == OUTCOME_UNTESTED && period_can_show(expectation))
+        if (period_judge(period, expectation) == OUTCOME_UNTESTED && period_can_show(expectation) &&
+            !period_needs_rate(period, expectation))
             return row_cost(period, period_row_of(expectation->path, expectation->plain));
     }
     struct total loss = period_total(period, PERIOD_LOSS);

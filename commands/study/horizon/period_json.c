@@ -202,7 +202,7 @@ static void entry_json(struct json *json, const struct period *period, guint ent
     double times = 0;
     for (const struct failure_source *source = model->sources; source < model->sources + model->source_count; source++)
         if (source->entry == entry)
-            times += source->times > 0 ? (double)source->times : model->horizon_s / source->mtbf_s;
+            times += source_times(model, source);
     if (times == 0)
         return;
     g_autofree char *text = entry_words(period->design.scenario, entry, true);
@@ -236,6 +236,7 @@ static void verdicts_json(struct json *json, const struct period *period)
         json_string(json, "row", period_rows[row].key);
         json_string(json, "verdict", outcome_rows[period_judge(period, expectation)].verdict);
         json_bool(json, "provable", period_can_show(expectation));
+        json_bool(json, "needs_rate", period_needs_rate(period, expectation));
         json_close(json, '}');
     }
     json_close(json, ']');
