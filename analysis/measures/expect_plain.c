@@ -49,6 +49,7 @@ static const struct omission {
     {"messages.missing", "lost_after_delivery", "lost after a delivery", "messages.lost_total"},
     {"messages.missing", "unfinished", "delivered and never finished", "messages.pending messages.consumed"},
     {"messages.missing latency.completion.*", "discarded", "removed after a delivery", RULES " messages.dropped"},
+    {"latency.completion.*", "messages.dropped", "dropped by a consumer", "messages.removed.rejected messages.discarded"},
     {MAX_OUTAGE, "unanswered", "without an answer", "messages.failed messages.missing"},
     {"latency.*", "rejected", "rejected", "messages.failed"},
     {ARRIVALS, "expired", "removed before a delivery", RULES " messages.lost_total"},
@@ -167,6 +168,8 @@ static double amount_of(const struct question *question, const char *harm)
         return pending_without_consumers(question);
     if (g_str_equal(harm, "messages.unroutable")) /* a returned message is among the rejected ones */
         return fmax(0, value_beside(question, harm) - fmax(0, value_beside(question, "messages.returned")));
+    if (g_str_equal(harm, "messages.dropped")) /* those that were never processed are among the discarded ones */
+        return fmax(0, value_beside(question, harm) - amount_of(question, "discarded"));
     if (strchr(harm, '.') != NULL)
         return fmax(0, value_beside(question, harm));
     const struct harm_kind *kind = harm_kind_named(harm);
@@ -381,6 +384,14 @@ static const struct omission *omissions_add(const struct question *question, str
     return first;
 }
 
+/* A latency is only a range if messages are gone for good. But no longer run could bring them, so its upper end holds. */
+static bool latency_is_endless(const struct question *question, struct measure measure)
+{
+    return is_about(question->expectation, "latency.*") && is_limit(question->expectation) &&
+           measure.range.censored == CENSORED_BY_LOSS && isinf(measure.range.at_most) &&
+           !is_named(question, "messages.failed messages.lost_total messages.missing");
+}
+
 /* ---- all names ---- */
 
 static struct measure question_read(const struct question *question, GString *words,
@@ -397,6 +408,10 @@ static struct measure question_read(const struct question *question, GString *wo
                      (expectation->over == EXPECT_MEAN || verdict_of(question, measure) == OUTCOME_HELD);
     if (first_term(expectation) != NULL && !described)
         measure = terms_read(question, first_term(expectation), words);
+    if (latency_is_endless(question, measure)) {
+        g_string_assign(words, is_about(expectation, ARRIVALS) ? " for lost or failed messages" : " for failed publishes");
+        return (struct measure){.path = measure.path, .unit = MEASURE_SECONDS, .value = INFINITY};
+    }
     /* If the run ended in an outage, the missing answers may still come in time. */
     bool cut_short = is_about(expectation, MAX_OUTAGE) && verdict_of(question, measure) == OUTCOME_UNTESTED;
     if (expectation->plain && is_limit(expectation) && !cut_short)

@@ -86,8 +86,9 @@ static void harm_append(GString *text, const struct contrast *contrast, const st
     enum score_id row = contrast->row;
     const struct score *score = &worst->scores[row];
     const char *slow = row == SCORE_PUBLISH_OUTAGE ? "confirms came late for " : "deliveries came late for ";
-    amount_append(text, group_was_slow(contrast->behind, row) ? slow : score_phrases[row].before, contrast->behind,
-                  row);
+    bool late = group_was_slow(contrast->behind, row);
+    amount_append(text, late ? slow : score_phrases[row].before, contrast->behind, row);
+    g_string_append(text, late ? " at a stretch" : "");
     if (score_rows[row].unit == MEASURE_COUNT)
         g_string_append_printf(text, " message%s%s %s ", plural_ending(score->value.centre),
                                worst->runs > 1 ? " per run" : "", score->value.centre == 1 ? "was" : "were");
@@ -239,7 +240,9 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     if (!news || !spare)
         return 1;
     g_autofree char *cause = deciding_sentence(worst, row, alone ? NULL : entry_name(worst), observed == NULL);
-    g_autofree char *causes = alone ? NULL : causes_sentence(behind, row);
+    g_autofree char *causes = alone ? NULL : causes_sentence(behind, row, observed == NULL);
+    if (g_strcmp0(causes, "") == 0)
+        return 1;
     report_add(report, BLOCK_ANSWER, "%s", causes != NULL ? causes : cause);
     if (deciding_effect(worst, row) != NULL)
         g_hash_table_add(told, g_strdup(deciding_effect(worst, row)));

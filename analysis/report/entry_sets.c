@@ -116,7 +116,7 @@ static void values_append(GString *text, const GPtrArray *values, const char *co
 char *entries_words(const GPtrArray *all, const GPtrArray *some, const char *conjunction)
 {
     if (some->len == all->len && all->len > 2)
-        return g_strconcat("each ", entries_noun(all), NULL);
+        return g_strconcat("every ", entries_noun(all), NULL);
     if (!entries_form_grid(some)) {
         g_autofree char *first = entry_words(all, some->pdata[0]);
         return g_strdup_printf("%s %s %u other combination%s", first, conjunction, some->len - 1,

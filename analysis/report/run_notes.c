@@ -13,7 +13,7 @@ static void upgrade_notes_add(const struct subject *subject)
     struct json_object *item;
     for (guint i = 0; (item = field_item(subject->result, "expectations", i)) != NULL; i++)
         if (expectation_outcome(item) == OUTCOME_FAILED && field(item, "advice") != NULL)
-            note_add(subject, "%s.", field_text(item, "advice"));
+            note_add(subject, "%s.", field_text(item, "advice"))->detail = true;
 }
 
 static void warm_up_note_add(const struct subject *subject)

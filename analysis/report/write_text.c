@@ -179,13 +179,16 @@ static void columns_write(GString *out, const struct column *columns, guint coun
 {
     guint keys = 0, top = first_row(columns, count);
     gsize keys_width = 0;
-    while (keys < count && columns[keys].align != 'n')
-        keys_width += GAP + columns[keys++].width;
+    for (; keys < count && columns[keys].align != 'n'; keys++)
+        keys_width += columns[keys].gap + columns[keys].width;
     guint first = keys, end = keys;
     do {
         gsize width = keys_width;
-        while (end < count && (end == first || columns[end].align != 'n' || width + GAP + columns[end].width <= room))
-            width += GAP + columns[end++].width;
+        for (; end < count; end++) {
+            width += columns[end].gap + columns[end].width;
+            if (end > first && columns[end].align == 'n' && width > room)
+                break;
+        }
         g_string_append(out, first > keys ? "\n" : "");
         for (guint row = top; row < rows; row++) {
             for (guint i = 0; i < end; i++)
@@ -205,6 +208,19 @@ static bool column_has_text(const struct page_table *table, gsize index)
     return false;
 }
 
+/* Narrower gaps are easier to read than a second table. */
+static void gaps_narrow(GArray *list, gsize room)
+{
+    struct column *columns = (struct column *)(void *)list->data;
+    gsize width = 0;
+    for (guint i = 0; i < list->len; i++)
+        width += columns[i].gap + columns[i].width;
+    if (list->len == 0 || columns[list->len - 1].align != 'n' || width <= room || width > room + list->len + 1)
+        return;
+    for (guint i = 0; i < list->len; i++)
+        columns[i].gap = i > 0;
+}
+
 static void table_write(GString *out, const struct page_block *block, gsize room, struct screen screen)
 {
     const struct page_table *table = &block->table;
@@ -220,6 +236,7 @@ static void table_write(GString *out, const struct page_block *block, gsize room
     paragraph_begin(out);
     if (*block->text != '\0')
         line_write(out, block->text, 0, screen);
+    gaps_narrow(list, room);
     if (table->folds && list->len == 2)
         folded_write(out, columns, rows, room);
     else if (list->len > 0 && columns[list->len - 1].align != 'n')

@@ -127,24 +127,53 @@ char *deciding_sentence(struct json_object *entry, enum score_id row, const char
     return sentence_finish(&sentence);
 }
 
-char *causes_sentence(const GPtrArray *variants, enum score_id row)
+/* "With q.fsync = each, each confirm waits for the disk; with ..., ..." NULL: an effect is unknown. */
+static char *effects_sentence(const GPtrArray *variants, GPtrArray *causes, enum score_id row)
+{
+    GString *text = g_string_new(NULL);
+    for (guint i = 0, first = 0; i < causes->len; i++) {
+        const char *effect = deciding_effect(variants->pdata[i], row);
+        if (effect == NULL)
+            return g_string_free(text, TRUE);
+        if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) &&
+            first == i)
+            g_string_append_printf(text, "%s %s, %s", i > 0 ? "; with" : "With", (char *)causes->pdata[i], effect);
+    }
+    g_string_append_c(text, '.');
+    return g_string_free(text, text->len > SENTENCE_BYTES_MAX);
+}
+
+/* A variant that is named after its value needs no sentence to tell that value. */
+static bool is_named_after_cause(struct json_object *variant, enum score_id row)
+{
+    struct json_object *settings = field(deciding_of(variant, row), "settings");
+    return field_count(settings, "") == 1 && field_is(field_item(settings, "", 0), "value", field_text(variant, "name"));
+}
+
+char *causes_sentence(const GPtrArray *variants, enum score_id row, bool with_effects)
 {
     g_autoptr(GPtrArray) causes = g_ptr_array_new_with_free_func(g_free);
+    bool obvious = false;
     for (guint i = 0; i < variants->len; i++) {
         g_ptr_array_add(causes, deciding_settings(variants->pdata[i], row));
         if (causes->pdata[i] == NULL)
             return NULL;
+        obvious |= is_named_after_cause(variants->pdata[i], row);
     }
+    char *effects = with_effects ? effects_sentence(variants, causes, row) : NULL;
+    if (effects != NULL || (obvious && !with_effects))
+        return effects != NULL ? effects : g_strdup("");
     GString *text = g_string_new("The cause is ");
     for (guint i = 0, first = 0; i < causes->len; i++) {
         if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) && first < i)
             continue;
         g_autoptr(GPtrArray) names = g_ptr_array_new();
         for (guint at = i; at < causes->len; at++)
-            if (g_str_equal(causes->pdata[at], causes->pdata[i]))
+            if (g_str_equal(causes->pdata[at], causes->pdata[i]) && !is_named_after_cause(variants->pdata[at], row))
                 g_ptr_array_add(names, (char *)field_text(variants->pdata[at], "name"));
         g_autofree char *list = list_words(names);
-        g_string_append_printf(text, "%s%s for %s", i > 0 ? ", and " : "", (char *)causes->pdata[i], list);
+        g_string_append_printf(text, "%s%s%s%s", i > 0 ? ", and " : "", (char *)causes->pdata[i],
+                               names->len > 0 ? " for " : "", list);
     }
     g_string_append_c(text, '.');
     return g_string_free(text, text->len > SENTENCE_BYTES_MAX);

@@ -288,8 +288,11 @@ size_t score_findings(const struct scorecard *cards, size_t count, struct score_
     struct score_finding second = widest_untold(&ranking, 0, count);
     if (ranking.found + (shared_harm(&ranking) != SCORE_ROWS) < 3 && second.gap > fmax(LARGE_GAP, largest.gap / 3))
         finding_add(&ranking, second);
-    if (shared_harm(&ranking) != SCORE_ROWS)
-        finding_add(&ranking, extremes_of(&ranking, shared_harm(&ranking)));
+    if (shared_harm(&ranking) != SCORE_ROWS) {
+        struct score_finding shared = extremes_of(&ranking, shared_harm(&ranking));
+        shared.better = shared.worse; /* no card is spared */
+        finding_add(&ranking, shared);
+    }
     return ranking.found;
 }
 

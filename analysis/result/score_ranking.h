@@ -47,8 +47,9 @@ char *deciding_settings(struct json_object *entry, enum score_id row);
 const char *deciding_effect(struct json_object *entry, enum score_id row);
 /* "For NAME, the cause is ...", of an entry with such settings. `name` can be NULL. The caller frees it. */
 char *deciding_sentence(struct json_object *entry, enum score_id row, const char *name, bool with_effect);
-/* "The cause is X for a and b, and Y for c." NULL: one has none, or it is too long. The caller frees it. */
-char *causes_sentence(const GPtrArray *variants, enum score_id row);
+/* The deciding settings of several variants, if possible with their effects. NULL: one has none, or it is too long.
+ * "": it would only repeat their names. The caller frees it. */
+char *causes_sentence(const GPtrArray *variants, enum score_id row, bool with_effects);
 struct json_object *deciding_of(struct json_object *entry, enum score_id row);
 #define FRAMES_DEFINITION "A frame is one transmission, such as a message, a copy, an ack or a heartbeat."
 /* "Fault: power-off leader. Setup: 3 nodes, ...", as far as all configurations agree. The caller frees it. */

@@ -11,6 +11,7 @@
 #include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/loss_gaps.h"
+#include "analysis/text/score_rows.h"
 #include "commands/study/experiment/experiment.h"
 #include "sim/scenario/keys.h"
 
@@ -133,21 +134,28 @@ static const char *delivery_reason(const struct scenario *scenario, const struct
 {
     double outage_s = result_value(run, "outage.delivery.longest");
     bool buffered = result_value(run, "outage.processing") > 2 * outage_s && !scenario->has_dead_letters &&
-                    result_value(run, "outage.consumer_wait") == 0 && result_value(run, "messages.lost_total") == 0;
+                    result_value(run, "outage.consumer_wait") == 0 && result_value(run, "messages.lost_by_rule") == 0;
     if (buffered)
         return "backlog";
     double stop_s = result_value(run, "availability.delivery.max_gap") + result_value(run, "outage.publish.longest");
-    return !scenario->has_logs && outage_s > in_seconds(scenario->deadline_ns) && outage_s > 3 * stop_s ? "backlog"
-                                                                                                        : NULL;
+    bool flows = !scenario->has_logs && outage_s > 3 * stop_s && !(result_value(run, "messages.abandoned") > 0);
+    return flows && outage_s > in_seconds(scenario->deadline_ns) ? "backlog" : NULL;
 }
 
-/* Writes the reason if each run has it. */
-static void outage_json(struct json *json, const char *key, const struct experiment *experiment,
+/* Writes the reason if each run with such an outage has it. */
+static void outage_json(struct json *json, const char *key, enum score_id row, const struct experiment *experiment,
                         const char *(*reason_of)(const struct scenario *scenario, const struct run_result *run))
 {
     const char *reason = NULL;
-    for (guint i = 0; i < experiment->results->len && (i == 0 || reason != NULL); i++)
-        reason = reason_of(experiment->scenario, experiment->results->pdata[i]);
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        if (!(result_value(run, score_rows[row].path) > 0))
+            continue;
+        const char *own = reason_of(experiment->scenario, run);
+        if (own == NULL || (reason != NULL && !g_str_equal(own, reason)))
+            return;
+        reason = own;
+    }
     if (reason != NULL)
         json_string(json, key, reason);
 }
@@ -477,8 +485,8 @@ void reasons_json(struct json *json, const struct experiment *experiment)
 {
     json_open(json, "reasons", '{');
     failover_json(json, experiment);
-    outage_json(json, "publishing", experiment, publishing_reason);
-    outage_json(json, "delivery", experiment, delivery_reason);
+    outage_json(json, "publishing", SCORE_PUBLISH_OUTAGE, experiment, publishing_reason);
+    outage_json(json, "delivery", SCORE_DELIVERY_OUTAGE, experiment, delivery_reason);
     if (experiment->scenario->guest == NULL) { /* a real program chooses its own settings */
         loss_json(json, experiment);
         risk_gap_json(json, experiment);
