@@ -166,6 +166,11 @@ static char *cause_words(const struct period *period, guint index)
         return g_strdup("no failure");
     if (stratum->overlaps && stratum->planned)
         return g_strdup("overlapping maintenance");
+    guint64 nodes = 0;
+    for (guint i = 0; i < period->design.model.source_count; i++)
+        nodes |= period->design.model.sources[i].units;
+    if (stratum->overlaps && nodes == 0)
+        return g_strdup("overlapping failures");
     return stratum->overlaps ? g_strdup(depths[stratum->depth])
                              : entry_words(period->design.scenario, stratum->entry, false);
 }
