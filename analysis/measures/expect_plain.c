@@ -49,7 +49,7 @@ static const struct omission {
     {"messages.missing", "lost_after_delivery", "lost after a delivery", "messages.lost_total"},
     {"messages.missing", "unfinished", "delivered and never finished", "messages.pending messages.consumed"},
     {"messages.missing latency.completion.*", "discarded", "removed after a delivery", RULES " messages.dropped"},
-    {"latency.completion.*", "messages.dropped", "dropped by a consumer", "messages.removed.rejected messages.discarded"},
+    {"latency.completion.*", "messages.dropped", "dropped by a consumer", "messages.removed.rejected"},
     {MAX_OUTAGE, "unanswered", "without an answer", "messages.failed messages.missing"},
     {"latency.*", "rejected", "rejected", "messages.failed"},
     {ARRIVALS, "expired", "removed before a delivery", RULES " messages.lost_total"},
@@ -368,7 +368,8 @@ static const struct omission *omissions_add(const struct question *question, str
         first = first != NULL ? first : row;
         sum += amount;
     }
-    if (sum == 0 || sum <= latency_share_beyond(question->expectation->path) * value_beside(question, "messages.attempted"))
+    if (sum == 0 ||
+        sum <= latency_share_beyond(question->expectation->path) * value_beside(question, "messages.attempted"))
         return NULL;
     if (is_about(question->expectation, "messages.*")) {
         measure->value += sum;
@@ -409,7 +410,8 @@ static struct measure question_read(const struct question *question, GString *wo
     if (first_term(expectation) != NULL && !described)
         measure = terms_read(question, first_term(expectation), words);
     if (latency_is_endless(question, measure)) {
-        g_string_assign(words, is_about(expectation, ARRIVALS) ? " for lost or failed messages" : " for failed publishes");
+        g_string_assign(words,
+                        is_about(expectation, ARRIVALS) ? " for lost or failed messages" : " for failed publishes");
         return (struct measure){.path = measure.path, .unit = MEASURE_SECONDS, .value = INFINITY};
     }
     /* If the run ended in an outage, the missing answers may still come in time. */

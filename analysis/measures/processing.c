@@ -33,7 +33,8 @@ void processing_finished(const struct recorder *recorder, struct producer_record
     if (entry == NULL || began_ns - entry->delivered_ns <= recorder->scenario->deadline_ns)
         return;
     bool hindered = consumer->hindrances > 0 || consumer->relieved_ns > entry->delivered_ns;
-    if (consumer->consumes != NULL && !hindered && entry->consumer == recorder->nodes + (consumer - recorder->producers))
+    if (consumer->consumes != NULL && !hindered &&
+        entry->consumer == recorder->nodes + (consumer - recorder->producers))
         processing_waited(recorder, consumer->traffic, entry->delivered_ns, began_ns);
 }
 

@@ -194,7 +194,8 @@ static void downtime_tell(const struct subject *subject, struct json_object *est
         sentence_add(subject, estimate, "no episode had an outage");
     else
         sentence_add(subject, estimate, "%s for %s in %s, %s",
-                     side == PERIOD_PUBLISH_DOWNTIME ? "publishing stops" : "delivery stops or lags", time, span, blame);
+                     side == PERIOD_PUBLISH_DOWNTIME ? "publishing stops" : "delivery stops or lags", time, span,
+                     blame);
 }
 
 /* The estimate with the highest value of `sign` times the row. NULL: none has figures. */

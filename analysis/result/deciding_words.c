@@ -135,8 +135,7 @@ static char *effects_sentence(const GPtrArray *variants, GPtrArray *causes, enum
         const char *effect = deciding_effect(variants->pdata[i], row);
         if (effect == NULL)
             return g_string_free(text, TRUE);
-        if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) &&
-            first == i)
+        if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) && first == i)
             g_string_append_printf(text, "%s %s, %s", i > 0 ? "; with" : "With", (char *)causes->pdata[i], effect);
     }
     g_string_append_c(text, '.');
@@ -147,7 +146,8 @@ static char *effects_sentence(const GPtrArray *variants, GPtrArray *causes, enum
 static bool is_named_after_cause(struct json_object *variant, enum score_id row)
 {
     struct json_object *settings = field(deciding_of(variant, row), "settings");
-    return field_count(settings, "") == 1 && field_is(field_item(settings, "", 0), "value", field_text(variant, "name"));
+    return field_count(settings, "") == 1 &&
+           field_is(field_item(settings, "", 0), "value", field_text(variant, "name"));
 }
 
 char *causes_sentence(const GPtrArray *variants, enum score_id row, bool with_effects)

@@ -10,7 +10,6 @@
 
 #include "real/supervisor/disks.h"
 
-#define PREPARATION_NS (10 * NS_PER_S) /* the caller makes folders before the tracer starts */
 #define BLOCK_BYTES 4096
 #define BLOCKS (UINT64_C(1) << 24) /* 64 GiB */
 
@@ -46,7 +45,7 @@ void file_date_renew(const struct tree *tree, const struct stat *status)
 static bool date_translate(const struct tree *tree, dev_t device, ino_t inode, struct timespec *modified)
 {
     int64_t real_ns = CLAMP(modified->tv_sec, 0, UINT32_MAX) * NS_PER_S + modified->tv_nsec;
-    if (real_ns < tree->real_date_ns - (tree->options->alone ? PREPARATION_NS : 0) || modified->tv_sec > time(NULL) + 1)
+    if (real_ns < tree->real_date_ns || modified->tv_sec > time(NULL) + 1)
         return tree->options->alone;
     int64_t date_ns = clock_origin_ns(tree, CLOCK_REALTIME);
     if (!tree->options->alone) {

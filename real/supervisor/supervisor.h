@@ -32,7 +32,11 @@ struct supervisor_options {
     /* The caller serves no socket, so the clock jumps without its turns, and its main context is not dispatched. */
     bool alone;
     int64_t patience_ns; /* of processor time for a program that makes no pause, until that is a limit; 0: 20 s */
+    int64_t prepared_ns; /* supervisor_file_date_ns() before the caller made folders for the run; 0: it made none */
 };
+
+/* The real date that a file would get now. Files that are not older get a virtual date in a run. */
+int64_t supervisor_file_date_ns(void);
 
 struct supervisor_state {
     int64_t now_ns, date_s; /* the second one as CLOCK_REALTIME shows it */

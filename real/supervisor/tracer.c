@@ -243,14 +243,19 @@ static void descriptors_close(struct tree *tree)
         closedir(open);
 }
 
+int64_t supervisor_file_date_ns(void)
+{
+    struct timespec date;
+    clock_gettime(CLOCK_REALTIME_COARSE, &date);
+    return date.tv_sec * NS_PER_S + date.tv_nsec;
+}
+
 void tracer_run(const struct supervisor_options *options, int socket, int poller)
 {
-    struct timespec real_date;
-    clock_gettime(CLOCK_REALTIME_COARSE, &real_date); /* the clock of file systems */
     struct tree tree = {.options = options,
                         .socket = socket,
                         .poller = poller,
-                        .real_date_ns = real_date.tv_sec * NS_PER_S + real_date.tv_nsec,
+                        .real_date_ns = options->prepared_ns != 0 ? options->prepared_ns : supervisor_file_date_ns(),
                         .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
                         .threads = g_ptr_array_new(),
                         .tracer_events = g_byte_array_new(),

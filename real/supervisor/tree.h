@@ -144,7 +144,7 @@ struct tree {
     struct tracer_report report;
     GByteArray *tracer_events;
     int64_t now_ns, computed_ns;
-    int64_t real_date_ns;   /* of the start */
+    int64_t real_date_ns;   /* of the start, or of the caller's preparations */
     GHashTable *file_dates; /* see disk_views.c */
     pid_t command;
     GPtrArray *threads; /* the oldest first */

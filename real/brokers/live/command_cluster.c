@@ -164,7 +164,7 @@ static bool disk_has_room(struct live_log *log)
                      LIVE_DISK_GIB);
 }
 
-static void driver_supervise(struct live_log *log, const struct isolation *isolation)
+static void driver_supervise(struct live_log *log, const struct isolation *isolation, int64_t prepared_ns)
 {
     g_auto(GStrv) command = g_strsplit("/proc/self/exe cluster --drive", " ", -1);
     g_auto(GStrv) environment = g_strsplit("PATH=/usr/bin:/bin TZ=UTC", " ", -1);
@@ -176,6 +176,7 @@ static void driver_supervise(struct live_log *log, const struct isolation *isola
         .date_s = DATE_S,
         .aside = true,
         .alone = true,
+        .prepared_ns = prepared_ns,
         .limited = limit_note,
         .heard = log->errand.has_program ? tracer_event_keep : NULL,
         .context = log,
@@ -203,6 +204,7 @@ static void keeper_run(struct live_log *log)
 {
     struct isolation isolation = {.discards_writes = log->errand.discards_writes};
     struct rlimit stack;
+    int64_t prepared_ns = supervisor_file_date_ns();
     umask(022);
     if (log->errand.has_program) /* its output reaches the caller as events */
         dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
@@ -211,7 +213,7 @@ static void keeper_run(struct live_log *log)
     if (!keeper_isolate(log, &isolation))
         return;
     if (!log->errand.probes)
-        driver_supervise(log, &isolation);
+        driver_supervise(log, &isolation, prepared_ns);
     isolation_end(&isolation);
     sandbox_linger(STDIN_FILENO);
 }
