@@ -220,7 +220,7 @@ static void caption_write(const struct latencies *latencies, guint without)
         g_string_append_printf(caption, "Curves: all messages of %.0f run%s.", latencies->runs,
                                plural_ending(latencies->runs));
     if (latencies->runs > 1)
-        figure_note(latencies->drawing, "The curves pool %.0f runs, unlike the scorecard's medians.", latencies->runs);
+        figure_note(latencies->drawing, "Each curve has the messages of all %.0f runs together.", latencies->runs);
     if (without > 0)
         g_string_append(caption, " Marks without a curve: percentiles of a run. Of several runs, they show the median, "
                                  "and from 6 runs on its 95 % interval.");

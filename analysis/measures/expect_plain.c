@@ -385,7 +385,7 @@ static const struct omission *omissions_add(const struct question *question, str
     return first;
 }
 
-/* A latency is only a range if messages are gone for good. But no longer run could bring them, so its upper end holds. */
+/* Messages that are gone for good make a latency a range. No longer run would bring them, so its upper end holds. */
 static bool latency_is_endless(const struct question *question, struct measure measure)
 {
     return is_about(question->expectation, "latency.*") && is_limit(question->expectation) &&

@@ -225,7 +225,8 @@ static GPtrArray *cells_shorten(const struct page_table *table, GString *notes)
 static char *study_words(const struct report *report, const struct page_block *table)
 {
     bool runs = report->runs != NULL && !table->counts_runs;
-    return g_strdup_printf("Study: %s%s%s.", report->title, runs ? "; " : "", runs ? report->runs : "");
+    const char *joint = g_str_has_suffix(report->title, "?") ? " " : "; ";
+    return g_strdup_printf("Study: %s%s%s.", report->title, runs ? joint : "", runs ? report->runs : "");
 }
 
 /* The \label "tab:STUDY:FIRST-WORDS-OF-CAPTION:HASH". It stays if other tables come or go. The hash of the heads tells

@@ -75,6 +75,11 @@ static char *setting_words(struct json_object *setting)
     return g_strconcat(key, " = ", value, NULL);
 }
 
+static bool entry_lags(struct json_object *entry)
+{
+    return field_is(entry, "reasons.delivery", "backlog");
+}
+
 struct json_object *deciding_of(struct json_object *entry, enum score_id row)
 {
     return field(field(entry, "deciding"), score_rows[row].key);
@@ -85,7 +90,8 @@ char *deciding_settings(struct json_object *entry, enum score_id row)
     struct json_object *setting;
     g_autoptr(GPtrArray) settings = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; (setting = field_item(deciding_of(entry, row), "settings", i)) != NULL; i++)
-        g_ptr_array_add(settings, setting_words(setting));
+        if (!field_is(setting, "key", "faults") || strlen(field_text(setting, "value")) <= VALUE_BYTES_MAX)
+            g_ptr_array_add(settings, setting_words(setting));
     return settings->len > 0 ? names_words(settings, SETTINGS_MAX) : NULL;
 }
 
@@ -98,6 +104,8 @@ const char *deciding_effect(struct json_object *entry, enum score_id row)
     unsigned seen =
         (field_number(entry, "struck.in_runs") > 0 && field_count(entry, "struck.faults") > 0 ? SEEN_FAULT : 0U) |
         (field(entry, "reasons.failover") != NULL ? SEEN_FAILOVER : 0U) | (deposed ? SEEN_DEPOSED : 0U);
+    if ((row == SCORE_DELIVERY_OUTAGE || row == SCORE_DELIVERY_AVAILABILITY) && entry_lags(entry))
+        seen = SEEN_BACKLOG; /* it far outlasts any failover */
     return setting_effect(field_text(only, "key"), field_text(only, "value"), field_text(only, "other"), row, seen);
 }
 
@@ -127,17 +135,23 @@ char *deciding_sentence(struct json_object *entry, enum score_id row, const char
     return sentence_finish(&sentence);
 }
 
-/* "With q.fsync = each, each confirm waits for the disk; with ..., ..." NULL: an effect is unknown. */
+/* "With q.fsync = each, each confirm waits for the disk, and with ..., ..." NULL: an effect is unknown. */
 static char *effects_sentence(const GPtrArray *variants, GPtrArray *causes, enum score_id row)
 {
     GString *text = g_string_new(NULL);
+    const char *first_effect = deciding_effect(variants->pdata[0], row), *first_cause = causes->pdata[0];
+    int key_length = (int)strcspn(first_cause, " ");
+    bool alike = strstr(first_cause, " = ") != NULL;
     for (guint i = 0, first = 0; i < causes->len; i++) {
         const char *effect = deciding_effect(variants->pdata[i], row);
         if (effect == NULL)
             return g_string_free(text, TRUE);
+        alike &= effect == first_effect && strncmp(causes->pdata[i], first_cause, (size_t)key_length + 1) == 0;
         if (g_ptr_array_find_with_equal_func(causes, causes->pdata[i], g_str_equal, &first) && first == i)
-            g_string_append_printf(text, "%s %s, %s", i > 0 ? "; with" : "With", (char *)causes->pdata[i], effect);
+            g_string_append_printf(text, "%s %s, %s", i > 0 ? ", and with" : "With", (char *)causes->pdata[i], effect);
     }
+    if (alike)
+        g_string_printf(text, "The cause is %.*s: %s", key_length, first_cause, first_effect);
     g_string_append_c(text, '.');
     return g_string_free(text, text->len > SENTENCE_BYTES_MAX);
 }
@@ -191,5 +205,10 @@ char *shared_setup_words(struct json_object *result)
         g_autofree char *parts = list_words(setup);
         g_string_append_printf(text, "%sSetup: %s.", text->len > 0 ? " " : "", parts);
     }
+    bool lags = false;
+    for (guint i = 0; i < field_count(result, "variants"); i++)
+        lags |= entry_lags(field_item(result, "variants", i));
+    if (lags)
+        g_string_append_printf(text, "%sLate deliveries count as an outage.", text->len > 0 ? " " : "");
     return g_string_free(text, FALSE);
 }

@@ -12,7 +12,7 @@
 #define LARGE_SECONDS 1.0
 #define SMALL_SECONDS 0.05
 #define LARGE_SHARE 0.01 /* of the messages */
-#define SMALL_GAP 0.1
+#define SMALL_GAP 0.125
 #define LARGE_GAP 0.5
 
 static const struct {

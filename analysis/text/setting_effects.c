@@ -31,6 +31,8 @@ static const struct {
     {"queues.*.replication", "passive", USUAL, 0, "the leader passes each message on to its followers"},
     {"queues.*.replication", "passive", STOPS, SEEN_FAILOVER, "clients must wait for a new leader"},
     {"queues.*.replication", "quorum", USUAL, 0, "a majority stores each message before its confirm and delivery"},
+    {"queues.*.replication", "quorum", DELIVERY, SEEN_BACKLOG,
+     "each delivery waits for a majority, so the consumers fall behind"},
     {"queues.*.replication", "quorum", STOPS, SEEN_FAILOVER, "clients must wait for a new leader"},
     {"queues.*.confirm-after", "primary", LOSS, 0, "a confirm waits for no follower"},
     {"queues.*.confirm-after", "one", LOSS, 0, "a confirm waits only for the fastest copy"},
@@ -127,7 +129,8 @@ static const struct {
     {"faults.*.pause", "?*", STOPS, 0, "a paused process is silent, so only a timeout reveals it"},
 };
 
-/* NAN: the two are neither times nor numbers with the same unit. Of a distribution, the first number counts. */
+/* NAN: the two are neither times nor numbers with the same unit. Of a range, the upper end counts, and of another
+ * distribution its first number. */
 static double excess(const char *value, const char *other)
 {
     const char *texts[] = {value, other};
@@ -139,7 +142,8 @@ static double excess(const char *value, const char *other)
         return -INFINITY;
     for (int i = 0; i < 2; i++) {
         const char *number = texts[i] + strcspn(texts[i], G_CSET_DIGITS);
-        if (*number == '\0' || strpbrk(texts[i], "{[") != NULL || strstr(number, "..") != NULL)
+        number = strstr(number, "..") != NULL ? strstr(number, "..") + strlen("..") : number;
+        if (*number == '\0' || strpbrk(texts[i], "{[") != NULL)
             return NAN;
         g_autofree char *word = g_strndup(number, strcspn(number, " ,)"));
         g_autofree char *problem = value_duration(word, &times_ns[i]);

@@ -6,7 +6,7 @@
 #include "analysis/text/score_rows.h"
 
 /* What happened in the runs with the worse value. */
-enum { SEEN_FAULT = 1, SEEN_FAILOVER = 2, SEEN_DEPOSED = 4, SEEN_END = 8 };
+enum { SEEN_FAULT = 1, SEEN_FAILOVER = 2, SEEN_DEPOSED = 4, SEEN_BACKLOG = 8, SEEN_END = 16 };
 
 /* Why `value` is behind `better`, such as "a confirm waits for the slowest replica". NULL: no rule fits. */
 const char *setting_effect(const char *path, const char *value, const char *better, enum score_id row, unsigned seen);

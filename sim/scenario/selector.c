@@ -77,10 +77,11 @@ static bool node_read(struct loading *loading, const char *name, struct place at
     for (uint32_t i = 0; i < scenario->node_count; i++)
         nearest_offer(&nearest, scenario->nodes[i].name);
     g_autofree char *shown = problem_shown(name);
-    if (scenario_producer_find(scenario, name) != UINT32_MAX)
+    g_autofree char *group = g_strndup(name, strcspn(name, ".")); /* also of a member, such as worker.1 */
+    if (scenario_producer_find(scenario, group) != UINT32_MAX)
         problem_add(&loading->problems, at, "there is no node '%s'; for the producer, write 'producer %s'", shown,
                     name);
-    else if (scenario_consumer_find(scenario, name) != UINT32_MAX)
+    else if (scenario_consumer_find(scenario, group) != UINT32_MAX)
         problem_add(&loading->problems, at, "there is no node '%s'; for the consumer, write 'consumer %s'", shown,
                     name);
     else if (g_str_equal(name, PROGRAM))
