@@ -235,8 +235,11 @@ struct shown_run {
     struct json_object *entry; /* of the variant in the comparison; NULL: the folder of the variant has this run */
     const char *directory;     /* has its timeline.csv and faults.csv */
     guint64 format;
+    bool typical;
 };
 struct shown_run shown_run_of(const struct results *results, const struct result_variant *variant);
+/* The same for a timeline, which shows the `typical_seed` of a comparison if that has one. */
+struct shown_run shown_run_typical(const struct results *results, const struct result_variant *variant);
 /* The run in the folder of the variant, for results of earlier releases that lack the details of the first seed. */
 struct shown_run shown_run_stored(const struct result_variant *variant);
 /* Names the seed in the figure and in its caption. `runs` has one for each variant. */

@@ -216,11 +216,10 @@ static void caption_write(const struct latencies *latencies, guint without)
     GString *caption = latencies->drawing->caption;
     if (latencies->runs == 0)
         g_string_append(caption, "The result has no histogram of this latency, so there are no curves.");
-    else
-        g_string_append_printf(caption, "Curves: all messages of %.0f run%s.", latencies->runs,
-                               plural_ending(latencies->runs));
-    if (latencies->runs > 1)
-        figure_note(latencies->drawing, "Each curve has the messages of all %.0f runs together.", latencies->runs);
+    else if (latencies->runs == 1)
+        g_string_append(caption, "Curves: all messages of 1 run.");
+    else /* their percentiles differ from the medians of the scorecard */
+        figure_note(latencies->drawing, "Curves: all messages of %.0f runs.", latencies->runs);
     if (without > 0)
         g_string_append(caption, " Marks without a curve: percentiles of a run. Of several runs, they show the median, "
                                  "and from 6 runs on its 95 % interval.");

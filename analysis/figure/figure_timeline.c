@@ -162,9 +162,14 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
         if (first < i) /* it was given twice */
             continue;
         guint64 format = g_array_index(results->formats, guint64, i);
-        status = stored_csv_read(reading.directory, format, &timeline_layout, timeline_row, &reading);
+        struct csv_layout timeline = timeline_layout, faults = faults_layout;
+        if (directory_has(reading.directory, TYPICAL_TIMELINE_FILE)) {
+            timeline.file = TYPICAL_TIMELINE_FILE;
+            faults.file = TYPICAL_FAULTS_FILE;
+        }
+        status = stored_csv_read(reading.directory, format, &timeline, timeline_row, &reading);
         if (status == EXIT_HELD)
-            status = stored_csv_read(reading.directory, format, &faults_layout, faults_row, &reading);
+            status = stored_csv_read(reading.directory, format, &faults, faults_row, &reading);
     }
     if (status != EXIT_HELD)
         return status;
@@ -185,7 +190,7 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
     table_points(drawing->table, columns);
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     for (guint i = 0; i < results->variants->len; i++)
-        runs[i] = shown_run_of(results, variant_at(results, i));
+        runs[i] = shown_run_typical(results, variant_at(results, i));
     shown_runs_tell(drawing, results, runs);
     limits_note(drawing, limits);
     return EXIT_HELD;

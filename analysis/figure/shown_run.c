@@ -35,8 +35,16 @@ struct shown_run shown_run_of(const struct results *results, const struct result
     for (guint i = 0; i < results->directories->len; i++) {
         g_autofree char *own = g_build_filename(results->directories->pdata[i], variant->name, NULL);
         if (g_str_equal(own, variant->directory))
-            return (struct shown_run){first, entry, results->directories->pdata[i], stored_json_format(comparison)};
+            return (struct shown_run){first, entry, results->directories->pdata[i], stored_json_format(comparison),
+                                      false};
     }
+    return run;
+}
+
+struct shown_run shown_run_typical(const struct results *results, const struct result_variant *variant)
+{
+    struct shown_run run = shown_run_of(results, variant);
+    run.typical = field_whole(comparison_of(results, variant), "typical_seed", 0, G_MAXUINT64, &run.seed);
     return run;
 }
 
@@ -72,7 +80,8 @@ void shown_runs_tell(struct drawing *drawing, const struct results *results, con
                                                          : figure_label(drawing, variant_at(results, 0)->label);
     g_autofree char *of = g_strconcat(whose != NULL ? " of " : "", whose, NULL);
     g_autofree char *text = differ ? g_strdup_printf("Not comparable, because the seeds differ: %s.", list)
-                                   : g_strdup_printf("One run%s, with seed %" G_GUINT64_FORMAT ".", of, runs->seed);
+                                   : g_strdup_printf("One run%s, with seed %" G_GUINT64_FORMAT "%s.", of, runs->seed,
+                                                     runs->typical ? " as the most typical" : "");
     figure_note(drawing, "%s", text);
     g_string_append_printf(drawing->caption, " %s", text);
     g_autoptr(GPtrArray) unconfirmed = g_ptr_array_new();

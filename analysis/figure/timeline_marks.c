@@ -158,7 +158,7 @@ void marks_complete(struct timeline_column *column, const struct results *result
     column->repair = column->completion_repair = INFINITY;
     column->lost = NAN;
     if (variant != NULL) {
-        guint64 shown = shown_run_of(results, variant).seed;
+        guint64 shown = shown_run_typical(results, variant).seed;
         column->censored = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
                            (guint)run_is_cut(variant, "outage.delivery.longest", shown) << LANE_DELIVERY;
         if (run_is_cut(variant, "latency.confirm.max", shown) && load_ends_in_fault(column))

@@ -93,8 +93,12 @@ static void harm_append(GString *text, const struct contrast *contrast, const st
         g_string_append_printf(text, " message%s%s %s ", plural_ending(score->value.centre),
                                worst->runs > 1 ? " per run" : "", score->value.centre == 1 ? "was" : "were");
     g_string_append(text, score_phrases[row].after);
-    if (score_rows[row].unit == MEASURE_COUNT && contrast->behind->len == 1 && score->hits < worst->runs)
+    if (contrast->behind->len > 1 || !(score->hits < worst->runs))
+        return;
+    if (score_rows[row].unit == MEASURE_COUNT)
         g_string_append_printf(text, " (in %.0f of %.0f runs)", score->hits, worst->runs);
+    else if (row == SCORE_PUBLISH_OUTAGE || row == SCORE_DELIVERY_OUTAGE)
+        g_string_append_printf(text, " on average (none in %.0f of %.0f runs)", worst->runs - score->hits, worst->runs);
 }
 
 /* ---- why ---- */
@@ -137,11 +141,18 @@ static char *stuck_reason(struct json_object *entry)
     return many ? g_strdup("more messages went to a consumer that had stopped working") : NULL;
 }
 
-/* The reason for a wait must not also apply to the best entry. */
+/* The reason for a wait must not also apply to the best entry, or to one that waits far less. */
 static char *wait_reason(const struct contrast *contrast, char *(*reason_of)(struct json_object *entry))
 {
-    g_autofree char *of_best = contrast->ahead->len > 0 ? reason_of(contrast->best) : NULL;
-    return of_best == NULL ? common_reason(contrast->behind, reason_of) : NULL;
+    const char *path = score_rows[contrast->row].path;
+    for (guint i = 0; i < contrast->all->len && contrast->ahead->len > 0; i++) {
+        struct json_object *entry = contrast->all->pdata[i];
+        g_autofree char *own = reason_of(entry);
+        if (own != NULL && (entry == contrast->best ||
+                            4 * entry_interval(entry, path).centre < entry_interval(contrast->worst, path).centre))
+            return NULL;
+    }
+    return common_reason(contrast->behind, reason_of);
 }
 
 static char *reason_words(const struct contrast *contrast)

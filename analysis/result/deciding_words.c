@@ -205,10 +205,17 @@ char *shared_setup_words(struct json_object *result)
         g_autofree char *parts = list_words(setup);
         g_string_append_printf(text, "%sSetup: %s.", text->len > 0 ? " " : "", parts);
     }
-    bool lags = false;
-    for (guint i = 0; i < field_count(result, "variants"); i++)
-        lags |= entry_lags(field_item(result, "variants", i));
+    bool lags = false, rejects = false;
+    struct json_object *variant;
+    for (guint i = 0; (variant = field_item(result, "variants", i)) != NULL; i++) {
+        double failed = field_number(variant, "scorecard.failed_publishes.value") /
+                        field_number(variant, "scorecard.messages.value");
+        lags |= entry_lags(variant);
+        rejects |= failed > 0.01 + 2 * (1 - field_number(variant, "scorecard.publish_availability.value"));
+    }
     if (lags)
         g_string_append_printf(text, "%sLate deliveries count as an outage.", text->len > 0 ? " " : "");
+    if (rejects)
+        g_string_append_printf(text, "%sA prompt rejection is no outage.", text->len > 0 ? " " : "");
     return g_string_free(text, FALSE);
 }

@@ -78,12 +78,14 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
         decimals = MIN(decimals, MAX(decimals_for(half / 3, 1), decimals_for(centre, 1)));
     value = interval_possible(unit, value);
     half = fmax(value.high - value.centre, value.centre - value.low) * rounding.factor;
-    if (with_interval &&
-        ((value.of_median && half > centre / 2) || value.low == 0 || (unit == MEASURE_SHARE && value.high == 1))) {
+    double near = fmin(value.high - value.centre, value.centre - value.low) * rounding.factor;
+    bool lopsided = half > 2 * near && half > centre / 10;
+    if (with_interval && ((value.of_median && (half > centre / 2 || lopsided)) || value.low == 0 ||
+                          (unit == MEASURE_SHARE && value.high == 1))) {
         double low = value.low * rounding.factor, high = value.high * rounding.factor;
+        int low_decimals = MIN(decimals_for(low, 2), MAX(decimals, decimals_for(low, 1)));
         return g_strdup_printf("%.*f%s (%.*f–%.*f)", decimals, centre, rounding.unit,
-                               unit == MEASURE_SHARE ? decimals : decimals_for(low, 2), low, decimals_for(high, 2),
-                               high);
+                               unit == MEASURE_SHARE ? decimals : low_decimals, low, decimals_for(high, 2), high);
     }
     return with_interval ? g_strdup_printf("%.*f ± %.*f%s", decimals, centre, decimals, half, rounding.unit)
                          : g_strdup_printf("%.*f%s", decimals, centre, rounding.unit);

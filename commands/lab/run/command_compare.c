@@ -32,6 +32,7 @@ static void compare_begin(struct comparing *comparing)
     comparing->comparison =
         comparison_new((const char *const *)comparing->paths, (const struct measures *const *const *)comparing->runs,
                        variants, comparing->seeds);
+    comparing->typical_seed = typical_seed(comparing);
 }
 
 static void compare_end(struct comparing *comparing)
@@ -64,27 +65,39 @@ static void files_add_variant(GArray *files, const struct experiment *experiment
     }
 }
 
+/* Only the first run has kept its timeline, so another seed runs again. */
+static void files_add_timeline(GArray *files, const struct comparing *comparing, guint64 seed)
+{
+    bool first = seed == comparing->seed;
+    GString *timeline = g_string_new(TIMELINE_CSV_HEAD), *faults = g_string_new(FAULTS_CSV_HEAD);
+    for (guint variant = 0; variant < comparing->experiments->len; variant++) {
+        const struct experiment *experiment = comparing->experiments->pdata[variant];
+        gint64 cut_ns;
+        struct run_result *again = first ? NULL : run_one(experiment->shape, seed, FALSE, &cut_ns);
+        result_timeline_csv(timeline, experiment, first ? experiment->results->pdata[0] : again);
+        result_faults_csv(faults, experiment, first ? experiment->results->pdata[0] : again);
+        g_clear_pointer(&again, run_result_free);
+    }
+    result_files_add(files, g_strdup(first ? "timeline.csv" : TYPICAL_TIMELINE_FILE), g_string_free(timeline, FALSE));
+    result_files_add(files, g_strdup(first ? "faults.csv" : TYPICAL_FAULTS_FILE), g_string_free(faults, FALSE));
+}
+
 /* Writes result.json and runs.csv of all runs, timeline.csv and faults.csv of the first seed, and a directory for each
  * variant. Returns the exit status. */
 static int compare_write(const struct comparing *comparing, const struct request *request, const char *directory,
                          const char *json, struct result_file stamp)
 {
-    GString *timeline = g_string_new(TIMELINE_CSV_HEAD),
-            *faults = g_string_new(FAULTS_CSV_HEAD);
     g_autoptr(GArray) files = result_files_new();
-    for (guint variant = 0; variant < comparing->experiments->len; variant++) {
-        const struct experiment *experiment = comparing->experiments->pdata[variant];
-        result_timeline_csv(timeline, experiment, experiment->results->pdata[0]);
-        result_faults_csv(faults, experiment, experiment->results->pdata[0]);
-        files_add_variant(files, experiment, comparing->base);
-    }
+    for (guint variant = 0; variant < comparing->experiments->len; variant++)
+        files_add_variant(files, comparing->experiments->pdata[variant], comparing->base);
     result_files_add(files, g_strdup("result.json"), g_strdup(json));
     result_files_add(files, g_strdup(stamp.name), g_strdup(stamp.text));
     struct result_file runs = {
         .name = g_strdup("runs.csv"), .write = result_runs_csv, .content = comparing->experiments};
     g_array_append_val(files, runs);
-    result_files_add(files, g_strdup("timeline.csv"), g_string_free(timeline, FALSE));
-    result_files_add(files, g_strdup("faults.csv"), g_string_free(faults, FALSE));
+    files_add_timeline(files, comparing, comparing->seed);
+    if (comparing->typical_seed != comparing->seed)
+        files_add_timeline(files, comparing, comparing->typical_seed);
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, comparing->base, comparing->base->source);
     result_files_add(files, g_strdup("scenario.yaml"), scenario_source(comparing->base, comparing->seed));

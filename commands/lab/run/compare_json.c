@@ -125,6 +125,8 @@ char *compare_json(const struct comparing *comparing, const struct request *requ
 {
     struct json json = json_result(RESULT_COMPARISON, comparing->base->name);
     json_unsigned(&json, "seed", comparing->seed);
+    if (comparing->typical_seed != comparing->seed)
+        json_unsigned(&json, "typical_seed", comparing->typical_seed);
     json_unsigned(&json, "runs", comparing->seeds);
     json_unsigned(&json, "asked", comparing->asked); /* larger than the number of runs if interrupted */
     json_string(&json, "verdict", status_verdict(status));

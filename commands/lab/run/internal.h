@@ -12,7 +12,7 @@
 
 struct comparing {
     const struct scenario *base; /* the scenario without a variant */
-    guint64 seed;
+    guint64 seed, typical_seed;
     guint64 seeds, asked;          /* fewer seeds than asked for: interrupted */
     GPtrArray *experiments;        /* struct experiment, one for each variant, all with the same number of runs */
     const struct measures ***runs; /* [variant][seed] */
@@ -22,6 +22,9 @@ struct comparing {
 
 /* Free it with g_free(). */
 char *compare_json(const struct comparing *comparing, const struct request *request, int status);
+
+/* typical.c: the first seed if there are few, or if a run cannot be repeated cheaply. */
+guint64 typical_seed(const struct comparing *comparing);
 
 /* ---- deciding.c ---- */
 
