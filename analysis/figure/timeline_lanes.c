@@ -354,7 +354,7 @@ double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPt
     occurred &= ~hidden;
     caption_write(drawing->caption, columns, occurred);
     if ((occurred & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
-        figure_note(drawing, "A message in a lane of losses is marked at the time of its publish.");
+        figure_note(drawing, "Lost messages are marked when they were published.");
     occurred |= untimed > 0 ? 1u << LANE_LOST : 0; /* without the lane, the run would seem to have lost nothing */
     g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(titles, g_strdup("faults"));

@@ -88,17 +88,25 @@ static void harm_append(GString *text, const struct contrast *contrast, const st
     const char *slow = row == SCORE_PUBLISH_OUTAGE ? "confirms came late for " : "deliveries came late for ";
     bool late = group_was_slow(contrast->behind, row);
     amount_append(text, late ? slow : score_phrases[row].before, contrast->behind, row);
-    g_string_append(text, late ? " at a stretch" : "");
+    if (late) {
+        amount_append(text, " at a stretch (p99: ", contrast->behind,
+                      row == SCORE_PUBLISH_OUTAGE ? SCORE_CONFIRM_P99 : SCORE_END_TO_END_P99);
+        g_string_append_c(text, ')');
+    }
     if (score_rows[row].unit == MEASURE_COUNT)
         g_string_append_printf(text, " message%s%s %s ", plural_ending(score->value.centre),
                                worst->runs > 1 ? " per run" : "", score->value.centre == 1 ? "was" : "were");
-    g_string_append(text, score_phrases[row].after);
+    bool rejected = row == SCORE_FAILED;
+    for (guint i = 0; i < contrast->behind->len; i++)
+        rejected &= !(field_number(contrast->behind->pdata[i], "harm.unanswered.hits") > 0);
+    g_string_append(text, rejected ? "rejected" : score_phrases[row].after);
     if (contrast->behind->len > 1 || !(score->hits < worst->runs))
         return;
     if (score_rows[row].unit == MEASURE_COUNT)
         g_string_append_printf(text, " (in %.0f of %.0f runs)", score->hits, worst->runs);
     else if (row == SCORE_PUBLISH_OUTAGE || row == SCORE_DELIVERY_OUTAGE)
-        g_string_append_printf(text, " on average (none in %.0f of %.0f runs)", worst->runs - score->hits, worst->runs);
+        g_string_append_printf(text, " on average, but none in %.0f of %.0f runs", worst->runs - score->hits,
+                               worst->runs);
 }
 
 /* ---- why ---- */
@@ -181,7 +189,7 @@ static char *reason_words(const struct contrast *contrast)
 /* ---- the sentences ---- */
 
 /* The clauses of a sentence, the most useful first. */
-enum { HARM, AGAINST, REASON, SETTINGS, FAILURES, PARTS, DELIVERY };
+enum { HARM, AGAINST, REASON, TIMEOUT, SETTINGS, FAILURES, PARTS, DELIVERY };
 
 /* Serving through a fault is no merit if that loses the messages. */
 static void against_add(struct sentence *sentence, const struct contrast *contrast, bool both_outages, bool aside)
@@ -198,7 +206,9 @@ static void against_add(struct sentence *sentence, const struct contrast *contra
         g_string_append(text, "but on time");
     else
         amount_append(text, "against ", ahead, row);
-    if (both_outages && !none)
+    g_autofree char *first = entries_score_words(ahead, row),
+                    *second = entries_score_words(ahead, SCORE_DELIVERY_OUTAGE);
+    if (both_outages && !none && !g_str_equal(first, second))
         amount_append(clause_add(sentence, DELIVERY), " and ", ahead, SCORE_DELIVERY_OUTAGE);
     g_autofree char *others = entries_words(contrast->all, ahead, "or");
     g_string_printf(clause_add(sentence, AGAINST), " with %s%s%s", others,
@@ -228,7 +238,9 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     bool single = field_count(deciding_of(worst, row), "settings") == 1;
     struct sentence sentence = {0};
     g_string_printf(clause_add(&sentence, HARM), "%s %s", finding->drawback ? "But with" : "With", names);
-    if (news && !spare && single && field(worst, "values") == NULL && !g_str_equal(strrchr(settings, ' ') + 1, names))
+    g_autofree char *timeout = behind->len == 1 && !(news && spare) ? deciding_timeout(worst, row) : NULL;
+    if (news && !spare && timeout == NULL && single && field(worst, "values") == NULL &&
+        !g_str_equal(strrchr(settings, ' ') + 1, names))
         g_string_printf(clause_add(&sentence, SETTINGS), " (%s)", settings);
     harm_append(g_string_append(clause_add(&sentence, HARM), ", "), &contrast, &cards[finding->worse]);
     if (row == SCORE_PUBLISH_OUTAGE && behind->len == 1 && parts != NULL && reason == NULL)
@@ -244,6 +256,8 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     against_add(&sentence, &contrast, finding->both_outages, explained);
     if (explained)
         g_string_printf(clause_add(&sentence, REASON), " because %s", reason);
+    if (timeout != NULL)
+        g_string_printf(clause_add(&sentence, TIMEOUT), ", and %s prolongs it", timeout);
     if (behind->len == 1 && field(deciding_of(worst, row), "needs_faults") != NULL)
         g_string_append(clause_add(&sentence, AGAINST), " (a run without faults shows no such gap)");
     g_autofree char *text = sentence_finish(&sentence);

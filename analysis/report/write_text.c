@@ -17,6 +17,7 @@
 #include "sim/scenario/text_file.h"
 
 enum { TABLE_WIDTH = 100, VERBOSE_TABLE_WIDTH = 150, WRAPPED_WIDTH_MIN = 24, LABEL_WIDTH = 8, GAP = 2 };
+enum { COLUMNS_TOGETHER = 5, TOGETHER_WIDTH_MIN = 88 }; /* a scorecard of four variants stays one table */
 
 struct screen {
     gsize columns; /* 0: it is no terminal */
@@ -100,6 +101,7 @@ struct column {
     char align;
     GStrv cells; /* the head first */
     gsize gap, width;
+    bool folded; /* see intervals_fold(): its cells lack their padding */
 };
 
 static void column_clear(void *column)
@@ -134,8 +136,10 @@ static struct column column_new(const struct page_table *table, gsize index)
 static void cell_write(GString *out, const struct column *column, guint row)
 {
     spaces_write(out, column->gap);
+    gsize spare = column->width - text_width(column->cells[row]);
+    spaces_write(out, column->folded ? spare : 0);
     g_string_append(out, column->cells[row]);
-    spaces_write(out, column->width - text_width(column->cells[row]));
+    spaces_write(out, column->folded ? 0 : spare);
 }
 
 /* A long list of names and numbers continues to the right, without its head. */
@@ -208,17 +212,46 @@ static bool column_has_text(const struct page_table *table, gsize index)
     return false;
 }
 
+static gsize columns_width(const GArray *list)
+{
+    gsize width = 0;
+    for (guint i = 0; i < list->len; i++)
+        width += g_array_index(list, struct column, i).gap + g_array_index(list, struct column, i).width;
+    return width;
+}
+
 /* Narrower gaps are easier to read than a second table. */
 static void gaps_narrow(GArray *list, gsize room)
 {
+    gsize width = columns_width(list);
+    for (guint i = 0; width > room && width <= room + list->len + 1 && i < list->len; i++)
+        g_array_index(list, struct column, i).gap = i > 0;
+}
+
+/* So is a second line for the intervals in brackets. Returns the new number of rows. */
+static guint intervals_fold(GArray *list, guint rows)
+{
     struct column *columns = (struct column *)(void *)list->data;
-    gsize width = 0;
-    for (guint i = 0; i < list->len; i++)
-        width += columns[i].gap + columns[i].width;
-    if (list->len == 0 || columns[list->len - 1].align != 'n' || width <= room || width > room + list->len + 1)
-        return;
-    for (guint i = 0; i < list->len; i++)
-        columns[i].gap = i > 0;
+    g_autofree bool *folds = g_new0(bool, rows);
+    for (guint i = 1; i < list->len; i++)
+        for (guint row = 1; row < rows; row++)
+            folds[row] |= strstr(columns[i].cells[row], " (") != NULL;
+    guint count = 0;
+    for (guint i = 0; i < list->len; i++) {
+        g_auto(GStrv) whole = columns[i].cells;
+        columns[i].cells = g_new0(char *, 2 * rows + 1);
+        columns[i].width = count = 0;
+        columns[i].folded = i > 0;
+        for (guint row = 0; row < rows; row++) {
+            const char *cell = g_strchug(whole[row]), *interval = i > 0 && folds[row] ? strstr(cell, " (") : NULL;
+            columns[i].cells[count++] = g_strndup(cell, interval != NULL ? (gsize)(interval - cell) : strlen(cell));
+            if (folds[row])
+                columns[i].cells[count++] = g_strdup(interval != NULL ? interval + 1 : "");
+        }
+        for (guint row = 0; row < count; row++)
+            columns[i].width = MAX(columns[i].width, text_width(columns[i].cells[row]));
+    }
+    return count;
 }
 
 static void table_write(GString *out, const struct page_block *block, gsize room, struct screen screen)
@@ -236,7 +269,10 @@ static void table_write(GString *out, const struct page_block *block, gsize room
     paragraph_begin(out);
     if (*block->text != '\0')
         line_write(out, block->text, 0, screen);
-    gaps_narrow(list, room);
+    if (table->scorecards != NULL && list->len > 2 && list->len <= COLUMNS_TOGETHER && room >= TOGETHER_WIDTH_MIN) {
+        rows = columns_width(list) > room + list->len + 1 ? intervals_fold(list, rows) : rows;
+        gaps_narrow(list, room);
+    }
     if (table->folds && list->len == 2)
         folded_write(out, columns, rows, room);
     else if (list->len > 0 && columns[list->len - 1].align != 'n')

@@ -43,6 +43,8 @@ char *scores_span_words(const struct scorecard *cards, size_t count, enum score_
     if (g_str_equal(low, high))
         return g_steal_pointer(&low);
     double centre = most->scores[row].value.centre;
+    if (count == 2 && top == centre && least->scores[row].value.range.censored == 0) /* in the order of their names */
+        return g_strconcat(least == cards ? low : high, " or ", least == cards ? high : low, NULL);
     if (top == centre && least->scores[row].value.range.censored == 0)
         return g_strconcat(low, " to ", high, NULL);
     g_autofree char *from = rounded_words(score_rows[row].unit, least->scores[row].value.centre);
@@ -109,10 +111,19 @@ const char *deciding_effect(struct json_object *entry, enum score_id row)
     return setting_effect(field_text(only, "key"), field_text(only, "value"), field_text(only, "other"), row, seen);
 }
 
+char *deciding_timeout(struct json_object *entry, enum score_id row)
+{
+    struct json_object *timeout = field(deciding_of(entry, row), "timeout"), *setting;
+    for (guint i = 0; (setting = field_item(deciding_of(entry, row), "settings", i)) != NULL; i++)
+        if (field_is(setting, "key", field_text(timeout, "key")))
+            return NULL;
+    return field(timeout, "key") != NULL ? setting_words(timeout) : NULL;
+}
+
 char *deciding_sentence(struct json_object *entry, enum score_id row, const char *name, bool with_effect)
 {
     struct json_object *deciding = deciding_of(entry, row);
-    g_autofree char *list = deciding_settings(entry, row), *timeout = setting_words(field(deciding, "timeout"));
+    g_autofree char *list = deciding_settings(entry, row), *timeout = deciding_timeout(entry, row);
     const char *other = field_text(field_item(deciding, "settings", 0), "other"), *effect = deciding_effect(entry, row);
     bool several = field_count(deciding, "settings") > 1;
     struct sentence sentence = {0};
@@ -130,7 +141,7 @@ char *deciding_sentence(struct json_object *entry, enum score_id row, const char
         g_string_printf(clause_add(&sentence, 0), ", together with %s", partner);
     if (with_effect && effect != NULL)
         g_string_printf(clause_add(&sentence, 1), ": %s", effect);
-    if (field(deciding, "timeout.key") != NULL && strstr(list, timeout) == NULL)
+    if (timeout != NULL)
         g_string_printf(clause_add(&sentence, 2), ", and %s prolongs the outage", timeout);
     return sentence_finish(&sentence);
 }
@@ -208,10 +219,10 @@ char *shared_setup_words(struct json_object *result)
     bool lags = false, rejects = false;
     struct json_object *variant;
     for (guint i = 0; (variant = field_item(result, "variants", i)) != NULL; i++) {
-        double failed = field_number(variant, "scorecard.failed_publishes.value") /
-                        field_number(variant, "scorecard.messages.value");
+        struct scorecard card = scorecard_read(variant);
+        double failed = card.scores[SCORE_FAILED].value.centre / card.scores[SCORE_MESSAGES].value.centre;
         lags |= entry_lags(variant);
-        rejects |= failed > 0.01 + 2 * (1 - field_number(variant, "scorecard.publish_availability.value"));
+        rejects |= failed > 0.01 + 2 * (1 - card.scores[SCORE_PUBLISH_AVAILABILITY].value.centre);
     }
     if (lags)
         g_string_append_printf(text, "%sLate deliveries count as an outage.", text->len > 0 ? " " : "");

@@ -136,6 +136,9 @@ static bool is_echo(const struct scorecard *worse, const struct scorecard *bette
     if (row == SCORE_UNFINISHED)
         return centre(worse, row) - centre(better, row) <=
                1.25 * (centre(better, SCORE_LOST) - centre(worse, SCORE_LOST));
+    if (row == SCORE_END_TO_END_MEDIAN && score_gap(worse, better, SCORE_DELIVERY_OUTAGE) > 0 &&
+        centre(worse, row) > LARGE_SECONDS && centre(worse, SCORE_DELIVERY_OUTAGE) > centre(worse, row))
+        return true;
     if (row == SCORE_END_TO_END_MEDIAN)
         return score_gap(worse, better, SCORE_PUBLISH_OUTAGE) > 0 &&
                (centre(worse, SCORE_PUBLISH_AVAILABILITY) < 0.5 ||
@@ -155,8 +158,8 @@ static struct score_finding widest_in(const struct ranking *ranking, enum score_
 {
     struct score_finding finding = extremes_of(ranking, row);
     const struct scorecard *worst = &ranking->cards[finding.worse], *best = &ranking->cards[finding.better];
-    bool flattered = is_flattered(best, worst, row);
-    for (size_t i = 0; flattered && i < ranking->count; i++)
+    bool doubtful = score_gap(worst, best, row) == 0; /* the best one is flattered, or varies too much */
+    for (size_t i = 0; doubtful && i < ranking->count; i++)
         if (score_gap(worst, &ranking->cards[i], row) > score_gap(worst, best, row)) {
             finding.better = i;
             best = &ranking->cards[i];
@@ -283,6 +286,10 @@ size_t score_findings(const struct scorecard *cards, size_t count, struct score_
     struct score_finding largest = widest_untold(&ranking, 0, count);
     if (largest.gap > 0) {
         finding_add(&ranking, largest);
+        struct score_finding wait = widest_untold(&ranking, 0, count);
+        if (ranking.found == 1 && wait.worse != largest.worse && score_rows[wait.row].unit == MEASURE_SECONDS &&
+            wait.gap > LARGE_GAP && difference(&ranking, wait) >= LARGE_SECONDS)
+            finding_add(&ranking, wait); /* another card waits for seconds, and must not seem the best */
         drawback_add(&ranking);
     }
     struct score_finding second = widest_untold(&ranking, 0, count);

@@ -79,7 +79,7 @@ static char *estimate_words(enum measure_unit unit, struct interval value, bool 
     value = interval_possible(unit, value);
     half = fmax(value.high - value.centre, value.centre - value.low) * rounding.factor;
     double near = fmin(value.high - value.centre, value.centre - value.low) * rounding.factor;
-    bool lopsided = half > 2 * near && half > centre / 10;
+    bool lopsided = half > 2 * near && half > centre / 4;
     if (with_interval && ((value.of_median && (half > centre / 2 || lopsided)) || value.low == 0 ||
                           (unit == MEASURE_SHARE && value.high == 1))) {
         double low = value.low * rounding.factor, high = value.high * rounding.factor;

@@ -13,6 +13,7 @@
  * queues cost almost nothing. */
 #include <string.h>
 
+#include "models/oracle/demands.h"
 #include "models/oracle/timing.h"
 #include "models/oracle/working.h"
 
@@ -93,15 +94,6 @@ static bool producer_is_held_up(const struct oracle *oracle, const struct client
 
 /* ---- at rest ---- */
 
-/* A promise yields to settings such as `min-in-sync` or `catch-up: false`. A property that the user names does not: a
- * working majority must be enough, once no time-out is pending. */
-static bool is_demanded(const struct judgement *judgement, uint16_t queue)
-{
-    const struct oracle *oracle = judgement->oracle;
-    return queue_state(oracle, queue)->config.no_excuses && judgement->seen->value == 0 &&
-           2 * bits_count(nodes_up(oracle)) > oracle->config.nodes;
-}
-
 static void live_at_rest(struct judgement *judgement, struct live *live, const struct message *message)
 {
     const struct oracle *oracle = judgement->oracle;
@@ -110,7 +102,7 @@ static void live_at_rest(struct judgement *judgement, struct live *live, const s
     bool whole = queue_is_whole(oracle, message->route, nodes_up(oracle));
     if (whole)
         replicas_agree_at_rest(judgement, live, message, nodes_all(oracle));
-    else if (!is_demanded(judgement, message->route))
+    else if (!liveness_is_demanded(judgement, message->route))
         return;
     const struct oracle_queue *config = &queue_state(oracle, message->route)->config;
     if (!live_is_owed(live) || config->consumers == 0 || (config->awaits && judgement->seen->value != 0))
@@ -186,24 +178,6 @@ static void queue_at_rest(struct judgement *judgement, uint16_t queue)
     if (queue_lacks_replicas(state, nodes) && !time_outs &&
         (!state->config.fences || controllers_agree(judgement->oracle, nodes)))
         judge_breach(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
-}
-
-static void demands_at_rest(struct judgement *judgement, uint16_t queue)
-{
-    const struct oracle *oracle = judgement->oracle;
-    const struct queue_state *state = queue_state(oracle, queue);
-    uint32_t nodes = nodes_up(oracle), replicas = state->config.replicas, leaders = queue_leaders(state, nodes);
-    struct message message = {.route = queue};
-    if (!is_demanded(judgement, queue))
-        return;
-    bool passive = state->config.replication == REPLICATION_PASSIVE;
-    uint32_t confirming = bits_count(passive ? state->in_sync & nodes : replicas & nodes);
-    if (passive && leaders == 0)
-        judge_finding(judgement, PROPERTY_LEADER_RETURNS, &message, MISMATCH(NO_LEADER, nodes, state->epoch));
-    if (!queue_works(oracle, state, nodes) || !queue_confirms(state, nodes) || confirming < state->config.min_in_sync)
-        judge_finding(judgement, PROPERTY_SERVES, &message, MISMATCH(TOO_FEW, nodes, leaders));
-    if (passive && (replicas & ~nodes) == 0 && state->in_sync != replicas)
-        judge_finding(judgement, PROPERTY_REDUNDANCY_RETURNS, &message, MISMATCH(NOT_IN_SYNC, nodes, state->in_sync));
 }
 
 void liveness_quiet(struct judgement *judgement)
