@@ -41,6 +41,12 @@ static void groups_fill(struct contrast *contrast, const struct scorecard *cards
         if (lossy && !contrast->lossy)
             g_ptr_array_remove_index(contrast->ahead, i);
     }
+    for (guint i = 0; contrast->lossy && i < contrast->all->len; i++) /* a fairer one, although it leads by less */
+        if (score_gap(&cards[finding->worse], &cards[i], row) > whole / 2 &&
+            score_gap(&cards[i], &cards[finding->worse], SCORE_LOST) == 0) {
+            contrast->ahead->pdata[0] = contrast->all->pdata[i];
+            contrast->lossy = false;
+        }
     if (contrast->ahead->len > 0 && !g_ptr_array_find(contrast->ahead, contrast->best, NULL))
         contrast->best = contrast->ahead->pdata[0];
     if (row != SCORE_LOST)
@@ -163,9 +169,12 @@ static char *wait_reason(const struct contrast *contrast, char *(*reason_of)(str
     return common_reason(contrast->behind, reason_of);
 }
 
-static char *reason_words(const struct contrast *contrast)
+static char *reason_words(const struct contrast *contrast, bool both_outages)
 {
     enum score_id row = contrast->row;
+    for (guint i = 0; both_outages && i < contrast->behind->len; i++)
+        if (delivery_outlasts_failover(contrast->behind->pdata[i]))
+            return NULL; /* the two outages have different reasons */
     if (row == SCORE_LOST && contrast->ahead->len == 0 && field(contrast->worst, "reasons.capacity") != NULL &&
         (field_is(contrast->worst, "reasons.loss", "ttl") || field_is(contrast->worst, "reasons.loss", "max-length")))
         return common_reason(contrast->behind, backlog_reason);
@@ -227,7 +236,8 @@ static size_t finding_tell(struct report *report, const GPtrArray *entries, cons
     groups_fill(&contrast, cards, finding);
     g_autoptr(GPtrArray) variants = entries_values(behind, NULL);
     g_autofree char *names = entries_words(entries, behind, "or"), *parts = failover_parts_words(worst);
-    g_autofree char *observed = reason_words(&contrast), *settings = deciding_settings(worst, row);
+    g_autofree char *observed = reason_words(&contrast, finding->both_outages),
+                    *settings = deciding_settings(worst, row);
     bool alone = variants->len == 1;
     bool news = settings != NULL && strstr(names, settings) == NULL && (alone || spare) &&
                 g_hash_table_add(told, g_strdup(settings));

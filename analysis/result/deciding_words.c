@@ -82,6 +82,13 @@ static bool entry_lags(struct json_object *entry)
     return field_is(entry, "reasons.delivery", "backlog");
 }
 
+bool delivery_outlasts_failover(struct json_object *entry)
+{
+    struct scorecard card = scorecard_read(entry);
+    return entry_lags(entry) ||
+           card.scores[SCORE_DELIVERY_OUTAGE].value.centre > 4 * card.scores[SCORE_PUBLISH_OUTAGE].value.centre;
+}
+
 struct json_object *deciding_of(struct json_object *entry, enum score_id row)
 {
     return field(field(entry, "deciding"), score_rows[row].key);
@@ -106,8 +113,8 @@ const char *deciding_effect(struct json_object *entry, enum score_id row)
     unsigned seen =
         (field_number(entry, "struck.in_runs") > 0 && field_count(entry, "struck.faults") > 0 ? SEEN_FAULT : 0U) |
         (field(entry, "reasons.failover") != NULL ? SEEN_FAILOVER : 0U) | (deposed ? SEEN_DEPOSED : 0U);
-    if ((row == SCORE_DELIVERY_OUTAGE || row == SCORE_DELIVERY_AVAILABILITY) && entry_lags(entry))
-        seen = SEEN_BACKLOG; /* it far outlasts any failover */
+    if ((row == SCORE_DELIVERY_OUTAGE || row == SCORE_DELIVERY_AVAILABILITY) && delivery_outlasts_failover(entry))
+        seen = entry_lags(entry) ? SEEN_BACKLOG : seen & ~(unsigned)SEEN_FAILOVER;
     return setting_effect(field_text(only, "key"), field_text(only, "value"), field_text(only, "other"), row, seen);
 }
 

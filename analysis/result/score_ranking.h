@@ -45,6 +45,8 @@ char *backlog_reason(struct json_object *entry);
 char *deciding_settings(struct json_object *entry, enum score_id row);
 /* "each confirm waits for the disk". NULL: it is not known how they act. */
 const char *deciding_effect(struct json_object *entry, enum score_id row);
+/* Whether the outage of delivery is far longer than that of publishing, so that an election cannot explain it. */
+bool delivery_outlasts_failover(struct json_object *entry);
 /* A timeout that prolongs the outage, other than these settings; or NULL. The caller frees it. */
 char *deciding_timeout(struct json_object *entry, enum score_id row);
 /* "For NAME, the cause is ...", of an entry with such settings. `name` can be NULL. The caller frees it. */

@@ -95,7 +95,7 @@ static void a_small_loss_is_named_beside_a_large_one(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", EXACT("lost", 900)) VARIANT("b", EXACT("lost", 1)) VARIANT("c", ""),
-                "With a or b, 1 to 900 messages per run were lost.");
+                "With a or b, 900 or 1 messages per run were lost.");
 }
 
 static void a_trifle_does_not_come_before_a_long_wait(void **state)
