@@ -124,6 +124,7 @@ static void traffic_own(struct queue_traffic *traffic)
         traffic->latency[kind] = histogram_copy(traffic->latency[kind]);
     traffic->publish = availability_copy(traffic->publish);
     traffic->delivery = availability_copy(traffic->delivery);
+    array_own(&traffic->processing.waits);
     for (int side = 0; side < 2; side++) {
         array_own(&traffic->serving.outages[side]);
         array_own(&traffic->serving.aside[side]);
@@ -132,7 +133,7 @@ static void traffic_own(struct queue_traffic *traffic)
 
 static bool recorder_can_be_copied(const struct recorder *recorder)
 {
-    bool can = recorder->topics == NULL && recorder->censoring == NULL;
+    bool can = recorder->topics == NULL && recorder->censoring == NULL && recorder->unread == NULL;
     for (uint32_t record = 0; record < recorder->records; record++)
         can &= recorder->producers[record].journeys == NULL;
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
