@@ -117,6 +117,7 @@ static guint side_length(struct side side)
 
 static struct side side_item(struct side side, guint index)
 {
+    g_assert(side.written != NULL && side.filled != NULL);
     return (struct side){side.written->items->pdata[index], side.filled->items->pdata[index]};
 }
 
@@ -130,7 +131,8 @@ static char *path_below(const char *prefix, const char *key)
 static void differences_add(GArray *differences, const char *prefix, struct side worse, struct side better)
 {
     static const char *const no_settings[] = {"name", "description", "expect", "figures", "check", NULL};
-    if (!node_is(worse.written, TREE_MAP) || !node_is(better.written, TREE_MAP))
+    if (worse.written == NULL || better.written == NULL || worse.written->kind != TREE_MAP ||
+        better.written->kind != TREE_MAP)
         return;
     const GPtrArray *first = worse.written->items, *second = better.written->items;
     for (guint i = 0, count = first->len; i < count + second->len; i += 2) {
