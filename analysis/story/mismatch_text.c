@@ -152,6 +152,7 @@ static const struct {
     ROW(EXPELLED_EARLY, "%Q keeps a silent member for %d0", "%A removed %a2 after %d1"),
     ROW(ABANDONS_EARLY, "a member waits %d0 for its coordinator", "%a2 ended its session in %Q after %d1"),
     ROW(LEAVES_EARLY, "a member has %d0 for the messages of a poll", "%a2 left %Q after %d1"),
+    ROW(MEMBER_RETURNS, "%Q has been without %a0 since generation %n1", "%A still waited for it in generation %n2"),
     ROW(STAYS_MEMBER, "a member leaves %Q if a poll takes longer than %d0", "%a2 is still in it after %d1"),
     ROW(SKIPPED, "%q0 processes the confirmed message %M", "it has skipped the message, which was still in %Q"),
     ROW(ERASED, "%Q keeps its confirmed messages until retention removes them", "it has lost processed ones"),

@@ -121,6 +121,8 @@ static void role_changed(struct judgement *judgement)
     replica->role = (uint8_t)seen->value;
     if (seen->value != ROLE_SEEKING && seen->value != ROLE_CANDIDATE)
         replica->followed = replica->term;
+    if (seen->value == ROLE_BACKUP)
+        replica->rewound = audit_next_moment(oracle);
     const struct queue_state *state = queue_state(oracle, seen->queue);
     if (seen->actor != state->primary) {
         if (seen->value != ROLE_BACKUP && (state->leading >> state->primary & 1) != 0)
@@ -147,6 +149,8 @@ static void node_crashed(const struct oracle *oracle, const struct observation *
         if (queue_state(oracle, queue)->primary == seen->actor)
             audit_queue(oracle, queue)->led = 0;
         audit_replica(oracle, queue, seen->actor)->contents = 0;
+        if (seen->value != 0 || seen->tag != 0)
+            audit_replica(oracle, queue, seen->actor)->rewound = moment;
         queue_note_apart(oracle, queue, moment);
         if (audit_queue(oracle, queue)->turns.era != 0 && audit_queue(oracle, queue)->turns.node == seen->actor)
             turns_restart(oracle, queue);
@@ -253,6 +257,7 @@ static void wire_seen(struct judgement *judgement)
         break;
     case WIRE_BACKLOG: /* liveness.c */
     case WIRE_ALARM:   /* alarms.c */
+    case WIRE_NEW_MEMBER: /* departures.c */
     case WIRE_ACKNOWLEDGED:
     case WIRE_JOINED:
     case WIRE_SHIPPED:
@@ -316,6 +321,7 @@ void audit_step(struct judgement *judgement)
     case OBSERVE_DISCARDED:
     case OBSERVE_EXHAUSTED:
         contents_changed(judgement, false);
+        publishes_left(judgement);
         replica_performed(judgement);
         break;
     case OBSERVE_REQUEUED:

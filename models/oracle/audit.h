@@ -58,7 +58,7 @@ struct audit_replica {
     uint8_t overdue;    /* reviews in a row that found it stuck */
     uint8_t role;       /* enum broker_role */
     uint32_t followed;  /* the last term in which it has led, or has known the leader */
-    uint32_t reserved;
+    uint32_t rewound;   /* the last moment at which it lost power or began to follow, which can undo operations */
 };
 
 #define SUMS_KEPT 128 /* for each queue, if any is replicated passively */
@@ -99,6 +99,9 @@ struct audit_producer { /* sequence numbers, for one queue */
     uint64_t term;      /* ... in this term */
     uint64_t waiting;   /* a message that waited for a consumer at the last review; 0: none */
     uint64_t oldest;    /* the oldest unanswered publish tag at the last review; 0: none */
+    uint64_t left;      /* idempotent: the highest one that has left the queue at any replica */
+    uint32_t left_when; /* moment */
+    uint32_t left_at;   /* bit per node that has removed it */
 };
 
 struct audit_client {
@@ -221,6 +224,7 @@ bool claim_is_open(const struct oracle *oracle, const struct claim *claim);
 
 void publishes_sent(struct judgement *judgement);
 void publishes_entered(struct judgement *judgement);
+void publishes_left(const struct judgement *judgement);
 /* Whether its producer has sent this message more than once. */
 bool publishes_repeated(const struct oracle *oracle, const struct message *message);
 

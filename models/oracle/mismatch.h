@@ -133,6 +133,7 @@ enum mismatch_kind {
     MISMATCH_LEAVES_EARLY,     /* the same */
     MISMATCH_ABANDONS_EARLY,   /* the same */
     MISMATCH_STAYS_MEMBER,     /* the same */
+    MISMATCH_MEMBER_RETURNS,   /* member, first generation without it, generation */
     MISMATCH_SKIPPED,          /* group */
     MISMATCH_ERASED,
     MISMATCH_TERM_REPEATED,     /* highest term so far, term */

@@ -145,6 +145,7 @@ enum wire_event {
     WIRE_CANCEL,   /* it told a consumer of `queue` that it is cancelled */
     WIRE_ALARM,    /* faults force the alarms `tag` on it */
     WIRE_FILL,     /* it received folded records in a copy of `queue` */
+    WIRE_NEW_MEMBER, /* it received the request of a member without a generation to join a group */
     /* only with TIMING_SETS */
     WIRE_ACKNOWLEDGED, /* node `position` told it in a term that it has `queue` up to an index; `tag` has both */
     WIRE_JOINED,       /* ... asked to follow it, or reported its position */

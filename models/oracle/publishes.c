@@ -6,7 +6,7 @@
  * no consumer has received it.
  *
  * The message of an idempotent producer enters once however often it is sent, and not behind a later one. This needs no
- * audit, so a check judges it too. */
+ * audit, so a check judges it too. With the audit, it also covers a message that has left the queue. */
 #include "models/oracle/audit.h"
 
 bool publishes_repeated(const struct oracle *oracle, const struct message *message)
@@ -85,6 +85,33 @@ void publishes_entered(struct judgement *judgement)
     producer->term = seen->tag >> 32;
 }
 
+void publishes_left(const struct judgement *judgement)
+{
+    const struct oracle *oracle = judgement->oracle;
+    const struct observation *seen = judgement->seen;
+    const struct client_view *view = message_producer(oracle, &seen->message);
+    if (view == NULL || !view->config.idempotent || seen->kind == OBSERVE_DISCARDED)
+        return;
+    struct audit_producer *producer = &audit_client(oracle, view_number(oracle, view))->producer;
+    if (seen->message.sequence > producer->left) {
+        producer->left = seen->message.sequence;
+        producer->left_when = audit_of(oracle)->moment;
+        producer->left_at = 0;
+    }
+    if (seen->message.sequence == producer->left)
+        producer->left_at |= 1U << seen->actor;
+}
+
+/* Whether the observing node has removed this message or a later one, in a history that it still has. */
+static bool has_left(const struct oracle *oracle, const struct client_view *view, const struct observation *seen)
+{
+    if (!oracle->config.audits || !audit_judges(oracle, seen->queue, PROPERTY_ENQUEUED_ONCE))
+        return false;
+    const struct audit_producer *producer = &audit_client(oracle, view_number(oracle, view))->producer;
+    return seen->message.sequence <= producer->left && (producer->left_at >> seen->actor & 1) != 0 &&
+           audit_replica(oracle, seen->queue, seen->actor)->rewound <= producer->left_when;
+}
+
 /* A later message of the same producer that the observing node holds; 0: none. */
 static uint64_t later_held(const struct judgement *judgement, const struct client_view *view)
 {
@@ -111,7 +138,7 @@ void idempotence_entered(struct judgement *judgement)
     judge_exercise(judgement, PROPERTY_ENQUEUED_ONCE);
     bool hides = state->config.hides && state->exposure != EXPOSURE_OUTLIVED;
     uint64_t later = later_held(judgement, view);
-    if (live->at[seen->actor].written + live->at[seen->actor].memory > 1 ||
+    if (live->at[seen->actor].written + live->at[seen->actor].memory > 1 || has_left(oracle, view, seen) ||
         (hides && seqset_has(&oracle->arena, &view->delivered, seen->message.sequence)))
         judge_breach(judgement, PROPERTY_ENQUEUED_ONCE, &seen->message, MISMATCH(ENTERS_TWICE, seen->tag));
     else if (later != 0)

@@ -85,16 +85,17 @@ static void partition_observed(struct judgement *judgement)
     }
 }
 
-/* Whether a member of the in-sync set is in a copy, or lacks more operations than its leader keeps. It acknowledges
- * nothing until the copy is complete. */
-static bool member_needs_copy(const struct judgement *judgement, uint16_t queue)
+/* Whether a follower is in a copy, or lacks more operations than its leader keeps. It acknowledges nothing until the
+ * copy is complete. Retention stops at the high watermark, which also waits for a follower that is joining. */
+static bool follower_needs_copy(const struct judgement *judgement, uint16_t queue)
 {
     const struct queue_state *state = queue_state(judgement->oracle, queue);
     if (state->config.replication != REPLICATION_PASSIVE || state->config.confirm_after == CONFIRM_AFTER_MAJORITY)
         return false;
     const struct history_view *histories = history_views(judgement->oracle, queue);
     uint64_t newest = (uint32_t)histories[state->primary].last;
-    for (uint32_t left = state->in_sync & ~(1u << state->primary); left != 0 && newest != 0; left &= left - 1) {
+    uint32_t awaited = state->in_sync | (state->config.replicas & (uint32_t)judgement->seen->position);
+    for (uint32_t left = awaited & ~(1u << state->primary); left != 0 && newest != 0; left &= left - 1) {
         uint64_t last = (uint32_t)histories[__builtin_ctz(left)].last;
         if (last == 0 || last + judgement->circumstances->broker->operations_max < newest)
             return true;
@@ -117,7 +118,7 @@ static void retention_review(struct judgement *judgement, uint16_t queue)
     bool few =
         state->config.replication == REPLICATION_PASSIVE && bits_count(state->in_sync) < state->config.min_in_sync;
     if (probe->offset == 0 || (!old && !full) || few || !topic_is_led(judgement, queue) ||
-        member_needs_copy(judgement, queue)) {
+        follower_needs_copy(judgement, queue)) {
         probe->due_ns = 0;
         return;
     }
@@ -247,6 +248,8 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
         .oracle = oracle, .seen = seen, .verdict = ret_verdict, .circumstances = circumstances};
     bool by_member = seen->actor >= oracle->config.nodes && circumstances->member != NULL;
     verdict_clear(ret_verdict);
+    if (seen->kind == OBSERVE_WIRE || seen->kind == OBSERVE_EXPELLED || seen->kind == OBSERVE_REBALANCED)
+        departures_observed(&judgement);
     if (seen->kind >= OBSERVE_NUMBERED && seen->kind <= OBSERVE_TRIMMED) {
         partition_observed(&judgement);
         return !oracle->full;

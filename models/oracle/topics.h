@@ -3,6 +3,7 @@
  *
  *   topics.c       the step, the offsets of partitions, and retention: ttl and max-length
  *   members.c      single-active-consumer, redelivery-cause, delivered, prefetch and consumer-timeout
+ *   departures.c   consumer-timeout: a removed member stays removed
  *   truncations.c  log-matching
  *
  * To the other properties, a record is a message that is settled when all groups have processed it. */
@@ -50,6 +51,14 @@ struct share_view {
     uint32_t unplaced; /* its owner found no commit, and must go to the end */
 };
 
+/* Only in runs: the last removal of a member that has not asked to join since. */
+struct departure {
+    uint64_t id;         /* 0: none */
+    uint32_t generation; /* from which it was removed; once `stored`, the first one without it */
+    uint16_t coordinator;
+    uint16_t stored;
+};
+
 struct member_view {
     uint64_t id;                 /* of which `heard_by` has heard at `heard_ns` */
     int64_t heard_ns, polled_ns; /* only in runs */
@@ -62,8 +71,9 @@ struct member_view {
     uint8_t down : 1;
     uint8_t left : 1;    /* only in runs: it has ended its session since its last poll began */
     uint8_t commits : 6; /* only in runs: it commits its poll before it processes a record, and has not begun */
+    struct departure departure;
 };
-static_assert(sizeof(struct topic_view) == 96 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 48,
+static_assert(sizeof(struct topic_view) == 96 && sizeof(struct share_view) == 48 && sizeof(struct member_view) == 64,
               "no padding in stored structs");
 
 static inline uint64_t topics_bytes(const struct oracle_config *config)
@@ -114,6 +124,8 @@ void partition_find_skipped(struct judgement *judgement, uint16_t queue);
 void truncation_led(struct judgement *judgement);         /* OBSERVE_SPANS of the newest leader */
 void truncation_polled(struct judgement *judgement);      /* OBSERVE_DELIVERED */
 void truncation_reset(const struct judgement *judgement); /* OBSERVE_SOUGHT, not as asked */
+
+void departures_observed(struct judgement *judgement); /* by a node */
 
 void members_observed(struct judgement *judgement); /* by a member, or by a coordinator about one */
 void members_review(struct judgement *judgement);   /* REVIEW and QUIET */

@@ -29,6 +29,8 @@ void wire_frame(const struct world_shape *shape, uint32_t node, uint16_t slot, c
         struct observation *seen = wire_report(shape, node, slot, WIRE_ANSWER, effects);
         seen->tag = frame->tag;
         seen->position = shape->client[slot / 2].skips_acks;
+    } else if (frame->kind == FRAME_JOIN_GROUP && frame->count == 0 && slot_is_of_client(shape, slot)) {
+        wire_report(shape, node, slot, WIRE_NEW_MEMBER, effects);
     } else if (frame->kind == FRAME_FILL) {
         wire_report(shape, node, slot, WIRE_FILL, effects)->queue = frame->queue;
     } else if (frame->kind == FRAME_COPY || frame->kind == FRAME_KEEP) {
