@@ -286,7 +286,7 @@ const struct key keys[] = {
     {IN_CLUSTER, "notice-kills", KEY_WORD, FIELD(scenario, ignores_kills), .words = "at-once|by-detector",
      .fallback = "at-once",
      .line = "when nodes react to a killed peer; by-detector: after its silence or its restart, as in Kafka",
-     .not_drawn = "peers see the same after a power-off", .tier = TIER_PROFILED, UNTIMED},
+     .range = "7*-|by-detector", .tier = TIER_PROFILED, UNTIMED},
     {IN_CLUSTER, "placement", KEY_OWN, .fallback = "balanced",
      .line = "the first leaders of the queues are spread over the nodes in their order; a node's name: all are there",
      .not_drawn = "a scenario with one queue has the same", AS_RUN},

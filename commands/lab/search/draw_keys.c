@@ -5,12 +5,14 @@
 
 #include "commands/lab/search/drawing.h"
 
-/* Queues are named q1, q2, ..., producers p1, p2, ... */
-static struct tree_node *entries_new(const struct key *key, uint32_t count, struct place at)
+/* Queues are named q1, q2, ..., producers p1, p2, ... Beside the controllers c1, c2, ..., consumers are w1, w2, ... */
+static struct tree_node *entries_new(const struct drawing *drawing, const struct key *key, uint32_t count,
+                                     struct place at)
 {
+    bool clashes = key->inner == IN_CONSUMER && setting(setting(drawing->root, "cluster"), "controllers") != NULL;
     struct tree_node *entries = tree_collection(key->shape == KEY_NAMED ? TREE_MAP : TREE_LIST, at);
     for (uint32_t i = 0; i < count; i++) {
-        g_autofree char *name = g_strdup_printf("%c%u", key->name[0], i + 1);
+        g_autofree char *name = g_strdup_printf("%c%u", clashes ? 'w' : key->name[0], i + 1);
         if (key->shape == KEY_NAMED)
             tree_put(entries, name, tree_collection(TREE_MAP, at));
         else
@@ -58,7 +60,7 @@ static struct tree_node *value_draw(struct drawing *drawing, const struct key *k
     if (key->shape == KEY_NAMED || key->shape == KEY_LIST) {
         uint32_t count = drawing_count(drawing, range, &dice);
         if (key->inner != IN_FAULT)
-            return entries_new(key, count, at);
+            return entries_new(drawing, key, count, at);
         struct tree_node *list = tree_collection(TREE_LIST, at);
         faults_draw(drawing, list, count, path);
         return list;

@@ -257,6 +257,7 @@ static const struct theme_range deaths[] = {
     {IN_QUEUE, "replication", "-|passive|2*quorum"},
     {IN_QUEUE, "ttl", "-|2*<20..2000>ms"},
     {IN_QUEUE, "max-length", "2*-|<1..30>"},
+    {IN_QUEUE, "overflow", "2*-|reject|2*reject-dead-letter"},
     {IN_QUEUE, "dead-letter", "{}"},
     {IN_QUEUE, "dead-letter", "-|{}"},
     {IN_PRODUCER, "messages", "<10..150>"},

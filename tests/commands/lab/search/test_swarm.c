@@ -167,6 +167,21 @@ static void faults_wait_for_every_event_and_clusters_have_every_size(void **stat
     assert_in_range(__builtin_popcountll(wanted & ~events), 0, full ? 0 : 12);
 }
 
+/* tests/bench/bench_pairs.c lists all pairs that the swarm never draws. */
+static void the_settings_of_kafka_meet_consumers_and_other_queues(void **state)
+{
+    const GPtrArray *scenarios = *state;
+    unsigned groups = 0, queues = 0, quorums = 0;
+    for (guint i = 0; i < scenarios->len; i++) {
+        const struct scenario *scenario = scenarios->pdata[i];
+        bool consumed = scenario->controllers > 0 && scenario->consumer_count > 0;
+        groups += consumed && scenario->has_logs;
+        queues += consumed && !scenario->has_logs;
+        quorums += scenario->ignores_kills && scenario->queues[0].quorum;
+    }
+    assert_true(groups >= 5 && queues >= 5 && quorums >= 5);
+}
+
 static void some_scenarios_lose_a_minority_for_good(void **state)
 {
     const GPtrArray *scenarios = *state;
@@ -275,6 +290,7 @@ int main(void)
         cmocka_unit_test(a_key_without_a_range_takes_part),
         cmocka_unit_test(a_range_keeps_its_weights_and_bounds),
         cmocka_unit_test(faults_wait_for_every_event_and_clusters_have_every_size),
+        cmocka_unit_test(the_settings_of_kafka_meet_consumers_and_other_queues),
         cmocka_unit_test(some_scenarios_lose_a_minority_for_good),
         cmocka_unit_test(a_drawn_scenario_reads_back_from_its_file),
         cmocka_unit_test(fixed_keys_stay_and_the_others_suit_them),
