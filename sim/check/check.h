@@ -46,11 +46,13 @@ struct check_options {
     struct property_set expected_without_faults;
     bool rounds_only;     /* do not try to explore the whole world first */
     bool walks_off;       /* store every state (walk.h) */
+    bool groups_off;      /* also interleave the nodes and clients that cannot reach each other (groups.c) */
     bool stop_at_finding; /* every broken property ends the search, not only a promised one */
 
     /* Callbacks; each may be NULL. `visited` is called at least once for each state, `progress` after about every
      * 65,536 expanded states, `covered` after each round, and `found` for the first trace to each property. */
     void (*visited)(void *context, struct digest fingerprint);
+    void (*stored)(void *context, const struct digest *parts); /* each stored state, by part, for the benchmark */
     void (*progress)(void *context, uint64_t states, uint64_t transitions, uint64_t frontier, uint32_t depth);
     void (*covered)(void *context, const struct check_round *round);
     void (*found)(void *context, const struct check_trace *trace);

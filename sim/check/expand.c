@@ -9,22 +9,9 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/check/explore.h"
-#include "sim/world/wire.h"
+#include "sim/check/expansion.h"
 
 #define LOOK_UP_BATCH 64u
-
-/* The state that is being expanded. */
-struct expansion {
-    struct worker *worker;
-    struct explorer *explorer;
-    const uint32_t *tuple;
-    const uint32_t *active; /* the parts that offer more than faults, in their order */
-    uint32_t active_count;
-    uint32_t first_order;      /* the lowest content_order() of a part */
-    bool unordered;            /* a part has CONTENT_UNORDERED */
-    const struct offer *usual; /* NULL: nothing is pending */
-};
 
 static void expansion_begin(struct expansion *expansion, struct worker *worker, const uint32_t *tuple, uint32_t *active)
 {
@@ -49,16 +36,6 @@ static void expansion_begin(struct expansion *expansion, struct worker *worker, 
     expansion->tuple = tuple;
     expansion->active = active;
     expansion->active_count = count;
-}
-
-static const struct offers *part_content(const struct expansion *expansion, uint32_t part)
-{
-    return contents_offers(&expansion->explorer->contents, expansion->tuple[part]);
-}
-
-static const struct content_body *part_body(const struct expansion *expansion, uint32_t part)
-{
-    return contents_at(&expansion->explorer->contents, expansion->tuple[part])->body;
 }
 
 /* ---- the successors ---- */
@@ -159,17 +136,6 @@ static void note_transition(struct worker *worker, const struct successor *succe
 }
 
 /* ---- crashes in the middle of a step ---- */
-
-/* The same as action_allowed(). */
-static bool offer_is_allowed(const struct explorer *explorer, const uint32_t *tuple, const struct offer *offer)
-{
-    const struct contents *contents = &explorer->contents;
-    if (offer->needs != OFFER_NEEDS_NOTHING &&
-        contents_offers(contents, tuple[offer->node])->up != (offer->needs == OFFER_NEEDS_UP))
-        return false;
-    return offer->budgets == 0 ||
-           (offer->budgets & contents_offers(contents, tuple[shape_part_budget(explorer->shape)])->exhausted) == 0;
-}
 
 static void expand_crashes(struct expansion *expansion, const struct successor *cut, uint32_t state, uint32_t action)
 {
@@ -275,75 +241,14 @@ static void expand_picks(struct expansion *expansion, struct successor *successo
     }
 }
 
-/* ---- quiet states ---- */
-
-/* A node retries the connection to a lost peer forever. While the peer is down, this is not progress. */
-static bool reconnects_to_down_node(const struct expansion *expansion, const struct offer *offer)
-{
-    const struct explorer *explorer = expansion->explorer;
-    const struct world_shape *shape = explorer->shape;
-    const struct action *action = &catalogue_at(&explorer->catalogue, offer->action)->action;
-    if (action->kind != ACTION_TIMER || shape->pair_count == 0 || action->actor >= shape->node_count ||
-        action->argument != BROKER_TIMER_CONNECT)
-        return false;
-    for (uint32_t peer = 0; peer < action->actor; peer++) {
-        uint32_t part = shape_part_connection(shape, shape_connection_between(shape, peer, action->actor, 0));
-        bool joined = part_body(expansion, part)->length > 0 || part_body(expansion, part + 1)->length > 0;
-        if (part_content(expansion, peer)->up && !joined)
-            return false;
-    }
-    return true;
-}
-
-static bool awaits_timeout(const struct offers *node)
-{
-    for (uint32_t i = 0; i < node->count; i++)
-        if (node->list[i].timeout == 1)
-            return true;
-    return false;
-}
-
-static void quiet_observe(struct expansion *expansion, struct successor *quiet, struct observation seen)
-{
-    struct explorer *explorer = expansion->explorer;
-    struct part_input input;
-    memset(&input, 0, sizeof input);
-    input.part = shape_part_monitor(explorer->shape);
-    input.kind = PART_MONITOR_OBSERVE;
-    input.u.observation = seen;
-    if (quiet->kind == SUCCESSOR_DONE)
-        successor_observe(quiet, &expansion->worker->stepper, catalogue_input(&explorer->catalogue, &input));
-}
-
-static struct observation node_log(const struct expansion *expansion, uint32_t node)
-{
-    const struct explorer *explorer = expansion->explorer;
-    uint8_t *block = expansion->worker->stepper.block;
-    uint32_t used = contents_read(&explorer->contents, expansion->tuple[shape_part_disk(explorer->shape, node)], block);
-    struct disk_view log;
-    part_disk_view(block, &log);
-    memset(block, 0, used);
-    used = contents_read(&explorer->contents, expansion->tuple[node], block);
-    struct observation seen = wire_log(explorer->shape, node, block, log.end - log.start);
-    memset(block, 0, used);
-    return seen;
-}
-
-/* In a quiet state only faults and timeouts can happen, so the monitor checks the liveness properties now. It gets the
- * same observations as from world_judge_quiet(). Its content after them is discarded. */
+/* In a quiet state only faults and timeouts can happen, so the monitor checks the liveness properties now. Its content
+ * after that is discarded. */
 static void expand_quiet(struct expansion *expansion, uint32_t state)
 {
-    struct explorer *explorer = expansion->explorer;
-    uint32_t tuple[explorer->states.width], timeouts = 0;
+    uint32_t tuple[expansion->explorer->states.width];
     memcpy(tuple, expansion->tuple, sizeof tuple);
     struct successor quiet = {.tuple = tuple, .kind = SUCCESSOR_DONE};
-    for (uint32_t node = 0; node < explorer->shape->node_count; node++) {
-        if (!part_content(expansion, node)->up)
-            continue;
-        timeouts |= awaits_timeout(part_content(expansion, node));
-        quiet_observe(expansion, &quiet, node_log(expansion, node));
-    }
-    quiet_observe(expansion, &quiet, (struct observation){.kind = OBSERVE_QUIET, .value = timeouts});
+    quiet_judge(expansion, &quiet);
     if (quiet.kind != SUCCESSOR_DONE) {
         note_no_state(expansion->worker, &quiet, state, 0);
         return;
@@ -415,18 +320,6 @@ static const struct offer *find_usual(const struct expansion *expansion, struct 
     return usual != NULL && usual->order == first ? usual : find_usual_up_to(expansion, wanted, ORDER_TIMER);
 }
 
-/* Whether only faults and timeouts can happen. Progress that only a limit of the check forbids counts as well. */
-static bool state_is_quiet(const struct expansion *expansion)
-{
-    for (uint32_t at = 0; at < expansion->active_count; at++) {
-        const struct offers *content = part_content(expansion, expansion->active[at]);
-        for (uint32_t i = 0; i < content->faults; i++)
-            if (content->list[i].progress && !reconnects_to_down_node(expansion, &content->list[i]))
-                return false;
-    }
-    return true;
-}
-
 enum pace worker_pace(struct worker *worker, const uint32_t *tuple)
 {
     struct expansion expansion;
@@ -450,7 +343,8 @@ struct pass {
     struct expansion *expansion;
     const struct offer *usual;
     uint32_t state, cost, turn;
-    bool idle; /* only timers are pending */
+    uint32_t group; /* see group_to_expand() */
+    bool idle;      /* only timers are pending */
 };
 
 static void pass_step(const struct pass *pass, const struct offer *offer, uint32_t turn, bool whole, bool cut)
@@ -490,6 +384,8 @@ static void expand_offer(const struct pass *pass, const struct offer *offer)
     if ((offer->timeout != 0 && (offer->timeout == 1) != pass->idle) ||
         !offer_is_allowed(explorer, pass->expansion->tuple, offer))
         return;
+    if (pass->group != GROUP_ALL && offer_group(explorer, offer) != pass->group)
+        return;
     if (rules->in_order && offer != pass->usual && offer->order != ORDER_ANY_TIME && !fault) { /* out of order */
         cost = rules->reordering_cost;
         if (rules->reduced && !(turn & TURN_FAULT_FOLLOWS) && pass->usual != NULL &&
@@ -518,6 +414,7 @@ static void expand_state(struct expansion *expansion, uint32_t state, uint32_t c
     struct pass pass = {.expansion = expansion, .usual = expansion->usual, .state = state, .cost = cost};
     pass.turn = expansion->tuple[explorer->shape->part_count];
     pass.idle = pass.usual == NULL || pass.usual->order == ORDER_TIMER;
+    pass.group = rules->by_groups ? group_to_expand(expansion) : GROUP_ALL;
     /* Without the actions out of order or the faults, most offers need no look. */
     bool reorderings = !rules->in_order || rules->reordering_cost == 0 || cost == rules->reordering_cost ||
                        cost == rules->reordering_cost + rules->fault_cost;

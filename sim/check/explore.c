@@ -26,6 +26,7 @@ static struct search_rules rules_of(const struct explorer *explorer)
         .reorderings_max = limited && fault_rounds ? check->reorderings : CHECK_UNLIMITED,
         .states_max = check->states_max < STATES_LIMIT ? check->states_max : STATES_LIMIT,
         .in_order = check->reorderings != CHECK_UNLIMITED,
+        .by_groups = check->reorderings == CHECK_UNLIMITED && explorer->has_groups,
         .reduced = check->reduced && check->reorderings != CHECK_UNLIMITED && faults_most(explorer->shape) > 0,
     };
 }
@@ -47,6 +48,7 @@ static bool explorer_run(struct explorer *explorer, struct wave_work *work)
     if (rounds && small && !explorer->options->rounds_only) {
         first.fault_cost = first.reordering_cost = first.cost_max = 0;
         first.in_order = first.reduced = false;
+        first.by_groups = explorer->has_groups;
         first.states_max = SMALL_STATES;
         if (search_run(work, &first))
             return true;
@@ -114,6 +116,7 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     explorer->on_cycles = properties_and(options->expected, PROPERTIES_OF_LIVENESS);
     if (properties_any(explorer->on_cycles))
         visited_init(&explorer->paying, memory, 128, false);
+    groups_find(explorer);
     catalogue_init(&explorer->catalogue, shape, memory);
     contents_init(&explorer->contents, &explorer->catalogue);
     memo_init(&explorer->memo, &explorer->contents, options->memo_off);

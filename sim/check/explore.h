@@ -28,6 +28,7 @@ struct search_rules {
     uint64_t states_max;
     bool in_order;   /* there is a usual order. Otherwise each action is as usual as any other */
     bool disks_last; /* in the usual order, disks come after messages */
+    bool by_groups;  /* see groups.c; only without a usual order */
     bool reduced;    /* fewer orders after the last fault */
 };
 
@@ -105,6 +106,8 @@ struct explorer {
     struct check_result *result;
     struct property_set on_cycles; /* see cycles.c */
     struct visited paying;
+    uint8_t node_groups[NODES_MAX]; /* see groups.c */
+    bool has_groups;                /* ... more than one */
 
     /* the current search */
     struct search_rules rules;
@@ -185,6 +188,9 @@ void explorer_report(struct explorer *explorer, const struct trace_end *end);
 
 /* cycles.c: ends the search if one of these states lies on a cycle that breaks a property of `on_cycles`. */
 void cycles_find(struct wave_work *work, struct wave wave);
+
+/* groups.c: sets `node_groups`. */
+void groups_find(struct explorer *explorer);
 
 /* walk.c: whether no fault can follow. */
 bool walk_begins_at(const struct explorer *explorer, const uint32_t *tuple);

@@ -186,6 +186,14 @@ void explorer_stop(struct explorer *explorer, const char *reason)
     __atomic_store_n(&explorer->stop, true, __ATOMIC_RELEASE);
 }
 
+static void state_report(const struct explorer *explorer, const uint32_t *tuple)
+{
+    struct digest parts[explorer->shape->part_count];
+    for (uint32_t part = 0; part < explorer->shape->part_count; part++)
+        parts[part] = contents_at(&explorer->contents, tuple[part])->digest;
+    explorer->options->stored(explorer->options->context, parts);
+}
+
 void explorer_add(struct explorer *explorer, const struct candidate *candidate, const uint32_t *tuple)
 {
     struct states *states = &explorer->states;
@@ -202,6 +210,8 @@ void explorer_add(struct explorer *explorer, const struct candidate *candidate, 
     states_add(states, tuple, candidate->link);
     if (explorer->options->visited != NULL)
         explorer->options->visited(explorer->options->context, tuple_fingerprint(explorer, tuple));
+    if (explorer->options->stored != NULL)
+        state_report(explorer, tuple);
 }
 
 void explorer_count_tested(struct explorer *explorer, const struct chunk *chunk)
