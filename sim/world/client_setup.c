@@ -101,10 +101,6 @@ void client_setup(const struct world_shape *shape, uint32_t group, bool timed, s
         consumer_setup(&scenario->consumers[group], timed, config);
     if (config->kind == CLIENT_PRODUCER)
         retries_setup(scenario, &scenario->producers[group], timed, config);
-    /* Only the fate of a message depends on a task that runs on. For the promises, a check has the schedule in which
-     * the task ends just before the client notices the loss, and needs fewer states. */
-    if (!timed && shape->goals.fates == 0 && config->after_disconnect == AFTER_DISCONNECT_ABANDON)
-        config->after_disconnect = AFTER_DISCONNECT_INTERRUPT;
     if (config->kind != CLIENT_CONSUMER || !timed)
         return;
     const struct scenario_consumer *consumer = &scenario->consumers[group];

@@ -113,9 +113,9 @@ static char *fault_unexercised(const struct checked *checked, uint32_t number, b
     if (fault_precedes_check(checked->scenario, fault))
         return NULL;
     if (fault_treatment(fault) <= STANDS_NOTHING || fault->wipe)
-        return g_strdup_printf("the fault '%s' was not tested, because a check has none like it. Test it with "
-                               "'crashq hunt', and check without it",
-                               fault->name);
+        return g_strdup_printf("the fault '%s' was not tested, because a check %s. Test it with 'crashq hunt', and "
+                               "check without it",
+                               fault->name, fault->wipe ? "never wipes a disk" : "has none like it");
     if (need.key == NULL)
         return NULL;
     uint64_t all = promised ? 1 : needs_sum(checked->shape, number + 1, NULL);
