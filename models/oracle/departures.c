@@ -6,13 +6,15 @@
 /* A deposed coordinator has members and generations of its own. */
 static void member_removed(struct judgement *judgement)
 {
+    const struct oracle *oracle = judgement->oracle;
     const struct observation *seen = judgement->seen;
-    const struct queue_state *state = queue_state(judgement->oracle, seen->queue);
-    struct departure *departure = &member_view(judgement->oracle, seen->connection)->departure;
+    const struct queue_state *state = queue_state(oracle, seen->queue);
+    struct departure *departure = &member_view(oracle, seen->connection)->departure;
     bool gone = departure->id == seen->position && departure->stored && departure->generation <= seen->tag;
     if (state->config.replication == REPLICATION_PASSIVE && state->primary != seen->actor)
         return;
-    if (topic_promises(judgement, seen->queue, PROPERTY_REDELIVERY_CAUSE))
+    uint16_t partition = client_view(oracle, seen->connection - oracle->config.nodes)->config.queue;
+    if (topic_promises(judgement, partition, PROPERTY_REDELIVERY_CAUSE)) /* the group and its log lose nothing */
         topic_judge(judgement, seen->queue, seen->connection, PROPERTY_CONSUMER_TIMEOUT, !gone,
                     MISMATCH(MEMBER_RETURNS, seen->connection, departure->generation, seen->tag));
     *departure =
