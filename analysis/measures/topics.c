@@ -359,11 +359,14 @@ const struct observation *topics_observed(struct recorder *recorder, int64_t now
     }
 }
 
-/* A member that has polled a record can still die, and then its successor reads on from the commit. */
+/* A member that has polled a record can still die, and then its successor reads on from the commit.
+ *
+ * A record of a deposed leader has no position. If that leader returns, it lies somewhere before the end. */
 static bool group_passed(const struct offsets *offsets, const struct ledger_hold *hold, uint32_t group)
 {
     uint64_t next = (hold->copies & POLLED_BY(group)) != 0 ? offsets->committed[group] : offsets->position[group];
-    return (hold->copies & PROCESSED_BY(group)) == 0 && hold->position != 0 && hold->position <= next;
+    uint64_t position = hold->position != 0 ? hold->position : offsets->end;
+    return (hold->copies & PROCESSED_BY(group)) == 0 && position != 0 && position <= next;
 }
 
 bool topics_passed(const struct recorder *recorder, const struct producer_record *producer,
