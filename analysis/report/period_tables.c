@@ -1,5 +1,5 @@
-/* The scorecard of a period and its causes, as tables. One configuration gets a line for each row, and several get a
- * line each. */
+/* Builds the report tables for an estimate of long-term availability (the scenario key `horizon`): downtime and losses
+ * in the period, and their causes. A single configuration gets a line for each measure, and several get a line each. */
 #include "analysis/report/period_tables.h"
 
 #include <math.h>

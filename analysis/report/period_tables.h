@@ -1,4 +1,5 @@
-/* Lays out the `estimates` of a result with a horizon. The caller frees each char*. */
+/* Formats an estimate of long-term availability (the scenario key `horizon`) as tables and numbers for its report. It
+ * reads `estimates` in result.json. The caller frees each char*. */
 #ifndef CRASHQ_PERIOD_TABLES_H
 #define CRASHQ_PERIOD_TABLES_H
 

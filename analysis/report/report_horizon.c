@@ -1,5 +1,6 @@
-/* Builds the report of a scenario with `horizon`: the verdict, the sentences, and the assumptions. A run has
- * one entry in `estimates`, and a comparison, a sweep or a tuning has several. */
+/* Builds the report of an estimate of long-term availability (the scenario key `horizon`): the verdict, the summary and
+ * the assumptions. In result.json, `estimates` has one entry for a run, and several for a comparison, a parameter sweep
+ * or `crashq tune`. */
 #include <json-c/json.h>
 #include <math.h>
 

@@ -1,7 +1,9 @@
-/* Lists the occurrences of the sources with a fixed schedule, and joins those that can meet into windows (episodes.h).
+/* Lays out the faults that repeat on a fixed schedule, such as a weekly restart, for the estimate of long-term
+ * availability (the scenario key `horizon`). Occurrences of different schedules that can overlap form one window.
  *
- * Whether two schedules meet is no matter of chance, so an episode takes a window as a whole, and no two windows
- * overlap. Failures do come at random times, so they meet a window as often as if that came at a random time too. */
+ * The estimate simulates only episodes: the times from a failure until the system has recovered (episodes.h). Whether
+ * two schedules overlap is no matter of chance, so an episode contains a whole window, and no two windows overlap.
+ * Random failures hit a window as often as if it began at a random time, so a window can be drawn like one of them. */
 #include "analysis/statistics/episodes.h"
 
 #include <math.h>

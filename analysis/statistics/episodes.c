@@ -1,5 +1,6 @@
-/* Draws a pool of weighted failure schedules, divides it into strata, and picks from them. See episodes.h.
- * A schedule follows from its number, so the pool stores only that. */
+/* Draws the random sequences of failures and repairs (episodes) that an estimate of long-term availability simulates.
+ * It fills a pool with weighted episodes, groups similar ones into strata, and samples each stratum; episodes.h has the
+ * method. An episode follows from its number, so the pool stores only that. */
 #include "analysis/statistics/episodes.h"
 
 #include <math.h>

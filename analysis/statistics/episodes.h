@@ -1,9 +1,10 @@
-/* Draws the episodes of a long period with their weights, and adds up what they cost. Nothing here simulates.
+/* Declares the sampling behind the estimate of long-term availability (the scenario key `horizon`). It draws weighted
+ * sequences of failures and repairs (episodes), and adds up their costs, such as downtime. Nothing here simulates.
  *
  * An episode begins with a failure in a healthy system, and ends `settle_s` after its last repair. Overlapping failures
  * are rare, so they are drawn too often, and weighted with their likelihood ratio (regenerative simulation with failure
- * biasing). A schedule costs a microsecond and its simulation milliseconds, so there are two stages: a large pool of
- * schedules is divided into strata, and the caller evaluates a few picks of each stratum.
+ * biasing). Drawing an episode takes a microsecond and simulating it milliseconds, so there are two stages: a large
+ * pool is divided into groups of similar episodes (strata), and the caller simulates a few picks of each.
  *
  *     pool = episode_pool_new()    for each stratum: episode_pick(), cost_tally_add() ...    tallies_total() */
 #ifndef CRASHQ_STATISTICS_EPISODES_H

@@ -1,4 +1,6 @@
-/* Adds up the weighted costs of episodes (episodes.h), and gives the sum an interval.
+/* Computes a total with its confidence interval, such as the downtime of a year, for a scenario with `horizon`. It adds
+ * up the weighted costs of sampled failure sequences (episodes.h). A pick is one sample, and a hit is a pick whose cost
+ * is above 0.
  *
  * Costs are skewed, and a normal interval from few hits is too narrow. So the ends are quantiles of a gamma
  * distribution, and the upper one assumes one more hit of the largest size, as for a weighted sum of Poisson counts.

@@ -1,4 +1,5 @@
-/* The table of the rows of a period. docs/reference/horizon.md defines them. */
+/* Lists the name and unit of each measure in an estimate of long-term availability (the scenario key `horizon`), such
+ * as the downtime in the period. docs/reference/horizon.md defines them. */
 #include "analysis/text/period_rows.h"
 
 #include <glib.h>

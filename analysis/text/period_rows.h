@@ -1,4 +1,5 @@
-/* The rows of the scorecard of a period, which a scenario with `horizon` gets. */
+/* Lists the measures (rows) that a scenario with `horizon` estimates for a long period, such as downtime, lost messages
+ * and availability. An episode is one simulated sequence of failures and repairs. */
 #ifndef CRASHQ_PERIOD_ROWS_H
 #define CRASHQ_PERIOD_ROWS_H
 

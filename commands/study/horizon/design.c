@@ -1,5 +1,6 @@
-/* Reads from a scenario what an estimate needs: its sources of failures, the time in which it settles, and the limits
- * that only a long outage reaches. */
+/* Extracts the inputs of an estimate of long-term availability from a scenario with `horizon`: the failure rates and
+ * repair times, the time that the system needs to settle, and the limits that only a long outage reaches, such as a
+ * TTL. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>

@@ -1,6 +1,8 @@
-/* Finds the cost of one episode from runs with short gaps (script.c), and tests that it may.
+/* Measures the cost, such as downtime and lost messages, of one sequence of failures and repairs (an episode), for the
+ * estimate of long-term availability. It simulates the episode with shortened gaps between these events (script.c),
+ * extrapolates to their real lengths, and tests that this is valid.
  *
- * A gap is lengthened until the system is steady at its end. If it is then served, the rest of the gap costs
+ * A gap is lengthened until the system is steady at its end. If clients are then served, the rest of the gap costs
  * nothing. Otherwise the gap is stalled, and its rest is downtime. A stall has further effects that grow with its
  * length, such as a backlog or expired messages. A second run with longer stalls measures their slope:
  *

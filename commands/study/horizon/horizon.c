@@ -1,6 +1,8 @@
-/* Runs the episodes of all configurations of a command on the runner, chooses the winner for `tune`, and stores the
- * result. In the journal, the part is the configuration, and the seed counts its episodes. The first --runs episodes of
- * each are known in advance, so shards can perform them. */
+/* Drives the estimate of long-term availability for a scenario with `horizon`. It simulates sampled failure sequences
+ * (episodes) of each configuration in the thread pool, chooses the winner for `tune`, and stores the result.
+ *
+ * In the journal for --resume, a task's `part` is the configuration, and its `seed` counts the episodes. The first
+ * --runs episodes of each configuration are known in advance, so --shard can divide them among machines. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>

@@ -1,5 +1,6 @@
-/* Estimates the downtime and the losses of a long period, for `run`, `compare` and `tune` of a scenario with `horizon`.
- * Only episodes of failures are simulated, and analysis/statistics/episodes.h weights them. */
+/* Estimates the downtime and the losses of a long period, such as a year, for `run`, `compare` and `tune` of a scenario
+ * with `horizon`. It simulates only a sample of episodes, each from a failure until the system has recovered.
+ * analysis/statistics/episodes.h draws and weights them. */
 #ifndef CRASHQ_STUDY_HORIZON_H
 #define CRASHQ_STUDY_HORIZON_H
 

@@ -1,4 +1,5 @@
-/* The steps of an estimate: read the failures of a scenario, simulate single episodes, add them up, and write them. */
+/* Declares the private steps of the estimate of long-term availability (horizon.h): read the failure rates of a
+ * scenario, simulate sampled sequences of failures and repairs (episodes), add up their costs, and write the result. */
 #ifndef CRASHQ_HORIZON_INTERNAL_H
 #define CRASHQ_HORIZON_INTERNAL_H
 

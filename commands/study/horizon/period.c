@@ -1,8 +1,9 @@
-/* The estimate of a period for one configuration: adds up its episodes, judges the expectations by the intervals, and
- * plans further episodes where they narrow these most.
+/* Estimates the downtime and the losses of one configuration over a long period (the scenario key `horizon`). It adds
+ * up the simulated failure sequences (episodes), and judges the expectations by the confidence intervals. It plans
+ * further episodes in those groups of similar ones (strata) where they narrow the intervals most.
  *
  * A system can also fail by itself, as with heartbeats that are too short. So the time between the episodes is one more
- * stratum, whose episodes have no failure. It counts with what it shows, but no sample could bound it. */
+ * stratum, whose episodes have no failure. Only its observed harm counts, because no sample could bound the rest. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Writes the estimate of one configuration into result.json, and its telling episodes as ordinary scenarios. */
+/* Writes one configuration's estimate of long-term availability (the scenario key `horizon`) into result.json. It also
+ * saves examples of the simulated failure sequences (episodes) as ordinary scenarios, which the user can run. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Finds what an estimate cannot handle in a scenario with `horizon`, before anything is simulated. */
+/* Validates a scenario with `horizon` before anything is simulated. It reports each setting that the estimate of
+ * long-term availability cannot handle, such as a fault without a rate. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>

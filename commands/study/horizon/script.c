@@ -1,4 +1,5 @@
-/* Turns an episode into an ordinary scenario, in which the quiet gaps between its failures and repairs are cut.
+/* Turns a sampled sequence of failures and repairs (an episode) into an ordinary scenario, so that the estimate of
+ * long-term availability can simulate it. The quiet gaps between these events are shortened, to save time.
  *
  * A new cluster has its leaders and clients on the first nodes, but an old one has them where earlier failures left
  * them. That decides whom a failure hits. So the warm-up has some short failures, which are drawn by their rates. */
