@@ -1,4 +1,4 @@
-/* Gives plain words to the faults that the scenario has not named: "n1 lost power" instead of "power-off1". */
+/* Labels faults in figures with plain words if the scenario has not named them: "n1 lost power", not "power-off1". */
 #include <string.h>
 
 #include "analysis/figure/figure.h"

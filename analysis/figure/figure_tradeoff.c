@@ -1,6 +1,6 @@
-/* Writes the gnuplot data for the default figure of a comparison. Each measure of the question has a panel, with a row
- * for each compared configuration (variant). If the user asks for a price on the horizontal axis, such as the confirm
- * latency, or if there are too many rows, each variant is a point instead. */
+/* Writes the gnuplot data for the default figure of a comparison. Each main measure (question.c) has a panel, with a
+ * row for each compared configuration (variant). If the user asks for a cost (price) on the horizontal axis, such as
+ * the confirm latency, or if there are too many rows, each variant is a point instead. */
 #include <math.h>
 
 #include "analysis/figure/question.h"

@@ -1,4 +1,5 @@
-/* Reads the expectations of a result, and draws each as a labelled line in the panel of its measure. */
+/* Draws the limits under a scenario's `expect`, such as `max-outage: 2s`, into the figures of its result. Each becomes
+ * a labelled line in the panel of its measure. */
 #include <math.h>
 
 #include "analysis/figure/question.h"

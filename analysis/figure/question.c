@@ -1,4 +1,5 @@
-/* Chooses the measures of a figure. The ranking is that of the sentences, so a figure shows what the answer says. */
+/* Chooses the measures that a figure shows if the user names none with --measure. It ranks them as the summary of the
+ * report does (score_ranking.h), so the figure and the text show the same differences. */
 #include "analysis/figure/question.h"
 
 #include <math.h>

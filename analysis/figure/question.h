@@ -1,5 +1,5 @@
-/* The question of a result, as figures show it: the rows of the scorecard that the answer names, and the limits that
- * the expectations set. */
+/* Declares how a figure chooses and draws its main measures (the question of a result): those that the summary of the
+ * report names, and those that the scenario limits under `expect`. */
 #ifndef CRASHQ_FIGURE_QUESTION_H
 #define CRASHQ_FIGURE_QUESTION_H
 

@@ -1,6 +1,6 @@
-/* Draws rows of a scorecard: a panel for each measure, in which each configuration has a mark, its interval and its
- * value in words. An expectation usually applies to each run, so a mean alone could seem to meet one that failed. A
- * panel with a limit therefore also marks the worst run. */
+/* Draws the panels of a figure that compares configurations: one for each measure, such as lost messages, with each
+ * configuration's value, confidence interval and label. An expectation usually applies to each run, so a mean alone
+ * could seem to meet one that failed. A panel with such a limit therefore also marks the worst run. */
 #include <math.h>
 
 #include "analysis/figure/question.h"

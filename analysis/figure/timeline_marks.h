@@ -1,4 +1,5 @@
-/* Access to the marks of a timeline, which timeline_marks.c reads and timeline_lanes.c draws. */
+/* Gives access to the events (marks), such as losses and elections, that the timeline figure shows above its curves.
+ * timeline_marks.c reads them, and timeline_lanes.c draws them. */
 #ifndef CRASHQ_TIMELINE_MARKS_H
 #define CRASHQ_TIMELINE_MARKS_H
 

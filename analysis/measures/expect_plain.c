@@ -1,6 +1,7 @@
-/* Gives the short names in `expect` their plain meaning. The path of such an expectation is one narrow measure, and two
- * tables widen it: `terms` has the measures that must each meet the condition, and `omissions` the messages that the
- * measure leaves out. Harm that another expectation permits is left to that one.
+/* Evaluates the short names under a scenario's `expect`, such as `lost` or `max-outage`, which cover several measures.
+ * The loader maps each name to one measure, and two tables here widen it: `terms` has the measures that must each meet
+ * the condition, and `omissions` the messages that the measure leaves out. Harm that another expectation permits is
+ * left to that one.
  *
  * Only a limit is widened in full. A condition such as `max-outage: 7s..14s` demands harm, and describes one outage. */
 #include "analysis/measures/expect_plain.h"

@@ -1,4 +1,5 @@
-/* Finds the value with which an expectation is compared. A full name is one measure; a short name can cover several. */
+/* Finds the measured value with which an expectation (an assertion under the scenario's `expect`) is compared. A full
+ * name, such as `outage.publish.longest`, is one measure. A short name, such as `max-outage`, can cover several. */
 #ifndef CRASHQ_EXPECT_PLAIN_H
 #define CRASHQ_EXPECT_PLAIN_H
 

@@ -1,8 +1,9 @@
-/* Under random `failures`, each run is a sample of one long period, and some run always has bad luck. So the interval
- * of the mean decides an availability.
+/* Judges an expected minimum `availability` over all runs together, if the scenario has random `failures`. Each run is
+ * then a sample of one long period, and some run always has bad luck. So the confidence interval of the mean decides.
  *
- * That interval knows only what the runs have met, and most downtime can come from overlapping failures that they have
- * not. The rates give the share of the time in such states. A pass must also hold if all of it is an outage. */
+ * That interval covers only the failures that occurred in the runs, but most downtime can come from rare overlaps that
+ * did not. The failure rates give the share of the time in such states. A pass must also hold if all of it is an
+ * outage. */
 #include "analysis/measures/expect_pooled.h"
 
 #include <math.h>

@@ -1,4 +1,5 @@
-/* Judges a least `availability` under random `failures` over all runs together. */
+/* Judges an expected minimum `availability` by the mean of all runs, not run by run, if the scenario has random
+ * `failures`. */
 #ifndef CRASHQ_EXPECT_POOLED_H
 #define CRASHQ_EXPECT_POOLED_H
 

@@ -1,7 +1,8 @@
-/* Measures the outages of processing, which the scorecard shows as the side of delivery. One of delivery ends when
- * a message first reaches a consumer, or leaves its queue. But the work also waits in the buffer of a consumer, as dead
- * letters, and while rules remove the messages that no consumer takes. These waits are collected here, and join the
- * outages of delivery at the end. */
+/* Measures `outage.processing`: the periods in which messages waited too long to be processed. Reports show it as the
+ * outage of delivery. The narrower `outage.delivery` ends when a message first reaches a consumer, or leaves its queue.
+ * But work also waits in the buffer of a consumer, as dead letters, and while a TTL or a length limit removes messages
+ * that no consumer takes. This file collects these waits, and joins them with `outage.delivery` at the end of the
+ * run. */
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 

@@ -1,4 +1,4 @@
-/* Bounds the downtime that falls between two messages: see sampling.h. */
+/* Bounds the downtime that a run can miss because no message was sent during it. sampling.h explains why. */
 #include "analysis/measures/sampling.h"
 
 #include <math.h>

@@ -1,5 +1,6 @@
-/* Messages are the only probes of an outage, which begins when the first one has to wait. So a sparse load measures
- * each outage too short, and misses some. These functions bound that error. */
+/* Bounds the downtime that a run with a low message rate can miss, so that an expected availability does not pass
+ * wrongly. A measured outage begins only when a message has to wait. So a sparse load measures each outage too short,
+ * and misses some. */
 #ifndef CRASHQ_SAMPLING_H
 #define CRASHQ_SAMPLING_H
 

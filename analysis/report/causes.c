@@ -1,5 +1,5 @@
-/* Names the faults behind a harm, for sentences and tables. A fault is a cause only if repeating the run without it has
- * proved that (`summary.proof` in result.json). */
+/* Names the faults that caused a loss, an outage or other harm, for the sentences and tables of a report. A fault is a
+ * cause only if repeating the run without it has proved that (`summary.proof` in result.json). */
 #include "analysis/report/report.h"
 #include "analysis/report/run_answers.h"
 #include "analysis/result/scorecard.h"

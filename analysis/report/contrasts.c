@@ -1,4 +1,5 @@
-/* Puts a finding of score_ranking.h into words: which configurations (entries) are behind, by how much, and why. */
+/* Writes a sentence for the summary of a comparison or a parameter sweep: which configurations (entries) are worse in
+ * one measure, by how much, and why. score_ranking.h chooses these differences (findings). */
 #include <math.h>
 
 #include "analysis/report/internal.h"

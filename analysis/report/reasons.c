@@ -1,4 +1,6 @@
-/* Puts the expectations, the broken promises and the member `reasons` of an entry into words. */
+/* Writes the clauses with which a report explains a verdict, an outage, a loss or duplicates. It reads the
+ * expectations, the broken guarantees (promises) and the member `reasons` of one configuration (entry) in
+ * result.json. */
 #include "analysis/report/reasons.h"
 
 #include <math.h>

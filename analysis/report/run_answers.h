@@ -1,4 +1,5 @@
-/* The answer to the runs of one configuration: the reason of the verdict, a few sentences, the scorecard and notes. */
+/* Declares the parts of the summary (answer) in the report of `crashq run` or `replay`: a few sentences on the harm and
+ * its cause, the table of loss, availability and latency (scorecard), and notes. */
 #ifndef CRASHQ_REPORT_RUN_ANSWERS_H
 #define CRASHQ_REPORT_RUN_ANSWERS_H
 

@@ -1,4 +1,5 @@
-/* Writes the notes below the scorecard of a run, the one that is most likely to change a decision first. */
+/* Writes the caveats below the main table (scorecard) in the report of a run, for example that a fault was cut short.
+ * The note that is most likely to change the user's decision comes first. */
 #include "analysis/report/censored_note.h"
 #include "analysis/report/report.h"
 #include "analysis/report/run_answers.h"

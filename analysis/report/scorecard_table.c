@@ -1,5 +1,5 @@
-/* Lays out scorecards as a table. Several configurations get a column each, and a single one gets a short form that
- * joins related rows. */
+/* Lays out the main table of a report, the scorecard: loss, availability and latency. Several configurations get a
+ * column each, and a single one gets a short form that joins related rows. */
 #include "analysis/report/scorecard_table.h"
 
 #include <math.h>

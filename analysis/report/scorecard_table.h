@@ -1,4 +1,5 @@
-/* Adds scorecards to a report, as tables with the same rows in the same order. */
+/* Adds the main table to a report, the scorecard: loss, availability and latency, with the same rows in the same order
+ * for each kind of result. */
 #ifndef CRASHQ_REPORT_SCORECARD_TABLE_H
 #define CRASHQ_REPORT_SCORECARD_TABLE_H
 

@@ -1,4 +1,6 @@
-/* The words for a difference between scorecards: its row, the settings that decide it, and the shared faults. */
+/* Words the differences between compared configurations for reports and figures: the values of a measure, the settings
+ * that cause (decide) the difference, and the faults that all share. commands/lab/run/deciding.c finds these
+ * settings. */
 #include "analysis/result/score_ranking.h"
 
 #include <math.h>

@@ -1,5 +1,5 @@
-/* In a result of format 3 or lower, a short name such as `lost` was one narrow measure. Today it names a row of the
- * scorecard, which can have another value, so reports show the full name. */
+/* Renames the expectations of an older result (format 3 or lower) in memory, so that reports show their full names.
+ * There, a short name such as `lost` meant one measure. Today it covers several, and can have another value. */
 #include "analysis/result/expect_migration.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* The names of the expectations in results of earlier formats. */
+/* Renames the expectations of an older result in memory, because short names such as `lost` now cover more measures. */
 #ifndef CRASHQ_EXPECT_MIGRATION_H
 #define CRASHQ_EXPECT_MIGRATION_H
 

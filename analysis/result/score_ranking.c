@@ -1,5 +1,6 @@
-/* Ranks the differences between scorecards. Rows have different units, so a difference counts by its ratio. A trifle is
- * added to both values first: otherwise an outage of 50 ms against none would outweigh any latency.
+/* Ranks the differences between compared configurations, so that a report begins with the most important one. A card
+ * has the main measures (rows) of one configuration. Rows have different units, so a difference counts by its ratio. A
+ * small constant is added to both values first: otherwise an outage of 50 ms against none would outweigh any latency.
  *
  * The ranking only decides what is told first. It never chooses a configuration. */
 #include "analysis/result/score_ranking.h"

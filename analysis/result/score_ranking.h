@@ -1,5 +1,5 @@
-/* Picks the rows of several scorecards that are worth telling. The sentences of a comparison name them, and its default
- * figure draws them. */
+/* Picks the most important differences (findings) between compared configurations, for the summary of a comparison and
+ * its default figure. A card (scorecard.h) has the main measures of one configuration, each in a row. */
 #ifndef CRASHQ_SCORE_RANKING_H
 #define CRASHQ_SCORE_RANKING_H
 

@@ -1,4 +1,5 @@
-/* Rounds the values of a scorecard for people: two significant digits, and no more than their interval supports. */
+/* Formats the values in the main table of a report (the scorecard), such as "3.9 ± 0.6 s". They get two significant
+ * digits, and no more than their confidence interval supports. */
 #include "analysis/result/scorecard.h"
 
 #include <math.h>

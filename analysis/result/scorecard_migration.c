@@ -1,5 +1,6 @@
-/* Gives a result of format 3 or lower its scorecards, in memory. The measures that it lacks follow from the stored
- * ones of each run. Where these do not determine a value, it becomes a range. */
+/* Derives the table of loss, availability and latency (the scorecard) in memory for an older result, of format 3 or
+ * lower, which stores none. The missing measures follow from the stored ones of each run. Where these do not determine
+ * a value, it becomes a range. */
 #include "analysis/result/scorecard.h"
 
 #include <math.h>

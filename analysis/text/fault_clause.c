@@ -1,4 +1,5 @@
-/* The verbs of the faults. */
+/* Words a fault as a clause for reports and figures, such as "n1 lost power", from a table with a verb for each
+ * kind. */
 #include "analysis/text/fault_clause.h"
 
 #include <glib.h>

@@ -1,4 +1,5 @@
-/* The table of the ways to lose a message. docs/reference/causes.md lists them. */
+/* Lists the reasons that a report can give for lost messages (gaps), such as a missing fsync. Each has its sentence
+ * and, if one is sure, the setting that prevents it. docs/reference/causes.md describes them. */
 #include "analysis/text/loss_gaps.h"
 
 #include <stddef.h>

@@ -1,4 +1,5 @@
-/* The table of the scorecard's rows. docs/reference/measures.md defines them. */
+/* Lists the name and the measure of each row of the scorecard: the table of loss, availability and latency in reports.
+ * docs/reference/measures.md defines the rows. */
 #include "analysis/text/score_rows.h"
 
 const struct score_row score_rows[SCORE_ROWS] = {

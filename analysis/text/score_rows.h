@@ -1,4 +1,5 @@
-/* Lists the rows of the scorecard, which is the answer of every command that shows runs. Each row is one measure. */
+/* Lists the rows of the scorecard: the table of loss, availability and latency that every command shows for its runs.
+ * Each row is one measure. */
 #ifndef CRASHQ_SCORE_ROWS_H
 #define CRASHQ_SCORE_ROWS_H
 

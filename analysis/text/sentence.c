@@ -1,4 +1,4 @@
-/* Chooses the clauses that fit into a sentence. */
+/* Joins clauses into a sentence for a report, and leaves out the least useful ones if it would be too long. */
 #include "analysis/text/sentence.h"
 
 GString *clause_add(struct sentence *sentence, guint rank)

@@ -1,4 +1,5 @@
-/* The table of the ways in which settings do harm. The first row that matches applies. */
+/* Lists the phrases with which the report of a comparison explains why a setting makes a measure worse, such as "a
+ * confirm waits for the slowest replica". The first row that matches applies. */
 #include "analysis/text/setting_effects.h"
 
 #include <glib.h>

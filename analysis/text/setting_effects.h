@@ -1,5 +1,5 @@
-/* Says how a setting acts on a row of the scorecard. The words are the rule of the simulator, not an observation, so
- * they explain a difference only if the setting is known to decide it. */
+/* Explains why a setting makes a measure worse, for the report of a comparison. The phrase states a rule of the
+ * simulator, not an observation. So it explains a difference only if the setting is known to cause it. */
 #ifndef CRASHQ_SETTING_EFFECTS_H
 #define CRASHQ_SETTING_EFFECTS_H
 

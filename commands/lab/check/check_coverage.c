@@ -1,5 +1,5 @@
-/* Decides whether a search of the model checker has exercised the scenario: each of its faults, and each of its rules
- * that can decide an expectation (sim/world/goals.h). Only then can an expectation pass. */
+/* Decides whether a search of `crashq check`, the model checker, has covered the scenario: each of its faults, and each
+ * setting that can decide an expectation, such as a TTL (sim/world/goals.h). Only then can an expectation pass. */
 #include "commands/lab/check/check.h"
 #include "models/base/bits.h"
 #include "sim/scenario/keys.h"

@@ -1,8 +1,9 @@
-/* Finds the settings that decide the differences which the answer of a comparison or a sweep names.
+/* Finds the settings that cause (decide) the main differences in a comparison or a parameter sweep, so that its report
+ * can name them.
  *
  * All configurations ran with the same seeds, so the cause lies in the settings that differ. The worse and the better
- * one exchange them one by one, and repeat a typical seed. If the worse one stays bad and the better one good, the
- * setting is cleared and remains exchanged. Of several that remain, only those with a proven effect are named. */
+ * configuration swap them one by one, and repeat a typical seed. If the worse one stays bad and the better one good,
+ * the setting is no cause, and remains swapped. Of several that remain, only those with a proven effect are named. */
 #include <math.h>
 
 #include "analysis/result/json.h"

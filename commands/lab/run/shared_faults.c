@@ -1,4 +1,5 @@
-/* Writes the faults and the setup that all variants share into result.json. */
+/* Writes into result.json which faults, number of nodes, load and duration all compared configurations (variants)
+ * share, so that the report can state them once. */
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "analysis/result/scorecard.h"

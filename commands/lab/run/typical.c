@@ -1,5 +1,5 @@
-/* Chooses the seed that the timeline of a comparison shows. The first seed can rank the variants unlike their means,
- * or lack a loss that most runs have. */
+/* Chooses a typical run (seed) for the timeline figure of a comparison: one whose results are near the means. The first
+ * seed can rank the configurations (variants) unlike their means, or lack a loss that most runs have. */
 #include <math.h>
 
 #include "analysis/text/score_rows.h"

@@ -1,5 +1,5 @@
-/* Writes the member `reasons` of result.json: the parts of a failover, why messages were lost or duplicated, and the
- * settings that prevent a loss. It repeats no run, so variants and points have it, too.
+/* Writes the member `reasons` of result.json: the phases of a failover, why messages were lost or duplicated, and the
+ * settings that prevent a loss. It repeats no run, so each configuration of a comparison or a sweep has it, too.
  *
  * A gap is a way in which a configuration can lose a message, given the faults that struck. It is the reason of a loss
  * only if it is the sole gap that fits each lost message of each run. Remedies close all gaps, because a message that

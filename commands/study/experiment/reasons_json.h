@@ -1,4 +1,5 @@
-/* Writes the members of result.json from which a report says why harm occurred. */
+/* Writes the members of result.json from which a report explains losses, duplicates and outages. An experiment holds
+ * all runs of one scenario. */
 #ifndef CRASHQ_STUDY_REASONS_JSON_H
 #define CRASHQ_STUDY_REASONS_JSON_H
 

@@ -1,7 +1,8 @@
-/* Runs the experiments of `run`, `compare`, `tune` and `audit` so that --resume can continue them.
+/* Runs the simulations of `run`, `compare`, `tune` and `audit` so that --resume can continue them after an interrupt.
  *
- * The runner keeps the journals of all scenarios of a command until its last result is written. After that, a stamp in
- * each result names the work, so that --resume replaces no result of another command. */
+ * A journal of finished runs stays for each scenario of a command until its last result is written. After that, a stamp
+ * file in each result identifies the command and its scenarios, so that --resume replaces no result of another
+ * command. */
 #include "commands/study/experiment/experiment.h"
 
 #include <string.h>
