@@ -6,8 +6,8 @@
  * rule_state.crossings counts how often the queue has gone beyond its limits or back, so it is odd while it is beyond
  * them. rulebook.admitted maps a channel and a queue to this number at their first publish.
  *
- * RabbitMQ sends all messages of a commit before it can hear that the queue is full. So a queue that has admitted one
- * of them admits the others, too. */
+ * RabbitMQ sends all messages of a transaction's commit before it can hear that the queue is full. So a queue that has
+ * admitted one of them admits the others, too. */
 #include "models/broker/rulebook.h"
 
 #define PRESENT (UINT32_C(1) << 31) /* a map has no value 0 */

@@ -1,4 +1,5 @@
-/* Copies a queue into its canonical form, in which the model checker recognises equal states. */
+/* Copies a simulated queue into a canonical form, in which equal states have equal bytes. The model checker needs this
+ * to recognise a state that it has already visited (models/base/mover.h). */
 #include <stddef.h>
 
 #include "models/queue/internal.h"

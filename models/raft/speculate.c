@@ -1,6 +1,6 @@
-/* Raft for state machines (hosts) that apply entries before their commit. Speculative hosts perform an entry when it is
- * recorded, and only show its effects when it is committed. So they must undo the entries that a new leader replaces,
- * and they receive a copy into the state that they have.
+/* Extends Raft for state machines (hosts) that apply an entry as soon as it is in their log, and only show its effects
+ * when it is committed. Such speculative hosts must undo the entries that a new leader replaces. They also receive a
+ * snapshot (copy) directly into their present state.
  *
  * While such a copy arrives, the state matches no entry, and the log is void: the node cannot stand for election, and
  * votes as if its log were empty. This is safe because the node lacks the entry at which the leader's log starts. That

@@ -1,8 +1,10 @@
-/* A consistency check for primary-backup replication: it compares the positions that a replica has noted with its
- * history, the list of recent changes (operations) of the queue.
+/* A self-check of primary-backup (passive) replication, for the setting `cluster.verify`. It asserts that the log
+ * positions which a replica caches agree with its history, the list of recent changes (operations) of the queue. With
+ * `fall-back-after`, it also asserts that a leader has a deadline for the confirms that wait for followers
+ * (passive_fall_back.c).
  *
- * A wrong note breaks no property: a follower gets a copy where the difference would do, or confirms fall back at the
- * wrong time. */
+ * The checks of the broker's guarantees would miss such bugs. They only make a follower get a copy of the queue where
+ * the missing operations would do, or make the leader switch to asynchronous replication at the wrong time. */
 #include "models/replication/passive.h"
 
 static void history_verify(const struct node *node, uint16_t queue)

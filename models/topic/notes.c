@@ -1,5 +1,6 @@
-/* Encodes and indexes notes: the metadata that a partition or a consumer group replicates as entries of its queue
- * (topic.h). Also begins and ends the state of a leader. */
+/* Encodes and indexes the metadata of a simulated Kafka partition or consumer group, such as segment boundaries and
+ * committed offsets. Each item is a note, which is replicated as an entry of a queue (topic.h). This file also builds
+ * and frees the state that a leader derives from these entries. */
 #include <string.h>
 
 #include "models/topic/internal.h"

@@ -1,4 +1,5 @@
-/* Checks the tasks and acks of a simulated consumer against an independent model (verify_client.h). */
+/* Checks that a simulated consumer processes and acknowledges its deliveries (tasks) as its settings demand, for the
+ * setting `cluster.verify`. It compares the consumer with an independent model, the shadow (verify_client.h). */
 #include "models/base/digest.h"
 #include "sim/run/verify_client.h"
 

@@ -1,4 +1,5 @@
-/* Checks the messages of a simulated producer against an independent model (verify_client.h). */
+/* Checks that a simulated producer sends, retries and gives up its messages as its settings demand, for the setting
+ * `cluster.verify`. It compares the producer with an independent model, the shadow (verify_client.h). */
 #include "models/base/units.h"
 #include "sim/run/verify_client.h"
 

@@ -1,4 +1,6 @@
-/* The ways in which the model checker can treat a key or a kind of fault. Each declares one in its own table. */
+/* Lists how the model checker (`crashq check`), which has no clock, can represent a scenario's key or a kind of fault.
+ * For example, it follows a setting as a simulation does, or tries all orders of events instead of a delay. Each key
+ * and each kind of fault declares its treatment in its own table. */
 #ifndef CRASHQ_SCENARIO_CHECK_TREATMENT_H
 #define CRASHQ_SCENARIO_CHECK_TREATMENT_H
 

@@ -1,5 +1,6 @@
-/* Translates `expect` of formats 1 to 3. There, a short name was one narrow measure, and the `expect` of a variant
- * replaced the shared one. The translation says both in today's terms, so it can be stored again. */
+/* Translates the section `expect` of an older scenario file (formats 1 to 3) so that it keeps its meaning. There, a
+ * short name such as `lost` was one measure, and the `expect` of a variant replaced the shared one. The translation
+ * states both in the current format, so it can be stored again. */
 #include <string.h>
 
 #include "sim/scenario/formats.h"

@@ -1,6 +1,6 @@
-/* Follows a scenario through the table of keys, which tells where a text is a word of crashq and where it is a name.
- * An unknown key stays as it was typed, with all below it. Values that mix words and names, such as `leader of Orders`,
- * are left to their readers. */
+/* Converts the keys and keywords of a scenario to lower case, so that `Ack: Auto` means `ack: auto`. The table of keys
+ * tells where a text is a keyword, and where it is a user's name, which keeps its case. An unknown key stays as it was
+ * typed, with all below it. Values that mix both, such as `leader of Orders`, are left to their readers. */
 #include "sim/scenario/letter_case.h"
 
 #include <string.h>

@@ -1,5 +1,8 @@
-/* No encoding is guessed. Only the parser knows which '#' begins a comment, so foreign bytes after any '#' are masked,
- * and a mask that arrives in the tree is a problem. */
+/* Reads the YAML of a hand-typed scenario: it accepts comments that are not UTF-8, explains a title line that breaks
+ * the syntax, and replaces the full-width punctuation of East Asian keyboards.
+ *
+ * No encoding is guessed. Only the parser knows which '#' begins a comment, so in a line that is not UTF-8, the
+ * non-ASCII bytes after any '#' become a placeholder (mask). A mask that arrives in the parsed tree is an error. */
 #include "sim/scenario/typed.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
-/* Finds the goals of a check (goals.h), and notices when the search reaches one. A rule is a goal if it can act in a
- * run of the scenario, and can bring about a fate that an expectation counts. */
+/* Finds the settings, such as a TTL, that the model checker must see in action before an expectation can pass
+ * (goals.h), and notices when the search does. A setting is such a goal if it can act in a simulation of the scenario,
+ * and can cause an outcome of a message (fate) that an expectation counts, such as its loss. */
 #include "sim/world/goals.h"
 
 #include "models/base/bits.h"

@@ -1,5 +1,6 @@
-/* A goal is a rule of the scenario, such as a TTL, that can decide an expectation in a run. The model checker passes
- * the expectation only if it has seen each goal act. To get there, it has further actions, which a check without
+/* Keeps the model checker (`crashq check`) from passing an expectation that it has not really tested. A goal is a
+ * setting (rule) of the scenario, such as a TTL, that can decide an expectation in a simulation. The checker passes the
+ * expectation only if it has seen each goal take effect. It gets further actions to reach them, which a search without
  * expectations does not pay for. */
 #ifndef CRASHQ_WORLD_GOALS_H
 #define CRASHQ_WORLD_GOALS_H

@@ -1,6 +1,6 @@
-/* Finds the queues that the plan of `crashq audit` must leave to the operator, because something that it does not
- * understand touches them. steps/known.bash lists what it understands; the script tests the running broker with the
- * same lists. A "part" is such an unknown thing in words, such as "the shovel 'forward'". */
+/* Finds the queues for which `crashq audit` must propose no automatic change, because they involve a feature of the
+ * broker that it does not understand. steps/known.bash lists the known features; the script that applies the changes
+ * tests the running broker with the same lists. A "part" names an unknown feature, such as "the shovel 'forward'". */
 #include "real/brokers/audit/internal.h"
 
 #include <string.h>

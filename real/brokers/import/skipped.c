@@ -1,6 +1,6 @@
-/* Names the settings that `crashq import` skips. A table (known_keys.c) lists the keys of a format that are imported or
- * irrelevant, so each other key gets a note. A block without any known key has one name, and one note
- * holds all names with the same reason. */
+/* Warns about the settings in a broker's files that `crashq import` skips. A table (known_keys.c) lists the keys of a
+ * format that are imported or irrelevant, so each other key gets a warning (note). A block without any known key is
+ * named as a whole, and one note holds all names with the same reason. */
 #include "real/brokers/import/internal.h"
 
 struct skipped {
