@@ -28,6 +28,13 @@ static bool trace_is_bug(struct json_object *trace)
     return field_is(trace, "property", "check");
 }
 
+/* A permitted finding is no answer to a question of the scenario. An undecided fate is the reason for UNSURE. */
+static bool trace_is_aside(struct json_object *result, struct json_object *trace)
+{
+    return field_count(result, "asked") > 0 && !trace_is_violation(result, trace) && !trace_is_bug(trace) &&
+           !properties_any(properties_and(properties_named(field_text(trace, "property")), PROPERTIES_OF_FATES));
+}
+
 /* The violation, or else the finding with the worst harm. */
 static struct json_object *trace_leading(struct json_object *result)
 {
@@ -40,7 +47,22 @@ static struct json_object *trace_leading(struct json_object *result)
     return leading;
 }
 
+/* The texts of a list in the result, as words; NULL: it is empty. */
+static char *listed_words(struct json_object *result, const char *key, const char *quote)
+{
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < field_count(result, key); i++)
+        g_ptr_array_add(texts, g_strconcat(quote, field_text(field_item(result, key, i), ""), quote, NULL));
+    return texts->len > 0 ? list_words(texts) : NULL;
+}
+
 /* ---- counterexamples ---- */
+
+/* The expectation that it fails, or else its property. */
+static const char *trace_subject(struct json_object *trace)
+{
+    return field_text(trace, field(trace, "expectation") != NULL ? "expectation" : "property");
+}
 
 /* " after a power loss": the gravest fault among the stored actions, or "". */
 static const char *fault_words(struct json_object *trace)
@@ -65,11 +87,12 @@ static void found_add(const struct subject *subject, struct json_object *trace)
         why = unpromised ? ", which this configuration does not promise"
                          : " where this configuration does not promise it";
     else if (field_is(trace, "expected", "true"))
-        why = ", but the scenario requires it";
+        why = "";
     else if (unpromised)
         why = " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));
-    if (harm.severity != SEVERITY_NONE)
+    bool aside = trace_is_aside(subject->result, trace);
+    if (harm.severity != SEVERITY_NONE && !aside)
         report_harm(subject->report, harm.severity, "%s%s.", harm.sentence, fault_words(trace));
     g_autofree char *place =
         g_strdup_printf(" at %s:%s: '%s'", field_text(trace, "failed_check.file"),
@@ -78,10 +101,10 @@ static void found_add(const struct subject *subject, struct json_object *trace)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "a check in the code fails%s",
                         field(trace, "failed_check") != NULL ? place : "");
     else if (violation)
-        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s can break%s", field_text(trace, "property"), why);
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s can break%s", trace_subject(trace), why);
     else
         report_labelled(subject->report, BLOCK_ANSWER, "finding", "%s can break%s", field_text(trace, "property"), why)
-            ->detail = harm.severity != SEVERITY_NONE;
+            ->detail = aside ? harm.severity != SEVERITY_LOST : harm.severity != SEVERITY_NONE;
 }
 
 char *actions_words(const char *text)
@@ -173,7 +196,7 @@ static void counterexample_add(const struct subject *subject, struct json_object
     struct json_object *story = story_get(subject, trace);
     guint count = field_count(trace, "actions");
     g_autofree char *breaks =
-        trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(field_text(trace, "property"), " breaks", NULL);
+        trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(trace_subject(trace), " breaks", NULL);
     g_autofree char *caption = g_strdup_printf("%s after %u action%s:", breaks, count, plural_ending(count));
     report_add(report, BLOCK_SECTION, "How %s", breaks);
     mismatch_add(report, story);
@@ -380,22 +403,16 @@ static void conclusion_add(const struct subject *subject, struct json_object *la
     enum outcome_kind outcome = result_outcome(subject->result);
     bool complete = field_is(subject->result, "complete", "true");
     g_autofree char *scope = scope_words(subject->result);
-    g_autofree char *covered = g_strconcat("no promise breaks ", scope, NULL);
+    g_autofree char *asked = outcome == OUTCOME_HELD ? listed_words(subject->result, "asked", "") : NULL;
+    const char *holds = field_count(subject->result, "asked") > 1 ? " hold " : " holds ";
+    g_autofree char *covered =
+        asked != NULL ? g_strconcat(asked, holds, scope, NULL) : g_strconcat("no promise breaks ", scope, NULL);
     if (trace_is_bug(last))
         report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
     else if (outcome == OUTCOME_HELD)
         pass_reason_add(report, covered);
     else if (outcome == OUTCOME_UNTESTED && (complete || field_count(subject->result, "covered") > 0))
         report_labelled(report, BLOCK_ANSWER, "note", "%s", covered);
-}
-
-/* The texts of a list in the result, as words; NULL: it is empty. */
-static char *listed_words(struct json_object *result, const char *key, const char *quote)
-{
-    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < field_count(result, key); i++)
-        g_ptr_array_add(texts, g_strconcat(quote, field_text(field_item(result, key, i), ""), quote, NULL));
-    return texts->len > 0 ? list_words(texts) : NULL;
 }
 
 static void left_out_add(const struct subject *subject)
@@ -428,7 +445,7 @@ void report_of_check(struct subject *subject)
         found_add(subject, trace);
         guint first = report->blocks->len;
         counterexample_add(subject, trace);
-        if (trace != trace_leading(result))
+        if (trace != trace_leading(result) || trace_is_aside(result, trace))
             report_details_from(report, first);
     }
     conclusion_add(subject, last);
@@ -447,7 +464,7 @@ void report_of_check(struct subject *subject)
     property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
     bool is_main = trace_leading(result) == (result_outcome(result) >= OUTCOME_FAILED ? last : trace_at(result, 0));
-    if (last != NULL)
+    if (last != NULL && !trace_is_aside(result, trace_leading(result)))
         next_command_add(subject, "trace", is_main ? "" : file, "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))
                                                 : g_string_new("crashq replay ."));

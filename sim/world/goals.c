@@ -32,7 +32,7 @@ static const struct rule_row {
     [GOAL_DEADLINE] = {MORE_ORDERS, OF_PRODUCER, false, 0},
     [GOAL_ATTEMPTS] = {"Lower it, or raise check.faults", OF_PRODUCER, false, 0},
     [GOAL_POISON] = {MORE_MESSAGES, OF_CONSUMER, false, 0},
-    [GOAL_DEDUPE_WINDOW] = {"Make it as large as the number of messages", OF_CONSUMER, false, 0},
+    [GOAL_DEDUPE_WINDOW] = {"Only a window for all messages of a run can pass", OF_CONSUMER, false, 0},
     [GOAL_POLL_TIMEOUT] = {MORE_ORDERS, OF_CONSUMER, false, 0},
     [GOAL_CONSUMER_COUNT] = {"Set check.clients to 2", OF_CONSUMER, false, 0},
 };
@@ -273,6 +273,30 @@ bool goals_kill(const struct world_shape *shape, uint32_t actor)
     return false;
 }
 
+/* Poison messages that return for ever block a consumer once they fill its prefetch. That shows in the next message. */
+static uint64_t poison_messages(const struct scenario *scenario, const struct scenario_consumer *consumer)
+{
+    bool blocks = consumer->prefetch != 0 && (consumer->requeue || consumer->reject_method == REJECT_BY_CRASH) &&
+                  scenario->queues[consumer->queue].delivery_limit == 0 &&
+                  properties_has(scenario_named_properties(scenario), PROPERTY_DELIVERED);
+    uint64_t blocking = (uint64_t)consumer->poison_every * consumer->prefetch + 1;
+    return blocks && blocking <= messages_published(scenario, consumer->queue) ? blocking : consumer->poison_every;
+}
+
+uint64_t goal_messages(const struct scenario *scenario, struct check_goal goal)
+{
+    switch (goal.rule) {
+    case GOAL_MAX_LENGTH:
+        return scenario->queues[goal.subject].rules.max_length + 1;
+    case GOAL_POISON:
+        return poison_messages(scenario, &scenario->consumers[goal.subject]);
+    case GOAL_DEDUPE_WINDOW:
+        return scenario->consumers[goal.subject].dedupe_window + UINT64_C(1);
+    default:
+        return 0;
+    }
+}
+
 /* ---- the search ---- */
 
 static bool removes(const struct observation *seen, enum removal reason)
@@ -306,7 +330,8 @@ static bool rule_acts(const struct world_shape *shape, struct check_goal goal, c
         return seen->kind == OBSERVE_ABANDONED;
     case GOAL_POISON:
         return seen->kind == OBSERVE_DELIVERED &&
-               seen->message.sequence % shape->scenario->consumers[goal.subject].poison_every == 0;
+               seen->message.sequence % shape->scenario->consumers[goal.subject].poison_every == 0 &&
+               shape->scenario->check.messages >= goal_messages(shape->scenario, goal);
     case GOAL_POLL_TIMEOUT:
         return seen->kind == OBSERVE_OVERDUE;
     case GOAL_CONSUMER_COUNT:

@@ -37,6 +37,8 @@ bool goals_have(const struct world_shape *shape, enum key_treatment rule, uint32
 bool goals_kill(const struct world_shape *shape, uint32_t actor);
 /* Whether the consumers of a queue give messages back without a fault. */
 bool consumers_requeue(const struct scenario *scenario, uint32_t queue);
+/* The messages of each producer that it needs; 0: unknown. */
+uint64_t goal_messages(const struct scenario *scenario, struct check_goal goal);
 struct property_set goals_reached(const struct world_shape *shape, const struct observation *seen);
 
 const char *goal_subject_name(const struct scenario *scenario, struct check_goal goal);

@@ -1,7 +1,7 @@
 /* Which pairs of settings and faults the swarm combines.
  *
- * A feature is a key that a drawn scenario has, with its value if that is a word. Five nodes are a feature too, and so is
- * a partial cut, behind which a third node still reaches both sides.
+ * A feature is a key that a drawn scenario has, with its value if that is a word. Five nodes are a feature too, and so
+ * is a partial cut, behind which a third node still reaches both sides.
  *
  * Usage: bench_pairs [SEEDS]. It also lists the pairs that it never saw, some of which the loader refuses. */
 #include <stdio.h>

@@ -26,6 +26,9 @@ struct checked {
 bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
 /* Names a fault or a rule that the search has not exercised, with a remedy; NULL: none. Free it with g_free(). */
 char *checked_unexercised(const struct checked *checked);
+/* Raises the default numbers of messages and clients to those that the rules of the scenario need, if they are small.
+ * It may replace the scenario. */
+void bounds_fit(struct scenario **scenario);
 /* If the check would pass, runs the scenario once, so that `check` and `run` do not contradict each other. */
 void checked_confirm(struct checked *checked);
 /* A list of struct judgement. */

@@ -2,8 +2,14 @@
  * setting that can decide an expectation, such as a TTL (sim/world/goals.h). Only then can an expectation pass. */
 #include "commands/lab/check/check.h"
 #include "models/base/bits.h"
+#include "models/base/units.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/tree.h"
 #include "sim/world/shape_risks.h"
+
+#define ONE_IN_A_MILLION (UINT64_MAX << (64 - 20)) /* a draw that is exceeded about so often */
+#define FITTED_MESSAGES_MAX 5                      /* with more, the first round of a cluster takes minutes */
 
 /* What stands for a fault of the scenario. */
 struct need {
@@ -150,15 +156,29 @@ static bool fsyncs_hide_power_loss(const struct world_shape *shape)
     return differ && exposed && scenario->has_logs && scenario->check.power_offs > 0;
 }
 
+/* Whether a confirm can take so long without a fault that its producer reconnects and sends the message again. */
+static bool producer_may_time_out(const struct world_shape *of_run)
+{
+    const struct scenario *scenario = of_run->scenario;
+    int64_t step_ns = ns_later(shape_slowest_ns(of_run), variate_at(&scenario->disk_fsync, ONE_IN_A_MILLION));
+    for (uint32_t i = 0; i < scenario->producer_count && scenario->check.timeouts == 0; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        if (producer->confirms && producer->retry_timeout_ns != 0 && producer->retry_timeout_ns / 2 <= step_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Settings can cause faults, too: a lossy network breaks connections, and `minority: stop` ends processes. */
 static char *faults_unexercised(const struct checked *checked)
 {
     const struct scenario *scenario = checked->scenario;
     struct world_shape *of_run = shape_new(scenario, SHAPE_RUN);
     bool promised = is_promised(checked->shape, of_run);
-    const char *lacking = shape_may_disconnect(of_run) && scenario->check.disconnects == 0 ? "disconnects"
-                          : shape_may_crash(of_run, false) && scenario->check.kills == 0   ? "kills"
-                                                                                           : NULL;
+    bool disconnects = shape_may_disconnect(of_run) || producer_may_time_out(of_run);
+    const char *lacking = disconnects && scenario->check.disconnects == 0                ? "disconnects"
+                          : shape_may_crash(of_run, false) && scenario->check.kills == 0 ? "kills"
+                                                                                         : NULL;
     shape_free(of_run);
     char *reason = NULL;
     for (uint32_t i = 0; reason == NULL && i < scenario->fault_count; i++)
@@ -178,10 +198,13 @@ static char *goal_unreached(const struct checked *checked)
         const struct key *key = keys;
         while (key->checked != goals->list[i].rule)
             key++;
+        uint64_t needed = goal_messages(checked->scenario, goals->list[i]);
+        g_autofree char *remedy = needed > checked->scenario->check.messages && key->checked != GOAL_DEDUPE_WINDOW
+                                      ? g_strdup_printf("Lower it, or set check.messages=%" G_GUINT64_FORMAT, needed)
+                                      : g_strdup(goal_remedy(goals->list[i]));
         return g_strdup_printf("'%s' of %s was not tested, because the search never reached it. %s; 'crashq hunt' "
                                "tests it as it is",
-                               key->name, goal_subject_name(checked->scenario, goals->list[i]),
-                               goal_remedy(goals->list[i]));
+                               key->name, goal_subject_name(checked->scenario, goals->list[i]), remedy);
     }
     return goals->too_many ? g_strdup_printf("a check follows at most %d rules. Check fewer queues", GOALS_MAX) : NULL;
 }
@@ -195,4 +218,36 @@ char *checked_unexercised(const struct checked *checked)
                         "check of each queue alone");
     char *reason = faults_unexercised(checked);
     return reason != NULL ? reason : goal_unreached(checked);
+}
+
+/* Replaces the scenario by one with this bound, unless the user has written it. */
+static void bound_raise(struct scenario **scenario, const char *key, uint64_t value)
+{
+    const struct tree_node *check = tree_get((*scenario)->source, "check");
+    if (check != NULL && check->kind == TREE_MAP && tree_get(check, key) != NULL)
+        return;
+    g_autofree char *set = g_strdup_printf("check.%s=%" G_GUINT64_FORMAT, key, value);
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *changed = scenario_load_changed(*scenario, set, &problems);
+    if (changed == NULL)
+        return;
+    scenario_free(*scenario);
+    *scenario = changed;
+}
+
+void bounds_fit(struct scenario **scenario)
+{
+    struct world_shape *shape = shape_new(*scenario, SHAPE_CHECK);
+    uint64_t messages = 0;
+    bool pairs = false;
+    for (const struct check_goal *goal = shape->goals.list; goal < shape->goals.list + shape->goals.count; goal++) {
+        uint64_t needed = goal_messages(*scenario, *goal);
+        messages = needed <= FITTED_MESSAGES_MAX ? MAX(messages, needed) : messages;
+        pairs |= goal->rule == GOAL_CONSUMER_COUNT;
+    }
+    shape_free(shape);
+    if (messages > (*scenario)->check.messages)
+        bound_raise(scenario, "messages", messages);
+    if (pairs && (*scenario)->check.clients < 2)
+        bound_raise(scenario, "clients", 2);
 }

@@ -103,6 +103,18 @@ static void json_expectations_left_out(struct json *json, const struct scenario 
     json_close(json, ']');
 }
 
+/* The expectations that a check can test, and the properties that the scenario names. */
+static void json_asked(struct json *json, const struct scenario *scenario)
+{
+    json_open(json, "asked", '[');
+    for (uint32_t i = 0; i < scenario->expectation_count; i++)
+        if (scenario->expectations[i].fate != 0)
+            json_string(json, NULL, scenario->expectations[i].text);
+    for (struct property_set named = scenario_named_properties(scenario); properties_any(named);)
+        json_string(json, NULL, property_name(properties_take(&named)));
+    json_close(json, ']');
+}
+
 static void json_check_properties(struct json *json, const struct checked *checked)
 {
     const struct check_result *result = &checked->result;
@@ -133,6 +145,7 @@ static void json_trace(struct json *json, const char *name, const struct checked
     json_bool(json, "violation", trace->stops);
     json_bool(json, "promised", !failed && properties_has(checked->shape->promised, trace->property));
     json_bool(json, "expected", !failed && properties_has(checked->expected, trace->property));
+    json_string(json, "expectation", failed ? NULL : expectation_failed_by(checked->scenario, trace->property));
     json_string(json, "fingerprint", fingerprint);
     json_texts(json, "actions", actions);
     if (failed) {
@@ -177,6 +190,7 @@ char *checked_json(const struct checked *checked, gboolean wall)
     json_fault_kinds(&json, checked);
     json_faults_left_out(&json, checked->scenario);
     json_expectations_left_out(&json, checked->scenario);
+    json_asked(&json, checked->scenario);
     json_rounds(&json, result);
     json_unsigned(&json, "states", result->states);
     json_unsigned(&json, "transitions", result->transitions);

@@ -247,6 +247,7 @@ static int check_file(const char *file, const struct check_command_options *opti
     struct scenario *scenario = cli_load(file, &request->input, &status);
     if (scenario == NULL)
         return status;
+    bounds_fit(&scenario);
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
     if (!cli_simulates(scenario, "'check' has only the simulator, because it must copy the state of a broker")) {
         status = EXIT_USAGE;

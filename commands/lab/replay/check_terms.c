@@ -54,6 +54,25 @@ struct property_set properties_expected(const struct scenario *scenario)
     return expected;
 }
 
+const char *expectation_failed_by(const struct scenario *scenario, enum property property)
+{
+    const char *text = NULL;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const struct scenario_expectation *expectation = &scenario->expectations[i];
+        if (property == PROPERTY_DURABILITY && forbids_any_loss(scenario, expectation))
+            return expectation->text;
+        if (expectation->fate == 0 || expectation->fate != property || expectation_accepts(expectation, 1) ||
+            !fate_is_forbidden(scenario, property))
+            continue;
+        if (expectation->fate_queue == ALL_QUEUES)
+            return expectation->text;
+        if (text != NULL) /* the property does not tell the queue */
+            return NULL;
+        text = expectation->text;
+    }
+    return text;
+}
+
 struct property_set properties_without_faults(const struct scenario *scenario)
 {
     struct scenario calm = *scenario;

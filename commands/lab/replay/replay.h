@@ -24,6 +24,8 @@ guint64 check_memory_default(void);
 
 /* The properties that the scenario names, and those whose breach fails one of its expectations. */
 struct property_set properties_expected(const struct scenario *scenario);
+/* The text of the expectation that fails if this property breaks; NULL: none, or it is not certain which one. */
+const char *expectation_failed_by(const struct scenario *scenario, enum property property);
 /* The properties that all queues promise as long as no fault happens. */
 struct property_set properties_without_faults(const struct scenario *scenario);
 /* The name of the property that a trace breaks, or "check" if a CHECK in the code failed. */
