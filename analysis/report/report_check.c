@@ -427,6 +427,10 @@ static void left_out_add(const struct subject *subject)
                         "Each node that fails counts as one fault.",
                         faults)
             ->detail = failed;
+    if (result_outcome(subject->result) == OUTCOME_FAILED && *fault_words(trace_leading(subject->result)) != '\0')
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "A check chooses its own faults. To leave a kind out, set check.kills, check.power-offs or "
+                        "check.disconnects to 0.");
     if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
         report_add(subject->report, BLOCK_ANSWER, "Not tested: %s. A check has no clock and counts nothing.",
                    expectations)

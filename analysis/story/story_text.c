@@ -107,10 +107,12 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
     bool begins = (frame->kind == FRAME_SHIP && (frame->flags & FRAME_FIRST) != 0) ||
                   (frame->kind == FRAME_RAFT_ENTRY && !(frame->flags & FRAME_COMMAND));
     bool copies = frame->kind == FRAME_COPY && (frame->flags & (FRAME_FIRST | FRAME_LAST)) != 0;
+    bool rejects = (frame->kind == FRAME_CONFIRM || frame->kind == FRAME_ACK) && (frame->flags & FRAME_NEGATIVE) != 0;
     const struct message *message = frame_message(frame);
     g_autofree char *name = message != NULL ? message_name(shape, message) : NULL;
     return g_strdup_printf("%s%s%s",
                            refuses   ? "refuses its vote"
+                           : rejects ? "rejects"
                            : begins  ? "begins its term"
                            : copies  ? (frame->flags & FRAME_FIRST ? "begins a copy" : "has completed the copy")
                            : settles ? "replicates the removal of"

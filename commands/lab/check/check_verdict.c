@@ -8,6 +8,15 @@
 
 #define RUN_EVENTS_MAX 50000000 /* a longer run confirms nothing */
 
+static const char *property_remedy(const struct checked *checked, enum property property)
+{
+    struct world_shape *of_run = shape_new(checked->scenario, SHAPE_RUN);
+    bool only_runs = properties_has(properties_without(of_run->promised, checked->shape->promised), property);
+    shape_free(of_run);
+    return only_runs ? "Only 'crashq run' and 'crashq hunt' test it here"
+                     : "Add the clients or the faults in 'check' that it needs";
+}
+
 /* A scenario without a crash cannot test recovery, so a property needs a test only if the scenario lists it by name. */
 static char *property_untested(const struct checked *checked)
 {
@@ -18,9 +27,8 @@ static char *property_untested(const struct checked *checked)
         properties_add(&wanted, PROPERTY_DURABILITY); /* both are about confirmed messages */
     for (uint32_t property = 0; property < PROPERTY_COUNT; property++)
         if (properties_has(wanted, property) && checked->result.exercised[property] == 0)
-            return g_strdup_printf("no step of the search could have broken '%s' (%s). Add the clients or the "
-                                   "faults in 'check' that it needs",
-                                   property_name(property), property_description(property));
+            return g_strdup_printf("no step of the search could have broken '%s' (%s). %s", property_name(property),
+                                   property_description(property), property_remedy(checked, property));
     return NULL;
 }
 
