@@ -40,6 +40,17 @@ static const char *column_name(const struct world_shape *shape, int column, uint
     }
 }
 
+/* The column `value` of a loss is an index into these. */
+static const uint64_t losses[] = {LOST_NOT_OFFERED, LOST_WITH_QUEUE, LOST_DAMAGED};
+
+static uint64_t value_stored(const struct event *event)
+{
+    uint64_t index = G_N_ELEMENTS(losses) - 1;
+    while (index > 0 && losses[index] != event->value)
+        index--;
+    return event->kind == EVENT_LOST ? index : event->value;
+}
+
 char *live_history_text(const struct world_shape *shape, const GArray *events)
 {
     GString *text = g_string_new(NULL);
@@ -54,8 +65,7 @@ char *live_history_text(const struct world_shape *shape, const GArray *events)
         for (int column = EVENT; column < VALUE; column++)
             csv_append(g_string_append_c(text, ','),
                        column == MESSAGE ? message : column_name(shape, column, numbers[column]));
-        g_string_append_printf(text, ",%" G_GUINT64_FORMAT "\n",
-                               event->kind == EVENT_LOST ? (uint64_t)(event->value == LOST_WITH_QUEUE) : event->value);
+        g_string_append_printf(text, ",%" G_GUINT64_FORMAT "\n", value_stored(event));
     }
     return g_string_free(text, FALSE);
 }
@@ -108,7 +118,7 @@ static const char *history_row(void *context, const struct csv_row *row)
     event.time_ns = llround(row->numbers[TIME] * 1e9);
     event.value = (uint64_t)row->numbers[VALUE];
     if (event.kind == EVENT_LOST)
-        event.value = event.value == 1 ? LOST_WITH_QUEUE : LOST_NOT_OFFERED;
+        event.value = losses[event.value < G_N_ELEMENTS(losses) ? event.value : 0];
     event.message.route = event.queue;
     event.lost = event.kind == EVENT_LOST;
     g_array_append_val(reading->events, event);

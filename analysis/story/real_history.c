@@ -8,6 +8,7 @@
 #include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/tree.h"
 
 enum { QUOTES_MAX = 12, GRAVE_QUOTES_MAX = 7, QUOTE_CHARACTERS_MAX = 200 };
 
@@ -33,6 +34,9 @@ void real_history_free(struct real_history *history)
     g_ptr_array_unref(history->logs);
     g_array_unref(history->strikes);
     g_free(history->death);
+    tree_free(history->operations);
+    g_free(history->report);
+    g_free(history->script);
     g_free(history);
 }
 

@@ -8,6 +8,7 @@
 
 #include "sim/world/event.h"
 #include "sim/world/history.h"
+#include "sim/world/real_finding.h"
 #include "sim/world/shape.h"
 #include "sim/world/world.h"
 
@@ -114,12 +115,18 @@ int live_history_read(const char *directory, const struct world_shape *shape, GA
 /* ---- real_history.c ---- */
 
 #define REAL_LOG_BEGAN "crashq: the load began at " /* the first line of each log; the nodes' date and time follow */
+#define REAL_REPORT_FILE "finding.md"
+#define REAL_SCRIPT_FILE "finding.py"
 
 struct real_history { /* of a run on a real broker in virtual time */
     GArray *events;   /* struct event */
     GPtrArray *logs;  /* char*, by actor; NULL: it has none */
     GArray *strikes;  /* struct history_event of the faults; a result does not store them */
     char *death;      /* a node has ended by itself, with its last lines; NULL: none has, or this was read */
+    /* A history that was read lacks the rest, too. */
+    struct real_finding finding;
+    struct tree_node *operations; /* of a workload, as a value of broker.workload that repeats them; or NULL */
+    char *report, *script;        /* for the broker's maintainers; each can be NULL */
 };
 
 struct quote { /* a line of a node */

@@ -205,6 +205,8 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, ": its consumer died before it finished, and the group has passed its offset");
     if ((event->value & LOST_NOT_OFFERED) != 0)
         g_string_append(text, ": not processed, and not offered in the final reading of the queue");
+    if ((event->value & LOST_DAMAGED) != 0)
+        g_string_append(text, ": the queue offered it only with a damaged body");
     if ((event->value & LOST_WITH_QUEUE) != 0)
         g_string_append(text, ": not processed, and the queue no longer existed at the end");
     if ((event->value & LOST_NEVER_STORED) != 0)

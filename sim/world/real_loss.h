@@ -7,5 +7,6 @@
 
 #define LOST_NOT_OFFERED (UINT64_C(1) << 39) /* the final reading of the queue lacked the message */
 #define LOST_WITH_QUEUE (UINT64_C(1) << 40)  /* the queue no longer existed */
+#define LOST_DAMAGED (UINT64_C(1) << 41)     /* the final reading had it only with other bytes */
 
 #endif

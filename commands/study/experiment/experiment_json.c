@@ -122,7 +122,13 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
                     shape->actors[about->producer].name);
     json_string(json, "queue",
                 about->route < shape->scenario->queue_count ? shape->scenario->queues[about->route].name : NULL);
-    mismatch_json(json, shape, &breach.mismatch);
+    const struct real_finding *found = broken.first->history != NULL ? &broken.first->history->finding : NULL;
+    if (found != NULL && found->seen[0] != '\0' && found->property == property) {
+        json_string(json, "expected", found->expected);
+        json_string(json, "seen", found->seen);
+    } else {
+        mismatch_json(json, shape, &breach.mismatch);
+    }
     json_close(json, '}');
 }
 

@@ -373,7 +373,7 @@ static void selection_event(void *context, const struct event *event)
         struct event told = *event;
         if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
             if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED | LOST_NOT_OFFERED |
-                                 LOST_WITH_QUEUE)) == 0)
+                                 LOST_WITH_QUEUE | LOST_DAMAGED)) == 0)
                 told.value = selection->blind ? 0 : copies_reason(copies_of(selection, event));
             told.lost = 1;
         }

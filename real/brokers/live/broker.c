@@ -66,6 +66,24 @@ struct message live_body_read(const void *body, size_t bytes, uint32_t queue)
     return memcmp(body, intact, bytes) == 0 ? message : phantom;
 }
 
+void live_body_guess(const void *body, size_t bytes, uint32_t queue, GArray *messages)
+{
+    struct body_head head;
+    if (bytes < sizeof head)
+        return;
+    memcpy(&head, body, sizeof head);
+    struct message named = {.producer = head.producer, .sequence = head.sequence, .route = (uint16_t)queue};
+    g_array_append_val(messages, named);
+    g_autofree uint8_t *mended = g_memdup2(body, bytes);
+    for (size_t bit = 0; bit < 8 * sizeof head; bit++) {
+        mended[bit / 8] ^= (uint8_t)(1U << bit % 8);
+        struct message message = live_body_read(mended, bytes, queue);
+        if (message.sequence != 0)
+            g_array_append_val(messages, message);
+        mended[bit / 8] ^= (uint8_t)(1U << bit % 8);
+    }
+}
+
 size_t live_body_at(const void *bytes, size_t count, const struct world_shape *shape)
 {
     struct body_head head;

@@ -33,6 +33,16 @@ struct live_census {   /* of the things that a program has stored */
     uint64_t messages; /* that they have ever taken */
 };
 
+struct live_copy { /* of a message on one replica */
+    uint64_t position;
+    struct message message; /* see live_body_read() */
+};
+
+struct live_replica {
+    uint64_t from;  /* the first position to read; 0: the broker chooses it */
+    GArray *copies; /* struct live_copy, by rising position */
+};
+
 struct session { /* a connection of a client; the first member of the broker's own struct */
     const struct cluster *cluster;
     const struct scenario_producer *producer; /* NULL: a consumer */
@@ -84,12 +94,14 @@ struct live_broker {
     char **(*variables)(const struct cluster *cluster);
     /* Asks a node about a program's messages. False: it does not answer. */
     bool (*census)(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
-    /* These two are repeated until they return NULL. Otherwise the caller frees the reason. */
+    /* These three are repeated until they return NULL. Otherwise the caller frees the reason. */
     /* Declares the exchanges, queues and bindings, with each leader on its first node. */
     char *(*declare)(const struct cluster *cluster);
     /* Passes each message that the queue can still deliver to cluster_kept(), or that of the witness to
      * cluster_died(). All clients are gone. */
     char *(*list)(const struct cluster *cluster, uint32_t queue);
+    /* Adds the messages that this node has of a replicated queue. NULL: only the leader can be read. */
+    char *(*replica_read)(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica);
     const char *absent; /* a problem of `list` contains these words if the queue does not exist; NULL: unknown */
     /* The leader of a replicated queue as this node sees it, or LIVE_NO_NODE. */
     uint32_t (*leader)(const struct cluster *cluster, uint32_t node, uint32_t queue);
@@ -144,6 +156,9 @@ int live_heartbeat_s(const struct scenario *scenario);
 void *live_body(const struct message *message, size_t *ret_bytes);
 /* The message that has this payload. Its sequence is 0 if no producer can have written it. */
 struct message live_body_read(const void *body, size_t bytes, uint32_t queue);
+/* Appends each struct message that a damaged payload may stem from: the one that it names, and those whose payload
+ * differs in one bit of that name. */
+void live_body_guess(const void *body, size_t bytes, uint32_t queue, GArray *messages);
 /* The length of the intact body with which these bytes begin, or 0. */
 size_t live_body_at(const void *bytes, size_t count, const struct world_shape *shape);
 

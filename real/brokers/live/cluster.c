@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #define ASK_EVERY_MIN_NS (200 * NS_PER_MS)
 #define ASK_EVERY_MAX_NS (5 * NS_PER_S)
 #define STOP_PATIENCE_NS (60 * NS_PER_S)
+#define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
 
 char *cluster_home(uint32_t node)
 {
@@ -38,6 +40,9 @@ bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *ar
 {
     g_autofree char *log = g_strdup_printf(CLUSTER_LOG, node + 1);
     g_autoptr(GError) error = NULL;
+    struct stat output = {0};
+    stat(log, &output);
+    cluster->members[node].output_from = (size_t)output.st_size;
     lan_enter(&cluster->lan, node);
     cluster->members[node].pid = program_start(argv, environment, log, &error);
     lan_enter(&cluster->lan, LAN_HUB);
@@ -48,6 +53,17 @@ void cluster_kept(const struct cluster *cluster, const struct message *message)
 {
     live_log_observe(cluster->log,
                      &(struct observation){.kind = OBSERVE_RECOVERED, .queue = message->route, .message = *message});
+}
+
+void cluster_damaged(const struct cluster *cluster, const void *body, size_t bytes, uint32_t queue)
+{
+    g_autoptr(GArray) guesses = g_array_new(FALSE, FALSE, sizeof(struct message));
+    live_body_guess(body, bytes, queue, guesses);
+    for (guint i = 0; i < guesses->len; i++)
+        live_log_observe(cluster->log, &(struct observation){.kind = OBSERVE_RECOVERED,
+                                                             .flags = FRAME_NEGATIVE,
+                                                             .queue = (uint16_t)queue,
+                                                             .message = g_array_index(guesses, struct message, i)});
 }
 
 void cluster_passed(const struct cluster *cluster, const struct message *message)
@@ -131,7 +147,7 @@ static void end_report(const struct cluster *cluster, uint32_t actor, int status
         live_fail(log, "%s", text);
         return;
     }
-    live_doubt(log, "%s", text);
+    inspect_end(cluster, actor, status, text);
     if (log->death.node != 0)
         return;
     log->death = (struct live_death_note){.node = 1 + actor, .time_ns = live_now_ns(log)};
@@ -299,6 +315,13 @@ void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused)
     else if (member->paused != paused)
         member_signal(cluster, actor, paused ? SIGSTOP : SIGCONT);
     member->paused = paused;
+}
+
+bool cluster_has_patience(struct cluster *cluster, int64_t since_ns)
+{
+    g_usleep(RETRY_US);
+    cluster_tend(cluster);
+    return cluster->log->failure[0] == '\0' && live_clock_ns() < since_ns + CLUSTER_PATIENCE_S * NS_PER_S;
 }
 
 bool cluster_serves(const struct cluster *cluster)

@@ -8,6 +8,7 @@
 #include "real/brokers/live/live.h"
 
 #define CLUSTER_LOG "node%u.log" /* in the sandbox; nodes count from 1 */
+#define CLUSTER_PATIENCE_S 180   /* for each step outside of the scenario's time */
 
 struct member {
     pid_t pid;   /* 0: it has no process */
@@ -21,7 +22,7 @@ struct member {
     int64_t due_ns;                          /* since when its next or present process is wanted; 0: unknown */
     int64_t boots_ns;                        /* in virtual time: when its machine will start the process; 0: never */
     int64_t computed_ns;                     /* host_computed_ns() at the start of the process */
-    size_t output_from;                      /* of a recipe: where the output of this process begins in its log */
+    size_t output_from;                      /* where the output of this process begins in its log */
 };
 
 struct member_clock { /* as in host_clock_set() */
@@ -40,8 +41,9 @@ struct cluster {
     bool shaken;                     /* a fault has hit a node or a link between nodes */
     uint8_t alarms[LIVE_ACTORS_MAX]; /* that the faults want */
     struct member_clock clocks[NODES_MAX];
-    bool has_damage, met_damage;
-    GSList *damages; /* that no node has met yet: see damage.c */
+    bool has_damage;
+    uint32_t met_damage; /* bit per node that has started with damaged files */
+    GSList *damages;     /* that no node has met yet: see damage.c */
     struct member members[LIVE_ACTORS_MAX];
 };
 
@@ -58,6 +60,8 @@ void cluster_end(struct cluster *cluster, uint32_t actor, int number);
 /* The same for its machine, which falls silent. */
 void cluster_power_off(struct cluster *cluster, uint32_t node);
 void cluster_pause(struct cluster *cluster, uint32_t actor, bool paused);
+/* Waits a little, and tends the cluster. False: the run has failed, or CLUSTER_PATIENCE_S have passed since then. */
+bool cluster_has_patience(struct cluster *cluster, int64_t since_ns);
 /* Whether all wanted nodes serve. */
 bool cluster_serves(const struct cluster *cluster);
 /* The living node that a majority of the replicas names as the leader, or LIVE_NO_NODE. Of mirrors, only those that
@@ -69,6 +73,8 @@ bool cluster_is_in_sync(const struct cluster *cluster);
 /* For brokers. */
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment);
 void cluster_kept(const struct cluster *cluster, const struct message *message);
+/* The queue offers these bytes, which no producer has written. */
+void cluster_damaged(const struct cluster *cluster, const void *body, size_t bytes, uint32_t queue);
 /* A log still has this message, but its consumers have passed it. */
 void cluster_passed(const struct cluster *cluster, const struct message *message);
 void cluster_died(const struct cluster *cluster, const struct message *letter, const struct live_death *death);

@@ -106,7 +106,7 @@ void damage_expose(struct cluster *cluster, uint32_t node)
         }
         int file = open(damage->path, O_RDWR | O_CLOEXEC);
         if (file >= 0) {
-            cluster->met_damage |= file_damage(file, damage);
+            cluster->met_damage |= (uint32_t)file_damage(file, damage) << node;
             close(file);
         }
         g_free(damage->path);
@@ -117,7 +117,7 @@ void damage_expose(struct cluster *cluster, uint32_t node)
 
 void damage_doubt(const struct cluster *cluster)
 {
-    if (cluster->has_damage && !cluster->met_damage)
+    if (cluster->has_damage && cluster->met_damage == 0)
         live_doubt(cluster->log,
                    "no node started with its damaged files. Add a 'kill' with 'restart' soon after 'corrupt'");
 }

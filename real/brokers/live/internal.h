@@ -88,6 +88,23 @@ void damage_expose(struct cluster *cluster, uint32_t node);
 /* At the end. Damage that no node has met tests nothing. */
 void damage_doubt(const struct cluster *cluster);
 
+/* ---- inspect.c: judges each node and each replica, in virtual time ---- */
+
+/* Keeps the first finding of the run, unless only a later one is a violation. */
+void inspect_found(struct live_log *log, const struct real_finding *finding);
+/* Whether the settings of this queue and the faults so far demand that it keeps all its messages. */
+bool inspect_is_demanded(const struct cluster *cluster, uint32_t queue);
+/* A node has ended by itself with this status of wait(), as `text` says. That is a finding or a doubt. */
+void inspect_end(const struct cluster *cluster, uint32_t node, int status, const char *text);
+/* Some nodes have not booted in their time. Gives them up; false: that is no finding. */
+bool inspect_boots(struct cluster *cluster);
+/* After all faults and clients have ended. */
+void inspect_replicas(struct cluster *cluster);
+/* Whether the last output of a process says in words that its data is damaged, and shows no crash. */
+bool output_refuses_damage(const char *output);
+/* The first difference of two lists of struct live_copy, in words; NULL: there is none. The caller frees it. */
+char *replicas_difference(const struct world_shape *shape, const GArray *const copies[2], const uint32_t nodes[2]);
+
 /* ---- judge.c: checks properties ----
  * Turns the log of a real run into measures, verdicts about properties, and the events of its trace. */
 
@@ -291,6 +308,7 @@ struct tally_copy {
     uint32_t delivered, processed, requeued;
     bool answered; /* or given up, or sent without confirms */
     bool confirmed, kept;
+    bool damaged;                     /* the final reading may have had it with other bytes */
     bool passed;                      /* a log has it before the position of its group */
     bool refused;                     /* by a consumer, without requeue */
     bool acked;                       /* a consumer has sent a positive ack */

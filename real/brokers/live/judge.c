@@ -72,7 +72,11 @@ static void judge_test(struct judge *judge, enum property property, bool holds, 
     struct event *breach =
         judge_tell(judge, property == PROPERTY_DURABILITY ? EVENT_LOST : EVENT_BROKEN, actor, message);
     bool gone = message->route < 64 && (judge->gone >> message->route & 1) != 0;
-    breach->value = breach->kind == EVENT_BROKEN ? property : gone ? LOST_WITH_QUEUE : LOST_NOT_OFFERED;
+    const struct tally_copy *copy = tally_find(judge->tally, message);
+    breach->value = breach->kind == EVENT_BROKEN    ? property
+                    : gone                          ? LOST_WITH_QUEUE
+                    : copy != NULL && copy->damaged ? LOST_DAMAGED
+                                                    : LOST_NOT_OFFERED;
     if (live_is_promised(judge->shape, judge->unpromised, message->route, property) &&
         !(breach->kind == EVENT_LOST && judge->exposed[message->route]))
         properties_add(&totals->violated, property);
@@ -243,7 +247,8 @@ static void judge_observed(struct judge *judge, struct history_event event)
     if (seen.kind == OBSERVE_RECOVERED && copy_is_given_up(judge, &message))
         return;
     tally_add(judge->tally, &seen);
-    if (seen.kind == OBSERVE_SETTLED) /* the log may have another copy */
+    bool damaged = seen.kind == OBSERVE_RECOVERED && (seen.flags & FRAME_NEGATIVE) != 0;
+    if (seen.kind == OBSERVE_SETTLED || damaged) /* the log may have another copy */
         return;
     if (seen.kind == OBSERVE_DIED) {
         death_record(judge, seen);

@@ -358,6 +358,8 @@ char *kafka_list(const struct cluster *cluster, uint32_t queue)
         open -= record->offset == end;
         if (record->len == 0)
             continue;
+        if (message.sequence == 0)
+            cluster_damaged(cluster, record->payload, record->len, queue);
         if (record->offset >= group_position(cluster->scenario, queue, committed->elems[record->partition].offset, end))
             cluster_kept(cluster, &message);
         else

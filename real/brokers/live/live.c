@@ -9,11 +9,9 @@
 
 #define TICK_NS (5 * NS_PER_MS)         /* in real time */
 #define DRAIN_TICK_NS (100 * NS_PER_MS) /* in virtual time */
-#define PATIENCE_S 180                  /* for each step outside of the scenario's time */
-#define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
-#define CALM_NS NS_PER_S          /* without an event, before the drain ends early */
-#define PHASES_NS (15 * NS_PER_S) /* a consumer of Kafka sends heartbeats every 3 s, and commits every 5 s */
-#define DELAY_MIN_NS NS_PER_MS    /* a scenario with less latency means a local network */
+#define CALM_NS NS_PER_S                /* without an event, before the drain ends early */
+#define PHASES_NS (15 * NS_PER_S)       /* a consumer of Kafka sends heartbeats every 3 s, and commits every 5 s */
+#define DELAY_MIN_NS NS_PER_MS          /* a scenario with less latency means a local network */
 
 struct run {
     struct cluster cluster;
@@ -33,17 +31,10 @@ static bool run_is_over(const struct run *run)
     return run_failed(run) || (run->cluster.beside != NULL && beside_has_exited(run->cluster.beside));
 }
 
-static bool run_has_patience(struct run *run, int64_t since_ns)
-{
-    g_usleep(RETRY_US);
-    cluster_tend(&run->cluster);
-    return !run_failed(run) && live_clock_ns() < since_ns + PATIENCE_S * NS_PER_S;
-}
-
 static bool nodes_await(struct run *run)
 {
     for (int64_t since_ns = live_clock_ns(); !cluster_serves(&run->cluster);)
-        if (!run_has_patience(run, since_ns))
+        if (!cluster_has_patience(&run->cluster, since_ns))
             return false;
     return true;
 }
@@ -56,9 +47,9 @@ static bool clients_await(struct run *run)
         cluster->members[actor].wanted = true;
     for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
         while (!cluster->log->ready[actor] && cluster->plan->shape->actors[actor].lane == 0)
-            if (!run_has_patience(run, since_ns))
+            if (!cluster_has_patience(&run->cluster, since_ns))
                 return live_fail(cluster->log, "%s was not ready within %d s", cluster->plan->shape->actors[actor].name,
-                                 PATIENCE_S);
+                                 CLUSTER_PATIENCE_S);
     return true;
 }
 
@@ -70,7 +61,7 @@ static bool phase_await(struct run *run)
     uint64_t bits =
         draw_keyed(plan->seed, DRAW_FAULT, plan->is_virtual ? 0 : g_str_hash(run->cluster.scenario->name), 0);
     for (int64_t until_ns = live_clock_ns() + (int64_t)draw_below(bits, PHASES_NS); live_clock_ns() < until_ns;)
-        if (!run_has_patience(run, until_ns))
+        if (!cluster_has_patience(&run->cluster, until_ns))
             return false;
     return true;
 }
@@ -93,9 +84,9 @@ static bool boot_fail(const struct run *run)
                                   ? cluster->plan->broker->unready(cluster, log->culprit - 1)
                                   : NULL;
     if (reason == NULL)
-        return live_fail(log, "the nodes did not start within %d s", PATIENCE_S);
+        return live_fail(log, "the nodes did not start within %d s", CLUSTER_PATIENCE_S);
     return live_fail(log, "%s was not ready within %d s: %s", cluster->scenario->nodes[log->culprit - 1].name,
-                     PATIENCE_S, reason);
+                     CLUSTER_PATIENCE_S, reason);
 }
 
 static bool run_boot(struct run *run)
@@ -121,7 +112,7 @@ static bool run_boot(struct run *run)
         g_autofree char *problem = cluster->plan->broker->declare(cluster);
         if (problem == NULL)
             return !log->by_library || (clients_await(run) && phase_await(run));
-        if (!run_has_patience(run, since_ns)) {
+        if (!cluster_has_patience(&run->cluster, since_ns)) {
             culprit_find(run);
             return live_fail(log, "cannot declare the queues: %s", problem);
         }
@@ -275,6 +266,15 @@ static bool queue_is_gone(const struct cluster *cluster, uint32_t queue, const c
     return (replicas & cluster->wiped) == replicas && absent != NULL && strstr(problem, absent) != NULL;
 }
 
+/* After a node has ended by itself, the others may need an election. In real time, that is not worth minutes. */
+static bool cluster_may_answer(const struct cluster *cluster)
+{
+    bool serves = false;
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        serves |= cluster->members[node].serves;
+    return cluster->log->death.node == 0 || (serves && cluster->plan->is_virtual);
+}
+
 /* Only the last answer counts, because a node that has just started may not know its queues yet. */
 static bool queue_list(struct run *run, uint32_t queue)
 {
@@ -283,7 +283,7 @@ static bool queue_list(struct run *run, uint32_t queue)
         g_autofree char *problem = cluster->plan->broker->list(cluster, queue);
         if (problem == NULL)
             return true;
-        if (cluster->log->death.node == 0 && run_has_patience(run, since_ns))
+        if (cluster_may_answer(cluster) && cluster_has_patience(&run->cluster, since_ns))
             continue;
         if (cluster->log->death.node == 0 && queue_is_gone(cluster, queue, problem)) {
             cluster->log->gone |= queue < 64 ? UINT64_C(1) << queue : 0;
@@ -297,12 +297,12 @@ static bool queue_list(struct run *run, uint32_t queue)
 
 static bool cluster_recover(struct run *run)
 {
-    const struct cluster *cluster = &run->cluster;
+    struct cluster *cluster = &run->cluster;
     schedule_heal(run->schedule);
     for (uint32_t node = 0; node < cluster->scenario->node_count;
          node++) /* it may not know that its clients are dead */
         lan_reset(&cluster->lan, node, cluster->plan->broker->port);
-    return nodes_await(run) ||
+    return nodes_await(run) || inspect_boots(cluster) ||
            live_doubt(cluster->log, "lost and kept messages are unknown, because a node did not start again");
 }
 
@@ -352,6 +352,9 @@ static void run_stages(struct run *run)
     if (run->cluster.plan->broker != &live_nats && !log->is_virtual)
         log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
     log->uncounted = run_failed(run) || !run_count_rest(run) || log->count > log->capacity;
+    if (log->is_virtual && run->cluster.shaken && run->cluster.scenario->heal && !run_failed(run) &&
+        (nodes_await(run) || inspect_boots(&run->cluster)))
+        inspect_replicas(&run->cluster);
     damage_doubt(&run->cluster);
     if (log->count > log->capacity)
         live_doubt(log, "the queues have kept too many messages to list them");

@@ -12,6 +12,7 @@
 
 #include "models/base/units.h"
 #include "sim/world/history.h"
+#include "sim/world/real_finding.h"
 
 #define LIVE_CLIENTS_MAX 100
 #define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
@@ -72,7 +73,8 @@ struct live_log {
     uint32_t culprit;             /* the node that `failure` is about, from 1; 0: none */
     char doubt[600];              /* why the result is incomplete */
     char limit[200];              /* the first limit of the supervisor that the run met. It is also a doubt */
-    struct live_death_note death; /* also a doubt */
+    struct live_death_note death; /* also a doubt or a finding */
+    struct real_finding finding;
     struct live_errand errand;
     uint64_t gone;       /* bit for each of the first 64 queues that no longer existed at the end */
     bool uncounted;      /* the messages that the queues have kept are unknown */

@@ -4,12 +4,10 @@
  * reads by itself, because the client does both. */
 #include <signal.h>
 
-#include <json.h>
-#include <nats/nats.h>
-
 #include "models/base/bits.h"
 #include "real/brokers/live/cluster.h"
 #include "real/brokers/live/internal.h"
+#include "real/brokers/live/nats_admin.h"
 
 #define CONSUMER "workers"
 #define SUBJECT_BYTES 96
@@ -18,75 +16,9 @@
 #define REPLICAS_MAX 5U        /* of a stream */
 #define SPENT_MAX 256
 
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsOptions, natsOptions_Destroy)
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsStatistics, natsStatistics_Destroy)
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(natsMsg, natsMsg_Destroy)
-
-static natsOptions *options_new(const struct cluster *cluster, uint32_t node, int64_t timeout_ms)
-{
-    g_autofree char *url = g_strdup_printf("nats://%s:%d", cluster->lan.address[node], NATS_PORT);
-    natsOptions *options = NULL;
-    natsOptions_Create(&options);
-    natsOptions_SetURL(options, url);
-    natsOptions_SetTimeout(options, timeout_ms);
-    natsOptions_SetAllowReconnect(options, false);
-    natsOptions_SetSendAsap(options, true); /* or each publish would wake a thread of the library */
-    return options;
-}
 
 /* ---- the API of JetStream ---- */
-
-struct admin {
-    natsConnection *connection;
-    int64_t patience_ms;
-    json_object *answer; /* to the last request */
-    char *problem;       /* after the first one, requests fail at once */
-};
-
-static struct admin admin_open(const struct cluster *cluster, uint32_t node, int64_t patience_ms)
-{
-    struct admin admin = {.patience_ms = patience_ms};
-    nats_Open(0);
-    g_autoptr(natsOptions) options = options_new(cluster, node, patience_ms);
-    if (natsConnection_Connect(&admin.connection, options) != NATS_OK)
-        admin.problem = g_strdup_printf("%s accepts no connection", cluster->scenario->nodes[node].name);
-    return admin;
-}
-
-/* Returns the problem. The threads of the library must end, because this process forks the clients. */
-static char *admin_close(struct admin *admin)
-{
-    json_object_put(admin->answer);
-    natsConnection_Destroy(admin->connection);
-    nats_CloseAndWait(0);
-    return admin->problem;
-}
-
-static json_object *admin_value(const struct admin *admin, const char *pointer)
-{
-    json_object *value = NULL;
-    return admin->answer != NULL && json_pointer_get(admin->answer, pointer, &value) == 0 ? value : NULL;
-}
-
-static int64_t admin_number(const struct admin *admin, const char *pointer)
-{
-    return json_object_get_int64(admin_value(admin, pointer));
-}
-
-static bool admin_request(struct admin *admin, const char *subject, const char *request)
-{
-    g_autoptr(natsMsg) reply = NULL;
-    g_clear_pointer(&admin->answer, json_object_put);
-    if (admin->problem != NULL)
-        return false;
-    natsStatus status = natsConnection_RequestString(&reply, admin->connection, subject, request, admin->patience_ms);
-    if (status == NATS_OK)
-        admin->answer = json_tokener_parse(natsMsg_GetData(reply));
-    const char *error = json_object_get_string(admin_value(admin, "/error/description"));
-    if (admin->answer == NULL || error != NULL)
-        admin->problem = g_strdup_printf("%s: %s", subject, error != NULL ? error : natsStatus_GetText(status));
-    return admin->problem == NULL;
-}
 
 /* `kind` is STREAM or CONSUMER. */
 static bool admin_ask(struct admin *admin, const char *kind, const char *verb, uint32_t queue, const char *request)
@@ -94,14 +26,6 @@ static bool admin_ask(struct admin *admin, const char *kind, const char *verb, u
     g_autofree char *subject = g_strdup_printf("$JS.API.%s.%s.q%u%s", kind, verb, queue + 1,
                                                g_str_equal(kind, "CONSUMER") ? "." CONSUMER : "");
     return admin_request(admin, subject, request);
-}
-
-static uint32_t admin_node(const struct admin *admin, const char *pointer)
-{
-    const char *name = json_object_get_string(admin_value(admin, pointer));
-    return name != NULL && g_str_has_prefix(name, "host")
-               ? (uint32_t)g_ascii_strtoull(name + strlen("host"), NULL, 10) - 1
-               : LIVE_NO_NODE;
 }
 
 static uint32_t admin_leader(struct admin *admin, const char *kind, uint32_t queue)
@@ -312,6 +236,8 @@ static char *node_list(const struct cluster *cluster, uint32_t node, uint32_t qu
         gsize bytes;
         g_autofree void *body = g_base64_decode(data, &bytes);
         struct message message = live_body_read(body, bytes, queue);
+        if (message.sequence == 0)
+            cluster_damaged(cluster, body, bytes, queue);
         cluster_kept(cluster, &message);
     }
     return admin_close(&admin);
@@ -323,6 +249,27 @@ static char *nats_list(const struct cluster *cluster, uint32_t queue)
     for (uint32_t nodes = nodes_to_ask(cluster, queue); nodes != 0 && problem == NULL; nodes &= nodes - 1)
         problem = node_list(cluster, (uint32_t)__builtin_ctz(nodes), queue);
     return problem;
+}
+
+static void copy_note(void *copies, const struct nats_stored *stored)
+{
+    struct live_copy copy = {.position = stored->sequence, .message = live_body_read(stored->body, stored->bytes, 0)};
+    g_array_append_val(copies, copy);
+}
+
+/* Only a leader answers. Without damage, the messages that the consumer has passed are not worth their requests. */
+static char *nats_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node,
+                               struct live_replica *replica)
+{
+    g_autofree char *stream = g_strdup_printf("q%u", queue + 1);
+    struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
+    if (replica->from == 0) {
+        bool skips = cluster->met_damage == 0 && admin_ask(&admin, "CONSUMER", "INFO", queue, "");
+        replica->from = 1 + (skips ? (uint64_t)admin_number(&admin, "/ack_floor/stream_seq") : 0);
+    }
+    if (admin_lead(&admin, stream, node))
+        admin_scan(&admin, stream, replica->from, copy_note, replica->copies);
+    return admin_close(&admin);
 }
 
 /* ---- sessions ---- */
@@ -430,7 +377,7 @@ static struct session *nats_open(const struct session *wanted, uint32_t node, in
     link->session = *wanted;
     link->session.socket = -1;
     link->spent = g_ptr_array_new_with_free_func(message_destroy);
-    g_autoptr(natsOptions) options = options_new(wanted->cluster, node, timeout_ns / NS_PER_MS);
+    g_autoptr(natsOptions) options = nats_options_new(wanted->cluster, node, timeout_ns / NS_PER_MS);
     natsOptions_SetPingInterval(options, live_heartbeat_s(wanted->cluster->scenario) * 1000);
     natsOptions_SetEventLoop(options, link, loop_attach, loop_watch, loop_watch, loop_detach);
     if (natsConnection_Connect(&link->connection, options) == NATS_OK &&
@@ -578,6 +525,7 @@ const struct live_broker live_nats = {
     .census = nats_census,
     .declare = nats_declare,
     .list = nats_list,
+    .replica_read = nats_replica_read,
     .absent = "stream not found",
     .leader = nats_leader,
     .in_sync = nats_in_sync,

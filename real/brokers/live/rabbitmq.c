@@ -322,8 +322,12 @@ static bool queue_empty(struct channel *channel, uint32_t queue)
 static char *rabbitmq_list(const struct cluster *cluster, uint32_t queue)
 {
     char *problem = NULL;
+    bool others_suffice = false; /* for a node that has ended by itself */
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        others_suffice |= cluster->members[node].serves && !live_is_active(cluster->scenario);
     for (uint32_t i = 0; i < 2 * cluster->scenario->node_count && problem == NULL; i++)
-        problem = admin_run(cluster, i % cluster->scenario->node_count, queue_empty, queue);
+        if (cluster->members[i % cluster->scenario->node_count].wanted || !others_suffice)
+            problem = admin_run(cluster, i % cluster->scenario->node_count, queue_empty, queue);
     return problem;
 }
 

@@ -6,6 +6,7 @@
 #include "real/brokers/live/internal.h"
 
 #include "models/base/digest.h"
+#include "sim/world/real_loss.h"
 
 #define STRIKE_NS (2 * NS_PER_MS) /* the targets of one fault are logged within this time */
 
@@ -270,6 +271,38 @@ static void liveness_judge(const struct live_plan *plan, const struct live_log *
         tests[PROPERTY_DELIVERED] = 1;
 }
 
+/* A breach of the same property that the clients saw keeps its message. */
+static void finding_judge(const struct live_log *log, struct run_result *result)
+{
+    const struct real_finding *found = &log->finding;
+    if (found->seen[0] == '\0' || properties_has(result->totals.violated, found->property))
+        return;
+    result->history->finding = *found;
+    result->totals.exercised[found->property]++;
+    result->totals.breaches[found->property]++;
+    *run_breach_entry(result, found->property) =
+        (struct breach){found->time_ns, {.route = EVENT_NO_QUEUE}, .violations = found->violated};
+    if (found->violated)
+        properties_add(&result->totals.violated, found->property);
+}
+
+/* Only the story of a message tells why it is lost, unless the verdict has words for it. */
+static void damage_tell(const struct world_shape *shape, struct run_result *result)
+{
+    const struct breach *first = run_breach(result, PROPERTY_DURABILITY);
+    struct real_finding *found = &result->history->finding;
+    for (guint i = 0; i < result->history->events->len && found->seen[0] == '\0'; i++) {
+        const struct event *event = &g_array_index(result->history->events, struct event, i);
+        if (event->kind != EVENT_LOST || event->value != LOST_DAMAGED ||
+            !message_same(&event->message, &first->message))
+            continue;
+        g_autofree char *name = message_name(shape, &event->message);
+        *found = (struct real_finding){PROPERTY_DURABILITY, first->violations > 0, first->time_ns,
+                                       .seen = "the queue offered it only with a damaged body"};
+        g_snprintf(found->expected, sizeof found->expected, "the confirmed message %s keeps its bytes", name);
+    }
+}
+
 static struct run_result *engine_judge(const struct world_shape *shape, guint64 seed,
                                        const struct real_outcome *outcome)
 {
@@ -286,6 +319,8 @@ static struct run_result *engine_judge(const struct world_shape *shape, guint64 
     result->history->death = g_strdup(outcome->live.death);
     loss_date(result);
     liveness_judge(&plan, outcome->live.log, result);
+    finding_judge(outcome->live.log, result);
+    damage_tell(shape, result);
     return result;
 }
 

@@ -90,7 +90,8 @@ static void copy_change(struct tally *tally, const struct message *message, cons
     copy->acked |= seen->kind == OBSERVE_ACKED && !negative;
     copy->requeued += seen->kind == OBSERVE_ACKED && (seen->flags & FRAME_REQUEUE) != 0;
     copy->passed |= seen->kind == OBSERVE_SETTLED;
-    copy->kept |= seen->kind == OBSERVE_RECOVERED;
+    copy->kept |= seen->kind == OBSERVE_RECOVERED && !negative;
+    copy->damaged |= seen->kind == OBSERVE_RECOVERED && negative;
     copy_count(tally, message, copy, 1);
 }
 
