@@ -183,12 +183,18 @@ $(BUILD)/%.o: %.c
 	@mkdir -p $(@D)
 	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(COMPILE) $(FIRST_HEADERS) -c $< -o $@
 
-# The functions of a plan's script are part of the program, each file as a string.
+# The functions of a plan's script and the script of a finding are part of the program, each file as a string.
 $(call LIB,real/brokers/audit): $(patsubst %.bash,$(BUILD)/%.o,$(wildcard real/brokers/audit/steps/*.bash))
+$(call LIB,real/brokers/workload): $(BUILD)/real/brokers/workload/finding.o
+define EMBED
+@mkdir -p $(@D)
+@{ echo 'const char steps_$(*F)[] = {'; sed 1d $< | od -An -v -tu1 | sed 's/[0-9]\+/&,/g'; echo '0};'; } >$(@:.o=.c)
+@$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -c $(@:.o=.c) -o $@
+endef
 $(BUILD)/%.o: %.bash
-	@mkdir -p $(@D)
-	@{ echo 'const char steps_$(*F)[] = {'; sed 1d $< | od -An -v -tu1 | sed 's/[0-9]\+/&,/g'; echo '0};'; } >$(@:.o=.c)
-	@$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -c $(@:.o=.c) -o $@
+	$(EMBED)
+$(BUILD)/real/%.o: real/%.py
+	$(EMBED)
 
 LINK_PROGRAM = $(if $(filter 1,$(V)),,@echo "  LINK  $@"; )$(CC) $(ALL_LDFLAGS) $(ALL_CFLAGS) $(1) \
 	-Wl,--start-group $^ -Wl,--end-group -o $@ $(PKG_LIBS) -lpthread

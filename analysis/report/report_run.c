@@ -29,12 +29,17 @@ static void answers_add(const struct subject *subject)
         program_failures_add(subject);
     reasons_add(subject);
     guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL);
+    if (*mismatch != '\0' && field(result, "real") != NULL) /* the harm of the load says nothing about this defect */
+        taken = RUN_SENTENCES_MAX;
     run_answers_add(subject, RUN_SENTENCES_MAX - taken);
     if (*mismatch != '\0')
         report_add(subject->report, BLOCK_ANSWER, "%s", mismatch);
     if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
+    if (field(result, "workload_operations") != NULL && result_outcome(result) == OUTCOME_HELD)
+        report_add(subject->report, BLOCK_ANSWER, "The model explains each answer to the workload: %s operations in seed %s.",
+                   field_text(result, "workload_operations"), field_text(result, "seed"));
     run_notes_add(subject);
     precision_answer_add(subject);
     if (program_notes_add != NULL)

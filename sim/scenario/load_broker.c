@@ -60,10 +60,29 @@ static char *name_read(struct loading *loading, const struct tree_node *name)
     return NULL;
 }
 
+static void files_check(struct loading *loading, const struct tree_node *root)
+{
+    const struct tree_node *faults = tree_get(root, "faults"), *section = tree_get(root, "broker");
+    const struct tree_node *name = section != NULL && section->kind == TREE_MAP ? tree_get(section, "name") : NULL;
+    for (guint i = 0; faults != NULL && faults->kind == TREE_LIST && i < faults->items->len; i++) {
+        const struct tree_node *fault = faults->items->pdata[i];
+        const struct tree_node *file = fault->kind == TREE_MAP ? tree_get(fault, "file") : NULL;
+        if (file == NULL || bind_text(loading, file, "file") == NULL)
+            continue;
+        const struct tree_node *record = tree_get(fault, "record");
+        if (record != NULL && g_strcmp0(record->text, "last") == 0)
+            problem_add(&loading->problems, record->at, "a fault takes 'file' or 'record: last', not both");
+        if (name == NULL || g_strcmp0(name->text, "none") == 0)
+            problem_note(&loading->problems, file->at, true,
+                         "the simulator ignores 'file', and damages a record: add --broker NAME to run a real broker");
+    }
+}
+
 void load_broker(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *section = tree_get(root, "broker");
     struct scenario_broker *broker = &loading->scenario->broker;
+    files_check(loading, root);
     if (section != NULL && section->kind == TREE_TEXT)
         problem_add(&loading->problems, tree_key(root, "broker")->at,
                     "write 'broker: {name: kafka}' to run a real broker, or 'profile: kafka' to simulate one");
@@ -80,8 +99,8 @@ void load_broker(struct loading *loading, const struct tree_node *root)
         broker->config = config_read(loading, config);
     if (dir != NULL && dir->at.source > 0) /* --broker-dir has its own error */
         dir = NULL;
-    if (name == NULL && (dir != NULL || config != NULL))
-        problem_note(&loading->problems, (dir != NULL ? dir : config)->at, true,
-                     "the simulator ignores 'broker.%s': add --broker NAME to run a real broker",
-                     dir != NULL ? "dir" : "config");
+    const char *ignored = dir != NULL ? "dir" : config != NULL ? "config" : "workload";
+    if (name == NULL && tree_get(section, ignored) != NULL)
+        problem_note(&loading->problems, tree_get(section, ignored)->at, true,
+                     "the simulator ignores 'broker.%s': add --broker NAME to run a real broker", ignored);
 }

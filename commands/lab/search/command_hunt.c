@@ -26,13 +26,13 @@ struct hunt_options {
 
 enum { REAL_RUNS = 5, ROUNDS_USUAL = 10, ROUNDS_MAX = 200 };
 
-/* For --broker without a file: the broker's word for the queue, and its replication. */
+/* For --broker without a file: the broker's word for the queue, its replication, the rate, and further keys. */
 #define USUAL_CLUSTER                                                                                                  \
     "name: %s on three nodes\n"                                                                                        \
     "cluster: {nodes: 3}\n"                                                                                            \
     "queues: {orders: {replication: %s}}\n"                                                                            \
-    "producers: {web: {queue: orders, rate: 20/s}}\n"                                                                  \
-    "consumers: {worker: {queue: orders}}\n"
+    "producers: {web: {queue: orders, rate: %s}}\n"                                                                    \
+    "consumers: {worker: {queue: orders}}\n%s"
 
 /* ---- reduced scenarios ---- */
 
@@ -203,6 +203,11 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
                          hunt->runs);
     report_labelled(report, BLOCK_CODE, "written", "%s%s", hunt->directory,
                      reduced != NULL ? ", with a short scenario for each cause" : "");
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        g_autofree char *directory = group_directory(hunt, &g_array_index(hunt->groups, struct group, i));
+        if (directory_has(directory, REAL_REPORT_FILE))
+            report_labelled(report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE, directory);
+    }
     next_add(report, hunt, reduced);
     report_print(report);
 }
@@ -292,9 +297,10 @@ static struct scenario *scenario_open(const struct request *request, int *ret_st
     for (const char **set = request->input.sets; *set != NULL; set++)
         broker = g_str_has_prefix(*set, SET_BROKER) ? *set + strlen(SET_BROKER) : broker;
     g_autofree char *text =
-        g_str_equal(broker, "kafka")  ? g_strdup_printf(USUAL_CLUSTER, "a replicated topic", "passive")
-        : g_str_equal(broker, "nats") ? g_strdup_printf(USUAL_CLUSTER, "a replicated stream", "quorum")
-                                      : g_strdup_printf(USUAL_CLUSTER, "a quorum queue", "quorum");
+        g_str_equal(broker, "kafka") ? g_strdup_printf(USUAL_CLUSTER, "a replicated topic", "passive", "20/s", "")
+        : g_str_equal(broker, "nats")
+            ? g_strdup_printf(USUAL_CLUSTER, "a replicated stream", "quorum", "1/s", "broker: {workload: any}\n")
+            : g_strdup_printf(USUAL_CLUSTER, "a quorum queue", "quorum", "20/s", "");
     struct scenario *scenario = scenario_load_bytes("crashq", text, strlen(text), request->input.sets, &problems);
     cli_problems_print(problems);
     *ret_status = scenario != NULL ? EXIT_HELD : EXIT_USAGE;
@@ -436,6 +442,7 @@ static const char about[] =
     "\n"
     "With --broker, each seed boots a real cluster in virtual time. If the scenario has no faults, the seed strikes\n"
     "rounds of drawn faults, and reads all messages after each. FILE is optional: crashq hunt --broker nats\n"
+    "Without it, a hunt on NATS also judges drawn operations by a model, on one server and on three.\n"
     "\n"
     "The results are written to out/NAME-hunt-SEED: result.json, and a directory for each cause. After Ctrl-C,\n"
     "--resume continues the search.";

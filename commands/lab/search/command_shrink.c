@@ -107,7 +107,7 @@ static const char about[] =
     "Repeats the failing run of a results directory, and removes faults, nodes, clients and settings from its\n"
     "scenario as long as it still fails for the same cause. The cause is the broken property or the failed\n"
     "expectation, and the action of the last fault before it. On a real broker, it reduces only the faults and the\n"
-    "times, with about 40 runs at most.\n"
+    "times, with about 40 runs at most, and the operations of a workload.\n"
     "\n"
     "Prints the short scenario. The results are written to out/NAME-shrink-SEED, for 'crashq trace' and 'replay'.";
 

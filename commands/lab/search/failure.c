@@ -105,6 +105,9 @@ static struct failure failure_of_property(const struct experiment *experiment, c
     if (failure.broke_ns == NS_NEVER) /* only the analysis found the loss */
         failure.broke_ns = result->totals.simulated_ns;
     failure.action = action_before(scenario, result, failure.broke_ns);
+    const struct real_finding *found = result->history != NULL ? &result->history->finding : NULL;
+    if (found != NULL && found->property == property && found->detail[0] != '\0')
+        failure.detail = g_intern_string(found->detail);
     return failure;
 }
 
@@ -176,7 +179,7 @@ gboolean failure_repeats(const struct failure *failure, const struct world_shape
     broken = properties_and(broken, properties_named(failure->property));
     if (properties_any(broken)) {
         now = failure_of_property(&experiment, result, properties_first(broken));
-        found = TRUE;
+        found = now.detail == failure->detail;
     }
     *ret_broke_ns = now.broke_ns;
     found = found && !run_was_cut(shape, result) && g_strcmp0(now.action, failure->action) == 0;

@@ -28,6 +28,7 @@ struct shrinking {
     gboolean endless;       /* ... but its run was stopped, because it had too many events */
     gboolean runs_are_short;
     bool real;                     /* a real broker runs it, so runs are dear */
+    guint64 real_runs_max;         /* ... of a workload, whose candidates get one seed; otherwise 0 */
     bool drawn;                    /* see shrink_drawn() */
     const struct tree_node *fixed; /* ... or NULL */
     const struct profile *profile; /* which each candidate keeps; NULL: any */
@@ -56,6 +57,11 @@ void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const s
 
 /* Orders struct tree_node of faults by their fixed times. */
 gint faults_compare(gconstpointer a, gconstpointer b);
+
+/* ---- shrink_workload.c: reduces the operations of a workload, and the faults between them ---- */
+
+/* False: the run has none, or it does not fail with a list of them. */
+bool workload_reduce(struct shrinking *shrinking);
 
 /* ---- simpler.c: proposes simpler values ---- */
 

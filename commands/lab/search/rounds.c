@@ -6,7 +6,11 @@
  * and a missing one shows which round has lost it. The result is an ordinary scenario, which `crashq run` repeats.
  *
  * No round destroys data that the queues have no means to keep: no disk is wiped, and without an fsync before each
- * confirm, only one of at least three replicas loses its power. */
+ * confirm, only one of at least three replicas loses its power.
+ *
+ * A workload judges the broker after each fault, so its rounds are dense: faults are short, some strike a node while it
+ * boots, and in some seeds one node meets damaged files. A single server costs little and needs no election, so with
+ * `workload: any` most seeds have only one. Each of these seeds draws one kind of crash. */
 #include "commands/lab/search/internal.h"
 
 #include "models/base/bits.h"
@@ -17,12 +21,25 @@
 
 enum {
     FAULTS_MAX = 3,
-    LEAD_MS = 3000,           /* from the stop of the consumers to the first fault */
-    SETTLE_MS = 10000,        /* from the end of the last fault to their restart */
-    REST_MS = 15000,          /* until the next round */
-    REST_OF_POWER_MS = 45000, /* ... in which the node must fetch its lost data, before another one loses its own */
+    REST_OF_POWER_MS = 45000, /* in which a node must fetch its lost data, before another one loses its own */
     DRAIN_MAX_S = 600,
+    CLUSTER_ONE_IN = 6, /* of the seeds with `workload: any` */
 };
+
+/* The times of a round lie on both sides of the usual timeouts: 2 s to 75 s, and for the elections of NATS 4 s to 9 s. */
+static const struct tempo {
+    int64_t lead_ms;   /* from the stop of the consumers to the first fault */
+    int64_t settle_ms; /* from the end of the last fault to their restart */
+    int64_t rest_ms;   /* until the next round */
+    int64_t gaps_ms[6], lengths_ms[10];
+} sparse = {3000,
+            10000,
+            15000,
+            {0, 0, 3000, 3000, 12000, 35000},
+            {1000, 2000, 5000, 5000, 5000, 15000, 15000, 15000, 40000, 80000}},
+  dense = {500, 1000, 1000, {0, 0, 0, 500, 1000, 4000}, {100, 100, 200, 500, 500, 1000, 2000, 5000, 5000, 10000}};
+
+#define RESTART_MS 100 /* after a crash of a dense round */
 
 enum reach { OF_NODES, OF_POWER, OF_PAIR, OF_ONE_AND_REST };
 
@@ -48,6 +65,9 @@ static const struct place nowhere;
 
 struct rounds {
     const struct scenario *base;
+    const struct tempo *tempo;
+    const char *damaged; /* the only node whose files are damaged, or NULL */
+    const char *crash;   /* the only action on a single server with a workload, or NULL */
     struct stream dice;
     bool all_may_lose_power, one_may_lose_power;
     bool has_lost_power; /* in this round */
@@ -143,6 +163,19 @@ static struct tree_node *fault_add(struct rounds *rounds, int64_t at_ms)
     return fault;
 }
 
+static void crash_add(struct rounds *rounds, const char *action, const char *node, int64_t at_ms)
+{
+    struct tree_node *fault = fault_add(rounds, at_ms);
+    text_take(fault, action, g_strdup(node));
+    text_take(fault, "restart", g_strdup(G_STRINGIFY(RESTART_MS) "ms"));
+}
+
+/* A node opens its files within milliseconds, and then takes a few hundred to rejoin. */
+static int64_t boot_moment_ms(struct rounds *rounds)
+{
+    return variate_at(&rounds->base->boot_time, UINT64_MAX) / NS_PER_MS + 1 + roll(rounds, 4U << roll(rounds, 8));
+}
+
 static void fault_draw(struct rounds *rounds, int64_t at_ms, int64_t end_ms)
 {
     const struct action_row *row;
@@ -156,6 +189,10 @@ static void fault_draw(struct rounds *rounds, int64_t at_ms, int64_t end_ms)
         text_take(fault, "latency", g_strdup("500ms"));
     if (row->ends_with != NULL)
         text_take(fault, row->ends_with, duration_text((end_ms - at_ms) * NS_PER_MS));
+    const char *target = tree_get(fault, row->action)->text;
+    bool names_nodes = target != NULL && strchr(target, ' ') == NULL; /* a role has moved on by then */
+    if (rounds->tempo == &dense && g_strcmp0(row->ends_with, "restart") == 0 && names_nodes && roll(rounds, 2) == 0)
+        crash_add(rounds, row->action, target, end_ms + boot_moment_ms(rounds));
 }
 
 /* ---- one round ---- */
@@ -170,27 +207,41 @@ static void absences_add(struct rounds *rounds, const struct tree_node *consumer
     }
 }
 
-/* The times lie on both sides of the usual timeouts, which are between 2 s and 75 s. Returns the end of its rest. */
+/* Returns the end of its rest. */
 static int64_t round_draw(struct rounds *rounds, const struct tree_node *consumers, int64_t begin_ms)
 {
-    static const int64_t gaps_ms[] = {0, 0, 3000, 3000, 12000, 35000};
-    static const int64_t lengths_ms[] = {1000, 2000, 5000, 5000, 5000, 15000, 15000, 15000, 40000, 80000};
+    const struct tempo *tempo = rounds->tempo;
     uint32_t count = 1 + roll(rounds, FAULTS_MAX);
-    int64_t at_ms[FAULTS_MAX] = {begin_ms + LEAD_MS + (int64_t)roll(rounds, 10) * 100}, end_ms = 0;
+    int64_t at_ms[FAULTS_MAX] = {begin_ms + tempo->lead_ms + (int64_t)roll(rounds, 10) * 100}, end_ms = 0;
     for (uint32_t i = 1; i < count; i++) {
-        at_ms[i] = at_ms[i - 1] + gaps_ms[roll(rounds, G_N_ELEMENTS(gaps_ms))];
+        at_ms[i] = at_ms[i - 1] + tempo->gaps_ms[roll(rounds, G_N_ELEMENTS(tempo->gaps_ms))];
         at_ms[i] += (int64_t)(1 + roll(rounds, 10)) * 100;
     }
     rounds->has_lost_power = false;
     for (uint32_t i = 0; i < count; i++) {
         int64_t until_ms = at_ms[roll(rounds, 3) > 0 ? count - 1 : i];
-        until_ms += lengths_ms[roll(rounds, G_N_ELEMENTS(lengths_ms))];
+        until_ms += tempo->lengths_ms[roll(rounds, G_N_ELEMENTS(tempo->lengths_ms))];
         fault_draw(rounds, at_ms[i], until_ms);
-        end_ms = MAX(end_ms, until_ms + SETTLE_MS);
+        end_ms = MAX(end_ms, until_ms + tempo->settle_ms);
+    }
+    if (rounds->damaged != NULL && roll(rounds, 2) == 0) {
+        struct tree_node *fault = fault_add(rounds, end_ms);
+        text_take(fault, "corrupt", g_strdup(rounds->damaged));
+        text_take(fault, "file", g_strdup("*"));
+        crash_add(rounds, roll(rounds, 2) == 0 ? "kill" : "stop", rounds->damaged, end_ms + 1);
     }
     if (roll(rounds, 4) > 0)
         absences_add(rounds, consumers, begin_ms, end_ms);
-    return end_ms + (rounds->has_lost_power && !rounds->all_may_lose_power ? REST_OF_POWER_MS : REST_MS);
+    return end_ms + (rounds->has_lost_power && !rounds->all_may_lose_power ? REST_OF_POWER_MS : tempo->rest_ms);
+}
+
+static int64_t crashes_draw(struct rounds *rounds, int64_t at_ms)
+{
+    for (uint32_t left = FAULTS_MAX; left > 0; left--) {
+        at_ms += RESTART_MS + boot_moment_ms(rounds) + (roll(rounds, 4) > 0 ? 200 + roll(rounds, 500) : 0);
+        crash_add(rounds, rounds->crash, node_name(rounds, 0), at_ms);
+    }
+    return at_ms;
 }
 
 /* ---- the scenario ---- */
@@ -233,22 +284,48 @@ static bool may_discard(const struct scenario *base)
     return discards;
 }
 
-struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64 seed)
+/* The caller frees it. */
+static struct tree_node *tree_of_base(const struct scenario *base)
 {
-    struct tree_node *tree = tree_copy(base->variant == NULL && base->source != NULL ? base->source : base->tree);
+    return tree_copy(base->variant == NULL && base->source != NULL ? base->source : base->tree);
+}
+
+/* A model needs a promise of durability, so without an fsync no node loses its power. */
+static void rounds_densify(struct rounds *rounds, guint64 seed)
+{
+    static const char *const crashes[] = {"kill", "power-off", "kill", "power-off", "stop"};
+    const struct scenario *base = rounds->base;
+    const char *crash = crashes[seed % G_N_ELEMENTS(crashes)],
+               *node = node_name(rounds, roll(rounds, base->node_count));
+    g_autofree char *damage = g_strdup_printf("[{at: 0s, corrupt: %s}, {at: 0s, kill: all}]", node);
+    rounds->tempo = &dense;
+    rounds->one_may_lose_power = false;
+    if (base->node_count == 1)
+        rounds->crash = rounds->all_may_lose_power || !g_str_equal(crash, "power-off") ? crash : "kill";
+    else if (roll(rounds, 3) == 0 && queues_survive(base, damage))
+        rounds->damaged = node;
+}
+
+static struct scenario *faults_draw(const struct scenario *base, guint64 count, guint64 seed, bool is_dense)
+{
+    struct tree_node *tree = tree_of_base(base);
     bool survives = queues_survive(base, "[{at: 0s, kill: all}, {at: 0s, pause: all}]");
     struct rounds rounds = {.base = base,
+                            .tempo = &sparse,
                             .all_may_lose_power = queues_survive(base, "[{at: 0s, power-off: all}]"),
                             .one_may_lose_power = true,
                             .faults = tree_collection(TREE_LIST, nowhere)};
     for (uint32_t i = 0; i < base->queue_count; i++)
         rounds.one_may_lose_power &= bits_count(base->queues[i].replicas) >= 3;
     stream_seed(&rounds.dice, seed, DRAW_PICK, 0);
+    if (is_dense)
+        rounds_densify(&rounds, seed);
     tree_remove(tree, "variants");
     const struct tree_node *consumers = consumers_complete(tree, base);
-    int64_t end_ms = base->warm_up_ns / NS_PER_MS + SETTLE_MS;
+    int64_t end_ms = base->warm_up_ns / NS_PER_MS + rounds.tempo->settle_ms;
     for (guint64 round = 0; round < count; round++)
-        end_ms = round_draw(&rounds, consumers, end_ms);
+        end_ms = rounds.crash != NULL ? crashes_draw(&rounds, end_ms) : round_draw(&rounds, consumers, end_ms);
+    end_ms += rounds.crash != NULL ? dense.rest_ms : 0;
     g_ptr_array_sort(rounds.faults->items, faults_compare);
     text_take(tree, "seed", g_strdup_printf("%" G_GUINT64_FORMAT, seed));
     text_take(tree, "duration", duration_text(end_ms * NS_PER_MS));
@@ -259,5 +336,68 @@ struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64
                  yaml_read(may_discard(base) ? "{messages.lost: 0}" : "{messages.lost: 0, messages.unprocessed: 0}"));
     struct scenario *drawn = tree_load(base->file, tree);
     tree_free(tree);
+    return drawn;
+}
+
+/* ---- the cluster of a workload ---- */
+
+static void default_put(struct tree_node *map, const char *key, const char *yaml)
+{
+    if (tree_get(map, key) == NULL)
+        tree_put(map, key, yaml_read(yaml));
+}
+
+static void boots_shorten(struct tree_node *tree)
+{
+    default_put(tree, "cluster", "{}");
+    default_put(tree_get(tree, "cluster"), "boot-time", "1ms");
+}
+
+static void fsyncs_add(struct tree_node *tree)
+{
+    for (guint i = 0; tree_entry(tree, "queues", i) != NULL; i++)
+        default_put(tree_entry(tree, "queues", i), "fsync", "each");
+}
+
+static void cluster_shrink(struct tree_node *tree)
+{
+    text_take(tree_get(tree, "cluster"), "nodes", g_strdup("1"));
+    for (guint i = 0; tree_entry(tree, "queues", i) != NULL; i++)
+        tree_remove(tree_entry(tree, "queues", i), "replication");
+}
+
+/* Takes the scenario, and returns it unchanged if the broker cannot run the other one. */
+static struct scenario *scenario_vary(struct scenario *scenario, void (*change)(struct tree_node *tree))
+{
+    struct tree_node *tree = tree_of_base(scenario);
+    change(tree);
+    struct scenario *varied = tree_load(scenario->file, tree);
+    struct world_shape *shape = varied != NULL ? shape_new(varied, SHAPE_RUN) : NULL;
+    bool runs = shape != NULL && !real_refuses(shape);
+    g_clear_pointer(&shape, shape_free);
+    tree_free(tree);
+    scenario_free(runs ? scenario : varied);
+    return runs ? varied : scenario;
+}
+
+struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64 seed)
+{
+    const struct tree_node *workload = tree_get(tree_get(base->tree, "broker"), "workload");
+    if (workload == NULL || g_strcmp0(workload->text, "none") == 0)
+        return faults_draw(base, count, seed, false);
+    if (g_strcmp0(workload->text, "any") != 0)
+        return faults_draw(base, count, seed, true);
+    struct tree_node *tree = tree_of_base(base);
+    tree_remove(tree, "variants");
+    boots_shorten(tree);
+    struct scenario *own = tree_load(base->file, tree);
+    tree_free(tree);
+    if (own == NULL)
+        return NULL;
+    own = scenario_vary(own, fsyncs_add);
+    if (seed % CLUSTER_ONE_IN != 1)
+        own = scenario_vary(own, cluster_shrink);
+    struct scenario *drawn = faults_draw(own, count, seed, true);
+    scenario_free(own);
     return drawn;
 }

@@ -422,10 +422,10 @@ static void shrinking_reduce(struct shrinking *shrinking)
 {
     while (defaults_remove(shrinking)) /* a mapping may have become empty */
         ;
-    if (shrinking->real) {
+    if (shrinking->real && !workload_reduce(shrinking))
         real_reduce(shrinking);
+    if (shrinking->real)
         return;
-    }
     drain_censoring(shrinking);
     duration_cut(shrinking);
     if (tree_get(shrinking->tree, "faults") != NULL)

@@ -46,6 +46,8 @@ char *shrink_drawn_cause(const struct failure *failure)
         return g_strdup(failure->check);
     if (failure->harm != NULL)
         return g_strdup_printf("harm failed with '%s'", failure->harm);
+    if (failure->detail != NULL)
+        return g_strdup_printf("%s broken (%s)", failure->property, failure->detail);
     return failure->property != NULL ? g_strconcat(failure->property, " broken", NULL)
                                      : g_strconcat(failure->expectation, " failed", NULL);
 }
@@ -117,7 +119,7 @@ static guint seeds_choose(const struct shrinking *shrinking, guint64 *seeds)
     for (guint64 seed = 2; count < wanted; seed++)
         if (seed != shrinking->seed)
             seeds[count++] = seed;
-    return shrinking->real ? REAL_SEEDS : wanted;
+    return shrinking->real_runs_max > 0 ? 1 : shrinking->real ? REAL_SEEDS : wanted;
 }
 
 void shape_unref(gpointer data)
@@ -175,7 +177,8 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
         if (scenario != NULL && shrinking->profile != NULL && scenario->profile != shrinking->profile)
             g_clear_pointer(&scenario, scenario_free);
         struct world_shape *shape = scenario != NULL ? failure_shape(scenario) : NULL;
-        if (shape != NULL && shrinking->real && (shrinking->runs >= REAL_RUNS_MAX || real_refuses(shape)))
+        bool is_spent = shrinking->runs >= MAX(shrinking->real_runs_max, REAL_RUNS_MAX);
+        if (shape != NULL && shrinking->real && (is_spent || real_refuses(shape)))
             g_clear_pointer(&shape, shape_unref);
         g_ptr_array_add(batch.shapes, shape);
     }

@@ -227,6 +227,8 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_string(&json, "stopped", result->history == NULL ? result->failure : NULL);
     if (result->history != NULL && result->history->death != NULL)
         json_string(&json, "node_ended", result->history->death);
+    if (result->history != NULL && result->history->operations != NULL)
+        json_unsigned(&json, "workload_operations", result->history->operations->items->len);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     if (result->program_verdict != NULL)

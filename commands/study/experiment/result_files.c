@@ -115,6 +115,10 @@ static void result_add(GArray *files, const char *name, char *text)
 static void history_add(GArray *files, const struct world_shape *shape, const struct real_history *history)
 {
     result_add(files, LIVE_HISTORY_FILE, live_history_text(shape, history->events));
+    if (history->report != NULL)
+        result_add(files, REAL_REPORT_FILE, g_strdup(history->report));
+    if (history->script != NULL)
+        result_add(files, REAL_SCRIPT_FILE, g_strdup(history->script));
     for (guint actor = 0; actor < history->logs->len; actor++)
         if (history->logs->pdata[actor] != NULL)
             result_files_add(files, real_log_name(shape, actor), g_strdup(history->logs->pdata[actor]));

@@ -35,12 +35,13 @@ struct live_census {   /* of the things that a program has stored */
 
 struct live_copy { /* of a message on one replica */
     uint64_t position;
-    struct message message; /* see live_body_read() */
+    struct message message; /* see live_body_read(). Of a workload: no producer, and the id as its sequence */
 };
 
 struct live_replica {
-    uint64_t from;  /* the first position to read; 0: the broker chooses it */
-    GArray *copies; /* struct live_copy, by rising position */
+    uint32_t stream; /* of the workload; 0: the queue itself */
+    uint64_t from;   /* the first position to read; 0: the broker chooses it */
+    GArray *copies;  /* struct live_copy, by rising position */
 };
 
 struct session { /* a connection of a client; the first member of the broker's own struct */
@@ -115,6 +116,9 @@ struct live_broker {
 
     /* The process of a client. It starts before the load, and sets its `ready` in the log. `stop_signal` ends it. */
     void (*client_run)(const struct cluster *cluster, uint32_t actor);
+
+    /* The process of a workload, with the history in the log. NULL: the broker has none. */
+    void (*workload_run)(const struct cluster *cluster, const struct workload_plan *plan);
 
     /* Returns a connected copy of `wanted`, or NULL. It can run beside other sessions, in another thread. */
     struct session *(*open)(const struct session *wanted, uint32_t node, int64_t timeout_ns);

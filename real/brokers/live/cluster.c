@@ -36,6 +36,13 @@ void cluster_disks_set(const struct cluster *cluster)
     }
 }
 
+bool cluster_configure(const struct cluster *cluster, uint32_t node, const char *path, const char *text)
+{
+    if (node == 0 && cluster->log->starts[node] == 1)
+        g_strlcat(cluster->log->config, text, sizeof cluster->log->config);
+    return sandbox_write(cluster->log, path, text);
+}
+
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment)
 {
     g_autofree char *log = g_strdup_printf(CLUSTER_LOG, node + 1);
@@ -105,6 +112,7 @@ static void node_start(struct cluster *cluster, uint32_t node)
     cluster->members[node].boots_ns = 0;
     cluster->members[node].computed_ns = cluster->plan->is_virtual ? host_computed_ns(node) : 0;
     cluster->log->starts[node]++;
+    workload_node_starts(cluster, node);
     cluster->members[node].wanted = cluster->plan->broker->start(cluster, node, home);
 }
 

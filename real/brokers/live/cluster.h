@@ -35,6 +35,7 @@ struct cluster {
     struct live_log *log;
     struct lan lan;
     struct beside *beside;           /* from the first start of a real program on; otherwise NULL */
+    pid_t workload;                  /* its process; 0: there is none */
     struct stream boots;             /* their lengths */
     int64_t boot_work_ns[NODES_MAX]; /* the virtual time that each node has computed in its last boot */
     uint32_t wiped;                  /* bit per node that has lost its data */
@@ -71,6 +72,8 @@ uint32_t cluster_leader(const struct cluster *cluster, uint32_t queue);
 bool cluster_is_in_sync(const struct cluster *cluster);
 
 /* For brokers. */
+/* Writes a file with settings of a node. The log keeps the first ones, for a report. */
+bool cluster_configure(const struct cluster *cluster, uint32_t node, const char *path, const char *text);
 bool cluster_spawn(struct cluster *cluster, uint32_t node, const char *const *argv, char **environment);
 void cluster_kept(const struct cluster *cluster, const struct message *message);
 /* The queue offers these bytes, which no producer has written. */

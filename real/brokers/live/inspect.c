@@ -102,8 +102,11 @@ static const struct live_copy *copy_at(const GArray *copies, guint index)
 
 static char *copy_name(const struct world_shape *shape, const struct live_copy *copy)
 {
-    bool is_known = copy->message.sequence != 0 && copy->message.producer < shape->actor_count;
-    return is_known ? message_name(shape, &copy->message) : g_strdup("a damaged message");
+    if (copy->message.sequence == 0)
+        return g_strdup("a damaged message");
+    return copy->message.producer < shape->actor_count
+               ? message_name(shape, &copy->message)
+               : g_strdup_printf("message %" G_GUINT64_FORMAT, (uint64_t)copy->message.sequence);
 }
 
 char *replicas_difference(const struct world_shape *shape, const GArray *const copies[2], const uint32_t nodes[2])
@@ -136,10 +139,11 @@ static char *replica_read(struct cluster *cluster, uint32_t queue, uint32_t node
 }
 
 /* Returns the first problem or difference, and sets the property that it breaks. */
-static char *replicas_compare(struct cluster *cluster, uint32_t queue, uint32_t nodes, enum property *ret_property)
+static char *replicas_compare(struct cluster *cluster, uint32_t queue, uint32_t stream, uint32_t nodes,
+                              enum property *ret_property)
 {
     g_autoptr(GArray) first = g_array_new(FALSE, FALSE, sizeof(struct live_copy)), other = g_array_copy(first);
-    struct live_replica replica = {.copies = first};
+    struct live_replica replica = {.stream = stream, .copies = first};
     uint32_t pair[] = {(uint32_t)__builtin_ctz(nodes), 0};
     char *seen = NULL;
     for (; nodes != 0 && seen == NULL; nodes &= nodes - 1, replica.copies = other) {
@@ -166,7 +170,7 @@ static char *replicas_await(struct cluster *cluster, uint32_t queue)
 }
 
 /* A new leader can commit a message that was under way, so only a difference that a second reading shows counts. */
-static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t serving)
+static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t stream, uint32_t serving)
 {
     const struct scenario_queue *declared = &cluster->scenario->queues[queue];
     uint32_t nodes = declared->replicas & serving, deaths = cluster->log->death.node;
@@ -175,16 +179,18 @@ static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t serv
     if (cluster->plan->broker->replica_read == NULL) {
         seen = nodes == declared->replicas ? replicas_await(cluster, queue) : NULL;
     } else if (2 * bits_count(nodes) > bits_count(declared->replicas)) {
-        seen = replicas_compare(cluster, queue, nodes, &property);
+        seen = replicas_compare(cluster, queue, stream, nodes, &property);
         if (seen != NULL && property == PROPERTY_REPLICAS_AGREE) {
             g_free(seen);
-            seen = replicas_compare(cluster, queue, nodes, &property);
+            seen = replicas_compare(cluster, queue, stream, nodes, &property);
         }
     }
+    g_autofree char *name =
+        stream != 0 ? g_strdup_printf("the stream " JETSTREAM_NAME, stream) : g_strdup(declared->name);
     g_autofree char *expected = g_strdup_printf(property == PROPERTY_REPLICAS_AGREE
                                                     ? "all replicas of %s have the same messages after the last fault"
                                                     : "all replicas of %s work again after the last fault",
-                                                declared->name);
+                                                name);
     if (seen != NULL && cluster->log->death.node == deaths)
         finding_add(cluster, property, inspect_is_demanded(cluster, queue), expected, seen);
 }
@@ -199,7 +205,10 @@ void inspect_replicas(struct cluster *cluster)
         const struct scenario_queue *declared = &cluster->scenario->queues[queue];
         bool catches_up = declared->replication == REPLICATION_PASSIVE &&
                           (declared->quorum || cluster->plan->broker->mirrors == NULL);
-        if (catches_up && bits_count(declared->replicas) > 1 && cluster->wiped == 0 && !cluster->log->uncounted)
-            queue_inspect(cluster, queue, serving);
+        if (!catches_up || bits_count(declared->replicas) == 1 || cluster->wiped != 0 || cluster->log->uncounted)
+            continue;
+        for (uint32_t stream = queue == 0 ? cluster->log->workload.streams + 1 : 1; stream-- > 0;)
+            if ((stream == 0 || cluster->log->workload.is_whole[stream]) && !cluster->log->finding.violated)
+                queue_inspect(cluster, queue, stream, serving);
     }
 }

@@ -88,6 +88,11 @@ void damage_expose(struct cluster *cluster, uint32_t node);
 /* At the end. Damage that no node has met tests nothing. */
 void damage_doubt(const struct cluster *cluster);
 
+/* ---- finding_report.c: the text for a broker's maintainers ---- */
+
+/* Sets `report` and `script` of the history, if the run has broken a promise. */
+void finding_report_add(const struct live_plan *plan, const struct live_log *log, struct run_result *result);
+
 /* ---- inspect.c: judges each node and each replica, in virtual time ---- */
 
 /* Keeps the first finding of the run, unless only a later one is a violation. */
@@ -212,6 +217,22 @@ int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *sh
 bool nats_find(const char *directory, struct installation *installation);
 void nats_settings_check(const struct live_plan *plan, GPtrArray *lines);
 bool nats_start(struct cluster *cluster, uint32_t node, const char *home);
+
+/* ---- nats_workload.c: see struct live_broker ---- */
+
+void nats_workload_run(const struct cluster *cluster, const struct workload_plan *plan);
+
+/* ---- workload_process.c: runs a workload beside the clients ---- */
+
+/* Adds the obstacles of broker.workload. */
+void workload_check(const struct live_plan *plan, GPtrArray *lines);
+/* The rest is for the driver, and does nothing without a workload. This one starts it, with the load. */
+void workload_begin(struct cluster *cluster);
+/* Tells it when a fault will next begin or end, and takes over its finding. */
+void workload_tend(struct cluster *cluster, int64_t fault_ns);
+void workload_node_starts(const struct cluster *cluster, uint32_t node);
+/* After the last fault: waits for its last tests. */
+void workload_finish(struct cluster *cluster, bool nodes_serve);
 
 /* ---- pace.c: client timing ---- */
 

@@ -160,7 +160,7 @@ static bool properties_write(const struct cluster *cluster, uint32_t node, const
     if (cluster->plan->program != NULL)
         program_settings_add(text, scenario);
     g_autofree char *own = live_config_text(scenario);
-    return sandbox_write(cluster->log, path, g_string_append(text, own)->str);
+    return cluster_configure(cluster, node, path, g_string_append(text, own)->str);
 }
 
 static bool tool_run(const struct cluster *cluster, const char *const *words)

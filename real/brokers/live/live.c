@@ -26,9 +26,15 @@ static bool run_failed(const struct run *run)
     return run->cluster.log->failure[0] != '\0';
 }
 
+/* The time after the first finding of a workload is better spent on another seed. */
+static bool run_is_cut(const struct run *run)
+{
+    return run_failed(run) || (run->cluster.log->has_workload && run->cluster.log->finding.violated);
+}
+
 static bool run_is_over(const struct run *run)
 {
-    return run_failed(run) || (run->cluster.beside != NULL && beside_has_exited(run->cluster.beside));
+    return run_is_cut(run) || (run->cluster.beside != NULL && beside_has_exited(run->cluster.beside));
 }
 
 static bool nodes_await(struct run *run)
@@ -177,7 +183,10 @@ static void run_tick(struct run *run, int64_t until_ns)
         until_ns = MIN(until_ns, due_ns);
     } else {
         run_read(run, false);
+        workload_tend(&run->cluster, schedule_due_ns(run->schedule));
     }
+    if (run_is_cut(run))
+        return;
     if (log->is_virtual)
         virtually_rest(run, until_ns);
     else
@@ -204,6 +213,8 @@ static void run_load(struct run *run)
     cluster->log->began_date_ns = g_get_real_time() * NS_PER_US;
     run_phase(run, PHASE_LOAD, STAGE_LOAD);
     cluster_tend(cluster);
+    if (cluster->beside == NULL)
+        workload_begin(cluster);
     while (!run_is_over(run) && live_now_ns(cluster->log) < cluster->scenario->duration_ns)
         run_tick(run, cluster->scenario->duration_ns);
     schedule_advance(run->schedule);
@@ -241,7 +252,7 @@ static void run_drain(struct run *run)
         schedule_heal(run->schedule);
     do
         run_tick(run, MIN(end_ns, live_now_ns(cluster->log) + DRAIN_TICK_NS));
-    while (!run_failed(run) && live_now_ns(cluster->log) < end_ns && !run_is_calm(run));
+    while (!run_is_cut(run) && live_now_ns(cluster->log) < end_ns && !run_is_calm(run));
     /* All stop before the first one dies, or the others would receive its messages. */
     for (uint32_t actor = cluster->scenario->node_count; actor < cluster->plan->shape->actor_count; actor++)
         cluster_pause(cluster, actor, true);
@@ -351,11 +362,14 @@ static void run_stages(struct run *run)
     run_drain(run);
     if (run->cluster.plan->broker != &live_nats && !log->is_virtual)
         log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
-    log->uncounted = run_failed(run) || !run_count_rest(run) || log->count > log->capacity;
-    if (log->is_virtual && run->cluster.shaken && run->cluster.scenario->heal && !run_failed(run) &&
-        (nodes_await(run) || inspect_boots(&run->cluster)))
+    log->uncounted = run_is_cut(run) || !run_count_rest(run) || log->count > log->capacity;
+    if (log->has_workload)
+        workload_finish(&run->cluster, !run_is_cut(run) && cluster_recover(run));
+    bool is_worth_it = log->has_workload || (run->cluster.shaken && run->cluster.scenario->heal);
+    if (log->is_virtual && is_worth_it && !run_is_cut(run) && (nodes_await(run) || inspect_boots(&run->cluster)))
         inspect_replicas(&run->cluster);
-    damage_doubt(&run->cluster);
+    if (!run_is_cut(run))
+        damage_doubt(&run->cluster);
     if (log->count > log->capacity)
         live_doubt(log, "the queues have kept too many messages to list them");
 }

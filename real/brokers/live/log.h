@@ -11,6 +11,7 @@
 #include <signal.h>
 
 #include "models/base/units.h"
+#include "real/brokers/workload/workload.h"
 #include "sim/world/history.h"
 #include "sim/world/real_finding.h"
 
@@ -88,6 +89,10 @@ struct live_log {
     struct live_order orders[LIVE_ACTORS_MAX];
     _Atomic bool attempts[LIVE_ACTORS_MAX]; /* it will still publish, process or subscribe */
     _Atomic bool ready[LIVE_ACTORS_MAX];    /* by_library: the load can begin */
+    char config[16384];                     /* the file of the first node */
+    char damages[4096];                     /* a line for each damaged file */
+    bool has_workload;
+    struct workload_history workload;
     /* Of a run with a program. */
     bool unstarted;     /* `failure` says that its command cannot start */
     bool keeps_writes;  /* `discards_writes` has not worked */

@@ -251,24 +251,30 @@ static char *nats_list(const struct cluster *cluster, uint32_t queue)
     return problem;
 }
 
-static void copy_note(void *copies, const struct nats_stored *stored)
+static void copy_note(void *context, const struct nats_stored *stored)
 {
+    const struct live_replica *replica = context;
     struct live_copy copy = {.position = stored->sequence, .message = live_body_read(stored->body, stored->bytes, 0)};
-    g_array_append_val(copies, copy);
+    uint32_t id = workload_body_id(stored->body, stored->bytes);
+    if (replica->stream != 0)
+        copy.message = (struct message){.producer = UINT32_MAX, .sequence = id != WORKLOAD_DAMAGED ? id : 0};
+    g_array_append_val(replica->copies, copy);
 }
 
 /* Only a leader answers. Without damage, the messages that the consumer has passed are not worth their requests. */
 static char *nats_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node,
                                struct live_replica *replica)
 {
-    g_autofree char *stream = g_strdup_printf("q%u", queue + 1);
+    g_autofree char *stream =
+        replica->stream != 0 ? g_strdup_printf(JETSTREAM_NAME, replica->stream) : g_strdup_printf("q%u", queue + 1);
     struct admin admin = admin_open(cluster, node, ADMIN_PATIENCE_MS);
     if (replica->from == 0) {
-        bool skips = cluster->met_damage == 0 && admin_ask(&admin, "CONSUMER", "INFO", queue, "");
+        bool skips =
+            replica->stream == 0 && cluster->met_damage == 0 && admin_ask(&admin, "CONSUMER", "INFO", queue, "");
         replica->from = 1 + (skips ? (uint64_t)admin_number(&admin, "/ack_floor/stream_seq") : 0);
     }
     if (admin_lead(&admin, stream, node))
-        admin_scan(&admin, stream, replica->from, copy_note, replica->copies);
+        admin_scan(&admin, stream, replica->from, copy_note, replica);
     return admin_close(&admin);
 }
 
@@ -530,6 +536,7 @@ const struct live_broker live_nats = {
     .leader = nats_leader,
     .in_sync = nats_in_sync,
     .redelivers = nats_redelivers,
+    .workload_run = nats_workload_run,
     .open = nats_open,
     .send = nats_send,
     .hold = nats_hold,

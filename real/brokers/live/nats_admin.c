@@ -46,6 +46,15 @@ int64_t admin_number(const struct admin *admin, const char *pointer)
     return json_object_get_int64(admin_value(admin, pointer));
 }
 
+void admin_take(struct admin *admin, const char *subject, natsStatus status, const natsMsg *reply)
+{
+    json_object_put(admin->answer);
+    admin->answer = status == NATS_OK ? json_tokener_parse(natsMsg_GetData(reply)) : NULL;
+    const char *error = json_object_get_string(admin_value(admin, "/error/description"));
+    if (admin->answer == NULL || error != NULL)
+        admin->problem = g_strdup_printf("%s: %s", subject, error != NULL ? error : natsStatus_GetText(status));
+}
+
 bool admin_request(struct admin *admin, const char *subject, const char *request)
 {
     g_autoptr(natsMsg) reply = NULL;
@@ -53,11 +62,7 @@ bool admin_request(struct admin *admin, const char *subject, const char *request
     if (admin->problem != NULL)
         return false;
     natsStatus status = natsConnection_RequestString(&reply, admin->connection, subject, request, admin->patience_ms);
-    if (status == NATS_OK)
-        admin->answer = json_tokener_parse(natsMsg_GetData(reply));
-    const char *error = json_object_get_string(admin_value(admin, "/error/description"));
-    if (admin->answer == NULL || error != NULL)
-        admin->problem = g_strdup_printf("%s: %s", subject, error != NULL ? error : natsStatus_GetText(status));
+    admin_take(admin, subject, status, reply);
     return admin->problem == NULL;
 }
 

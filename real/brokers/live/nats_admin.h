@@ -32,6 +32,8 @@ struct admin admin_open(const struct cluster *cluster, uint32_t node, int64_t pa
 char *admin_close(struct admin *admin);
 
 bool admin_request(struct admin *admin, const char *subject, const char *request);
+/* Sets the answer and the problem after a request that the caller has sent. */
+void admin_take(struct admin *admin, const char *subject, natsStatus status, const natsMsg *reply);
 /* Parts of the last answer, by their JSON pointer: NULL, 0 or LIVE_NO_NODE if it lacks them. */
 json_object *admin_value(const struct admin *admin, const char *pointer);
 int64_t admin_number(const struct admin *admin, const char *pointer);

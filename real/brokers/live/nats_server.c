@@ -103,7 +103,7 @@ bool nats_start(struct cluster *cluster, uint32_t node, const char *home)
     }
     /* Go would count the processors that the control group of this machine permits. */
     g_auto(GStrv) environment = g_strsplit(cluster->plan->is_virtual ? "TZ=UTC GOMAXPROCS=1" : "", " ", -1);
-    return sandbox_write(cluster->log, path, config->str) &&
+    return cluster_configure(cluster, node, path, config->str) &&
            cluster_spawn(cluster, node, (const char *[]){cluster->plan->installation.server, "-c", path, NULL},
                          environment);
 }

@@ -174,7 +174,7 @@ bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home)
     g_autofree char *own = live_config_text(cluster->scenario);
     const char *file = g_environ_getenv(environment, "RABBITMQ_CONFIG_FILE");
     if (cluster->scenario->broker.config != NULL) {
-        if (!sandbox_write(cluster->log, file, own))
+        if (!cluster_configure(cluster, node, file, own))
             return false;
         file = g_environ_getenv(environment, "RABBITMQ_ADVANCED_CONFIG_FILE");
     }
@@ -191,7 +191,7 @@ bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home)
     for (uint32_t peer = 0; peer < cluster->scenario->node_count && !live_is_active(cluster->scenario); peer++)
         g_string_append_printf(config, "%s" NODE_NAME "%u", peer > 0 ? ", " : "", peer + 1);
     g_string_append(config, "], disc}}]}].\n");
-    return sandbox_write(cluster->log, file, config->str) && sandbox_write(cluster->log, cookie, COOKIE) &&
+    return cluster_configure(cluster, node, file, config->str) && sandbox_write(cluster->log, cookie, COOKIE) &&
            cluster_spawn(cluster, node, (const char *[]){cluster->plan->installation.server, NULL}, environment);
 }
 

@@ -165,6 +165,14 @@ static void history_complete(struct run_result *result, const struct world_shape
         if (event.kind != HISTORY_OBSERVED && event.kind != HISTORY_PHASE)
             strike_add(result->history->strikes, event);
     }
+    for (uint32_t i = 0; i < live->log->workload.count; i++) {
+        const struct workload_record *record = &live->log->workload.records[i];
+        const uint64_t words[] = {(uint64_t)record->operation.at_ns, record->operation.kind, record->answer,
+                                  record->number};
+        result->totals.fingerprint = digest_fold(result->totals.fingerprint, digest_bytes(words, sizeof words, 0));
+    }
+    if (live->log->has_workload)
+        result->history->operations = workload_listed(&live->log->workload);
     g_autoptr(GDateTime) second = g_date_time_new_from_unix_utc(live->log->began_date_ns / NS_PER_S);
     g_autofree char *date = g_date_time_format(second, "%F %T");
     int micro = (int)(live->log->began_date_ns % NS_PER_S / NS_PER_US);
@@ -297,7 +305,9 @@ static void damage_tell(const struct world_shape *shape, struct run_result *resu
             !message_same(&event->message, &first->message))
             continue;
         g_autofree char *name = message_name(shape, &event->message);
-        *found = (struct real_finding){PROPERTY_DURABILITY, first->violations > 0, first->time_ns,
+        *found = (struct real_finding){.property = PROPERTY_DURABILITY,
+                                       .violated = first->violations > 0,
+                                       .time_ns = first->time_ns,
                                        .seen = "the queue offered it only with a damaged body"};
         g_snprintf(found->expected, sizeof found->expected, "the confirmed message %s keeps its bytes", name);
     }
@@ -321,6 +331,7 @@ static struct run_result *engine_judge(const struct world_shape *shape, guint64 
     liveness_judge(&plan, outcome->live.log, result);
     finding_judge(outcome->live.log, result);
     damage_tell(shape, result);
+    finding_report_add(&plan, outcome->live.log, result);
     return result;
 }
 

@@ -313,6 +313,7 @@ GPtrArray *live_obstacles(const struct live_plan *plan)
     if (plan->is_virtual)
         settings_check(plan, lines);
     live_config_check(plan, lines);
+    workload_check(plan, lines);
     return lines;
 }
 
@@ -337,6 +338,7 @@ GPtrArray *live_program_obstacles(const struct live_plan *plan)
                           fault->name);
         else
             fault_check(plan, fault, lines);
+    workload_check(&(struct live_plan){.shape = plan->shape}, lines);
     struct live_plan real_time = *plan; /* crashq adds none of its own settings for virtual time */
     real_time.is_virtual = false;
     if (plan->broker->recipe == NULL)

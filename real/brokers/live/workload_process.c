@@ -1,0 +1,118 @@
+/* Runs the workload of a scenario (workload.h) beside its clients, in a process of the hub. So no fault of a link cuts
+ * it off, and it sees each side of a partition. Its streams have the replicas and the `fsync` of the first queue. */
+#include <errno.h>
+#include <unistd.h>
+
+#include "models/base/bits.h"
+#include "real/brokers/live/internal.h"
+#include "real/supervisor/supervisor.h"
+#include "sim/run/faults/kinds.h"
+
+static const struct tree_node *workload_value(const struct scenario *scenario)
+{
+    return tree_get(tree_get(scenario->tree, "broker"), "workload");
+}
+
+/* As workload_plan_read(). */
+static char *plan_read(const struct live_plan *live, struct workload_plan *plan, const struct tree_node **ret_at)
+{
+    const struct scenario *scenario = live->shape->scenario;
+    *plan =
+        (struct workload_plan){.seed = live->seed,
+                               .duration_ns = scenario->duration_ns,
+                               .replicas = scenario->queue_count > 0 ? bits_count(scenario->queues[0].replicas) : 1};
+    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
+         fault++)
+        plan->keeps_replicas |= fault->kind == &fault_corrupt || fault->wipe || fault->wipe_ppm > 0;
+    return workload_plan_read(plan, workload_value(scenario), ret_at);
+}
+
+static const char *workload_obstacle(const struct live_plan *plan)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    if (!plan->is_virtual || plan->program != NULL || scenario->queue_count == 0)
+        return "only run, compare and hunt with --broker have one. Set it to none";
+    if (plan->broker->workload_run == NULL || installation_is_before(&plan->installation, 2, 9))
+        return "it needs NATS 2.9 or later. Set it to none";
+    const struct scenario_queue *first = scenario->queues;
+    if (first->in_memory || live_is_active(scenario) || (bits_count(first->replicas) == 1 && scenario->node_count > 1))
+        return "the first queue must be in files, and alone on one node or 'replication: quorum'";
+    if (!live_is_promised(plan->shape, plan->broker->unpromised, 0, PROPERTY_DURABILITY))
+        return "the first queue does not promise durability under these faults, so no model holds. A power loss needs "
+               "'fsync: each', and damage needs three replicas";
+    return NULL;
+}
+
+void workload_check(const struct live_plan *live, GPtrArray *lines)
+{
+    struct workload_plan plan;
+    const struct tree_node *at = NULL;
+    g_autofree char *problem = plan_read(live, &plan, &at), *place = live_line_place(live->shape->scenario, at);
+    const char *obstacle = problem != NULL || plan.kind == WORKLOAD_NONE ? problem : workload_obstacle(live);
+    if (obstacle != NULL)
+        live_line_add(lines, "%sbroker.workload: %s", place, obstacle);
+    workload_plan_clear(&plan);
+}
+
+void workload_begin(struct cluster *cluster)
+{
+    struct workload_plan plan;
+    const struct tree_node *at = NULL;
+    g_free(plan_read(cluster->plan, &plan, &at));
+    cluster->log->has_workload = plan.kind != WORKLOAD_NONE;
+    cluster->log->driver = getpid();
+    cluster->workload = cluster->log->has_workload ? fork() : 0;
+    if (cluster->workload == 0 && cluster->log->has_workload) {
+        program_signals_unblock();
+        cluster->plan->broker->workload_run(cluster, &plan);
+        kill(cluster->log->driver, LIVE_WAKE_SIGNAL);
+        _exit(EXIT_SUCCESS);
+    }
+    if (cluster->workload < 0)
+        live_fail(cluster->log, "cannot start the workload: %s", g_strerror(errno));
+    workload_plan_clear(&plan);
+}
+
+void workload_tend(struct cluster *cluster, int64_t fault_ns)
+{
+    struct live_log *log = cluster->log;
+    log->workload.fault_ns = fault_ns;
+    if (cluster->workload <= 0 || (!log->workload.is_over && kill(cluster->workload, 0) == 0))
+        return;
+    struct real_finding finding = log->workload.finding;
+    cluster->workload = 0;
+    finding.violated = inspect_is_demanded(cluster, 0);
+    if (!log->workload.is_over)
+        live_fail(log, "the process of the workload has died");
+    else if (log->workload.doubt[0] != '\0')
+        live_doubt(log, "the workload has stopped, because %s", log->workload.doubt);
+    else if (finding.seen[0] != '\0')
+        inspect_found(log, &finding);
+    if (finding.seen[0] != '\0' && !finding.violated)
+        live_doubt(log, "the workload has stopped after more damage than its streams tolerate");
+}
+
+/* A killed server can show a write that has neither a confirm nor an fsync. The model would take it for certain, and
+ * blame the server if a later power loss undid it. */
+void workload_node_starts(const struct cluster *cluster, uint32_t node)
+{
+    const struct workload_history *history = &cluster->log->workload;
+    bool is_open = history->count > 0 && history->records[history->count - 1].answer == ANSWER_UNKNOWN;
+    if (cluster->workload > 0 && cluster->scenario->node_count == 1 && is_open)
+        host_disk_sync(node);
+    cluster->log->workload.starts++;
+}
+
+void workload_finish(struct cluster *cluster, bool nodes_serve)
+{
+    struct live_log *log = cluster->log;
+    log->workload.closes = true;
+    while (cluster->workload > 0 && nodes_serve && !log->finding.violated && log->failure[0] == '\0') {
+        cluster_has_patience(cluster, 0);
+        workload_tend(cluster, NS_NEVER);
+    }
+    if (cluster->workload > 0)
+        kill(cluster->workload, SIGKILL);
+    if (cluster->workload > 0 && !log->finding.violated)
+        live_doubt(log, "the workload has no verdict, because a node did not start again");
+}

@@ -1,0 +1,303 @@
+/* Runs a workload: sends each operation, lets the checker judge its answer, and reads the stream after each fault.
+ *
+ * In a cluster, a server that has lost the lead answers reads from its old state. So a read there follows a publish of
+ * the run's own, and counts only if it has that message's sequence. A wrong read counts only if a second one, which
+ * fetches each message, is wrong too. */
+#include "real/brokers/workload/internal.h"
+
+#include "models/base/units.h"
+
+#define RETRY_NS (100 * NS_PER_MS) /* for each replica */
+
+struct run {
+    const struct workload_plan *plan;
+    const struct workload_target *target;
+    struct workload_history *history;
+    struct generator generator;
+    struct checker *checker;        /* of the present stream; NULL: there is none that can be judged */
+    struct stream_operation create; /* ... and its creation */
+    bool may_shrink;                /* an update of its replicas had no answer */
+    uint32_t own_ids;               /* that the run has published */
+    uint32_t starts_read;           /* `starts` before the last read */
+    uint32_t starts_unanswered;     /* `starts` after the last operation without an answer */
+    int64_t closing_ns;             /* since then the cluster has had no fault; NS_NEVER: it may still have one */
+    struct workload_answer answer;
+};
+
+static int64_t run_wait(struct run *run, int64_t length_ns)
+{
+    int64_t now_ns = run->target->wait(run->target->context, MAX(length_ns, 0));
+    if (run->history->closes)
+        run->closing_ns = MIN(run->closing_ns, now_ns);
+    return now_ns;
+}
+
+static bool run_has_stopped(const struct run *run)
+{
+    return run->history->finding.seen[0] != '\0' || run->history->doubt[0] != '\0';
+}
+
+static void run_ask(struct run *run, struct stream_operation *operation, bool is_own)
+{
+    struct workload_history *history = run->history;
+    struct workload_answer *answer = &run->answer;
+    operation->stream = history->streams;
+    operation->at_ns = run_wait(run, 0) / NS_PER_MS * NS_PER_MS;
+    *answer = (struct workload_answer){0};
+    run->target->ask(run->target->context, operation, answer);
+    if (answer->kind == ANSWER_UNKNOWN)
+        run->starts_unanswered = history->starts;
+    bool gets = operation->kind == VERB_GET || operation->kind == VERB_FETCH;
+    if (history->count == WORKLOAD_RECORDS_MAX)
+        g_snprintf(history->doubt, sizeof history->doubt, "its history is full after %d operations: lower 'duration'",
+                   WORKLOAD_RECORDS_MAX);
+    else if (!is_own || (answer->kind != ANSWER_UNSENT && (answer->kind == ANSWER_DONE || operation->id != 0)))
+        history->records[history->count++] =
+            (struct workload_record){*operation, answer->kind, gets ? answer->messages[0].id : answer->number, is_own};
+}
+
+static void finding_set(struct run *run, enum property property, const char *expected, const char *seen)
+{
+    struct real_finding *finding = &run->history->finding;
+    *finding = (struct real_finding){.property = property, .time_ns = run_wait(run, 0)};
+    g_strlcpy(finding->expected, expected, sizeof finding->expected);
+    g_snprintf(finding->seen, sizeof finding->seen, "%s for %d s", seen, WORKLOAD_PATIENCE_S);
+}
+
+/* Waits before the next attempt. False: the healed cluster has had its time. */
+static bool run_has_patience(struct run *run)
+{
+    int64_t now_ns = run_wait(run, RETRY_NS * run->plan->replicas);
+    return now_ns - MIN(run->closing_ns, now_ns) < WORKLOAD_PATIENCE_S * NS_PER_S;
+}
+
+static bool run_retries(struct run *run)
+{
+    if (!run_has_stopped(run) && !run_has_patience(run)) {
+        g_autofree char *seen = g_strdup_printf("\"%s\"", run->answer.problem);
+        finding_set(run, PROPERTY_SERVES, "the stream works again after the last fault", seen);
+    }
+    return !run_has_stopped(run);
+}
+
+/* False: the answer is wrong. The generator replaces a stream that cannot be judged, but a list cannot. */
+static bool answer_judge(struct run *run, const struct stream_operation *operation)
+{
+    enum verdict_of_answer verdict = checker_judge(run->checker, operation, &run->answer);
+    if (verdict == ANSWER_EXCEEDS_LIMITS)
+        g_clear_pointer(&run->checker, checker_free);
+    if (verdict == ANSWER_EXCEEDS_LIMITS && run->plan->kind == WORKLOAD_LISTED)
+        g_strlcpy(run->history->doubt,
+                  "a stream has too many messages, or operations without an answer: add a 'create' in between",
+                  sizeof run->history->doubt);
+    return verdict != ANSWER_IS_WRONG;
+}
+
+static void answer_explain(struct run *run, const struct stream_operation *operation)
+{
+    checker_explain(run->checker, operation, &run->answer, &run->history->finding, &run->history->expected);
+    run->history->finding.time_ns = run_wait(run, 0);
+}
+
+/* ---- reads ---- */
+
+/* The first read shows that there is a leader, so that few publishes stay open. Returns 0 without a confirm. */
+static uint64_t fence_publish(struct run *run)
+{
+    struct stream_operation fence = {.kind = VERB_PUBLISH, .subject = OWN_SUBJECT, .size = WORKLOAD_SIZE_MIN};
+    run_ask(run, &(struct stream_operation){.kind = VERB_READ}, true);
+    if (run->answer.kind != ANSWER_DONE)
+        return 0;
+    fence.id = WORKLOAD_RECORDS_MAX + ++run->own_ids;
+    run_ask(run, &fence, true);
+    if (!answer_judge(run, &fence))
+        answer_explain(run, &fence);
+    return run->answer.kind == ANSWER_DONE && run->checker != NULL && !run_has_stopped(run) ? run->answer.number : 0;
+}
+
+/* The requests that a single server has not answered end with its process. */
+static bool read_try(struct run *run, struct stream_operation *read)
+{
+    uint32_t starts = run->history->starts;
+    uint64_t fence = run->plan->replicas > 1 ? fence_publish(run) : 0;
+    if (run->plan->replicas > 1 && fence == 0)
+        return false;
+    if (run->plan->replicas == 1 && starts > run->starts_unanswered)
+        checker_settle(run->checker);
+    run_ask(run, read, true);
+    if (run->answer.kind == ANSWER_DONE && run->answer.number < fence)
+        g_strlcpy(run->answer.problem, "a read lacks a confirmed message", sizeof run->answer.problem);
+    if (run->answer.kind != ANSWER_DONE || run->answer.number < fence)
+        return false;
+    run->starts_read = starts;
+    return true;
+}
+
+static void stream_read(struct run *run, bool thorough)
+{
+    struct stream_operation read = {.kind = VERB_READ, .thorough = thorough};
+    for (uint32_t chances = run->plan->replicas > 1; run->checker != NULL && !run_has_stopped(run);) {
+        if (!read_try(run, &read))
+            run_retries(run);
+        else if (answer_judge(run, &read))
+            return;
+        else if (read.thorough && chances-- == 0)
+            answer_explain(run, &read);
+        else
+            read.thorough = true;
+    }
+}
+
+/* ---- operations ---- */
+
+/* A wrong answer often follows from a lost or returned message, which says more. So one read looks for that. */
+static void mistake_examine(struct run *run, const struct stream_operation *operation)
+{
+    struct stream_operation read = {.kind = VERB_READ, .thorough = true};
+    struct workload_history *history = run->history;
+    uint32_t count = history->count;
+    answer_explain(run, operation);
+    if (history->finding.property != PROPERTY_STATE_MACHINE ||
+        checker_judge(run->checker, operation, &(struct workload_answer){ANSWER_UNKNOWN}) != ANSWER_FITS)
+        return;
+    struct real_finding finding = {.time_ns = history->finding.time_ns};
+    struct workload_answer expected;
+    run_ask(run, &read, true);
+    if (run->plan->replicas == 1 && run->answer.kind == ANSWER_DONE &&
+        checker_judge(run->checker, &read, &run->answer) == ANSWER_IS_WRONG)
+        checker_explain(run->checker, &read, &run->answer, &finding, &expected);
+    if (finding.property != PROPERTY_DURABILITY && finding.property != PROPERTY_SETTLED_STAYS_SETTLED)
+        finding.seen[0] = '\0';
+    if (finding.seen[0] != '\0') {
+        history->finding = finding;
+        history->expected = expected;
+    } else {
+        history->count = count;
+    }
+}
+
+static void stream_create(struct run *run, struct stream_operation *create)
+{
+    struct workload_history *history = run->history;
+    g_clear_pointer(&run->checker, checker_free);
+    if (history->streams == WORKLOAD_STREAMS_MAX) {
+        g_snprintf(history->doubt, sizeof history->doubt, "it has used %d streams: lower 'duration'",
+                   WORKLOAD_STREAMS_MAX);
+        return;
+    }
+    history->streams++;
+    run->starts_read = history->starts;
+    run_ask(run, create, false);
+    while (run->answer.kind != ANSWER_DONE && run_retries(run))
+        run_ask(run, create, true);
+    run->checker = checker_new(create, run->plan->replicas > 1);
+    run->create = *create;
+    run->may_shrink = false;
+    history->is_whole[history->streams] = true;
+}
+
+static void replicas_note(struct run *run, const struct stream_operation *update)
+{
+    bool is_whole = update->limits.replicas % run->plan->replicas == 0;
+    bool *was_whole = &run->history->is_whole[run->history->streams];
+    run->may_shrink |= !is_whole && run->answer.kind == ANSWER_UNKNOWN;
+    *was_whole = (run->answer.kind == ANSWER_DONE ? is_whole : *was_whole) && !run->may_shrink;
+}
+
+/* It leaves out an operation on a message that has no known sequence. */
+static void operation_perform(struct run *run, struct stream_operation operation, bool is_own)
+{
+    if (run->checker != NULL && run->history->starts != run->starts_read)
+        stream_read(run, false);
+    if (operation_creates(&operation) && !run_has_stopped(run))
+        stream_create(run, &operation);
+    if (operation_creates(&operation) || run->checker == NULL || run_has_stopped(run))
+        return;
+    uint32_t named = operation_publishes(&operation) ? operation.after : operation.id;
+    operation.sequence = checker_sequence(run->checker, named);
+    if (named != 0 && operation.sequence == 0)
+        return;
+    run_ask(run, &operation, is_own);
+    bool is_answered = run->answer.kind == ANSWER_DONE || run->answer.kind == ANSWER_REFUSED;
+    if (operation.kind == VERB_UPDATE)
+        replicas_note(run, &operation);
+    if (operation.kind == VERB_FETCH)
+        run->generator.fetched = run->answer.messages[0].id;
+    if (operation.kind != VERB_READ && !answer_judge(run, &operation))
+        mistake_examine(run, &operation);
+    else if (operation.kind == VERB_READ || !is_answered)
+        stream_read(run, false);
+}
+
+static void operations_draw(struct run *run)
+{
+    while (!run_has_stopped(run)) {
+        int64_t now_ns = run_wait(run, 0);
+        int64_t pause_ns = generator_pause_ns(&run->generator, run->history->fault_ns - now_ns);
+        if (run_wait(run, pause_ns + NS_PER_MS - (now_ns + pause_ns) % NS_PER_MS) >= run->plan->duration_ns)
+            return;
+        bool goes_on = run->checker != NULL && !checker_is_crowded(run->checker);
+        operation_perform(run, generator_next(&run->generator, goes_on ? checker_model(run->checker) : NULL), false);
+    }
+}
+
+static void operations_follow(struct run *run)
+{
+    for (guint i = 0; i < run->plan->operations->len && !run_has_stopped(run); i++) {
+        struct stream_operation operation = g_array_index(run->plan->operations, struct stream_operation, i);
+        run_wait(run, operation.at_ns - run_wait(run, 0));
+        operation_perform(run, operation, false);
+    }
+}
+
+/* ---- after the faults ---- */
+
+/* 0: the queue has no message that a consumer must still get. */
+static uint32_t owed_find(const struct run *run)
+{
+    const struct stream_model *model = run->checker != NULL ? checker_model(run->checker) : NULL;
+    for (uint32_t i = 0; model != NULL && i < model->count; i++)
+        if (model->entries[i].state == ENTRY_HELD && model->entries[i].subject != OWN_SUBJECT)
+            return model->entries[i].id;
+    return 0;
+}
+
+static void queue_drain(struct run *run)
+{
+    while (owed_find(run) != 0 && !run_has_stopped(run)) {
+        run->generator.fetched = 0;
+        operation_perform(run, (struct stream_operation){.kind = VERB_FETCH}, true);
+        if (run->generator.fetched != 0)
+            operation_perform(run, (struct stream_operation){.kind = VERB_ACK, .id = run->generator.fetched}, true);
+        if (run_has_stopped(run) || run_has_patience(run) || owed_find(run) == 0)
+            continue;
+        g_autofree char *expected =
+            g_strdup_printf("the consumer gets message %u after the last fault", owed_find(run));
+        finding_set(run, PROPERTY_DELIVERED, expected, "the stream has it, but has not delivered it");
+    }
+}
+
+static void run_close(struct run *run)
+{
+    while (!run_has_stopped(run) && run->closing_ns == NS_NEVER)
+        run_wait(run, RETRY_NS);
+    if (run->checker != NULL && !run->history->is_whole[run->history->streams]) {
+        struct stream_operation update = {.kind = VERB_UPDATE, .limits = checker_model(run->checker)->limits};
+        update.limits.replicas = 0;
+        operation_perform(run, update, true);
+    }
+    stream_read(run, true);
+    if (run->create.kind == VERB_CREATE_QUEUE)
+        queue_drain(run);
+}
+
+void workload_run(const struct workload_plan *plan, const struct workload_target *target,
+                  struct workload_history *history)
+{
+    struct run run = {.plan = plan, .target = target, .history = history, .closing_ns = NS_NEVER};
+    generator_init(&run.generator, plan);
+    (plan->kind == WORKLOAD_LISTED ? operations_follow : operations_draw)(&run);
+    run_close(&run);
+    g_clear_pointer(&run.checker, checker_free);
+    history->is_over = true;
+}

@@ -1,0 +1,169 @@
+/* A workload draws operations on streams, sends them to a real broker, and tests each answer against a model.
+ *
+ * As in Jepsen, it has a generator (generator.c), a client (struct workload_target) and a checker (checker.c). One
+ * client sends one operation at a time, and stops at the first answer that the model cannot explain. The streams are
+ * those of NATS JetStream, in three uses: a log with purges and limits, keys with compare-and-set, and a work queue. */
+#ifndef CRASHQ_BROKERS_WORKLOAD_H
+#define CRASHQ_BROKERS_WORKLOAD_H
+
+#include <glib.h>
+
+#include "sim/scenario/tree.h"
+#include "sim/world/real_finding.h"
+
+#define WORKLOAD_RECORDS_MAX 50000 /* of one history, and the highest id of a message in an operation */
+#define WORKLOAD_MESSAGES_MAX 100  /* that the model of one stream holds */
+#define WORKLOAD_STREAMS_MAX 2000
+#define WORKLOAD_SIZE_MIN 16 /* bytes that name a message */
+#define WORKLOAD_PATIENCE_S 180
+#define WORKLOAD_DAMAGED UINT32_MAX /* the id of a body that no operation has sent */
+
+enum workload_kind { WORKLOAD_NONE, WORKLOAD_ANY, WORKLOAD_STREAM, WORKLOAD_KEYS, WORKLOAD_QUEUE, WORKLOAD_LISTED };
+
+enum stream_verb {
+    VERB_CREATE, /* a new stream, on which all later operations work */
+    VERB_CREATE_QUEUE,
+    VERB_UPDATE,
+    VERB_PUBLISH,
+    VERB_SET, /* a publish that needs the message `after` to be the last one of its subject */
+    VERB_DELETE,
+    VERB_ERASE, /* a delete that overwrites the stored bytes */
+    VERB_PURGE, /* up to the message `id`, or all but `keep` messages */
+    VERB_GET,   /* the last message of a subject */
+    VERB_FETCH,
+    VERB_ACK,
+    VERB_NAK,
+    VERB_READ, /* which messages the stream has */
+    VERBS,
+};
+
+struct stream_limits { /* 0: none, or all replicas. Beyond a limit, the oldest messages go */
+    uint32_t messages, bytes, history /* of each subject */, replicas;
+};
+
+struct stream_operation { /* a member that is 0 is not given */
+    int64_t at_ns;
+    enum stream_verb kind;
+    uint32_t id, subject, size, after, keep;
+    struct stream_limits limits;
+    /* The run sets the rest. */
+    uint32_t stream;   /* from 1 */
+    uint64_t sequence; /* of the stored message that `id` or `after` names */
+    bool thorough;     /* a read fetches each message, and does not trust the broker's summary */
+};
+
+enum answer_kind {
+    ANSWER_UNKNOWN, /* it may have happened, or may still happen */
+    ANSWER_UNSENT,  /* it has reached no stream */
+    ANSWER_REFUSED, /* for a reason that the model knows, such as a message that does not exist */
+    ANSWER_DONE,
+};
+
+struct stored_message {
+    uint64_t sequence;
+    uint32_t id; /* 0: its body was not read */
+};
+
+struct workload_answer {
+    enum answer_kind kind;
+    uint64_t number; /* the sequence of a publish, the count of a purge, or the last sequence of a read */
+    uint32_t count;
+    struct stored_message messages[WORKLOAD_MESSAGES_MAX + 1]; /* by rising sequence; further ones are left out */
+    char problem[120];
+};
+
+struct workload_record {
+    struct stream_operation operation;
+    enum answer_kind answer;
+    uint64_t number; /* as in the answer; of a get or a fetch, the id of its message */
+    bool is_own;     /* the run has added it, to learn the state */
+};
+
+struct workload_history { /* it has no pointers, so processes can share it */
+    /* The owner sets these. */
+    _Atomic int64_t fault_ns; /* when a fault will next begin or end; NS_NEVER: none will */
+    _Atomic uint32_t starts;  /* of the processes of all nodes */
+    _Atomic bool closes;      /* the last fault has ended, and the nodes run */
+    /* The run sets the rest. */
+    _Atomic bool is_over;
+    struct real_finding finding;
+    struct workload_answer expected; /* ... instead of the last answer */
+    char doubt[200];                 /* why it has stopped without a verdict */
+    uint32_t streams;
+    bool is_whole[WORKLOAD_STREAMS_MAX + 1]; /* by stream: it surely has all replicas */
+    uint32_t count;
+    struct workload_record records[WORKLOAD_RECORDS_MAX];
+};
+
+struct workload_plan {
+    enum workload_kind kind;
+    GArray *operations; /* struct stream_operation, of WORKLOAD_LISTED; otherwise NULL */
+    uint64_t seed;
+    int64_t duration_ns; /* of drawn operations */
+    uint32_t replicas;
+    bool keeps_replicas; /* fewer would not survive the faults */
+};
+
+struct workload_target {
+    void *context;
+    /* The answer is zeroed. It need not judge anything. */
+    void (*ask)(void *context, const struct stream_operation *operation, struct workload_answer *answer);
+    /* Returns the time after the wait. */
+    int64_t (*wait)(void *context, int64_t length_ns);
+};
+
+/* ---- operations.c ---- */
+
+/* Reads a value of broker.workload, which can be NULL, into `kind` and `operations`. Returns NULL, or a problem that
+ * the caller frees, with its place in *ret_at. Call workload_plan_clear() in both cases. */
+char *workload_plan_read(struct workload_plan *plan, const struct tree_node *value, const struct tree_node **ret_at);
+void workload_plan_clear(struct workload_plan *plan);
+/* A value of broker.workload that repeats the operations of a history. The caller frees it. */
+struct tree_node *workload_listed(const struct workload_history *history);
+/* Such as "publish message 3 with 200 bytes to subject 1: sequence 2". The caller frees it. */
+char *workload_record_text(const struct workload_record *record);
+/* The payload of a publish, which the caller frees, and the id in a payload. */
+char *workload_body(uint32_t id, uint32_t size);
+uint32_t workload_body_id(const void *body, size_t bytes);
+
+/* ---- run.c ---- */
+
+/* Returns after a finding, or after the last tests, which wait for `closes`. */
+void workload_run(const struct workload_plan *plan, const struct workload_target *target,
+                  struct workload_history *history);
+
+/* ---- jetstream.c ---- */
+
+#define JETSTREAM_NAME "w%u" /* of a stream */
+#define JETSTREAM_CONSUMER "worker"
+#define JETSTREAM_AFTER "Nats-Expected-Last-Subject-Sequence" /* the header of a set, with its `sequence` */
+
+struct jetstream_request {
+    char subject[80];
+    char body[400]; /* of a publish: empty */
+};
+
+struct jetstream_stream {
+    bool is_queue;
+    uint32_t replicas;
+    const char *tag; /* of its servers; NULL: there is only one */
+};
+
+/* An ack or a nak has no subject: that comes with the delivery. */
+struct jetstream_request jetstream_request_of(const struct stream_operation *operation,
+                                              const struct jetstream_stream *stream);
+/* Follows the creation of a work queue. */
+struct jetstream_request jetstream_consumer_request(uint32_t stream);
+
+/* ---- script.c ---- */
+
+struct script_restart {
+    int64_t at_ns;
+    bool is_kill; /* otherwise an orderly stop */
+};
+
+/* A program in Python that shows the finding of one server without crashq; NULL: there is none. `restarts` has all
+ * faults of the server, and `config` its configuration. The caller frees the text. */
+char *workload_script(const struct workload_history *history, const GArray *restarts, const char *config);
+
+#endif
