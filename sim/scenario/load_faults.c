@@ -272,7 +272,8 @@ static void keys_read(struct loading *loading, const struct tree_node *map, stru
     bool given = false;
     for (const struct key *key = kind->keys + 1; key->name && !kind->part; key++) {
         const struct tree_node *node = tree_get(map, key->name);
-        bind_field(loading, key, node, (char *)fault + key->offset);
+        if (key->shape != KEY_OWN)
+            bind_field(loading, key, node, (char *)fault + key->offset);
         if (node && !fault_key_applies(fault, key))
             problem_add(&loading->problems, node->at, "%s", key_refusal(key));
         enumerate(own, key->name, !key[1].name, " or ");

@@ -142,6 +142,7 @@ bool workload_reduce(struct shrinking *shrinking)
     bool is_listed = operations != NULL && steps_list(shrinking, operations->items, faults);
     run_result_free(result);
     shape_unref(shape);
+    shrinking->real_runs_max *= is_listed;
     bool changed = is_listed, is_separate = false;
     for (guint pass = 0; changed && pass < PASSES_MAX && !cli_interrupted(); pass++) {
         changed = steps_thin(shrinking, faults_of, 0);

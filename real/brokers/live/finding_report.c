@@ -86,7 +86,8 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     g_autoptr(GString) text = g_string_new(NULL);
     g_array_set_clear_func(steps, step_clear);
     strikes_add(steps, shape, history->strikes, until_ns);
-    operations_add(steps, &log->workload);
+    if (log->workload.finding.seen[0] != '\0' || log->workload.count < STEPS_MAX) /* or they would hide the faults */
+        operations_add(steps, &log->workload);
     g_array_sort(steps, steps_compare);
     guint first = steps->len - MIN(steps->len, STEPS_MAX);
     if (first > 0)

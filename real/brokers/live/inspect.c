@@ -8,6 +8,7 @@
 #include "models/base/bits.h"
 #include "real/brokers/live/internal.h"
 
+#define DAMAGE_WORDS "\\b(corrupt|damaged|checksums?\\b|crc\\b)"
 #define LAST_BYTES 4000 /* of a node's output, in which it gives the reason for its end */
 
 void inspect_found(struct live_log *log, const struct real_finding *finding)
@@ -16,13 +17,21 @@ void inspect_found(struct live_log *log, const struct real_finding *finding)
         log->finding = *finding;
 }
 
-static void finding_add(const struct cluster *cluster, enum property property, bool violated, const char *expected,
+static void finding_add(const struct cluster *cluster, struct real_finding finding, const char *expected,
                         const char *seen)
 {
-    struct real_finding finding = {.property = property, .violated = violated, .time_ns = live_now_ns(cluster->log)};
+    finding.time_ns = live_now_ns(cluster->log);
     g_strlcpy(finding.expected, expected, sizeof finding.expected);
     g_strlcpy(finding.seen, seen, sizeof finding.seen);
     inspect_found(cluster->log, &finding);
+}
+
+/* A defect in the repair of damage is another one than a defect without damage. */
+static struct real_finding finding_of(const struct cluster *cluster, enum property property, uint32_t nodes)
+{
+    struct real_finding finding = {.property = property, .violated = true};
+    g_strlcpy(finding.detail, (cluster->met_damage & nodes) != 0 ? "damage" : "", sizeof finding.detail);
+    return finding;
 }
 
 bool inspect_is_demanded(const struct cluster *cluster, uint32_t queue)
@@ -34,22 +43,27 @@ bool inspect_is_demanded(const struct cluster *cluster, uint32_t queue)
 
 /* ---- nodes ---- */
 
-bool output_refuses_damage(const char *output)
+bool output_refuses_damage(const char *output, bool has_ended)
 {
-    const char *end = output + strlen(output) - MIN(strlen(output), LAST_BYTES);
     const GRegexCompileFlags flags = G_REGEX_RAW | G_REGEX_MULTILINE | G_REGEX_CASELESS;
-    return g_regex_match_simple("(\\[FTL]|\\[error]| ERROR | FATAL ).*\\b(corrupt|damaged|checksum\\b|crc\\b)", end,
-                                flags, 0) &&
+    const char *end = output + strlen(output) - MIN(strlen(output), LAST_BYTES);
+    return g_regex_match_simple(has_ended ? "(\\[FTL]|\\[error]| ERROR | FATAL ).*" DAMAGE_WORDS
+                                          : "\\b(failed|cannot|could not)\\b.*" DAMAGE_WORDS,
+                                has_ended ? end : output, flags, 0) &&
            !g_regex_match_simple("^(panic|fatal error):", output, flags, 0);
 }
 
-static bool node_has_refused(const struct cluster *cluster, uint32_t node, int status)
+/* If its last process has refused damaged files, that becomes the doubt of the run. */
+static bool refusal_note(const struct cluster *cluster, uint32_t node, bool has_ended)
 {
     g_autofree char *path = g_strdup_printf(CLUSTER_LOG, node + 1), *output = NULL;
     gsize bytes = 0;
-    return (cluster->met_damage >> node & 1) != 0 && WIFEXITED(status) &&
-           g_file_get_contents(path, &output, &bytes, NULL) &&
-           output_refuses_damage(output + MIN(cluster->members[node].output_from, bytes));
+    bool refuses = (cluster->met_damage >> node & 1) != 0 && g_file_get_contents(path, &output, &bytes, NULL) &&
+                   output_refuses_damage(output + MIN(cluster->members[node].output_from, bytes), has_ended);
+    if (refuses)
+        live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is no bug",
+                   cluster->scenario->nodes[node].name);
+    return refuses;
 }
 
 /* A node with an empty disk may need an operator. */
@@ -69,10 +83,8 @@ void inspect_end(const struct cluster *cluster, uint32_t node, int status, const
                         name);
     if (!node_is_judged(cluster, node) || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
         live_doubt(cluster->log, "%s", text);
-    else if (node_has_refused(cluster, node, status))
-        live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is no bug", name);
-    else
-        finding_add(cluster, PROPERTY_RECOVERY, true, expected, text);
+    else if (!WIFEXITED(status) || !refusal_note(cluster, node, true))
+        finding_add(cluster, finding_of(cluster, PROPERTY_RECOVERY, 1U << node), expected, text);
 }
 
 bool inspect_boots(struct cluster *cluster)
@@ -86,7 +98,7 @@ bool inspect_boots(struct cluster *cluster)
         const char *name = cluster->scenario->nodes[node].name;
         g_autofree char *expected = g_strdup_printf("%s boots after the last fault", name);
         g_autofree char *seen = g_strdup_printf("it accepts no connection after %d s", CLUSTER_PATIENCE_S);
-        finding_add(cluster, PROPERTY_RECOVERY, true, expected, seen);
+        finding_add(cluster, finding_of(cluster, PROPERTY_RECOVERY, 1U << node), expected, seen);
         cluster_end(cluster, node, SIGKILL);
     }
     return true;
@@ -125,74 +137,109 @@ char *replicas_difference(const struct world_shape *shape, const GArray *const c
     return NULL;
 }
 
-static char *replica_read(struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica)
+struct inspection { /* of one queue, or of a stream of the workload on its nodes */
+    struct cluster *cluster;
+    uint32_t queue, stream;
+    uint32_t nodes; /* bit per replica that runs */
+    /* Of the first problem. */
+    enum property property;
+    uint32_t culprits; /* bit per node */
+    char *seen;
+};
+
+/* Each attempt can cost an election, so they become rare. */
+static bool attempt_await(struct cluster *cluster, int64_t since_ns)
 {
-    for (int64_t since_ns = live_clock_ns();;) {
-        g_array_set_size(replica->copies, 0);
-        g_autofree char *problem = cluster->plan->broker->replica_read(cluster, queue, node, replica);
-        if (problem == NULL)
-            return NULL;
-        if (!cluster_has_patience(cluster, since_ns))
-            return g_strdup_printf("%s cannot be read for %d s: %s", cluster->scenario->nodes[node].name,
-                                   CLUSTER_PATIENCE_S, problem);
-    }
+    g_usleep((gulong)((live_clock_ns() - since_ns) / 16 / NS_PER_US));
+    return cluster_has_patience(cluster, since_ns);
 }
 
-/* Returns the first problem or difference, and sets the property that it breaks. */
-static char *replicas_compare(struct cluster *cluster, uint32_t queue, uint32_t stream, uint32_t nodes,
-                              enum property *ret_property)
+/* A node that refuses its damaged replica is left out from then on. */
+static bool replica_read(struct inspection *inspection, uint32_t node, struct live_replica *replica)
+{
+    struct cluster *cluster = inspection->cluster;
+    g_autofree char *problem = NULL;
+    int64_t since_ns = live_clock_ns();
+    do {
+        g_free(problem);
+        g_array_set_size(replica->copies, 0);
+        problem = cluster->plan->broker->replica_read(cluster, inspection->queue, node, replica);
+    } while (problem != NULL && attempt_await(cluster, since_ns));
+    if (problem == NULL)
+        return true;
+    inspection->nodes &= ~(1U << node);
+    inspection->property = PROPERTY_REDUNDANCY_RETURNS;
+    inspection->culprits = 1U << node;
+    if (!refusal_note(cluster, node, false))
+        inspection->seen = g_strdup_printf("%s cannot be read for %d s: %s", cluster->scenario->nodes[node].name,
+                                           CLUSTER_PATIENCE_S, problem);
+    return false;
+}
+
+static void replicas_compare(struct inspection *inspection)
 {
     g_autoptr(GArray) first = g_array_new(FALSE, FALSE, sizeof(struct live_copy)), other = g_array_copy(first);
-    struct live_replica replica = {.stream = stream, .copies = first};
-    uint32_t pair[] = {(uint32_t)__builtin_ctz(nodes), 0};
-    char *seen = NULL;
-    for (; nodes != 0 && seen == NULL; nodes &= nodes - 1, replica.copies = other) {
+    struct live_replica replica = {.stream = inspection->stream, .copies = first};
+    uint32_t pair[2] = {0};
+    for (uint32_t nodes = inspection->nodes; nodes != 0 && inspection->seen == NULL; nodes &= nodes - 1) {
         pair[1] = (uint32_t)__builtin_ctz(nodes);
-        seen = replica_read(cluster, queue, pair[1], &replica);
-        *ret_property = seen != NULL ? PROPERTY_REDUNDANCY_RETURNS : PROPERTY_REPLICAS_AGREE;
-        if (seen == NULL)
-            seen = replicas_difference(cluster->plan->shape, (const GArray *[]){first, replica.copies}, pair);
+        if (!replica_read(inspection, pair[1], &replica))
+            continue;
+        pair[0] = replica.copies == first ? pair[1] : pair[0];
+        inspection->property = PROPERTY_REPLICAS_AGREE;
+        inspection->culprits = 1U << pair[0] | 1U << pair[1];
+        inspection->seen =
+            replicas_difference(inspection->cluster->plan->shape, (const GArray *[]){first, replica.copies}, pair);
+        replica.copies = other;
     }
-    return seen;
 }
 
-static char *replicas_await(struct cluster *cluster, uint32_t queue)
+static void replicas_await(struct inspection *inspection)
 {
-    for (int64_t since_ns = live_clock_ns();; g_usleep(G_USEC_PER_SEC)) {
-        uint32_t leader = cluster_leader(cluster, queue);
-        if (leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, queue))
-            return NULL;
-        if (!cluster_has_patience(cluster, since_ns))
-            return g_strdup_printf(leader == LIVE_NO_NODE ? "the queue has no leader for %d s"
-                                                          : "a replica has not caught up with its leader after %d s",
-                                   CLUSTER_PATIENCE_S);
-    }
+    struct cluster *cluster = inspection->cluster;
+    uint32_t leader;
+    int64_t since_ns = live_clock_ns();
+    do {
+        leader = cluster_leader(cluster, inspection->queue);
+        if (leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, inspection->queue))
+            return;
+    } while (attempt_await(cluster, since_ns));
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        if (refusal_note(cluster, node, false))
+            return;
+    inspection->property = PROPERTY_REDUNDANCY_RETURNS;
+    inspection->culprits = inspection->nodes;
+    inspection->seen =
+        g_strdup_printf(leader == LIVE_NO_NODE ? "the queue has no leader for %d s"
+                                               : "a replica has not caught up with its leader after %d s",
+                        CLUSTER_PATIENCE_S);
 }
 
 /* A new leader can commit a message that was under way, so only a difference that a second reading shows counts. */
 static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t stream, uint32_t serving)
 {
     const struct scenario_queue *declared = &cluster->scenario->queues[queue];
-    uint32_t nodes = declared->replicas & serving, deaths = cluster->log->death.node;
-    enum property property = PROPERTY_REDUNDANCY_RETURNS;
-    g_autofree char *seen = NULL;
-    if (cluster->plan->broker->replica_read == NULL) {
-        seen = nodes == declared->replicas ? replicas_await(cluster, queue) : NULL;
-    } else if (2 * bits_count(nodes) > bits_count(declared->replicas)) {
-        seen = replicas_compare(cluster, queue, stream, nodes, &property);
-        if (seen != NULL && property == PROPERTY_REPLICAS_AGREE) {
-            g_free(seen);
-            seen = replicas_compare(cluster, queue, stream, nodes, &property);
-        }
+    struct inspection inspection = {cluster, queue, stream, .nodes = declared->replicas & serving};
+    uint32_t death = cluster->log->death.node;
+    bool reads = cluster->plan->broker->replica_read != NULL;
+    if (reads ? 2 * bits_count(inspection.nodes) > bits_count(declared->replicas)
+              : inspection.nodes == declared->replicas)
+        (reads ? replicas_compare : replicas_await)(&inspection);
+    if (inspection.seen != NULL && inspection.property == PROPERTY_REPLICAS_AGREE) {
+        g_clear_pointer(&inspection.seen, g_free);
+        replicas_compare(&inspection);
     }
+    g_autofree char *seen = inspection.seen;
+    if (seen == NULL || cluster->log->death.node != death)
+        return;
     g_autofree char *name =
         stream != 0 ? g_strdup_printf("the stream " JETSTREAM_NAME, stream) : g_strdup(declared->name);
-    g_autofree char *expected = g_strdup_printf(property == PROPERTY_REPLICAS_AGREE
-                                                    ? "all replicas of %s have the same messages after the last fault"
-                                                    : "all replicas of %s work again after the last fault",
-                                                name);
-    if (seen != NULL && cluster->log->death.node == deaths)
-        finding_add(cluster, property, inspect_is_demanded(cluster, queue), expected, seen);
+    g_autofree char *expected =
+        g_strdup_printf("all replicas of %s %s after the last fault", name,
+                        inspection.property == PROPERTY_REPLICAS_AGREE ? "have the same messages" : "work again");
+    struct real_finding finding = finding_of(cluster, inspection.property, inspection.culprits);
+    finding.violated = inspect_is_demanded(cluster, queue);
+    finding_add(cluster, finding, expected, seen);
 }
 
 /* A mirror of RabbitMQ 3 need not catch up, and a replica on an empty disk may need an operator. */

@@ -105,8 +105,8 @@ void inspect_end(const struct cluster *cluster, uint32_t node, int status, const
 bool inspect_boots(struct cluster *cluster);
 /* After all faults and clients have ended. */
 void inspect_replicas(struct cluster *cluster);
-/* Whether the last output of a process says in words that its data is damaged, and shows no crash. */
-bool output_refuses_damage(const char *output);
+/* Whether the output of a process says in words that damage has stopped it or a part of it, and shows no crash. */
+bool output_refuses_damage(const char *output, bool has_ended);
 /* The first difference of two lists of struct live_copy, in words; NULL: there is none. The caller frees it. */
 char *replicas_difference(const struct world_shape *shape, const GArray *const copies[2], const uint32_t nodes[2]);
 

@@ -43,19 +43,21 @@ void generator_init(struct generator *generator, const struct workload_plan *pla
 {
     *generator = (struct generator){.plan = plan};
     stream_seed(&generator->dice, plan->seed, DRAW_BODY, 0);
+    generator->limits_messages = roll(generator, 2) == 0;
+    generator->limits_history = roll(generator, 2) == 0;
 }
 
 /* The limits are so low that a short run reaches them. */
 static struct stream_limits limits_draw(struct generator *generator)
 {
     struct stream_limits limits = {0};
-    if (generator->kind == WORKLOAD_KEYS)
+    if (generator->kind == WORKLOAD_KEYS && generator->limits_history)
         limits.history = between(generator, 1, 3);
     if (generator->kind != WORKLOAD_STREAM)
         return limits;
-    limits.messages = roll(generator, 4) == 0 ? between(generator, 1, MESSAGES_USUAL) : 0;
+    limits.messages = generator->limits_messages && roll(generator, 2) == 0 ? between(generator, 1, MESSAGES_USUAL) : 0;
     limits.bytes = roll(generator, 3) != 0 ? 1000 * between(generator, 60, 150) : 0;
-    limits.history = roll(generator, 4) == 0 ? between(generator, 1, 8) : 0;
+    limits.history = generator->limits_history && roll(generator, 2) == 0 ? between(generator, 1, 8) : 0;
     return limits;
 }
 

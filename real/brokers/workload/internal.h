@@ -89,6 +89,7 @@ struct generator {
     const struct workload_plan *plan;
     struct stream dice;
     uint32_t ids;
+    bool limits_messages, limits_history; /* for the whole seed, because it ends at its first finding */
     /* Each stream draws the rest anew. */
     enum workload_kind kind;
     uint32_t left; /* operations */

@@ -56,12 +56,14 @@ static void replicas_differ_by_a_hole_an_end_or_a_body(G_GNUC_UNUSED void **stat
 
 static void only_words_about_damage_without_a_crash_are_a_refusal(G_GNUC_UNUSED void **state)
 {
-    assert_true(output_refuses_damage("[INF] Starting\n[FTL] Can't start JetStream: corrupt state file\n"));
-    assert_true(output_refuses_damage("[2030-01-01 00:00:01] ERROR The stored CRC does not match\n"));
-    assert_false(output_refuses_damage("[FTL] Can't start JetStream: unexpected EOF\n"));
-    assert_false(output_refuses_damage("[WRN] corrupt state file\n[FTL] no route\n"));
-    assert_false(output_refuses_damage("[FTL] corrupt state file\npanic: index out of range\n"));
-    assert_false(output_refuses_damage("[error] reason: wal_checksum_validation_failure\n"));
+    assert_true(output_refuses_damage("[INF] Starting\n[FTL] Can't start JetStream: corrupt state file\n", true));
+    assert_true(output_refuses_damage("[2030-01-01 00:00:01] ERROR The stored CRC does not match\n", true));
+    assert_false(output_refuses_damage("[FTL] Can't start JetStream: unexpected EOF\n", true));
+    assert_false(output_refuses_damage("[WRN] corrupt state file\n[FTL] no route\n", true));
+    assert_false(output_refuses_damage("[FTL] corrupt state file\npanic: index out of range\n", true));
+    assert_false(output_refuses_damage("[error] reason: wal_checksum_validation_failure\n", true));
+    assert_true(output_refuses_damage("[WRN] Stream create failed for 'q1': raft: snapshot corrupt\n", false));
+    assert_false(output_refuses_damage("[WRN] Stream state checksum did not match, will rebuild\n", false));
 }
 
 static void a_violation_displaces_only_a_permitted_finding(G_GNUC_UNUSED void **state)
