@@ -38,7 +38,8 @@ static void answers_add(const struct subject *subject)
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
     if (field(result, "workload_operations") != NULL && result_outcome(result) == OUTCOME_HELD)
-        report_add(subject->report, BLOCK_ANSWER, "The model explains each answer to the workload: %s operations in seed %s.",
+        report_add(subject->report, BLOCK_ANSWER,
+                   "The model explains each answer to the workload: %s operations in seed %s.",
                    field_text(result, "workload_operations"), field_text(result, "seed"));
     run_notes_add(subject);
     precision_answer_add(subject);

@@ -26,7 +26,7 @@ enum {
     CLUSTER_ONE_IN = 6, /* of the seeds with `workload: any` */
 };
 
-/* The times of a round lie on both sides of the usual timeouts: 2 s to 75 s, and for the elections of NATS 4 s to 9 s. */
+/* The times of a round lie on both sides of the usual timeouts: 2 s to 75 s, or up to 9 s for an election of NATS. */
 static const struct tempo {
     int64_t lead_ms;   /* from the stop of the consumers to the first fault */
     int64_t settle_ms; /* from the end of the last fault to their restart */

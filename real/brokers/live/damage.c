@@ -1,6 +1,6 @@
 /* Corrupts the data files of a real broker node, for the fault `corrupt` of `crashq live`. A record is a message whose
  * body is in one of the node's files. As in the simulator, a running node works from its memory, so the damage appears
- * when it next starts. With `file`, the file and the place are drawn only then, because a node replaces its snapshots. */
+ * when it next starts. With `file`, the file and the place are drawn only then, because files come and go. */
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -112,7 +112,7 @@ static const struct model_entry *message_test(struct stream_model *state, struct
     return entry;
 }
 
-/* The read decides about each message that may be there or not. But each replica removes an acked one at its own time. */
+/* The read decides about each message that may be there or not. But replicas remove an acked one at their own pace. */
 static void read_test(const struct checker *checker, struct stream_model *state, const struct workload_answer *answer,
                       struct mistakes *mistakes)
 {

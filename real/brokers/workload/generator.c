@@ -102,7 +102,7 @@ static uint32_t target_draw(struct generator *generator, const struct stream_mod
     if (model->count == 0 || side == 0)
         return MAX(generator->ids - MIN(roll(generator, 20), generator->ids), 1);
     uint32_t id = model->entries[side < 3 ? 0 : side < 6 ? model->count - 1 : roll(generator, model->count)].id;
-    return id <= generator->ids ? id : generator->ids;
+    return MIN(id, MAX(generator->ids, 1)); /* the run's own messages have higher ids */
 }
 
 static uint32_t last_id_on(const struct stream_model *model, uint32_t subject)

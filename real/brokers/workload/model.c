@@ -42,7 +42,7 @@ static void entry_remove(const struct step *step, struct model_entry *entry)
         entry->id = 0;
 }
 
-/* Keeps the newest messages of a subject that fit both limits, and all behind a sequence. Returns how many it removed. */
+/* Keeps the newest messages of a subject that fit both limits, and all behind a sequence. Returns the removals. */
 static uint32_t oldest_remove(const struct step *step, uint32_t subject, uint64_t messages_max, uint64_t bytes_max,
                               uint64_t through)
 {

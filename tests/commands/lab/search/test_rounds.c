@@ -107,6 +107,49 @@ static void each_queue_is_read_after_the_last_round(G_GNUC_UNUSED void **state)
     scenario_free(base);
 }
 
+/* Of the seeds with a workload on this cluster. */
+struct density {
+    guint faults, during_boots, damages, powers;
+    int64_t load_ns;
+};
+
+static struct density density_drawn(struct scenario *base)
+{
+    struct density density = {0};
+    for (guint64 seed = 1; seed <= SEEDS; seed++) {
+        struct scenario *drawn = rounds_draw(base, ROUNDS, seed);
+        uint64_t damaged = 0;
+        int64_t restart_ns = 0;
+        assert_non_null(drawn);
+        for (const struct scenario_fault *fault = drawn->faults; fault < drawn->faults + drawn->fault_count; fault++) {
+            int64_t since_ns = variate_mean(&fault->at) - restart_ns;
+            damaged |= fault->kind == &fault_corrupt ? fault->target.nodes : 0;
+            density.damages += fault->kind == &fault_corrupt;
+            density.powers += fault->kind == &fault_power_off;
+            density.during_boots += fault->kind == &fault_kill && since_ns > 0 && since_ns < 50 * NS_PER_MS;
+            if (fault->kind == &fault_kill)
+                restart_ns = variate_mean(&fault->at) + variate_mean(&fault->length);
+        }
+        assert_in_range(bits_count((uint32_t)damaged), 0, 1);
+        density.faults += drawn->fault_count;
+        density.load_ns += drawn->duration_ns;
+        scenario_free(drawn);
+    }
+    scenario_free(base);
+    return density;
+}
+
+static void a_workload_gets_dense_faults_that_its_queue_tolerates(G_GNUC_UNUSED void **state)
+{
+    const char *workload = "broker: {name: nats, workload: stream}";
+    struct density three = density_drawn(base_with("nodes: 3, boot-time: 1ms", "replication: quorum", workload));
+    assert_true(three.load_ns / three.faults < 3 * NS_PER_S);
+    assert_true(three.during_boots > 0 && three.damages > 0 && three.powers > 0);
+    struct density one = density_drawn(base_with("boot-time: 1ms", "fsync: never", workload));
+    assert_true(one.load_ns / one.faults < NS_PER_S);
+    assert_true(one.during_boots > 0 && one.damages == 0 && one.powers == 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -115,6 +158,7 @@ int main(void)
         cmocka_unit_test(with_an_fsync_several_nodes_lose_their_power),
         cmocka_unit_test(losses_are_forbidden_only_if_the_queues_survive_a_crash),
         cmocka_unit_test(each_queue_is_read_after_the_last_round),
+        cmocka_unit_test(a_workload_gets_dense_faults_that_its_queue_tolerates),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -11,6 +11,28 @@ static struct workload_plan plan_of(enum workload_kind kind, uint32_t replicas, 
     return (struct workload_plan){.kind = kind, .seed = seed, .duration_ns = 30 * NS_PER_S, .replicas = replicas};
 }
 
+static char *problem_of(const char *yaml, struct workload_plan *plan)
+{
+    struct problems problems;
+    const struct tree_node *at = NULL;
+    problems_init(&problems, "");
+    struct tree_node *tree = tree_read(yaml, strlen(yaml), (struct place){0}, &problems);
+    char *problem = workload_plan_read(plan, tree, &at);
+    problems_clear(&problems);
+    tree_free(tree);
+    return problem;
+}
+
+static void assert_list_is_valid(const struct workload_history *history, struct workload_plan plan)
+{
+    struct tree_node *list = workload_listed(history);
+    const struct tree_node *at = NULL;
+    g_autofree char *problem = workload_plan_read(&plan, list, &at);
+    assert_string_equal(problem != NULL ? problem : "", "");
+    workload_plan_clear(&plan);
+    tree_free(list);
+}
+
 static void a_correct_broker_passes_although_requests_are_lost_or_late(G_GNUC_UNUSED void **state)
 {
     uint32_t verbs = 0, unanswered = 0;
@@ -23,6 +45,7 @@ static void a_correct_broker_passes_although_requests_are_lost_or_late(G_GNUC_UN
         for (uint32_t i = 0; i < history->count; i++)
             verbs |= 1U << history->records[i].operation.kind;
         unanswered += mock.unanswered;
+        assert_list_is_valid(history, plan);
     }
     assert_int_equal(verbs, (1U << VERBS) - 1);
     assert_true(unanswered > 300);
@@ -141,25 +164,14 @@ static void too_many_open_operations_give_no_verdict(G_GNUC_UNUSED void **state)
 
 /* ---- lists of operations ---- */
 
-static char *problem_of(const char *yaml, struct workload_plan *plan)
-{
-    struct problems problems;
-    const struct tree_node *at = NULL;
-    problems_init(&problems, "");
-    struct tree_node *tree = tree_read(yaml, strlen(yaml), (struct place){0}, &problems);
-    char *problem = workload_plan_read(plan, tree, &at);
-    problems_clear(&problems);
-    tree_free(tree);
-    return problem;
-}
-
 static void the_list_of_a_history_finds_its_mistake_again(G_GNUC_UNUSED void **state)
 {
     struct workload_plan plan = plan_of(WORKLOAD_ANY, 1, 1);
     g_autofree struct workload_history *drawn = mock_run(&(struct mock){.planted = PLANTED_UNDOES_PURGE}, &plan);
     struct tree_node *list = workload_listed(drawn);
     g_autofree char *yaml = tree_inline(list);
-    assert_null(problem_of(yaml, &plan));
+    g_autofree char *problem = problem_of(yaml, &plan);
+    assert_string_equal(problem != NULL ? problem : "", "");
     assert_int_equal(plan.operations->len, list->items->len);
     g_autofree struct workload_history *again = mock_run(&(struct mock){.planted = PLANTED_UNDOES_PURGE}, &plan);
     assert_string_equal(again->finding.detail, "purge");
