@@ -98,9 +98,9 @@ static enum stream_verb kind_draw(struct generator *generator, const struct stre
 /* Sometimes it is one that the stream no longer has. */
 static uint32_t target_draw(struct generator *generator, const struct stream_model *model)
 {
-    uint32_t side = roll(generator, 10);
+    uint32_t side = roll(generator, 10), back = roll(generator, 20);
     if (model->count == 0 || side == 0)
-        return MAX(generator->ids - MIN(roll(generator, 20), generator->ids), 1);
+        return generator->ids > back ? generator->ids - back : 1;
     uint32_t id = model->entries[side < 3 ? 0 : side < 6 ? model->count - 1 : roll(generator, model->count)].id;
     return MIN(id, MAX(generator->ids, 1)); /* the run's own messages have higher ids */
 }

@@ -217,7 +217,7 @@ static void operation_perform(struct run *run, struct stream_operation operation
     operation.sequence = checker_sequence(run->checker, named);
     if (named != 0 && operation.sequence == 0)
         return;
-    run_ask(run, &operation, is_own);
+    run_ask(run, &operation, is_own || operation.id > WORKLOAD_RECORDS_MAX);
     bool is_answered = run->answer.kind == ANSWER_DONE || run->answer.kind == ANSWER_REFUSED;
     if (operation.kind == VERB_UPDATE)
         replicas_note(run, &operation);
