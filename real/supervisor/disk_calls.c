@@ -202,6 +202,8 @@ static void write_note(const struct tree *tree, const struct thread *thread, con
         disk_commit(target.disk, target.file, CHANGES_ALL);
     } else {
         disk_file_write(target.file, writing->extent, now);
+        if (target.file->flushes_at_close)
+            disk_close_expect(target.disk, target.file, now);
     }
     touch(tree, thread, target, writing->extent);
 }
@@ -226,7 +228,7 @@ enum step call_file_write(struct tree *tree, struct thread *thread)
         write_note(tree, thread, &writing);
         return STEP_FREE;
     }
-    disk_sync(tree, thread, disk, NULL, false);
+    disk_sync(tree, thread, disk, (struct sync_scope){.journal = true});
     thread->wait.release = synced_write_release;
     return STEP_PARKS;
 }
@@ -271,10 +273,14 @@ static enum step call_fallocate(struct tree *tree, struct thread *thread)
     return resize_note(tree, thread, target, (struct extent){from, mode == 0 ? from : from + bytes});
 }
 
+/* The tracer does not see mprotect, so it follows each mapping that may become writable. */
 static enum step call_mmap(struct tree *tree, struct thread *thread)
 {
     const uint64_t *argument = thread->call.argument;
-    bool writes = (argument[2] & PROT_WRITE) != 0 && (argument[3] & MAP_ANONYMOUS) == 0;
+    int copy = (argument[3] & MAP_ANONYMOUS) == 0 ? descriptor_copy(thread->process, argument[4], NULL) : -1;
+    bool writes = copy >= 0 && (fcntl(copy, F_GETFL) & O_ACCMODE) == O_RDWR;
+    if (copy >= 0)
+        close(copy);
     struct target target = writes ? target_of_descriptor(tree, thread, 4) : (struct target){0};
     if (target.file != NULL && !is_visitor(thread, target.disk))
         disk_file_map(target.file, disk_change(tree, target.disk));
@@ -292,9 +298,15 @@ static enum step call_fsync(struct tree *tree, struct thread *thread)
     if (place.disk == NULL)
         return call_answer(thread, 0, STEP_FREE);
     struct disk_file *file = disk_file_find(place.disk, place.status.st_ino);
-    if (file != NULL)
+    bool commits = true;
+    if (file != NULL) {
+        bool is_full = thread->call.number == SYS_fsync;
         disk_file_compare(file, EVERYWHERE, disk_change(tree, place.disk));
-    return disk_sync(tree, thread, place.disk, file, false);
+        commits = file->image != NULL || file->is_resized || (is_full && file->is_changed);
+        file->is_changed = file->is_changed && !commits;
+        file->is_resized = false;
+    }
+    return disk_sync(tree, thread, place.disk, (struct sync_scope){file, EVERYWHERE, .journal = commits});
 }
 
 static enum step call_sync(struct tree *tree, struct thread *thread)
@@ -303,7 +315,7 @@ static enum step call_sync(struct tree *tree, struct thread *thread)
     if (disk == NULL)
         return call_answer(thread, 0, STEP_FREE);
     disk_advance(tree, disk);
-    return disk_sync(tree, thread, disk, NULL, true);
+    return disk_sync(tree, thread, disk, (struct sync_scope){.whole = true});
 }
 
 /* The range can cover several mappings. All files but the last one are synced at once. */
@@ -315,7 +327,7 @@ static enum step call_msync(struct tree *tree, struct thread *thread)
         return STEP_FREE;
     disk_advance(tree, disk);
     uint64_t from = thread->call.argument[0], to = from + thread->call.argument[1];
-    struct disk_file *last = NULL;
+    struct sync_scope last = {.journal = true};
     for (char *line = maps, *rest; (rest = strchr(line, '\n')) != NULL; line = rest + 1) {
         uint64_t start = g_ascii_strtoull(line, &line, 16), end = g_ascii_strtoull(line + 1, &line, 16);
         if (end <= from || start >= to || line[4] != 's')
@@ -324,12 +336,14 @@ static enum step call_msync(struct tree *tree, struct thread *thread)
         struct disk_file *file = disk_file_find(disk, g_ascii_strtoull(strchr(line + 1, ' '), NULL, 10));
         if (file == NULL)
             continue;
-        if (last != NULL)
-            disk_commit(disk, last, CHANGES_ALL);
-        struct extent synced = {(int64_t)(offset + MAX(from, start) - start), (int64_t)(offset + MIN(to, end) - start)};
-        disk_file_compare(last = file, synced, disk_change(tree, disk));
+        if (last.file != NULL)
+            disk_commit(disk, last.file, CHANGES_ALL);
+        last.file = file;
+        last.extent.from = (int64_t)(offset + MAX(from, start) - start);
+        last.extent.to = (int64_t)(offset + MIN(to, end) - start);
+        disk_file_compare(file, last.extent, disk_change(tree, disk));
     }
-    return last == NULL ? STEP_FREE : disk_sync(tree, thread, disk, last, false);
+    return last.file == NULL ? STEP_FREE : disk_sync(tree, thread, disk, last);
 }
 
 /* For a call that the model cannot take back. */
@@ -346,8 +360,24 @@ static enum step call_commits(struct tree *tree, struct thread *thread)
 /* For such a call that can also write. */
 static enum step call_writes_back(struct tree *tree, struct thread *thread)
 {
-    order_disk_sync(tree, thread, thread->process->host, NULL);
+    if (order_disk_sync(tree, thread, thread->process->host, NULL) == 0)
+        tree->hosts[thread->process->host].disk->touched.unseen = true;
     return STEP_FREE;
+}
+
+static enum step call_chmod(struct tree *tree, struct thread *thread)
+{
+    bool is_relative = thread->call.number == SYS_fchmodat;
+    g_autofree char *path =
+        thread->call.number != SYS_fchmod ? path_read(thread, is_relative ? 0 : WORKING, is_relative) : NULL;
+    struct target target = path != NULL ? target_of_path(tree, path) : target_of_descriptor(tree, thread, 0);
+    struct stat status;
+    if (target.file == NULL || fstat(target.file->descriptor, &status) != 0)
+        return call_commits(tree, thread);
+    target.file->is_changed = true;
+    disk_journal(target.disk, (struct entry){ENTRY_MODE, disk_change(tree, target.disk), .file = target.file,
+                                             .mode = status.st_mode & ALLPERMS});
+    return names_changed(thread, target.disk);
 }
 
 /* ---- names ---- */
@@ -361,6 +391,8 @@ static enum step name_make(struct tree *tree, struct thread *thread, const char 
     disk_journal(place.disk, (struct entry){ENTRY_MADE, disk_change(tree, place.disk), .path = g_strdup(place.path)});
     if (is_new_file)
         place.disk->touched.path = g_strdup(place.path);
+    for (guint i = 0; !is_new_file && i < place.disk->files->len; i++) /* one of them gets a link */
+        ((struct disk_file *)place.disk->files->pdata[i])->is_changed = true;
     place.disk->touched.date_ns = clock_read_ns(tree, thread->process->host, CLOCK_REALTIME);
     return names_changed(thread, place.disk);
 }
@@ -371,10 +403,8 @@ static enum step name_open(struct tree *tree, struct thread *thread, const char 
     if (access(path, F_OK) != 0)
         return (flags & O_CREAT) != 0 ? name_make(tree, thread, path, true) : STEP_FREE;
     struct target target = (flags & O_EXCL) == 0 ? target_of_path(tree, path) : (struct target){0};
-    if (target.file != NULL && target.file->flushes_at_close) {
-        disk_commit(target.disk, target.file, CHANGES_ALL);
-        target.file->flushes_at_close = false;
-    }
+    if (target.file != NULL && target.file->flushes_at_close)
+        disk_close_note(target.disk, target.file);
     return (flags & O_TRUNC) != 0 ? resize_note(tree, thread, target, EVERYWHERE) : STEP_FREE;
 }
 
@@ -386,6 +416,8 @@ static bool removal_note(const struct place *place, struct moment now)
     if (entry.file == NULL && !S_ISDIR(place->status.st_mode))
         return place->status.st_mode == 0;
     entry.path = g_strdup(place->path);
+    if (entry.file != NULL)
+        entry.file->is_changed = true;
     disk_journal(place->disk, entry);
     return true;
 }
@@ -418,6 +450,9 @@ static enum step name_move(struct tree *tree, struct thread *thread, const char 
         disk_file_compare(file, EVERYWHERE, now);
         disk_journal(disk, (struct entry){ENTRY_FLUSHES, now, .file = file});
     }
+    struct disk_file *moved = disk_file_find(disk, from.status.st_ino);
+    if (moved != NULL)
+        moved->is_changed = true;
     if (!noted)
         disk_commit(disk, NULL, CHANGES_ALL);
     return names_changed(thread, disk);
@@ -447,8 +482,8 @@ static const struct disk_call {
     {SYS_msync, .begin = call_msync, .tested = 2, .bits = MS_SYNC},
     {SYS_sync, .begin = call_sync},
     {SYS_syncfs, .begin = call_sync},
-    {SYS_fchmod, .begin = call_commits},
-    {SYS_fchmodat, .begin = call_commits},
+    {SYS_fchmod, .begin = call_chmod},
+    {SYS_fchmodat, .begin = call_chmod},
     {SYS_utimensat, .begin = call_commits},
     {SYS_openat2, .begin = call_writes_back},
     {SYS_io_submit, .begin = call_writes_back},
@@ -463,7 +498,7 @@ static const struct disk_call {
     {SYS_unlinkat, .naming = NAME_REMOVE, 0, 1},
     {SYS_renameat2, .naming = NAME_MOVE, 0, 1},
 #if MACHINE_SUPPORTED /* newer processors lack these */
-    {SYS_chmod, .begin = call_commits},
+    {SYS_chmod, .begin = call_chmod},
     {SYS_open, .naming = NAME_OPEN, WORKING, 0, .tested = 1, .bits = OPEN_WRITES},
     {SYS_creat, .naming = NAME_CREATE, WORKING, 0},
     {SYS_mkdir, .naming = NAME_MAKE, WORKING, 0},

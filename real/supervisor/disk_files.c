@@ -26,6 +26,7 @@ struct page {
 struct disk_file *disk_file_open(int directory, const char *path)
 {
     struct disk_file file = {.descriptor = openat(directory, path, O_RDWR | O_CLOEXEC)};
+    file.is_changed = file.is_resized = true; /* its past is unknown */
     return file.descriptor >= 0 && fstat(file.descriptor, &file.status) == 0 ? g_memdup2(&file, sizeof file) : NULL;
 }
 
@@ -132,12 +133,15 @@ void disk_file_map(struct disk_file *file, struct moment now)
 /* The image can learn of the write together with later stores in its pages. So the undo has these pages whole. */
 void disk_file_write(struct disk_file *file, struct extent written, struct moment now)
 {
+    file->is_changed = true;
+    file->is_resized = file->is_resized || lseek(file->descriptor, written.from, SEEK_HOLE) < written.to;
     disk_file_compare(file, written, now);
     undo_add(file, file->image != NULL ? pages_around(written) : written, now);
 }
 
 void disk_file_resize(struct disk_file *file, struct extent cleared, struct moment now)
 {
+    file->is_changed = file->is_resized = true;
     disk_file_compare(file, EVERYWHERE, now);
     undo_add(file, (struct extent){0, 0}, now);
     EACH_DATA(data, file, cleared)
@@ -163,6 +167,33 @@ void disk_file_keep(struct disk_file *file, uint64_t number, int64_t time_ns)
     for (const struct undo *undo; (undo = g_queue_peek_head(&file->undos)) != NULL &&
                                   (undo->moment.number <= number || undo->moment.time_ns <= time_ns);)
         undo_free(file, g_queue_pop_head(&file->undos));
+}
+
+static bool undo_is_within(const struct undo *undo, struct extent pages)
+{
+    return undo->extent.from >= pages.from && undo->extent.to <= pages.to;
+}
+
+void disk_file_keep_pages(struct disk_file *file, uint64_t number, struct extent extent)
+{
+    struct extent pages = pages_around(extent);
+    bool are_apart = extent.to != FILE_END;
+    int64_t size = are_apart ? file_size(file) : 0;
+    for (const GList *link = file->undos.head; link != NULL && are_apart; link = link->next) {
+        const struct undo *undo = link->data;
+        are_apart = undo->size == size && undo->extent.from < undo->extent.to &&
+                    (undo_is_within(undo, pages) || undo->extent.to <= pages.from || undo->extent.from >= pages.to);
+    }
+    if (!are_apart)
+        disk_file_keep(file, number, INT64_MIN);
+    for (GList *link = file->undos.head, *next; link != NULL && are_apart; link = next) {
+        struct undo *undo = link->data;
+        next = link->next;
+        if (undo->moment.number <= number && undo_is_within(undo, pages)) {
+            g_queue_delete_link(&file->undos, link);
+            undo_free(file, undo);
+        }
+    }
 }
 
 /* ---- the loss of power ---- */

@@ -36,6 +36,9 @@ struct disk_file {
     int64_t compared_ns;
     uint32_t holds;        /* entries of the journal and running fsyncs */
     bool flushes_at_close; /* it was truncated to nothing */
+    uint64_t closes_with;  /* ... and its changes up to this number are durable if it has been closed */
+    bool is_changed;       /* since its last fsync, so the next one commits the journal */
+    bool is_resized;       /* the same for an fdatasync: it has a new size or new blocks */
     char writer[40];       /* the descriptor of its last change, as a path in /proc */
 };
 
@@ -55,6 +58,8 @@ void disk_file_compare(struct disk_file *file, struct extent extent, struct mome
 
 /* The changes up to this number, and those up to this time, have reached the disk. */
 void disk_file_keep(struct disk_file *file, uint64_t number, int64_t time_ns);
+/* The same for the changes of these pages. Others survive too, unless they only replace bytes of other pages. */
+void disk_file_keep_pages(struct disk_file *file, uint64_t number, struct extent extent);
 /* Takes back the changes from this number on. */
 void disk_file_undo(struct disk_file *file, uint64_t number);
 /* Keeps a drawn number of the other changes, and perhaps a piece of the next one. All mappings have ended. */

@@ -17,8 +17,7 @@
 
 struct sync {
     pid_t thread;
-    struct disk_file *file;
-    bool whole;
+    struct sync_scope scope;
     uint64_t number; /* of the last change before it */
     int64_t due_ns;
 };
@@ -65,6 +64,8 @@ static void journal_commit(struct disk *disk, uint64_t number, int64_t time_ns)
                               (entry->moment.number <= number || entry->moment.time_ns <= time_ns);) {
         if (entry->kind == ENTRY_FLUSHES)
             disk_file_keep(entry->file, entry->moment.number, INT64_MIN);
+        if (entry->kind == ENTRY_CLOSES)
+            entry->file->closes_with = entry->moment.number;
         entry_free(g_queue_pop_head(&disk->journal));
     }
 }
@@ -74,6 +75,30 @@ void disk_commit(struct disk *disk, struct disk_file *file, uint64_t number)
     journal_commit(disk, number, INT64_MIN);
     if (file != NULL)
         disk_file_keep(file, number, INT64_MIN);
+}
+
+/* A series of writes needs only one entry. */
+void disk_close_expect(struct disk *disk, struct disk_file *file, struct moment now)
+{
+    struct entry *last = g_queue_peek_tail(&disk->journal);
+    if (last != NULL && last->kind == ENTRY_CLOSES && last->file == file && disk->syncs.length == 0)
+        last->moment.number = now.number;
+    else
+        disk_journal(disk, (struct entry){ENTRY_CLOSES, now, .file = file});
+}
+
+/* The stores through a mapping have no entries. */
+void disk_close_note(struct disk *disk, struct disk_file *file)
+{
+    for (const GList *link = disk->journal.head; link != NULL; link = link->next) {
+        struct entry *entry = link->data;
+        if (entry->kind == ENTRY_CLOSES && entry->file == file)
+            entry->kind = ENTRY_FLUSHES;
+    }
+    if (file->image != NULL)
+        disk_commit(disk, file, CHANGES_ALL);
+    disk_file_keep(file, file->closes_with, INT64_MIN);
+    file->flushes_at_close = false;
 }
 
 static void whole_commit(struct disk *disk, uint64_t number)
@@ -93,6 +118,8 @@ static void entry_undo(const struct disk *disk, const struct entry *entry)
         disk_file_link(entry->file, disk->root, entry->path);
     else if (entry->kind == ENTRY_REMOVED)
         mkdirat(disk->root, entry->path, entry->mode);
+    else if (entry->kind == ENTRY_MODE)
+        fchmod(entry->file->descriptor, entry->mode);
 }
 
 /* ---- the course of time ---- */
@@ -128,18 +155,26 @@ static void touch_complete(struct disk *disk)
 
 static void sync_free(struct sync *sync)
 {
-    if (sync->file != NULL)
-        sync->file->holds--;
+    if (sync->scope.file != NULL)
+        sync->scope.file->holds--;
     g_free(sync);
 }
 
 void disk_advance(const struct tree *tree, struct disk *disk)
 {
     touch_complete(disk);
+    if (disk->touched.unseen) { /* in a mapped file, it would look like a store that can be lost */
+        disk->touched.unseen = false;
+        disk_sweep(tree, disk);
+        whole_commit(disk, CHANGES_ALL);
+    }
     for (const struct sync *sync; (sync = g_queue_peek_head(&disk->syncs)) != NULL && sync->due_ns <= tree->now_ns;) {
-        if (sync->whole)
+        if (sync->scope.whole)
             whole_commit(disk, sync->number);
-        disk_commit(disk, sync->file, sync->number);
+        if (sync->scope.journal)
+            disk_commit(disk, NULL, sync->number);
+        if (sync->scope.file != NULL)
+            disk_file_keep_pages(sync->scope.file, sync->number, sync->scope.extent);
         sync_free(g_queue_pop_head(&disk->syncs));
     }
     if (tree->now_ns >= disk->swept_ns + COMMIT_NS || disk->unswept_bytes > SWEEP_BYTES)
@@ -162,14 +197,14 @@ static void sync_release(struct tree *tree, struct thread *thread, enum wake wak
     machine_call_answer(thread->id, 0);
 }
 
-enum step disk_sync(struct tree *tree, struct thread *thread, struct disk *disk, struct disk_file *file, bool whole)
+enum step disk_sync(struct tree *tree, struct thread *thread, struct disk *disk, struct sync_scope scope)
 {
-    if (whole)
+    if (scope.whole)
         disk_sweep(tree, disk);
-    if (file != NULL)
-        file->holds++;
+    if (scope.file != NULL)
+        scope.file->holds++;
     disk_occupy(tree, disk, &disk->given.fsync, 0);
-    struct sync sync = {thread->id, file, whole, disk->changes, disk->busy_until_ns};
+    struct sync sync = {thread->id, scope, disk->changes, disk->busy_until_ns};
     g_queue_push_tail(&disk->syncs, g_memdup2(&sync, sizeof sync));
     disk->unreported++;
     if (disk->signal != 0 && tree->command != 0)
@@ -197,6 +232,11 @@ void disk_lose_power(const struct tree *tree, struct disk *disk)
     disk_sweep(tree, disk);
     g_queue_clear_full(&disk->syncs, (GDestroyNotify)sync_free);
     disk->busy_until_ns = 0;
+    for (guint i = 0; i < disk->files->len; i++) {
+        struct disk_file *file = disk->files->pdata[i];
+        if (file->flushes_at_close && !writer_is_open(file))
+            disk_close_note(disk, file);
+    }
     const struct entry *first_lost =
         g_queue_peek_nth(&disk->journal, (guint)draw_below(stream_next(&disk->draws), disk->journal.length + 1));
     uint64_t lost = first_lost != NULL ? first_lost->moment.number : CHANGES_ALL;
@@ -204,8 +244,6 @@ void disk_lose_power(const struct tree *tree, struct disk *disk)
     for (guint i = 0; i < disk->files->len; i++) {
         struct disk_file *file = disk->files->pdata[i];
         disk_file_undo(file, lost);
-        if (file->flushes_at_close && !writer_is_open(file))
-            disk_file_keep(file, CHANGES_ALL, 0);
         disk_file_tear(file, &disk->draws);
     }
     for (struct entry *entry; (entry = g_queue_pop_tail(&disk->journal)) != NULL; entry_free(entry))

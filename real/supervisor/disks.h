@@ -7,9 +7,10 @@
  *   - Data that is 30 s old survives. Of the younger writes, each file keeps its first ones, and perhaps some pages of
  *     the next, or its size with zeros.
  *   - Changes of names and sizes go to a journal, and survive in their order. The journal is committed after 5 s, and
- *     by each fsync. No write survives that came after a lost entry.
+ *     by the fsync of a directory or of a changed file. An fdatasync commits it only for a new size or new blocks. No
+ *     unsynced write survives that came after a lost entry.
  *   - A file keeps its earlier writes if it has replaced another one by a rename, or was truncated to nothing and then
- *     closed (auto_da_alloc). A file with a new name can be empty.
+ *     closed (auto_da_alloc), as soon as that entry survives. A file with a new name can be empty.
  *
  * Linux may write any change to the disk at any time. So a rare change that the model cannot take back is simply
  * durable at once, and so is each change by a process of another host, such as the driver.
@@ -26,6 +27,8 @@ enum entry_kind {
     ENTRY_REMOVED, /* `path` named `file`, or else a directory */
     ENTRY_MOVED,   /* from `path` to `target` */
     ENTRY_FLUSHES, /* the earlier changes of `file` survive if this entry does */
+    ENTRY_CLOSES,  /* the same, if `file` turns out to be closed. The tracer does not see when that happens */
+    ENTRY_MODE,    /* `file` had `mode` */
 };
 
 struct entry {
@@ -33,7 +36,7 @@ struct entry {
     struct moment moment;
     char *path, *target;
     struct disk_file *file;
-    mode_t mode; /* of a removed directory */
+    mode_t mode; /* also of a removed directory */
 };
 
 struct disk {
@@ -54,6 +57,7 @@ struct disk {
         struct extent extent;
         char *path;
         int64_t date_ns;
+        bool unseen; /* it may have written anywhere, and that is durable */
     } touched;
 };
 
@@ -70,8 +74,18 @@ void disk_journal(struct disk *disk, struct entry entry);
 void disk_commit(struct disk *disk, struct disk_file *file, uint64_t number);
 /* As in the simulator, a disk does one thing at a time, and only an fsync waits for it. */
 void disk_occupy(const struct tree *tree, struct disk *disk, const struct variate *latency, uint64_t bytes);
-/* Parks the thread for an fsync of the journal and of `file`, which can be NULL; or of the `whole` disk. */
-enum step disk_sync(struct tree *tree, struct thread *thread, struct disk *disk, struct disk_file *file, bool whole);
+
+struct sync_scope {
+    struct disk_file *file; /* or NULL */
+    struct extent extent;   /* of the file */
+    bool journal, whole;    /* disk */
+};
+
+/* Parks the thread for an fsync. */
+enum step disk_sync(struct tree *tree, struct thread *thread, struct disk *disk, struct sync_scope scope);
+/* After a write to a file that was truncated to nothing, and when it has been closed. */
+void disk_close_expect(struct disk *disk, struct disk_file *file, struct moment now);
+void disk_close_note(struct disk *disk, struct disk_file *file);
 
 /* ---- disk_views.c ---- */
 

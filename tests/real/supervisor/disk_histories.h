@@ -28,6 +28,7 @@ struct step {
     bool writes, stores;   /* with a call, or through a mapping */
     bool flushes;          /* the earlier writes of the file survive with this step */
     bool syncs, syncs_all; /* the file or all files, and the journal */
+    bool spares_journal;   /* ... except for that, because the file's inode does not need it */
     double time_s;
     struct content content;
 };
@@ -43,6 +44,8 @@ struct writer {
     struct step *step;
     int descriptors[STEPS];
     bool mapped[STEPS];
+    ssize_t synced_size[STEPS]; /* at its last sync, if it has had that size since; otherwise -1 */
+    bool is_clean[STEPS];       /* no step has concerned it since its last fsync */
 };
 
 static int drawn(struct writer *writer, int below)
@@ -109,7 +112,7 @@ static void file_change(struct writer *writer, int name)
 {
     struct step *step = writer->step;
     int descriptor = writer->descriptors[step->file], size = (int)lseek(descriptor, 0, SEEK_END);
-    int way = drawn(writer, 40);
+    int way = drawn(writer, 44);
     if (way < 20)
         bytes_write(writer, names[name], descriptor, size);
     else if (way < 28)
@@ -122,10 +125,19 @@ static void file_change(struct writer *writer, int name)
         step->flushes = open(names[name], O_WRONLY | O_TRUNC) >= 0;
     else if (way < 36)
         step->flushes = fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, PAGE, PAGE) == 0;
-    else if (way < 39)
-        step->syncs = (way < 38 ? fsync : fdatasync)(descriptor) == 0;
+    else if (way < 43)
+        step->syncs = (way < 39 ? fsync : fdatasync)(descriptor) == 0;
     else
         step->syncs_all = syncfs(descriptor) == 0;
+    bool is_fsync = way >= 36 && way < 39, is_fdatasync = way >= 39 && way < 43;
+    step->spares_journal =
+        (is_fsync && writer->is_clean[step->file]) || (is_fdatasync && writer->synced_size[step->file] == size);
+    writer->is_clean[step->file] =
+        is_fsync || (is_fdatasync && !step->spares_journal) || (is_fdatasync && writer->is_clean[step->file]);
+    if (is_fsync || is_fdatasync)
+        writer->synced_size[step->file] = size;
+    else if (lseek(descriptor, 0, SEEK_END) != size)
+        writer->synced_size[step->file] = -1;
 }
 
 static void step_take(struct writer *writer, int number)
@@ -149,6 +161,7 @@ static void step_take(struct writer *writer, int number)
 static void history_write(struct history *history, uint64_t seed)
 {
     struct writer writer = {0};
+    memset(writer.synced_size, -1, sizeof writer.synced_size);
     stream_seed(&writer.draws, seed, DRAW_PICK, 0);
     history->count = STEPS - drawn(&writer, STEPS / 2);
     for (int i = 1; i < history->count; i++) {
@@ -202,6 +215,9 @@ static enum fate file_fate(const struct history *history, const struct step *las
             (step->file == file && (step->syncs || step->flushes)))
             safe = newest;
     }
+    for (const struct step *step = &history->steps[history->count - 1]; step > last; step--)
+        if (step->file == file && step->syncs)
+            return memcmp(found, &step->content, sizeof *found) == 0 ? WHOLE : IMPOSSIBLE;
     if (memcmp(found, &newest->content, sizeof *found) == 0)
         return WHOLE;
     for (const struct step *step = safe, *before = safe; step <= last; step++) {
@@ -264,8 +280,8 @@ static void history_judge(const struct history *history, int *fates, int *journa
     }
     const struct step *end = &history->steps[history->count - 1], *last = end;
     enum fate fate;
-    while ((fate = state_fate(history, last, &remains)) == IMPOSSIBLE && last > history->steps && !last->syncs &&
-           !last->syncs_all &&
+    while ((fate = state_fate(history, last, &remains)) == IMPOSSIBLE && last > history->steps &&
+           (!last->syncs || last->spares_journal) && !last->syncs_all &&
            (last->time_s > history->end_s - (last->writes || last->stores ? 30.1 : 5.1) ||
             memcmp(last->named, last[-1].named, sizeof last->named) == 0))
         last--;

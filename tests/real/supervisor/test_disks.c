@@ -6,7 +6,9 @@
 
 #include <cmocka.h>
 #include <dirent.h>
+#include <linux/aio_abi.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 
 #include "models/base/units.h"
 #include "real/supervisor/supervisor.h"
@@ -176,6 +178,91 @@ static void replacements(void)
     MUST(is_some(survivals(delete_and_rename, "")));
 }
 
+/* The cases from here to mappings() were measured on ext4. */
+static void rewrite_after_a_commit(void)
+{
+    int file = file_write("log", O_TRUNC, "");
+    MUST(fsync(file_write("other", 0, "x")) == 0 && write(file, "new", 3) == 3);
+    close(file);
+}
+
+static void rewrite_and_commit(void)
+{
+    rewrite_after_a_commit();
+    MUST(fsync(file_write("other", O_APPEND, "x")) == 0);
+}
+
+static void rewrite_and_open_again(void)
+{
+    close(file_write("log", O_TRUNC, "new"));
+    file_write("log", 0, "");
+}
+
+static void rewrites(void)
+{
+    MUST(is_some(survivals(rewrite_after_a_commit, "")) && survivals(rewrite_and_commit, "new") == LOSSES);
+    MUST(is_some(survivals(rewrite_and_open_again, "old")));
+}
+
+static enum { CLEAN_FSYNC, OVERWRITE_FDATASYNC, OWN_FDATASYNC, CHMOD, OWN_FSYNC, APPEND_FDATASYNC, SEQUELS } sequel;
+
+static void rename_and_go_on(void)
+{
+    int other = file_write("other", 0, "x"), next = file_write("next", 0, "new");
+    MUST(fsync(other) == 0 && fsync(next) == 0 && rename("next", "log") == 0);
+    if (sequel == OVERWRITE_FDATASYNC || sequel == APPEND_FDATASYNC)
+        MUST(pwrite(other, "y", 1, sequel == APPEND_FDATASYNC) == 1 && fdatasync(other) == 0);
+    else if (sequel == CHMOD)
+        MUST(chmod("log", 0644) == 0);
+    else
+        MUST((sequel == OWN_FDATASYNC ? fdatasync : fsync)(sequel == CLEAN_FSYNC ? other : next) == 0);
+}
+
+static void commits(void)
+{
+    for (sequel = 0; sequel < SEQUELS; sequel++) {
+        int count = survivals(rename_and_go_on, "new");
+        MUST(sequel < OWN_FSYNC ? is_some(count) : count == LOSSES);
+    }
+}
+
+static void store_after_mprotect(void)
+{
+    char *mapped = mmap(NULL, 1, PROT_READ, MAP_SHARED, open("log", O_RDWR), 0);
+    MUST(mprotect(mapped, 1, PROT_WRITE) == 0);
+    *mapped = 'O';
+}
+
+static void msync_another_page(void)
+{
+    int file = open("log", O_RDWR);
+    MUST(pwrite(file, "x", 1, PAGE) == 1 && fsync(file) == 0);
+    char *mapped = mmap(NULL, PAGE + 1, PROT_WRITE, MAP_SHARED, file, 0);
+    mapped[PAGE] = 'y';
+    MUST(write(file, "new", 3) == 3 && msync(mapped + PAGE, 1, MS_SYNC) == 0);
+}
+
+static void write_a_mapped_file_asynchronously(void)
+{
+    aio_context_t context = 0;
+    struct iocb order = {.aio_lio_opcode = IOCB_CMD_PWRITE,
+                         .aio_fildes = (uint32_t)open("log", O_RDWR),
+                         .aio_buf = (uintptr_t) "new",
+                         .aio_nbytes = 3,
+                         .aio_rw_flags = RWF_DSYNC};
+    MUST(mmap(NULL, 1, PROT_WRITE, MAP_SHARED, (int)order.aio_fildes, 0) != MAP_FAILED);
+    MUST(syscall(SYS_io_setup, 1, &context) == 0 && syscall(SYS_io_submit, context, 1, &(struct iocb *){&order}) == 1);
+    MUST(syscall(SYS_io_getevents, context, 1, 1, &(struct io_event){0}, NULL) == 1);
+}
+
+static void mappings(void)
+{
+    char byte = 0;
+    MUST(is_some(survivals(store_after_mprotect, "old")) && is_some(survivals(msync_another_page, "old")));
+    MUST(pread(open("log", O_RDONLY), &byte, 1, PAGE) == 1 && byte == 'y');
+    MUST(survivals(write_a_mapped_file_asynchronously, "new") == LOSSES);
+}
+
 static void *log_sync(void *unused)
 {
     MUST(fsync(file_write("log", O_APPEND, "+")) == 0);
@@ -277,6 +364,9 @@ static const struct subject {
     {"a_power_loss_leaves_only_states_of_ext4_and_all_synced_data", histories},
     {"data_is_written_back_after_30_s", write_back},
     {"a_replaced_file_is_old_or_new_but_a_new_name_can_be_empty", replacements},
+    {"a_rewritten_file_can_be_empty_until_the_journal_has_its_close", rewrites},
+    {"a_sync_commits_a_rename_only_if_its_inode_needs_the_journal", commits},
+    {"a_mapping_loses_only_unsynced_pages", mappings},
     {"an_fsync_takes_the_time_of_the_disk_and_blocks_only_its_thread", syncs},
     {"holes_cost_nothing", sparse},
     {"dates_space_and_order_do_not_depend_on_the_machine", views},
