@@ -362,10 +362,11 @@ static int64_t handshake_advance(struct tree *tree, struct connection *connectio
     int64_t end_ns = patience_ns > 0 ? connection->began_ns + patience_ns : NS_NEVER;
     if (tree->now_ns < MIN(connection->retry_ns, end_ns))
         return MIN(connection->retry_ns, end_ns);
+    int count = option_get(copy, IPPROTO_TCP, TCP_SYNCNT); /* it also limits the time, as if each wait doubled */
+    bool has_time = patience_ns > 0 || tree->now_ns - connection->began_ns < ((2 << MIN(count, 20)) - 1) * NS_PER_S;
     if (tree->now_ns < end_ns && connection->answered) {
         answer_take(tree, connection, copy, false);
-    } else if (tree->now_ns < end_ns &&
-               connection->retries++ < option_get(copy, IPPROTO_TCP, TCP_SYNCNT) + SYN_LINEAR_TIMEOUTS) {
+    } else if (tree->now_ns < end_ns && has_time && connection->retries++ < count + SYN_LINEAR_TIMEOUTS) {
         socket_disconnect(copy);
         option_set(copy, SOL_SOCKET, SO_DETACH_FILTER, 0);
         syn_send(connection, copy);
@@ -525,7 +526,7 @@ static enum tcp_peer peer_of(const struct tree *tree, const struct connection *c
 static void hearing_renew(const struct tree *tree, struct connection *connection, int copy, uint64_t received,
                           enum tcp_peer peer)
 {
-    const struct wire_end *end = connection->end;
+    struct wire_end *end = connection->end;
     bool returned = connection->peer != PEER_ANSWERS && peer == PEER_ANSWERS;
     bool heard = end != NULL ? end->heard_ns > connection->heard_ns : received != connection->received;
     if (heard && connection->host == HOST_ANY)
@@ -536,8 +537,10 @@ static void hearing_renew(const struct tree *tree, struct connection *connection
         connection->unacknowledged_ns = NS_NEVER;
         connection->probes = 0;
     }
-    if (end != NULL)
-        connection->unacknowledged_ns = end->timed_out_ns;
+    if (end != NULL) {
+        end->has_user_timeout = option_get(copy, IPPROTO_TCP, TCP_USER_TIMEOUT) > 0;
+        connection->unacknowledged_ns = wire_end_waits_since_ns(end);
+    }
 }
 
 static int64_t connection_advance(struct tree *tree, struct connection *connection, int copy)
@@ -563,7 +566,7 @@ static bool connection_needs_look(const struct tree *tree, const struct connecti
     const struct wire_end *end = connection->end;
     return connection->host == HOST_ANY || connection->due_ns <= tree->now_ns ||
            (end != NULL &&
-            (wire_end_peer(end) != connection->peer || end->timed_out_ns != connection->unacknowledged_ns));
+            (wire_end_peer(end) != connection->peer || wire_end_waits_since_ns(end) != connection->unacknowledged_ns));
 }
 
 int64_t connections_advance(struct tree *tree)

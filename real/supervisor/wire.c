@@ -97,6 +97,12 @@ void wire_end_forget(struct wire_end *end, bool tells, int64_t now_ns)
         packet_send(end, (struct packet){.segment = NO_SEGMENT, .resets = true}, now_ns);
 }
 
+/* Linux probes a closed window for ever, except with TCP_USER_TIMEOUT, which counts from the first probe. */
+int64_t wire_end_waits_since_ns(const struct wire_end *end)
+{
+    return MIN(end->timed_out_ns, end->has_user_timeout ? ns_later(end->stalled_ns, TIMEOUT_MIN_NS) : NS_NEVER);
+}
+
 enum tcp_peer wire_end_peer(const struct wire_end *end)
 {
     if (lane_is_cut(end->lane) || lane_is_cut(end->peer->lane))
@@ -287,7 +293,7 @@ struct wire *wire_new(const struct wire_end ends[2], int64_t now_ns)
         end->segments = g_ptr_array_new_with_free_func(g_free);
         end->window_bytes = (size_t)WINDOW_FIRST_BYTES;
         end->round_trip_ns = ends[0].lane->delay_ns + ends[1].lane->delay_ns;
-        end->timer_ns = end->timed_out_ns = NS_NEVER;
+        end->timer_ns = end->timed_out_ns = end->stalled_ns = NS_NEVER;
         end->heard_ns = now_ns;
     }
     return wire;
@@ -316,7 +322,10 @@ int64_t wire_advance(struct wire *wire, int64_t now_ns)
             timer_fire(&ends[i], now_ns);
             touched = true;
         }
-        touched |= bytes_deliver(&ends[i]);
+        if (bytes_deliver(&ends[i])) {
+            ends[i].stalled_ns = ends[i].delivered < ends[i].received ? now_ns : NS_NEVER;
+            touched = true;
+        }
         if (touched)
             segments_drop(&ends[i]);
         due_ns = MIN(due_ns, MIN(ends[i].timer_ns, arrival_ns(&ends[i])));

@@ -43,7 +43,9 @@ struct wire_end {
     uint64_t peer_echo;  /* the newest echo of the peer */
     int64_t round_trip_ns, timer_ns, heard_ns;
     int64_t timed_out_ns; /* the first of the present timeouts; NS_NEVER: there is none */
+    int64_t stalled_ns;   /* since then, the peer's program has had no room for its bytes; NS_NEVER: it has */
     int timeouts;
+    bool has_user_timeout;
     bool probed;                             /* it has sent a tail loss probe */
     uint32_t untold_taken, untold_delivered; /* bytes since the last look of traffic.c */
 };
@@ -68,6 +70,8 @@ void wire_free(struct wire *wire);
 /* The host forgets the connection, and its program gets a reset. The peer gets one at once if the end `tells` it and
  * the lane lets it pass, and otherwise as the answer to its next packet. */
 void wire_end_forget(struct wire_end *end, bool tells, int64_t now_ns);
+/* From then on, its timeout counts; NS_NEVER: it waits for nothing. */
+int64_t wire_end_waits_since_ns(const struct wire_end *end);
 /* The fate of a packet of this end, apart from chance. */
 enum tcp_peer wire_end_peer(const struct wire_end *end);
 

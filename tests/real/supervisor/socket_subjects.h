@@ -98,6 +98,9 @@ static void subject_connects_in_vain(void)
     MUST(poll(&(struct pollfd){.fd = client, .events = POLLOUT}, 1, -1) == 1);
     MUST(getsockopt(client, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error}) == 0 && error == ETIMEDOUT);
     TOOK(9);
+    option_put(client = socket(AF_INET, SOCK_STREAM, 0), IPPROTO_TCP, TCP_SYNCNT, 2);
+    FAILS(host_connect(client), ETIMEDOUT);
+    TOOK(7); /* Linux gave up after 7.1 s */
 }
 
 static void subject_connects_late(void)

@@ -403,6 +403,18 @@ static void unacknowledged_bytes_end_a_connection(void)
     TOOK_BETWEEN(917, 918);
 }
 
+/* Linux ended such a connection after 3.4 s. */
+static void a_peer_that_does_not_read_ends_a_connection_only_with_a_user_timeout(void)
+{
+    struct pair usual = pair_open(), impatient = pair_open();
+    option_put(impatient.client, IPPROTO_TCP, TCP_USER_TIMEOUT, 3000);
+    buffers_fill(impatient.client);
+    FAILS(get(impatient.client), ETIMEDOUT);
+    TOOK_BETWEEN(3.2, 3.5);
+    buffers_fill(usual.client);
+    MUST(!hears(usual.client, 2000));
+}
+
 /* ---- resets and power ---- */
 
 static void a_reset_ends_the_connections_at_a_port(void)
@@ -502,6 +514,7 @@ static const struct driver drivers[] = {
     DRIVER(a_fin_waits_for_the_link_but_its_closed_socket_gives_up),
     DRIVER(keepalive_notices_a_cut_at_both_ends),
     DRIVER(unacknowledged_bytes_end_a_connection),
+    DRIVER(a_peer_that_does_not_read_ends_a_connection_only_with_a_user_timeout),
     DRIVER(a_reset_ends_the_connections_at_a_port),
     DRIVER(a_host_without_power_sends_no_fin_and_resets_the_next_packet_when_it_is_back),
     DRIVER(keepalive_gets_a_reset_from_a_host_that_is_back),
