@@ -43,15 +43,15 @@ static const char *workload_obstacle(const struct live_plan *plan)
     return NULL;
 }
 
-void workload_check(const struct live_plan *live, GPtrArray *lines)
+void workload_check(const struct live_plan *plan, GPtrArray *lines)
 {
-    struct workload_plan plan;
+    struct workload_plan own;
     const struct tree_node *at = NULL;
-    g_autofree char *problem = plan_read(live, &plan, &at), *place = live_line_place(live->shape->scenario, at);
-    const char *obstacle = problem != NULL || plan.kind == WORKLOAD_NONE ? problem : workload_obstacle(live);
+    g_autofree char *problem = plan_read(plan, &own, &at), *place = live_line_place(plan->shape->scenario, at);
+    const char *obstacle = problem != NULL || own.kind == WORKLOAD_NONE ? problem : workload_obstacle(plan);
     if (obstacle != NULL)
         live_line_add(lines, "%sbroker.workload: %s", place, obstacle);
-    workload_plan_clear(&plan);
+    workload_plan_clear(&own);
 }
 
 void workload_begin(struct cluster *cluster)

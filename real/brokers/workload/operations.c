@@ -221,10 +221,9 @@ char *workload_record_text(const struct workload_record *record)
 
 char *workload_body(uint32_t id, uint32_t size)
 {
-    char *body = g_strnfill(size, '.');
     g_autofree char *head = g_strdup_printf("%u/%u", id, size);
-    memcpy(body, head, MIN(strlen(head), size));
-    return body;
+    g_autofree char *dots = g_strnfill(size - MIN(strlen(head), size), '.');
+    return g_strconcat(head, dots, NULL);
 }
 
 uint32_t workload_body_id(const void *body, size_t bytes)

@@ -51,9 +51,10 @@ static bool one_in(struct mock *mock, uint64_t count)
     return draw_below(stream_next(&mock->dice), count) == 0;
 }
 
-#define SLOTS(mock, slot)                                                                                              \
-    for (struct slot *slot = &g_array_index((mock)->slots, struct slot, 0);                                            \
-         (mock)->slots->len > 0 && slot < &g_array_index((mock)->slots, struct slot, (mock)->slots->len); slot++)
+/* It declares `slot`. */
+#define EACH_SLOT(mock)                                                                                                \
+    for (struct slot *slot = (void *)(mock)->slots->data;                                                              \
+         slot < (struct slot *)(void *)(mock)->slots->data + (mock)->slots->len; slot++)
 
 static struct stored_message message_in(const struct mock *mock, const struct slot *slot)
 {
@@ -68,7 +69,7 @@ struct survey {
 static struct survey survey_of(const struct mock *mock, uint32_t subject)
 {
     struct survey survey = {0};
-    SLOTS(mock, slot)
+    EACH_SLOT(mock)
     {
         if (slot->is_gone || (subject != 0 && slot->subject != subject))
             continue;
@@ -135,7 +136,7 @@ static void mock_purge(struct mock *mock, const struct stream_operation *purge, 
 
 static void mock_fetch(struct mock *mock, struct workload_answer *answer)
 {
-    SLOTS(mock, slot)
+    EACH_SLOT(mock)
     {
         if (slot->is_gone || slot->held_until_ns > mock->now_ns)
             continue;
@@ -148,7 +149,7 @@ static void mock_fetch(struct mock *mock, struct workload_answer *answer)
 static void mock_read(const struct mock *mock, bool thorough, struct workload_answer *answer)
 {
     answer->number = mock->slots->len;
-    SLOTS(mock, slot)
+    EACH_SLOT(mock)
     {
         if (!slot->is_gone && answer->count <= WORKLOAD_MESSAGES_MAX)
             answer->messages[answer->count++] =
@@ -197,7 +198,7 @@ static void mock_crash(struct mock *mock)
     mock->crashes++;
     mock->history->starts++;
     mock->late.stream *= mock->is_cluster;
-    SLOTS(mock, slot)
+    EACH_SLOT(mock)
     {
         slot->is_gone &= mock->planted == PLANTED_NOTHING || slot->removal != mock->planted;
     }
@@ -252,7 +253,7 @@ static struct workload_history *mock_run(struct mock *mock, const struct workloa
     mock->history->fault_ns = NS_PER_S;
     mock->is_cluster = plan->replicas > 1;
     mock->end_ns = plan->duration_ns;
-    mock->slots = g_array_new(FALSE, FALSE, sizeof(struct slot));
+    mock->slots = g_array_sized_new(FALSE, FALSE, sizeof(struct slot), 1);
     stream_seed(&mock->dice, plan->seed, DRAW_FAULT, 0);
     workload_run(plan, &(struct workload_target){mock, mock_ask, mock_wait}, mock->history);
     g_array_unref(mock->slots);
