@@ -3,6 +3,7 @@
 #include "analysis/report/reasons.h"
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
+#include "analysis/story/story.h"
 
 /* The reasons share a line if it fits the screen. The last line has all further ones. */
 static void reasons_add(const struct subject *subject)
@@ -107,6 +108,10 @@ void report_of_run(struct subject *subject)
     property_results_add(subject);
     expectations_add(subject);
     repeat_add(subject, run_command(subject, live));
+    struct json_object *first = field_item(result, "broken", 0);
+    if (field(result, "real") != NULL && field_is(first, "violation", "true") && field(first, "seen") != NULL &&
+        subject->wishes.directory != NULL)
+        report_labelled(subject->report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE, subject->wishes.directory);
     if (live != NULL)
         live_commands_add(subject);
     else if (*run_telling_message(result) != '\0' || result_outcome(result) == OUTCOME_FAILED)

@@ -158,7 +158,7 @@ static void mistake_examine(struct run *run, const struct stream_operation *oper
     uint32_t count = history->count;
     answer_explain(run, operation);
     if (history->finding.property != PROPERTY_STATE_MACHINE ||
-        checker_judge(run->checker, operation, &(struct workload_answer){ANSWER_UNKNOWN}) != ANSWER_FITS)
+        checker_judge(run->checker, operation, &(struct workload_answer){.kind = ANSWER_UNKNOWN}) != ANSWER_FITS)
         return;
     struct real_finding finding = {.time_ns = history->finding.time_ns};
     struct workload_answer expected;
