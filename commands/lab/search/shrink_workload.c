@@ -122,16 +122,16 @@ static bool steps_separate(struct shrinking *shrinking)
     return candidate_try(shrinking, duration_fit(tree));
 }
 
-/* A purge that keeps fewer messages needs fewer publishes. */
-static bool keeps_lower(struct shrinking *shrinking)
+/* A purge or a limit that keeps fewer messages needs fewer publishes. */
+static bool counts_lower(struct shrinking *shrinking, const char *key)
 {
     bool changed = false;
     for (guint i = 0; i < operations_of(shrinking->tree)->len; i++) {
-        const struct tree_node *keep = tree_get(operations_of(shrinking->tree)->pdata[i], "keep");
+        const struct tree_node *keep = tree_get(operations_of(shrinking->tree)->pdata[i], key);
         if (keep == NULL || g_str_equal(keep->text, "1"))
             continue;
         struct tree_node *tree = tree_copy(shrinking->tree);
-        tree_put(operations_of(tree)->pdata[i], "keep", tree_text("1", tree->at));
+        tree_put(operations_of(tree)->pdata[i], key, tree_text("1", tree->at));
         changed = candidate_try(shrinking, tree) || changed;
     }
     return changed;
@@ -164,7 +164,8 @@ bool workload_reduce(struct shrinking *shrinking)
         if (pass == 0)
             keys_remove(shrinking);
         changed = steps_thin(shrinking, operations_of, 1) || changed;
-        changed = keeps_lower(shrinking) || changed;
+        for (const char *const *key = (const char *const[]){"keep", "messages", "history", NULL}; *key != NULL; key++)
+            changed = counts_lower(shrinking, *key) || changed;
         shrinking->real_runs_max++; /* the last candidate always runs */
         bool separates = steps_separate(shrinking);
         changed = changed || (separates && !is_separate);

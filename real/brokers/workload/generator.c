@@ -8,6 +8,7 @@
 #include "models/base/units.h"
 
 #define BURST_NS (150 * NS_PER_MS)
+#define OVERHEAD_BYTES 64 /* at most, of a stored message */
 #define MESSAGES_USUAL 40 /* beyond these, the stream is emptied */
 
 /* The highest weight of each operation. */
@@ -43,11 +44,12 @@ void generator_init(struct generator *generator, const struct workload_plan *pla
 {
     *generator = (struct generator){.plan = plan};
     stream_seed(&generator->dice, plan->seed, DRAW_BODY, 0);
-    generator->limits_messages = roll(generator, 2) == 0;
-    generator->limits_history = roll(generator, 2) == 0;
+    generator->evicts = roll(generator, 2) == 0;
+    generator->limits_messages = generator->evicts && roll(generator, 2) == 0;
+    generator->limits_history = generator->evicts && roll(generator, 3) != 0;
 }
 
-/* The limits are so low that a short run reaches them. */
+/* The limits are so low that a short run can reach them. */
 static struct stream_limits limits_draw(struct generator *generator)
 {
     struct stream_limits limits = {0};
@@ -64,7 +66,7 @@ static struct stream_limits limits_draw(struct generator *generator)
 static struct stream_operation stream_draw(struct generator *generator)
 {
     static const enum workload_kind kinds[] = {WORKLOAD_STREAM, WORKLOAD_STREAM, WORKLOAD_KEYS, WORKLOAD_QUEUE};
-    static const uint32_t sizes[] = {100, 3000, 10000, 30000};
+    static const uint32_t sizes[] = {100, 3000, 20000, 30000};
     enum workload_kind wanted = generator->plan->kind;
     generator->kind = wanted == WORKLOAD_ANY ? kinds[roll(generator, G_N_ELEMENTS(kinds))] : wanted;
     generator->left = between(generator, 30, 300);
@@ -80,18 +82,44 @@ static struct stream_operation stream_draw(struct generator *generator)
                                      .limits = limits_draw(generator)};
 }
 
-static enum stream_verb kind_draw(struct generator *generator, const struct stream_model *model)
+static bool verb_removes(enum stream_verb verb)
 {
-    if (generator->fetched != 0 && roll(generator, 8) != 0)
-        return roll(generator, 6) != 0 ? VERB_ACK : VERB_NAK;
-    if (model->count > MESSAGES_USUAL && generator->kind != WORKLOAD_QUEUE)
-        return VERB_PURGE;
+    return verb == VERB_DELETE || verb == VERB_ERASE || verb == VERB_PURGE;
+}
+
+static enum stream_verb verb_draw(struct generator *generator)
+{
     uint32_t sum = 0;
     for (enum stream_verb kind = 0; kind < VERBS; kind++)
         sum += generator->weights[kind];
     enum stream_verb kind = 0;
     for (uint32_t left = roll(generator, sum); left >= generator->weights[kind]; kind++)
         left -= generator->weights[kind];
+    return kind;
+}
+
+/* Whether the next publish could meet a limit that this seed must not reach. */
+static bool stream_is_full(const struct generator *generator, const struct stream_model *model)
+{
+    uint64_t bytes = generator->size_max + OVERHEAD_BYTES;
+    for (uint32_t i = 0; i < model->count; i++)
+        bytes += model->entries[i].size + OVERHEAD_BYTES;
+    return !generator->evicts && model->limits.bytes != 0 && bytes > model->limits.bytes;
+}
+
+/* Removals often come in pairs, or a publish would nearly always lie between two of them. */
+static enum stream_verb kind_draw(struct generator *generator, const struct stream_model *model)
+{
+    if (generator->fetched != 0 && roll(generator, 8) != 0)
+        return roll(generator, 6) != 0 ? VERB_ACK : VERB_NAK;
+    if (model->count > MESSAGES_USUAL && generator->kind != WORKLOAD_QUEUE)
+        return VERB_PURGE;
+    enum stream_verb kind = verb_draw(generator);
+    for (uint32_t tries = generator->has_removed ? 3 : 0; tries > 0 && !verb_removes(kind); tries--)
+        kind = verb_draw(generator);
+    if (kind == VERB_PUBLISH && stream_is_full(generator, model))
+        kind = VERB_PURGE;
+    generator->has_removed = verb_removes(kind) && !generator->has_removed;
     return kind;
 }
 
@@ -127,7 +155,7 @@ static void update_draw(struct generator *generator, const struct stream_model *
 {
     const struct workload_plan *plan = generator->plan;
     bool scales = plan->replicas > 1 && !plan->keeps_replicas && roll(generator, 2) == 0;
-    operation->limits = scales ? model->limits : limits_draw(generator);
+    operation->limits = scales || !generator->evicts ? model->limits : limits_draw(generator);
     operation->limits.replicas = scales ? between(generator, 1, plan->replicas) : model->limits.replicas;
 }
 

@@ -89,12 +89,13 @@ struct generator {
     const struct workload_plan *plan;
     struct stream dice;
     uint32_t ids;
-    bool limits_messages, limits_history; /* for the whole seed, because it ends at its first finding */
+    bool evicts, limits_messages, limits_history; /* for the whole seed, because it ends at its first finding */
     /* Each stream draws the rest anew. */
     enum workload_kind kind;
     uint32_t left; /* operations */
     uint32_t size_max, subjects;
     uint32_t weights[VERBS];
+    bool has_removed; /* with the last operation */
     uint32_t fetched; /* the id of the last delivery; the run sets it */
 };
 
