@@ -3,6 +3,7 @@
 #include "analysis/report/reasons.h"
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
+#include "analysis/story/story.h"
 
 /* The reasons share a line if it fits the screen. The last line has all further ones. */
 static void reasons_add(const struct subject *subject)
@@ -29,12 +30,18 @@ static void answers_add(const struct subject *subject)
         program_failures_add(subject);
     reasons_add(subject);
     guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL);
+    if (*mismatch != '\0' && field(result, "real") != NULL) /* the harm of the load says nothing about this defect */
+        taken = RUN_SENTENCES_MAX;
     run_answers_add(subject, RUN_SENTENCES_MAX - taken);
     if (*mismatch != '\0')
         report_add(subject->report, BLOCK_ANSWER, "%s", mismatch);
     if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
+    if (field(result, "workload_operations") != NULL && result_outcome(result) == OUTCOME_HELD)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "The model explains each answer to the workload: %s operations in seed %s.",
+                   field_text(result, "workload_operations"), field_text(result, "seed"));
     run_notes_add(subject);
     precision_answer_add(subject);
     if (program_notes_add != NULL)
@@ -101,6 +108,10 @@ void report_of_run(struct subject *subject)
     property_results_add(subject);
     expectations_add(subject);
     repeat_add(subject, run_command(subject, live));
+    struct json_object *first = field_item(result, "broken", 0);
+    if (field(result, "real") != NULL && field_is(first, "violation", "true") && field(first, "seen") != NULL &&
+        subject->wishes.directory != NULL)
+        report_labelled(subject->report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE, subject->wishes.directory);
     if (live != NULL)
         live_commands_add(subject);
     else if (*run_telling_message(result) != '\0' || result_outcome(result) == OUTCOME_FAILED)

@@ -122,7 +122,13 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
                     shape->actors[about->producer].name);
     json_string(json, "queue",
                 about->route < shape->scenario->queue_count ? shape->scenario->queues[about->route].name : NULL);
-    mismatch_json(json, shape, &breach.mismatch);
+    const struct real_finding *found = broken.first->history != NULL ? &broken.first->history->finding : NULL;
+    if (found != NULL && found->seen[0] != '\0' && found->property == property) {
+        json_string(json, "expected", found->expected);
+        json_string(json, "seen", found->seen);
+    } else {
+        mismatch_json(json, shape, &breach.mismatch);
+    }
     json_close(json, '}');
 }
 
@@ -221,6 +227,8 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_string(&json, "stopped", result->history == NULL ? result->failure : NULL);
     if (result->history != NULL && result->history->death != NULL)
         json_string(&json, "node_ended", result->history->death);
+    if (result->history != NULL && result->history->operations != NULL)
+        json_unsigned(&json, "workload_operations", result->history->operations->items->len);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     if (result->program_verdict != NULL)

@@ -88,6 +88,28 @@ void damage_expose(struct cluster *cluster, uint32_t node);
 /* At the end. Damage that no node has met tests nothing. */
 void damage_doubt(const struct cluster *cluster);
 
+/* ---- finding_report.c: the text for a broker's maintainers ---- */
+
+/* Sets `report` and `script` of the history, if the run has broken a promise. */
+void finding_report_add(const struct live_plan *plan, const struct live_log *log, struct run_result *result);
+
+/* ---- inspect.c: judges each node and each replica, in virtual time ---- */
+
+/* Keeps the first finding of the run, unless only a later one is a violation. */
+void inspect_found(struct live_log *log, const struct real_finding *finding);
+/* Whether the settings of this queue and the faults so far demand that it keeps all its messages. */
+bool inspect_is_demanded(const struct cluster *cluster, uint32_t queue);
+/* A node has ended by itself with this status of wait(), as `text` says. That is a finding or a doubt. */
+void inspect_end(const struct cluster *cluster, uint32_t node, int status, const char *text);
+/* Some nodes have not booted in their time. Gives them up; false: that is no finding. */
+bool inspect_boots(struct cluster *cluster);
+/* After all faults and clients have ended. */
+void inspect_replicas(struct cluster *cluster);
+/* Whether the output of a process says in words that damage has stopped it or a part of it, and shows no crash. */
+bool output_refuses_damage(const char *output, bool has_ended);
+/* The first difference of two lists of struct live_copy, in words; NULL: there is none. The caller frees it. */
+char *replicas_difference(const struct world_shape *shape, const GArray *const copies[2], const uint32_t nodes[2]);
+
 /* ---- judge.c: checks properties ----
  * Turns the log of a real run into measures, verdicts about properties, and the events of its trace. */
 
@@ -196,6 +218,22 @@ bool nats_find(const char *directory, struct installation *installation);
 void nats_settings_check(const struct live_plan *plan, GPtrArray *lines);
 bool nats_start(struct cluster *cluster, uint32_t node, const char *home);
 
+/* ---- nats_workload.c: see struct live_broker ---- */
+
+void nats_workload_run(const struct cluster *cluster, const struct workload_plan *plan);
+
+/* ---- workload_process.c: runs a workload beside the clients ---- */
+
+/* Adds the obstacles of broker.workload. */
+void workload_check(const struct live_plan *plan, GPtrArray *lines);
+/* The rest is for the driver, and does nothing without a workload. This one starts it, with the load. */
+void workload_begin(struct cluster *cluster);
+/* Tells it when a fault will next begin or end, and takes over its finding. */
+void workload_tend(struct cluster *cluster, int64_t fault_ns);
+void workload_node_starts(const struct cluster *cluster, uint32_t node);
+/* After the last fault: waits for its last tests. */
+void workload_finish(struct cluster *cluster, bool nodes_serve);
+
 /* ---- pace.c: client timing ---- */
 
 struct pace {
@@ -291,6 +329,7 @@ struct tally_copy {
     uint32_t delivered, processed, requeued;
     bool answered; /* or given up, or sent without confirms */
     bool confirmed, kept;
+    bool damaged;                     /* the final reading may have had it with other bytes */
     bool passed;                      /* a log has it before the position of its group */
     bool refused;                     /* by a consumer, without requeue */
     bool acked;                       /* a consumer has sent a positive ack */

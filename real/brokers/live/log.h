@@ -11,7 +11,9 @@
 #include <signal.h>
 
 #include "models/base/units.h"
+#include "real/brokers/workload/workload.h"
 #include "sim/world/history.h"
+#include "sim/world/real_finding.h"
 
 #define LIVE_CLIENTS_MAX 100
 #define LIVE_ACTORS_MAX (NODES_MAX + LIVE_CLIENTS_MAX)
@@ -72,7 +74,8 @@ struct live_log {
     uint32_t culprit;             /* the node that `failure` is about, from 1; 0: none */
     char doubt[600];              /* why the result is incomplete */
     char limit[200];              /* the first limit of the supervisor that the run met. It is also a doubt */
-    struct live_death_note death; /* also a doubt */
+    struct live_death_note death; /* also a doubt or a finding */
+    struct real_finding finding;
     struct live_errand errand;
     uint64_t gone;       /* bit for each of the first 64 queues that no longer existed at the end */
     bool uncounted;      /* the messages that the queues have kept are unknown */
@@ -86,6 +89,10 @@ struct live_log {
     struct live_order orders[LIVE_ACTORS_MAX];
     _Atomic bool attempts[LIVE_ACTORS_MAX]; /* it will still publish, process or subscribe */
     _Atomic bool ready[LIVE_ACTORS_MAX];    /* by_library: the load can begin */
+    char config[16384];                     /* the file of the first node */
+    char damages[4096];                     /* a line for each damaged file */
+    bool has_workload;
+    struct workload_history workload;
     /* Of a run with a program. */
     bool unstarted;     /* `failure` says that its command cannot start */
     bool keeps_writes;  /* `discards_writes` has not worked */
