@@ -28,6 +28,7 @@
         FINDING("returned_not_sent_again|lost_dead_letters", "returned messages and dead letters that are lost"),      \
         FINDING("lost_calls", "lost calls and replies, after which the caller went on"),                               \
         FINDING("slower_after_fault", "consumers that stay less than half as fast as before the faults"),              \
+        FINDING("late_jobs", "jobs of its ledger that waited too long while the broker served"),                       \
         FINDING("endless_waits", "waits of 4 minutes for a confirm, on connections without heartbeats"),               \
         FINDING("leaking_processes", "its processes whose connections or subscriptions grow with each fault"),         \
         FINDING("dropped_settings", "settings, such as confirms, that it did not restore after a fault"),              \

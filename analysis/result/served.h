@@ -37,6 +37,7 @@ struct served_process {
     int64_t started_ns, error_ns;
     int64_t ended_ns; /* NS_NEVER: it ran until the end */
     uint32_t status;  /* after a signal, 128 + its number */
+    uint32_t part;    /* the copy of a role that it belongs to; see scenario_part_role(). 0: unknown */
     bool dismissed;   /* a signal has asked or forced it to end */
     bool restarted;   /* after its end, another process has begun with its arguments */
     bool shares;      /* its threads have taken turns to write to one socket */

@@ -119,6 +119,7 @@ static void process_write(struct json *json, const struct served_process *proces
     if (process->ended_ns != NS_NEVER)
         json_unsigned(json, "ended_ns", (guint64)process->ended_ns);
     json_unsigned(json, "status", process->status);
+    json_unsigned(json, "part", process->part);
     json_bool(json, "dismissed", process->dismissed);
     json_bool(json, "restarted", process->restarted);
     json_bool(json, "shares", process->shares);
@@ -252,6 +253,7 @@ static void process_read(struct reading *reading, guint index)
     process.error_ns = (int64_t)number_read(reading, "error_ns", most_ns);
     process.ended_ns = ended ? (int64_t)number_read(reading, "ended_ns", most_ns) : NS_NEVER;
     process.status = (uint32_t)number_read(reading, "status", UINT8_MAX);
+    process.part = (uint32_t)number_read(reading, "part", ROLE_COPIES_MAX);
     g_array_append_val(served_of(reading->scenario)->processes, process);
 }
 

@@ -45,9 +45,16 @@ void host_power(uint32_t host, bool on)
     host_order_give(HOST_POWER, host, on, 0, 0);
 }
 
-bool host_signal(uint32_t host, int number)
+void host_part_enter(uint32_t part)
 {
-    return host_order_give(HOST_SIGNAL, host, number, 0, 0) > 0;
+    host_order_give(HOST_PART_ENTER, HOST_HUB, part, 0, 0);
+}
+
+struct crew_state host_parts_signal(uint32_t host, struct crew_signal signal)
+{
+    struct crew_state state = {0};
+    host_order_give(HOST_SIGNAL, host, (int64_t)(uintptr_t)&signal, (int64_t)(uintptr_t)&state, 0);
+    return state;
 }
 
 void host_clock_set(uint32_t host, int64_t jump_ns, int64_t gain_ppm)
@@ -67,7 +74,12 @@ void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_n
 
 bool host_reset(uint32_t host, uint16_t port)
 {
-    return host_order_give(HOST_RESET, host, port, 0, 0) > 0;
+    return host_order_give(HOST_RESET, host, port, RESET_BOTH, 0) > 0;
+}
+
+bool host_reset_side(uint32_t host, bool of_peers)
+{
+    return host_order_give(HOST_RESET, host, 0, of_peers ? RESET_PEERS : RESET_HOST, 0) > 0;
 }
 
 void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic)

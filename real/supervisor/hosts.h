@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "models/base/variate.h"
+#include "real/supervisor/crew.h"
 
 #define HOSTS_MAX 128 /* hosts have the numbers below this one */
 #define HOST_HUB HOSTS_MAX
@@ -29,8 +30,10 @@ void host_enter(uint32_t host);
 void host_pause(uint32_t host, bool paused);
 /* Switching off kills all processes of the host, and returns when they are dead. Switching on starts none. */
 void host_power(uint32_t host, bool on);
-/* Sends a signal, or none with 0, to all processes of the host. Returns whether it has any. */
-bool host_signal(uint32_t host, int number);
+/* Each later child of the calling thread is the main process of this part of a crew; 0: of none. */
+void host_part_enter(uint32_t part);
+/* Sends a signal to parts of the crew on this host. */
+struct crew_state host_parts_signal(uint32_t host, struct crew_signal signal);
 /* The wall clock is `jump_ns` ahead. From now on, both clocks and all timers count `gain_ppm` too much. A gain of 0
  * takes from the wall clock what it has gained; the monotonic clock keeps that. The rules are those of the
  * simulator. */
@@ -44,6 +47,8 @@ int64_t host_computed_ns(uint32_t host);
 void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_ns);
 /* Resets the connections between a host and the others, or only those at its `port`. False: there was none. */
 bool host_reset(uint32_t host, uint16_t port);
+/* Resets only their ends at the host, or only the other ends. A spared end learns of it when it sends. */
+bool host_reset_side(uint32_t host, bool of_peers);
 
 /* ---- traffic: the connections that a watched host makes to other hosts ---- */
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
+#include "real/supervisor/orders.h"
 
 #define SUBNET_BITS 24
 #define SIX_PREFIX 0xfd77 /* of the address that stands for ::1 on a host */
@@ -281,7 +282,7 @@ bool links_need(struct tree *tree)
 /* ---- orders ---- */
 
 /* Returns how many of their connections were established. */
-static long ends_forget(struct tree *tree, uint32_t host, uint16_t port)
+static long ends_forget(struct tree *tree, uint32_t host, uint16_t port, enum reset_side side)
 {
     long count = 0;
     for (guint i = 0; i < tree->links->wires->len; i++) {
@@ -290,7 +291,7 @@ static long ends_forget(struct tree *tree, uint32_t host, uint16_t port)
         if (end->host != host || end->socket < 0 || (port != 0 && address_port(&end->address) != port))
             continue;
         count += !end->finished && !end->peer->finished;
-        wire_end_forget(end, true, tree->now_ns);
+        wire_end_forget(side == RESET_PEERS ? end->peer : end, side == RESET_BOTH, tree->now_ns);
     }
     return count;
 }
@@ -305,7 +306,7 @@ void links_power(struct tree *tree, uint32_t host)
         tree->links->lanes[host][other].unpowered = tree->links->lanes[other][host].unpowered =
             tree->hosts[host].off || tree->hosts[other].off;
     if (tree->hosts[host].off)
-        ends_forget(tree, host, 0);
+        ends_forget(tree, host, 0, RESET_BOTH);
 }
 
 long order_lane_set(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
@@ -328,5 +329,5 @@ long order_reset(struct tree *tree, struct thread *thread, uint32_t host, const 
     if (!links_need(tree))
         return -EINVAL;
     links_advance(tree);
-    return ends_forget(tree, host, (uint16_t)values[0]);
+    return ends_forget(tree, host, (uint16_t)values[0], (enum reset_side)values[1]);
 }

@@ -46,18 +46,18 @@ static long order_power(struct tree *tree, struct thread *thread, uint32_t host,
 
 static long order_signal(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
 {
-    (void)thread;
-    if (host == HOST_HUB)
+    struct crew_signal signal;
+    if (host == HOST_HUB || !memory_read(thread->id, (uint64_t)values[0], &signal, sizeof signal))
         return -EINVAL;
-    if (values[0] != 0) {
-        processes_signal(tree, host, (int)values[0]);
-        threads_settle(tree);
-    }
-    for (guint i = 0; i < tree->threads->len; i++) {
-        const struct thread *other = tree->threads->pdata[i];
-        if (other->state != THREAD_GONE && other->process->host == host)
-            return 1;
-    }
+    parts_signal(tree, host, signal);
+    struct crew_state state = parts_state(tree);
+    return memory_write(thread->id, (uint64_t)values[1], &state, sizeof state) ? 0 : -EFAULT;
+}
+
+static long order_part_enter(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
+{
+    (void)tree, (void)host;
+    thread->founds = (uint32_t)CLAMP(values[0], 0, CREW_PARTS_MAX);
     return 0;
 }
 
@@ -68,11 +68,12 @@ static long order_computed(struct tree *tree, struct thread *thread, uint32_t ho
 }
 
 static obeyer *const obeyers[HOST_ORDERS] = {
-    [HOST_ENTER] = order_enter,         [HOST_PAUSE] = order_pause,           [HOST_POWER] = order_power,
-    [HOST_LANE_SET] = order_lane_set,   [HOST_RESET] = order_reset,           [HOST_CLOCK_SET] = order_clock_set,
-    [HOST_COMPUTED] = order_computed,   [HOST_DISK_SET] = order_disk_set,     [HOST_DISK_SYNC] = order_disk_sync,
-    [HOST_DISK_SLOW] = order_disk_slow, [HOST_DISK_WATCH] = order_disk_watch, [HOST_SIGNAL] = order_signal,
-    [HOST_WATCH] = order_watch,         [HOST_FORWARD] = order_forward,       [HOST_TELL] = order_tell,
+    [HOST_ENTER] = order_enter,           [HOST_PAUSE] = order_pause,           [HOST_POWER] = order_power,
+    [HOST_LANE_SET] = order_lane_set,     [HOST_RESET] = order_reset,           [HOST_CLOCK_SET] = order_clock_set,
+    [HOST_COMPUTED] = order_computed,     [HOST_DISK_SET] = order_disk_set,     [HOST_DISK_SYNC] = order_disk_sync,
+    [HOST_DISK_SLOW] = order_disk_slow,   [HOST_DISK_WATCH] = order_disk_watch, [HOST_SIGNAL] = order_signal,
+    [HOST_WATCH] = order_watch,           [HOST_FORWARD] = order_forward,       [HOST_TELL] = order_tell,
+    [HOST_PART_ENTER] = order_part_enter,
 };
 
 enum step call_order(struct tree *tree, struct thread *thread)

@@ -6,6 +6,8 @@
 #define HOST_ORDER 0x63726171 /* Linux has no such option */
 #define HOST_ORDER_VALUES 3
 
+enum reset_side { RESET_BOTH, RESET_HOST, RESET_PEERS };
+
 enum host_order {
     HOST_ENTER,
     HOST_PAUSE,
@@ -19,6 +21,7 @@ enum host_order {
     HOST_DISK_SLOW,
     HOST_DISK_WATCH,
     HOST_SIGNAL,
+    HOST_PART_ENTER,
     HOST_WATCH,
     HOST_FORWARD,
     HOST_TELL,

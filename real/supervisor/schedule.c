@@ -26,6 +26,8 @@ static void child_adopt(struct tree *tree, struct thread *parent, bool vforked)
     child->host = parent->host;
     if (child->process != parent->process) {
         child->process->host = parent->host;
+        child->process->is_main = parent->founds != 0;
+        child->process->part = parent->founds != 0 ? parent->founds : parent->process->part;
         tracer_event_add(tree, child,
                          (struct tracer_event){.kind = TRACER_EVENT_FORKED, .value = (uint32_t)parent->process->id},
                          NULL);

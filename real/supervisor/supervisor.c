@@ -31,6 +31,7 @@ static void tracer_lost(struct tracer_report *report)
 {
     report->state.lost = true;
     report->state.populated = report->paced = report->wrote = false;
+    report->state.crew.running = report->state.crew.populated = 0;
     report->due_ns = NS_NEVER;
     report->error = ECHILD;
 }
@@ -119,15 +120,20 @@ const struct supervisor_state *supervisor_state(const struct supervisor *supervi
     return &supervisor->report.state;
 }
 
-int supervisor_start(struct supervisor *supervisor)
+int supervisor_start_part(struct supervisor *supervisor, uint32_t part)
 {
-    order_give(supervisor, (struct order){.kind = ORDER_START});
+    order_give(supervisor, (struct order){.kind = ORDER_START, .value = (int)part});
     return supervisor->report.error;
 }
 
-void supervisor_signal(struct supervisor *supervisor, int number)
+int supervisor_start(struct supervisor *supervisor)
 {
-    order_give(supervisor, (struct order){.kind = ORDER_SIGNAL, .value = number});
+    return supervisor_start_part(supervisor, 0);
+}
+
+void supervisor_signal(struct supervisor *supervisor, struct crew_signal signal)
+{
+    order_give(supervisor, (struct order){.kind = ORDER_SIGNAL, .signal = signal});
 }
 
 void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer peer)

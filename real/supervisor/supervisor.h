@@ -44,6 +44,7 @@ struct supervisor_state {
     bool lost;              /* the supervisor's own process has died, and the program with it */
     bool populated;         /* a process is left */
     int status;             /* after a signal, 128 + its number */
+    struct crew_state crew;
 };
 
 /* The fate of the packets that the program sends on a connection. */
@@ -66,8 +67,9 @@ const struct supervisor_state *supervisor_state(const struct supervisor *supervi
 
 /* Starts the command, the first time or again. Returns an errno, or 0. */
 int supervisor_start(struct supervisor *supervisor);
-/* Sends a signal to all processes. After SIGSTOP, they continue with SIGCONT or SIGTERM. */
-void supervisor_signal(struct supervisor *supervisor, int number);
+/* The same for one part of it (crew.h). */
+int supervisor_start_part(struct supervisor *supervisor, uint32_t part);
+void supervisor_signal(struct supervisor *supervisor, struct crew_signal signal);
 /* `socket` is the caller's end of a TCP connection. Keepalive and TCP_USER_TIMEOUT of the other end follow `peer`. */
 void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer peer);
 

@@ -165,6 +165,8 @@ static bool report_collect(struct tree *tree, pid_t from)
     if (thread != NULL && id == thread->process->id)
         tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_ENDED, .value = (uint32_t)code},
                          NULL);
+    if (thread != NULL && id == thread->process->id && thread->process->is_main)
+        tree->report.state.crew.statuses[thread->process->part] = (uint8_t)code;
     if (thread != NULL)
         thread_end(tree, thread);
     if (id == tree->command) {
@@ -315,11 +317,41 @@ void processes_pause(struct tree *tree, uint32_t host, bool paused)
         struct thread *thread = tree->threads->pdata[i];
         if (!thread_is_of(thread, host))
             continue;
-        thread->process->paused = paused;
-        if (paused && thread->state == THREAD_FREE)
+        thread->process->paused = paused || (tree->frozen >> thread->process->part & 1) != 0;
+        if (thread->process->paused && thread->state == THREAD_FREE)
             thread_interrupt(tree, thread);
     }
     tree->signalled = true;
+}
+
+void parts_signal(struct tree *tree, uint32_t host, struct crew_signal signal)
+{
+    if (signal.number == 0 || signal.parts == 0)
+        return;
+    tree->frozen = signal.number == SIGSTOP ? tree->frozen | signal.parts : tree->frozen & ~signal.parts;
+    processes_pause(tree, host, false);
+    for (guint i = 0; i < tree->threads->len && signal.number != SIGSTOP && signal.number != SIGCONT; i++) {
+        const struct thread *thread = tree->threads->pdata[i];
+        if (!thread_is_of(thread, host) || thread->id != thread->process->id ||
+            (signal.parts >> thread->process->part & 1) == 0 || (signal.main_only && !thread->process->is_main))
+            continue;
+        kill(thread->id, signal.number);
+        tree->killed = true;
+    }
+    threads_settle(tree);
+}
+
+struct crew_state parts_state(const struct tree *tree)
+{
+    struct crew_state state = tree->report.state.crew;
+    state.running = state.populated = 0;
+    for (guint i = 0; i < tree->threads->len; i++) {
+        const struct thread *thread = tree->threads->pdata[i];
+        uint32_t bit = (uint32_t)(thread->state != THREAD_GONE) << thread->process->part;
+        state.populated |= bit;
+        state.running |= thread->process->is_main ? bit : 0;
+    }
+    return state;
 }
 
 /* ptrace() fails for a thread that has received SIGKILL, also from the exit of another thread of its process. */

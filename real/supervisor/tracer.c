@@ -157,10 +157,10 @@ void tree_limit(struct tree *tree, enum limit limit, const struct thread *thread
 /* ---- orders ---- */
 
 /* Input and output are the same kind of file in each run, because runtimes treat each kind differently. */
-static G_NORETURN void command_become(const struct tree *tree, const struct heritage *heritage, int gate,
+static G_NORETURN void command_become(const struct tree *tree, const struct heritage *heritage, uint32_t part, int gate,
                                       int *ret_error)
 {
-    char byte;
+    char byte, **words = crew_words(tree->options->command, part);
     setsid();
     sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
     setrlimit(RLIMIT_NOFILE, &heritage->files);
@@ -169,14 +169,14 @@ static G_NORETURN void command_become(const struct tree *tree, const struct heri
     dup2(heritage->outputs[1], STDERR_FILENO);
     if (read(gate, &byte, sizeof byte) > 0 && (!tree->options->alone || disk_calls_trap()) &&
         self_confine(tree->options->alone) == NULL)
-        execvpe(tree->options->command[0], tree->options->command, tree->options->environment);
+        execvpe(words[0], words, tree->options->environment);
     *ret_error = errno;
     syscall(SYS_exit_group, 127);
     abort();
 }
 
 /* The gate keeps the child waiting until it is traced, and closes when the child executes the command or ends. */
-static int command_start(struct tree *tree, const struct heritage *heritage)
+static int command_start(struct tree *tree, const struct heritage *heritage, uint32_t part)
 {
     int gate[2], *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, gate) != 0)
@@ -184,7 +184,7 @@ static int command_start(struct tree *tree, const struct heritage *heritage)
     pid_t id = fork();
     if (id == 0) {
         close(gate[0]);
-        command_become(tree, heritage, gate[1], shared);
+        command_become(tree, heritage, part, gate[1], shared);
     }
     int error = id < 0 || ptrace(PTRACE_SEIZE, id, NULL, (long)TRACING) != 0 ? errno : 0;
     close(gate[1]);
@@ -192,8 +192,12 @@ static int command_start(struct tree *tree, const struct heritage *heritage)
     if (error == 0 && write(gate[0], &byte, sizeof byte) > 0 && read(gate[0], &byte, sizeof byte) <= 0) {
         tree->command = id;
         tree->report.state.exited = false;
+        tree->frozen &= ~(1U << part);
         processes_pause(tree, HOST_ANY, false);
-        thread_interrupt(tree, thread_add(tree, id));
+        struct thread *thread = thread_add(tree, id);
+        thread->process->part = part;
+        thread->process->is_main = true;
+        thread_interrupt(tree, thread);
         error = *shared;
     }
     close(gate[0]);
@@ -201,22 +205,14 @@ static int command_start(struct tree *tree, const struct heritage *heritage)
     return error;
 }
 
-static void tree_signal(struct tree *tree, int number)
-{
-    processes_pause(tree, HOST_ANY, number == SIGSTOP);
-    if (number != SIGSTOP && number != SIGCONT)
-        processes_signal(tree, HOST_ANY, number);
-    threads_settle(tree);
-}
-
 static void order_obey(struct tree *tree, const struct heritage *heritage, const struct order *order)
 {
     tree->report.due_ns = tree->now_ns = order->now_ns;
     tree->changes++;
     if (order->kind == ORDER_START)
-        tree->report.error = command_start(tree, heritage);
+        tree->report.error = command_start(tree, heritage, (uint32_t)order->value);
     else if (order->kind == ORDER_SIGNAL)
-        tree_signal(tree, order->value);
+        parts_signal(tree, HOST_ANY, order->signal);
     else if (order->kind == ORDER_PEER)
         connections_set_peer(tree->connections, order->port, (enum tcp_peer)order->value);
     else
@@ -224,6 +220,7 @@ static void order_obey(struct tree *tree, const struct heritage *heritage, const
     threads_prune(tree);
     tree->report.state.now_ns = tree->now_ns;
     tree->report.state.populated = tree->threads->len > 0;
+    tree->report.state.crew = parts_state(tree);
 }
 
 /* ---- life ---- */

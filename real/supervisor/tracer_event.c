@@ -16,6 +16,8 @@ void tracer_event_add(const struct tree *tree, const struct thread *thread, stru
     event.process = thread != NULL ? thread->process->id : 0;
     event.thread = thread != NULL ? thread->id : 0;
     event.host = thread != NULL ? thread->process->host : HOST_HUB;
+    event.part = thread != NULL ? (uint16_t)thread->process->part : 0;
+    event.is_main = thread != NULL && thread->process->is_main;
     g_byte_array_append(tree->tracer_events, (const guint8 *)&event, sizeof event);
     if (event.bytes > 0)
         g_byte_array_append(tree->tracer_events, bytes, event.bytes);

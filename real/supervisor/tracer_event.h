@@ -4,6 +4,7 @@
 #ifndef CRASHQ_SUPERVISOR_TRACER_EVENT_H
 #define CRASHQ_SUPERVISOR_TRACER_EVENT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum tracer_event_kind {
@@ -22,6 +23,8 @@ struct tracer_event {
     enum tracer_event_kind kind;
     int32_t process, thread;
     uint32_t host, value;
+    uint16_t part; /* of a crew, or 0 */
+    bool is_main;
     uint32_t bytes; /* that follow it */
 };
 

@@ -78,6 +78,8 @@ struct process {
     int handle; /* a pidfd */
     uint32_t threads;
     uint32_t host; /* whose clock and faults it has */
+    uint32_t part; /* of a crew; 0: none */
+    bool is_main;  /* ... its first process */
     bool paused;
     pid_t writer;             /* the last thread that wrote to a socket */
     int64_t stalled_until_ns; /* one of its threads waits for a disk */
@@ -101,7 +103,8 @@ struct suspended {
 struct thread {
     pid_t id;
     struct process *process;
-    uint32_t host; /* of its new sockets and children */
+    uint32_t host;   /* of its new sockets and children */
+    uint32_t founds; /* its children are the main processes of this part; 0: they join its own part */
     enum thread_state state;
     int stop;   /* the status of a stop that is not served yet, or 0 */
     int signal; /* to deliver when it continues */
@@ -147,6 +150,7 @@ struct tree {
     int64_t real_date_ns;   /* of the start, or of the caller's preparations */
     GHashTable *file_dates; /* see disk_views.c */
     pid_t command;
+    uint32_t frozen;    /* the parts that stay paused */
     GPtrArray *threads; /* the oldest first */
     struct stream order, entropy;
     uint64_t tickets, timer_files; /* given so far */
@@ -198,6 +202,8 @@ void threads_settle(struct tree *tree);
 /* Both concern the present processes of a host, or all with HOST_ANY. */
 void processes_signal(struct tree *tree, uint32_t host, int number);
 void processes_pause(struct tree *tree, uint32_t host, bool paused);
+void parts_signal(struct tree *tree, uint32_t host, struct crew_signal signal);
+struct crew_state parts_state(const struct tree *tree);
 /* Frees the threads that are gone. */
 void threads_prune(struct tree *tree);
 

@@ -220,18 +220,20 @@ void wires_arrive(struct simulator *sim, const struct due *due)
     }
 }
 
-bool wires_break(struct simulator *sim, uint32_t actor)
+bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by seen_by)
 {
     bool hit = false;
     for (struct wire *wire = sim->wires->wire; wire < sim->wires->wire + GUEST_WIRES; wire++) {
         if (wire->node_end == NODE_END_GONE || wire->ending || (actor != wire->node && actor != sim->shape->guest))
             continue;
         way_drop(sim->wires, &wire->way[TO_CLIENT]);
-        client_notify(sim, wire, WIRE_RESET);
-        if (wire->node_end == NODE_END_OPEN)
-            wire_task(sim, wire, TASK_LOSS);
-        else
+        wire->seen_by = (uint8_t)(wire->node_end == NODE_END_OPEN ? seen_by : SEEN_BY_BOTH);
+        if (wire->seen_by != SEEN_BY_BROKER)
+            client_notify(sim, wire, WIRE_RESET);
+        if (wire->node_end != NODE_END_OPEN)
             node_end_goes(sim, wire);
+        else if (wire->seen_by != SEEN_BY_PROGRAM)
+            wire_task(sim, wire, TASK_LOSS);
         hit = true;
     }
     return hit;
@@ -273,7 +275,8 @@ static void node_tell(struct simulator *sim, const struct wire *wire, enum part_
 static void node_lose(struct simulator *sim, struct wire *wire)
 {
     node_tell(sim, wire, PART_ACTOR_LOST);
-    client_notify(sim, wire, WIRE_RESET);
+    if (wire->seen_by != SEEN_BY_BROKER)
+        client_notify(sim, wire, WIRE_RESET);
     node_end_goes(sim, wire);
 }
 
@@ -331,6 +334,10 @@ static void node_output(struct simulator *sim, const struct pending *pending)
     if (pending->frame == NULL) {
         client_notify(sim, wire, WIRE_SENT_AWAY);
         node_end_goes(sim, wire);
+        return;
+    }
+    if (wire->seen_by == SEEN_BY_PROGRAM) { /* the machine of the client answers with a reset */
+        wire_task(sim, wire, TASK_LOSS);
         return;
     }
     wire_send(sim, wire, TO_CLIENT, &(struct wire_packet){.kind = PACKET_FRAME, .frame = *pending->frame});
@@ -404,8 +411,8 @@ struct wire_view paced_wire(const struct simulator *sim, uint32_t wire)
     return (struct wire_view){
         .used = it->client || !gone,
         .silent = gone || it->way[TO_CLIENT].retries > 0 || paced_reach(sim, it->node) != REACH_SERVES,
-        .unheard =
-            it->node_end == NODE_END_OPEN && (it->way[TO_NODE].retries > 0 || way_is_cut(sim, it->node, TO_NODE)),
+        .unheard = it->node_end == NODE_END_OPEN && (it->way[TO_NODE].retries > 0 || it->seen_by == SEEN_BY_PROGRAM ||
+                                                     way_is_cut(sim, it->node, TO_NODE)),
         .forgotten = gone && !it->ending,
         .sending = it->way[TO_NODE].count + it->serving_count,
     };

@@ -26,7 +26,7 @@ void wires_arrive(struct simulator *sim, const struct due *due); /* DUE_WIRE */
 void wires_serve(struct simulator *sim, const struct due *due);  /* DUE_APPLY of ACTION_GUEST */
 void wires_applied(struct simulator *sim, const struct action *action, const struct world_effects *effects);
 /* Resets the wires of a node, or all wires of the guest. False: there is none. */
-bool wires_break(struct simulator *sim, uint32_t actor);
+bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by seen_by);
 
 /* wires_faults.c */
 /* The nodes to which the guest has a connection. *ret_latest: the node of the one that it has used last, or none. */

@@ -185,7 +185,8 @@ static void wire_end(struct simulator *sim, struct wire *wire, const struct gues
     wire->held = false;
     if (wire->client)
         wire_flow(sim, wire, TO_CLIENT);
-    wire_send(sim, wire, TO_NODE, &(struct wire_packet){.kind = PACKET_END});
+    if (wire->seen_by != SEEN_BY_PROGRAM)
+        wire_send(sim, wire, TO_NODE, &(struct wire_packet){.kind = PACKET_END});
     wire_release(sim->wires, wire);
 }
 

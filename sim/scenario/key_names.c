@@ -80,6 +80,7 @@ const char *key_place_name(enum key_place place)
         [IN_EXPECT] = "expect",
         [IN_JUDGE] = "expect.PATH",
         [IN_PROGRAM] = "program",
+        [IN_ROLE] = "program.roles.NAME",
         [IN_FIGURES] = "figures",
         [IN_BROKER] = "broker",
         [IN_CHECK] = "check",

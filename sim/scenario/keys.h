@@ -48,6 +48,7 @@ enum key_place {
     IN_JUDGE,
     IN_CHECK,
     IN_PROGRAM,
+    IN_ROLE,
     IN_FIGURES,
     IN_BROKER,
     KEY_PLACES,

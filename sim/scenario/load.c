@@ -115,12 +115,12 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_log_conflicts(loading, root);
     load_in_sync(loading, root);
     load_logs(loading, root);
+    load_program(loading, root);
     load_faults(loading, root);
     load_pace(loading, root);
     load_rules(loading, root);
     load_log_rules(loading->scenario);
     load_expect(loading, root);
-    load_program(loading, root);
     load_broker(loading, root);
     load_figures(loading, root);
     load_check(loading, root);

@@ -249,7 +249,8 @@ static void others_refuse(struct loading *loading, const struct tree_node *map, 
 
 bool fault_key_applies(const struct scenario_fault *fault, const struct key *key)
 {
-    if (key->offset == offsetof(struct scenario_fault, grace_ns))
+    if (key->offset == offsetof(struct scenario_fault, grace_ns) ||
+        key->offset == offsetof(struct scenario_fault, seen_by))
         return fault->target.program;
     if (key->offset == offsetof(struct scenario_fault, in_flight))
         return !fault->target.program;
@@ -260,6 +261,8 @@ static const char *key_refusal(const struct key *key)
 {
     if (key->offset == offsetof(struct scenario_fault, grace_ns))
         return "'grace' works only with 'stop: program'";
+    if (key->offset == offsetof(struct scenario_fault, seen_by))
+        return "'seen-by' works only with 'disconnect: program'";
     return key->offset == offsetof(struct scenario_fault, wipe)
                ? "a client has no disk: remove 'disk'"
                : "the kernel still sends the data of a real program: remove 'in-flight'";

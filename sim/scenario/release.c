@@ -99,6 +99,10 @@ void scenario_free(struct scenario *scenario)
     evidence_free(scenario->evidence);
     g_free(scenario->program.message_id);
     g_strfreev(scenario->program.may_lose);
+    g_strfreev(scenario->program.accepted);
+    for (uint32_t i = 0; i < scenario->program.role_count; i++)
+        g_free(scenario->program.roles[i].name);
+    g_free(scenario->program.roles);
     g_free(scenario->broker.name);
     g_free(scenario->broker.dir);
     g_strfreev(scenario->broker.config);

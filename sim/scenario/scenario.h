@@ -330,6 +330,7 @@ struct fault_kind {
 };
 extern const struct fault_kind *const fault_kinds[]; /* ends with NULL */
 
+enum scenario_seen_by { SEEN_BY_BOTH, SEEN_BY_PROGRAM, SEEN_BY_BROKER };
 enum scenario_in_flight { IN_FLIGHT_DELIVERED, IN_FLIGHT_LOST, IN_FLIGHT_DRAWN };
 
 /* The targets of a fault. Roles such as the leader of a queue are resolved when the fault begins. */
@@ -354,6 +355,7 @@ struct scenario_selector {
     uint32_t client;   /* PRODUCER, CONSUMER: index of the group */
     uint32_t member;   /* PRODUCER, CONSUMER: 1-based, 0 = all of them */
     bool program;      /* PRODUCER: the group is the real program of `crashq serve` */
+    uint8_t role, copy; /* ... and only this role of it, and this copy of the role; both 1-based, 0 = all */
 };
 
 struct scenario_trigger { /* `when`: the event that a fault waits for */
@@ -411,6 +413,7 @@ struct scenario_fault {
     bool wait;                      /* ... for all replicas to be in sync before the next node */
     int64_t gap_ns;                 /* ... between the restart of a node and the next node; chaos: `quiet` */
     int64_t grace_ns;               /* stop of the program: from SIGTERM to SIGKILL */
+    uint8_t seen_by;                /* disconnect of the program: enum scenario_seen_by */
     bool renews;                    /* failures: the next interval begins when the fault ends */
     bool together;                  /* ... all targets fail and return at the same times */
     bool keep_majority, swarm;      /* chaos */
@@ -499,14 +502,34 @@ struct scenario_varied {
     char *number; /* "0.02", if all values of the path are numbers with the same unit; otherwise as written */
 };
 
+#define ROLE_COPIES_MAX 31 /* of all roles together */
+
+enum role_manager { MANAGER_NONE, MANAGER_KUBERNETES, MANAGER_SYSTEMD };
+enum role_restart { RESTART_NEVER, RESTART_ON_FAILURE, RESTART_ALWAYS };
+
+struct scenario_role { /* one command of the real program */
+    char *name;
+    uint32_t copies;
+    uint8_t manager, restart; /* enum role_manager, enum role_restart */
+    bool signals_main;        /* only its first process gets SIGTERM, and the others die with that one */
+};
+
 struct tree_node;
 struct scenario_program { /* how `crashq serve` judges the real program */
     int64_t patience_ns;  /* 0: the section is missing */
     char *message_id;     /* a header or a field of a JSON body; NULL: none */
     char **may_lose;      /* patterns of queue names, ending with NULL; or NULL */
     bool must_end;
-    int64_t min_length_ns;
+    int64_t min_length_ns, max_delay_ns;
+    struct scenario_role *roles;
+    uint32_t role_count;
+    char **accepted; /* findings, as KEY or KEY of ROLE, ending with NULL; or NULL */
 };
+
+/* The copies of all roles are the parts of the program, numbered from 1 in their order. NULL: it has no such role. */
+const struct scenario_role *scenario_part_role(const struct scenario_program *program, uint32_t part);
+/* A bit for each part that a selector of the program names. */
+uint32_t scenario_parts(const struct scenario_program *program, const struct scenario_selector *selector);
 
 #define SCENARIO_BROKERS "nats|kafka|rabbitmq"
 

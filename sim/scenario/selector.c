@@ -142,6 +142,34 @@ static bool client_read(struct loading *loading, char **words, struct place at, 
     return true;
 }
 
+static bool words_name_role(char **words)
+{
+    return words_are(words, "role _") || words_are(words, "role _ _");
+}
+
+/* Reads `role R` (all copies of a command of the program) or `role R 2`. */
+static bool program_role_read(struct loading *loading, char **words, struct place at, struct scenario_selector *ret)
+{
+    const struct scenario_program *program = &loading->scenario->program;
+    g_autofree char *shown = problem_shown(words[1]);
+    uint32_t role = 0;
+    guint64 copy = 0;
+    while (role < program->role_count && g_ascii_strcasecmp(program->roles[role].name, words[1]) != 0)
+        role++;
+    if (role == program->role_count)
+        return refused(loading, at, g_strdup_printf("there is no role '%s' in program.roles", shown));
+    uint32_t copies = program->roles[role].copies;
+    if (words[2] != NULL && !g_ascii_string_to_unsigned(words[2], 10, 1, MAX(copies, 1), &copy, NULL))
+        return refused(loading, at, g_strdup_printf("the copies of '%s' have the numbers 1 to %u", shown, copies));
+    if (!loading->served)
+        return refused(loading, at, g_strdup(PROGRAM_ONLY_SERVED));
+    if (!client_read(loading, (char *[]){(char[]){"producer"}, (char[]){PROGRAM}, NULL}, at, ret))
+        return false;
+    ret->role = (uint8_t)(role + 1);
+    ret->copy = (uint8_t)copy;
+    return true;
+}
+
 /* ---- replicas of a queue: [all | [N] [random]] ROLE of Q ---- */
 
 static const struct role {
@@ -286,6 +314,8 @@ bool selector_read(struct loading *loading, const char *text, struct place at, s
     bool client = count > 0 && (g_str_equal(words[0], "producer") || g_str_equal(words[0], "consumer"));
     if (client && (count == 2 || count == 3))
         return client_read(loading, words, at, ret);
+    if (words_name_role(words))
+        return refused(loading, at, g_strdup("only kill, stop and pause can aim at a role: write '" PROGRAM "'"));
     if (words_are(words, "node of " PROGRAM) || words_are(words, "nodes of " PROGRAM)) {
         ret->kind = g_str_equal(words[0], "node") ? SELECT_PROGRAM_NODE : SELECT_PROGRAM_NODES;
         return loading->served || refused(loading, at, g_strdup(PROGRAM_ONLY_SERVED));
@@ -504,7 +534,10 @@ static void target_check(struct loading *loading, const struct tree_node *node, 
 
 void fault_target_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
 {
-    if (fault->kind->scope == FAULT_OF_LINK)
+    g_auto(GStrv) words = selector_words(node->kind == TREE_TEXT ? node->text : "");
+    if (words_name_role(words) && (fault->kind->targets & FAULT_PROGRAM) != 0 && fault->kind->targets != FAULT_PROGRAM)
+        program_role_read(loading, words, node->at, &fault->target);
+    else if (fault->kind->scope == FAULT_OF_LINK)
         link_read(loading, node, fault);
     else if (fault->kind->scope == FAULT_OF_GROUPS)
         groups_read(loading, node, fault);

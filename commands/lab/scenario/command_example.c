@@ -198,7 +198,8 @@ static const char about[] =
     "  crashq example machine-dies >crash.yaml\n"
     "  crashq compare crash.yaml --runs 30\n"
     "\n"
-    "The names valkey, mosquitto and artemis print the recipes of these brokers, for 'crashq test --broker FILE'.";
+    "The names redis, valkey, mosquitto and artemis print the recipes of these brokers, for 'crashq test --broker "
+    "FILE'.";
 
 #define OPTIONS struct example_options
 static const struct option_row rows[] = {

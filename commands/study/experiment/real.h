@@ -64,6 +64,7 @@ int real_readmit(struct scenario **scenario, bool quiet);
 /* False: the scenario is part of a result, and its `broker.dir` can name programs that came with that result; an error
  * was printed. `is_stored`: it is from a reproducer. The functions above include this check. */
 bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored);
+bool file_is_of_result(const char *file);
 /* Whether these functions would refuse a key or a fault. It prints nothing. */
 bool real_refuses(const struct world_shape *shape);
 /* Writes the member `ask`, with which a report words the command that runs this simulated scenario on the broker of

@@ -50,6 +50,13 @@ static char *result_around(const char *file, bool is_stored)
     return folder;
 }
 
+bool file_is_of_result(const char *file)
+{
+    g_autofree char *real = realpath(file, NULL), *folder = result_around(file, false);
+    g_autofree char *behind_link = real != NULL ? result_around(real, false) : NULL;
+    return folder != NULL || behind_link != NULL;
+}
+
 /* Whether the path, or a folder on the way to it, is `folder` or lies below it. */
 static bool path_enters(const char *path, const char *folder)
 {

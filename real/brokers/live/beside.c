@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "analysis/launch/launch.h"
@@ -31,9 +30,10 @@ struct beside {
     GHashTable *lines;  /* host_traffic.stream -> the last writes, if they have ended no line */
     bool held;          /* a write has paused it */
     bool disturbed;     /* a fault has begun since its last new connection */
-    bool reaped;        /* the first process of the command has ended */
-    bool exited;        /* ... by itself */
-    int64_t kill_ns;    /* of live_clock_ns(): the end of the grace after SIGTERM */
+    bool exited;        /* the command has ended by itself */
+    struct crew crew;
+    int64_t tend_ns; /* of live_clock_ns(): when the crew is due */
+    int64_t kill_ns; /* of live_clock_ns(): the end of the grace after SIGTERM */
 };
 
 static const struct {
@@ -129,6 +129,54 @@ static bool ports_forward(const struct cluster *cluster, uint32_t host)
     return true;
 }
 
+/* ---- its processes ---- */
+
+static void session_found(void *context)
+{
+    program_signals_reset(context);
+    setsid();
+}
+
+/* The launcher would search the PATH of the driver. */
+static char *command_locate(const struct beside *beside, const char *name)
+{
+    const char *path = g_environ_getenv(beside->environment, "PATH");
+    g_auto(GStrv) folders = g_strsplit(path != NULL ? path : "/usr/bin:/bin", ":", -1);
+    for (char **folder = folders; *folder != NULL && strchr(name, '/') == NULL; folder++) {
+        g_autofree char *absolute = g_canonicalize_filename(*folder, beside->program->directory);
+        g_autofree char *file = g_build_filename(absolute, name, NULL);
+        if (g_file_test(file, G_FILE_TEST_IS_REGULAR) && access(file, X_OK) == 0)
+            return g_steal_pointer(&file);
+    }
+    return strchr(name, '/') != NULL ? g_strdup(name) : NULL;
+}
+
+static int part_start(void *context, uint32_t part)
+{
+    const struct beside *beside = context;
+    struct live_log *log = beside->cluster->log;
+    g_autoptr(GError) error = NULL;
+    g_autofree char **words = crew_words(beside->program->command, part), *file = command_locate(beside, words[0]);
+    struct launch launch = {.words = (const char *const *)words,
+                            .file = file,
+                            .directory = beside->program->directory,
+                            .environment = beside->environment,
+                            .prepare = session_found};
+    host_enter(beside->host);
+    host_part_enter(part);
+    log->unstarted = file == NULL || launch_start(&launch, (int[]){-1, -1, -1, -1}, &error) == 0;
+    host_part_enter(0);
+    host_enter(HOST_HUB);
+    if (log->unstarted)
+        live_fail(log, "cannot start %s: %s", words[0], error != NULL ? error->message : g_strerror(ENOENT));
+    return log->unstarted ? ENOENT : 0;
+}
+
+static struct crew_state parts_signal(void *beside, struct crew_signal signal)
+{
+    return host_parts_signal(((const struct beside *)beside)->host, signal);
+}
+
 struct beside *beside_new(struct cluster *cluster)
 {
     struct beside *beside = g_new(struct beside, 1);
@@ -140,58 +188,27 @@ struct beside *beside_new(struct cluster *cluster)
                               .happenings = g_array_new(FALSE, FALSE, sizeof(struct happening)),
                               .lines = g_hash_table_new_full(NULL, NULL, NULL, g_free),
                               .kill_ns = NS_NEVER};
+    crew_init(&beside->crew, beside->program->command, &cluster->scenario->program,
+              (struct crew_owner){part_start, parts_signal, beside});
     ports_forward(cluster, beside->host);
     return beside;
 }
 
-/* ---- its processes ---- */
-
-static void session_found(void *context)
-{
-    program_signals_reset(context);
-    setsid();
-}
-
-/* The launcher would search the PATH of the driver. */
-static char *command_locate(const struct beside *beside)
-{
-    const char *name = beside->program->command[0], *path = g_environ_getenv(beside->environment, "PATH");
-    g_auto(GStrv) folders = g_strsplit(path != NULL ? path : "/usr/bin:/bin", ":", -1);
-    for (char **folder = folders; *folder != NULL && strchr(name, '/') == NULL; folder++) {
-        g_autofree char *absolute = g_canonicalize_filename(*folder, beside->program->directory);
-        g_autofree char *file = g_build_filename(absolute, name, NULL);
-        if (g_file_test(file, G_FILE_TEST_IS_REGULAR) && access(file, X_OK) == 0)
-            return g_steal_pointer(&file);
-    }
-    return strchr(name, '/') != NULL ? g_strdup(name) : NULL;
-}
-
+/* The member of the program stands for all its parts, so it has an id that no child of the driver has. */
 bool beside_start(struct beside *beside)
 {
-    struct cluster *cluster = beside->cluster;
-    g_autoptr(GError) error = NULL;
-    g_autofree char *file = command_locate(beside);
-    struct launch launch = {.words = (const char *const *)beside->program->command,
-                            .file = file,
-                            .directory = beside->program->directory,
-                            .environment = beside->environment,
-                            .prepare = session_found};
-    beside->reaped = false;
+    bool started = crew_start(&beside->crew, live_clock_ns()) == 0;
     beside->kill_ns = NS_NEVER;
-    note_tell((struct live_note){.kind = NOTE_STARTED});
-    host_enter(beside->host);
-    cluster->members[beside->host].pid = file != NULL ? launch_start(&launch, (int[]){-1, -1, -1, -1}, &error) : 0;
-    host_enter(HOST_HUB);
-    cluster->log->unstarted = cluster->members[beside->host].pid == 0;
-    return !cluster->log->unstarted || live_fail(cluster->log, "cannot start %s: %s", launch.words[0],
-                                                 error != NULL ? error->message : g_strerror(ENOENT));
+    beside->cluster->members[beside->host].pid = started ? getpid() : 0;
+    return started;
 }
 
 void beside_end(struct beside *beside, const struct scenario_fault *fault)
 {
     bool graceful = fault->kind == &fault_stop;
     beside->kill_ns = graceful ? ns_later(live_clock_ns(), fault->grace_ns) : NS_NEVER;
-    cluster_end(beside->cluster, beside->host, graceful ? SIGTERM : SIGKILL);
+    cluster_end(beside->cluster, beside->host, 0);
+    crew_strike(&beside->crew, scenario_parts(beside->crew.program, &fault->target), graceful ? SIGTERM : SIGKILL);
 }
 
 static void ledger_read(const struct beside *beside)
@@ -203,17 +220,6 @@ static void ledger_read(const struct beside *beside)
         if (count > 0)
             note_tell(note);
     }
-}
-
-void beside_reaped(struct beside *beside, int status)
-{
-    beside->reaped = true;
-    beside->exited = beside->cluster->members[beside->host].ended_ns == 0;
-    ledger_read(beside);
-    if (beside->exited)
-        note_tell(
-            (struct live_note){.kind = NOTE_EXITED,
-                               .value = (uint32_t)(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status))});
 }
 
 bool beside_has_exited(const struct beside *beside)
@@ -281,22 +287,26 @@ void beside_look(struct beside *beside)
     struct member *member = &beside->cluster->members[beside->host];
     traffic_read(beside);
     ledger_read(beside);
-    if (live_clock_ns() >= beside->kill_ns) {
-        beside->kill_ns = NS_NEVER;
-        if (host_signal(beside->host, SIGKILL))
-            note_tell((struct live_note){.kind = NOTE_KILLED});
+    if (live_clock_ns() >= beside->kill_ns && !beside->crew.is_gone) {
+        note_tell((struct live_note){.kind = NOTE_KILLED});
+        crew_strike(&beside->crew, beside->crew.struck, SIGKILL);
     }
-    if (beside->reaped && !beside->exited && member->pid != 0 && !host_signal(beside->host, 0))
-        member->pid = 0;
+    beside->tend_ns = crew_tend(&beside->crew, live_clock_ns());
+    beside->kill_ns = beside->crew.is_gone || live_clock_ns() >= beside->kill_ns ? NS_NEVER : beside->kill_ns;
+    member->pid = beside->crew.is_gone ? 0 : member->pid;
+    member->ended_ns = member->ended_ns != 0 ? live_clock_ns() : 0; /* its grace replaces the patience with a node */
+    if (beside->crew.has_ended && !beside->exited)
+        note_tell((struct live_note){.kind = NOTE_EXITED, .value = beside->crew.status});
+    beside->exited = beside->crew.has_ended;
 }
 
 int64_t beside_release(struct beside *beside)
 {
-    const struct member *member = &beside->cluster->members[beside->host];
-    if (beside->held && !member->paused)
+    bool is_ending = beside->crew.struck != 0 && beside->cluster->members[beside->host].pid != 0;
+    if (beside->held)
         host_pause(beside->host, false);
     beside->held = false;
-    return beside->exited ? 0 : beside->reaped && member->pid != 0 ? live_clock_ns() + ENDING_LOOK_NS : beside->kill_ns;
+    return beside->exited ? 0 : MIN(beside->tend_ns, is_ending ? live_clock_ns() + ENDING_LOOK_NS : NS_NEVER);
 }
 
 /* ---- targets of faults ---- */
@@ -332,7 +342,11 @@ uint32_t beside_leader(const struct beside *beside)
 
 void beside_fault_tell(struct beside *beside, const struct history_event *event)
 {
-    beside->disturbed |= event->kind == HISTORY_FAULT_BEGINS;
+    const struct scenario_fault *fault = &beside->cluster->scenario->faults[event->fault];
+    bool begins = event->kind == HISTORY_FAULT_BEGINS;
+    if (fault->kind == &fault_pause && fault->target.program && (begins || event->kind == HISTORY_FAULT_ENDS))
+        crew_pause(&beside->crew, scenario_parts(beside->crew.program, &fault->target), begins);
+    beside->disturbed |= begins;
     note_tell((struct live_note){.kind = NOTE_FAULT,
                                  .history = event->kind,
                                  .fault = event->fault,

@@ -143,10 +143,6 @@ static void member_ended(struct cluster *cluster, uint32_t actor, int status, co
     struct member *member = &cluster->members[actor];
     g_autofree char *home = cluster_home(actor);
     bool client = actor >= cluster->scenario->node_count;
-    if (client && cluster->beside != NULL) {
-        beside_reaped(cluster->beside, status);
-        return;
-    }
     if (!client && member->ended_ns == 0)
         kill(-member->pid, SIGKILL); /* the rest of a node that has ended by itself */
     member->pid = 0;
@@ -222,9 +218,7 @@ static void node_alarm(struct cluster *cluster, uint32_t node)
 static void member_signal(const struct cluster *cluster, uint32_t actor, int number)
 {
     pid_t pid = cluster->members[actor].pid;
-    if (cluster->beside != NULL && actor >= cluster->scenario->node_count)
-        host_signal(actor, number);
-    else if (pid != 0)
+    if (pid != 0 && (cluster->beside == NULL || actor < cluster->scenario->node_count)) /* beside.c signals a program */
         kill(actor < cluster->scenario->node_count ? -pid : pid, number);
 }
 

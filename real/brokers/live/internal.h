@@ -43,8 +43,6 @@ int64_t beside_release(struct beside *beside);
 
 bool beside_start(struct beside *beside);
 void beside_end(struct beside *beside, const struct scenario_fault *fault);
-/* The first process of the command has ended. */
-void beside_reaped(struct beside *beside, int status);
 bool beside_has_exited(const struct beside *beside);
 
 /* As triggers_await() and triggers_read(). */

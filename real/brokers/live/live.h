@@ -64,14 +64,13 @@ struct live_program {
 };
 
 enum live_note_kind {
-    NOTE_BEGINS,  /* the next scenario */
-    NOTE_ENDS,    /* with a `census` */
-    NOTE_FAULT,   /* the members of a struct history_event */
-    NOTE_SERVES,  /* the node `actor` has restarted */
-    NOTE_STARTED, /* the command */
-    NOTE_KILLED,  /* ... has outlasted its grace */
-    NOTE_EXITED,  /* ... has ended by itself, with the status `value` */
-    NOTE_LEDGER,  /* `text` has `value` bytes of it, which the process `actor` has written */
+    NOTE_BEGINS, /* the next scenario */
+    NOTE_ENDS,   /* with a `census` */
+    NOTE_FAULT,  /* the members of a struct history_event */
+    NOTE_SERVES, /* the node `actor` has restarted */
+    NOTE_KILLED, /* the command has outlasted its grace */
+    NOTE_EXITED, /* ... has ended by itself, with the status `value` */
+    NOTE_LEDGER, /* `text` has `value` bytes of it, which the process `actor` has written */
 };
 
 struct live_note { /* the bytes of TRACER_EVENT_TOLD, without the unused part of `text` */

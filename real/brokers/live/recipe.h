@@ -13,7 +13,8 @@ struct broker_recipe {
     struct tree_node *tree;
     uint32_t node_count;
     uint16_t ports[RECIPE_PORTS_MAX + 1]; /* ends with 0 */
-    GPtrArray *start;                     /* char*: the commands of a node */
+    int stop_signal;
+    GPtrArray *start; /* char*: the commands of a node */
     /* These point into the tree. A key that the file lacks is NULL. */
     const char *name, *install, *version, *ready, *leader;
     const struct tree_node *nodes, *files, *environment;

@@ -262,7 +262,7 @@ const struct live_broker *broker_of_recipe(struct broker_recipe *recipe, const c
                                  .node_count = recipe->node_count,
                                  .ports = recipe->ports,
                                  .port = recipe->ports[0],
-                                 .stop_signal = SIGTERM,
+                                 .stop_signal = recipe->stop_signal,
                                  .start = recipe_start,
                                  .unready = recipe_unready,
                                  .leads = recipe_leads,

@@ -4,6 +4,8 @@
  * One function replaces the placeholders, both here and in a run. So a run meets none that the reader has not seen. */
 #include "real/brokers/live/recipe.h"
 
+#include <signal.h>
+
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/pasted.h"
@@ -241,10 +243,22 @@ static void start_read(struct reading *reading, const struct tree_node *start)
     }
 }
 
+static void signal_read(struct reading *reading, const struct tree_node *value)
+{
+    static const char *const names[] = {"TERM", "INT", "QUIT", "HUP", "USR2"};
+    static const int numbers[] = {SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR2};
+    const char *text = value != NULL ? words_read(reading, value, "stop-signal", OF_NOTHING) : names[0];
+    for (size_t i = 0; i < G_N_ELEMENTS(names) && text != NULL; i++)
+        if (g_ascii_strcasecmp(text + (g_ascii_strncasecmp(text, "SIG", 3) == 0 ? 3 : 0), names[i]) == 0)
+            reading->recipe->stop_signal = numbers[i];
+    if (text != NULL && reading->recipe->stop_signal == 0)
+        problem_add(&reading->problems, value->at, "'stop-signal' takes SIGTERM, SIGINT, SIGQUIT, SIGHUP or SIGUSR2");
+}
+
 static void keys_check(struct reading *reading, const struct tree_node *root)
 {
-    static const char *const names[] = {"name",  "install", "version", "nodes",       "ports", "files",
-                                        "start", "ready",   "leader",  "environment", NULL};
+    static const char *const names[] = {"name",  "install", "version", "nodes",       "ports",       "files",
+                                        "start", "ready",   "leader",  "environment", "stop-signal", NULL};
     static const char *const needed[][2] = {{"start", "the command that runs a node"},
                                             {"ports", "the ports of a node, such as [1883]"},
                                             {"version", "a command that prints the version of the broker"}};
@@ -284,6 +298,7 @@ static void root_read(struct reading *reading, const struct tree_node *root)
     nodes_read(reading, tree_get(root, "nodes"));
     ports_read(reading, tree_get(root, "ports"));
     start_read(reading, tree_get(root, "start"));
+    signal_read(reading, tree_get(root, "stop-signal"));
     recipe->name = words_read(reading, tree_get(root, "name"), "name", OF_NOTHING);
     recipe->install = words_read(reading, tree_get(root, "install"), "install", OF_NOTHING);
     recipe->version = words_read(reading, tree_get(root, "version"), "version", OF_NOTHING);

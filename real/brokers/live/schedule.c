@@ -140,7 +140,7 @@ static void process_derive(const struct schedule *schedule, uint32_t actor)
         if (hit_at(schedule, i)->actor != actor)
             continue;
         down |= (fault_effects(fault) & FAULT_CRASHES) != 0;
-        paused |= fault->kind == &fault_pause;
+        paused |= fault->kind == &fault_pause && !fault->target.program;
         stalled |= fault->kind == &fault_stall;
         if (fault->kind == &fault_stall && cluster->plan->is_virtual)
             stalls_until_ns = MAX(stalls_until_ns, hit_at(schedule, i)->ends_ns);
@@ -379,7 +379,9 @@ static enum fault_skip actor_strike(struct schedule *schedule, uint32_t index, u
     if (fault->kind == &fault_corrupt &&
         !damage_hide(schedule->cluster, actor, fault, stream_next(&schedule->courses[index].picks)))
         return SKIP_NO_DATA;
-    if (fault->kind != &fault_disconnect || lan_reset(&schedule->cluster->lan, actor, 0))
+    if (fault->kind != &fault_disconnect ||
+        (fault->seen_by != SEEN_BY_BOTH ? host_reset_side(actor, fault->seen_by == SEEN_BY_BROKER)
+                                        : lan_reset(&schedule->cluster->lan, actor, 0)))
         hit_add(schedule,
                 (struct hit){.fault = index, .actor = actor, .other = actor, .ends_ns = fault_end_ns(schedule, index)});
     return SKIP_DISCONNECTED;

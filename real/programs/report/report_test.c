@@ -8,6 +8,15 @@
 #include "real/programs/report/undecided.h"
 
 enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
+enum { DELAY_TOLD_S = 10 }; /* a shorter wait after a fault is the usual time to reconnect */
+
+#define SCORE_COLUMNS "n:lost|n:duplicated|n:unfinished|n:longest delay|t:fault"
+
+static char *delay_words(struct json_object *object)
+{
+    double delay = field_number(object, "scorecard.longest_delay");
+    return g_strdup_printf(delay < 9.95 ? "%.1f s" : "%.0f s", delay);
+}
 
 static char *list_text(struct json_object *object, const char *path)
 {
@@ -115,6 +124,35 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
             twice, plural_ending(twice));
 }
 
+static void delay_answer(const struct subject *subject, struct json_object *test)
+{
+    struct json_object *row, *worst = NULL;
+    double worst_s = DELAY_TOLD_S + field_number(test, "scorecard.longest_delay");
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        if (test_run_row_of(row)->outcome != OUTCOME_HELD || !(field_number(row, "scorecard.longest_wait") > worst_s))
+            continue;
+        worst = row;
+        worst_s = field_number(row, "scorecard.longest_wait");
+    }
+    g_autofree char *calm = delay_words(test);
+    if (worst != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "In %s, jobs waited up to %.0f s while the broker served, against %s without faults.%s",
+                   field_text(worst, "name"), worst_s, calm,
+                   field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
+}
+
+static void accepted_answer(const struct subject *subject, struct json_object *test)
+{
+    struct json_object *finding;
+    for (guint i = 0; (finding = field_item(test, "accepted", i)) != NULL; i++) {
+        g_autofree char *names = list_text(finding, "names");
+        report_add(subject->report, BLOCK_ANSWER, "Accepted as %s, in %s run%s: %s.", names,
+                   field_text(finding, "runs"), plural_ending(field_number(finding, "runs")),
+                   field_text(field_item(finding, "problems", 0), "text"));
+    }
+}
+
 static void setting_answer(const struct subject *subject, struct json_object *test)
 {
     struct report *report = subject->report;
@@ -182,12 +220,15 @@ static void setting_answer(const struct subject *subject, struct json_object *te
 
 /* ---- the table ---- */
 
+/* Without a scorecard, the connections tell how soon the program was back. */
 static char *outcome_cell(struct json_object *row, bool numbered)
 {
     const struct test_run_row *kind = test_run_row_of(row);
+    if (field_is(row, "accepted", "true"))
+        return g_strdup("accepted");
     if (kind->outcome == OUTCOME_FAILED && numbered)
         return g_strdup_printf("%s, finding %s", kind->shown, field_text(row, "finding"));
-    if (kind->outcome != OUTCOME_HELD)
+    if (kind->outcome != OUTCOME_HELD || field(row, "scorecard") != NULL)
         return g_strdup(kind->shown);
     GString *text = g_string_new(kind->shown);
     double back = field_number(row, "back"), lost = field_number(row, "lost");
@@ -198,12 +239,57 @@ static char *outcome_cell(struct json_object *row, bool numbered)
     return g_string_free(text, FALSE);
 }
 
-static void row_case(const struct subject *subject, struct json_object *row)
+static void row_case(const struct subject *subject, struct json_object *row, bool is_repeated)
 {
     const struct test_run_row *kind = test_run_row_of(row);
     const char *message = kind->skipped != NULL ? kind->skipped : field_text(row, "problem");
-    report_case(subject->report, kind->outcome, message, "%s%s%s", field_text(row, "name"),
-                field(row, "queues") != NULL ? ", " : "", field_text(row, "queues"));
+    const char *detail = is_repeated ? "description" : "queues";
+    report_case(subject->report, field_is(row, "accepted", "true") ? OUTCOME_SKIPPED : kind->outcome, message, "%s%s%s",
+                field_text(row, "name"), field(row, detail) != NULL ? ", " : "", field_text(row, detail));
+}
+
+/* Whether the row before it has its failure for another role or copy. */
+static bool row_is_repeated(struct json_object *test, guint index)
+{
+    struct json_object *row = field_item(test, "failures", index),
+                       *last = index > 0 ? field_item(test, "failures", index - 1) : NULL;
+    return field_is(last, "name", field_text(row, "name")) &&
+           !field_is(last, "description", field_text(row, "description"));
+}
+
+static void scores_add(struct page_table *table, struct json_object *test, bool has_types)
+{
+    struct json_object *row;
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        cell_add(table, field_text(row, "name"));
+        if (has_types)
+            cell_add(table, field_text(row, "queues"));
+        cell_take(table, outcome_cell(row, field_count(test, "findings") > 1));
+        cell_add(table, field_text(row, "scorecard.lost"));
+        cell_add(table, field_text(row, "scorecard.duplicated"));
+        cell_add(table, field_text(row, "scorecard.unfinished"));
+        cell_take(table, field(row, "scorecard") != NULL ? delay_words(row) : g_strdup(""));
+        cell_add(table, field_text(row, "description"));
+        row_mark(table, field(row, "finding") != NULL);
+    }
+}
+
+static void outcomes_add(struct page_table *table, struct json_object *test, bool has_types)
+{
+    struct json_object *row;
+    bool numbered = field_count(test, "findings") > 1;
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        bool is_quorum = field_is(row, "queues", "quorum");
+        struct json_object *next = field_is(row, "queues", "classic") ? field_item(test, "failures", i + 1) : NULL;
+        struct json_object *quorum = is_quorum ? row : field_is(next, "name", field_text(row, "name")) ? next : NULL;
+        i += quorum != NULL && !is_quorum;
+        cell_add(table, field_text(row, "name"));
+        cell_take(table, is_quorum ? g_strdup("") : outcome_cell(row, numbered));
+        if (has_types)
+            cell_take(table, quorum != NULL ? outcome_cell(quorum, numbered) : g_strdup(""));
+        cell_add(table, field_text(row, "description"));
+        row_mark(table, field(row, "finding") != NULL || field(quorum, "finding") != NULL);
+    }
 }
 
 static void search_add(const struct subject *subject, struct json_object *search)
@@ -223,11 +309,11 @@ static void search_add(const struct subject *subject, struct json_object *search
 static void failures_add(const struct subject *subject, struct json_object *test)
 {
     struct json_object *row;
-    bool both = false, returned = false, numbered = field_count(test, "findings") > 1;
+    bool both = false, returned = false, has_scores = field(test, "scorecard") != NULL;
     for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
         both |= field_is(row, "queues", "quorum");
         returned |= test_run_row_of(row)->outcome == OUTCOME_HELD && !isnan(field_number(row, "back"));
-        row_case(subject, row);
+        row_case(subject, row, row_is_repeated(test, i));
     }
     if (test_halted(test))
         return;
@@ -236,22 +322,21 @@ static void failures_add(const struct subject *subject, struct json_object *test
     g_autofree char *caption =
         g_strdup_printf("On %s node%s%s%s; a fault of one node hits that of the program:", field_text(test, "nodes"),
                         plural_ending(field_number(test, "nodes")), *broker != '\0' ? " of " : "", broker);
-    struct page_table *table =
-        report_table(subject->report, caption,
-                     both ? "k:failure|t:classic queue|t:quorum queue|t:fault" : "k:failure|t:outcome|t:fault");
-    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
-        struct json_object *next = field_item(test, "failures", i + 1);
-        bool is_quorum = field_is(row, "queues", "quorum");
-        struct json_object *quorum = is_quorum ? row : field_is(next, "name", field_text(row, "name")) ? next : NULL;
-        i += quorum != NULL && !is_quorum;
-        cell_add(table, field_text(row, "name"));
-        cell_take(table, is_quorum ? g_strdup("") : outcome_cell(row, numbered));
-        if (both)
-            cell_take(table, quorum != NULL ? outcome_cell(quorum, numbered) : g_strdup(""));
-        cell_add(table, field_text(row, "description"));
-        row_mark(table, field(row, "finding") != NULL || field(quorum, "finding") != NULL);
-    }
-    if (returned && field(test, "broker") != NULL)
+    if (has_scores)
+        scores_add(
+            report_table(subject->report, caption,
+                         both ? "k:failure|t:queue|t:outcome|" SCORE_COLUMNS : "k:failure|t:outcome|" SCORE_COLUMNS),
+            test, both);
+    else
+        outcomes_add(
+            report_table(subject->report, caption,
+                         both ? "k:failure|t:classic queue|t:quorum queue|t:fault" : "k:failure|t:outcome|t:fault"),
+            test, both);
+    g_autofree char *calm = delay_words(test);
+    if (has_scores)
+        report_add(subject->report, BLOCK_TEXT,
+                   "The numbers count the jobs of the ledger. Without faults, the longest delay is %s.", calm);
+    if (returned && !has_scores && field(test, "broker") != NULL)
         report_add(subject->report, BLOCK_TEXT,
                    "'back in' is the longest time from the failure of a connection to the first answer on a new one.");
     search_add(subject, field(test, "search"));
@@ -321,6 +406,9 @@ static void finding_add(const struct subject *subject, struct json_object *findi
         else if (field(item, "follows") != NULL ? !fails : !field_is(finding, "key", "command_failed"))
             report_add(report, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also unsure", sentence);
     }
+    g_autofree char *names = list_text(finding, "names");
+    if (*names != '\0')
+        report_add(report, BLOCK_TEXT, "To accept it as known, list %s in program.accept.", names);
     faults_add(report, finding, fails);
     struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");
     for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
@@ -349,6 +437,8 @@ void report_of_test(struct subject *subject)
     origin_add(subject, "seed %s", field_text(subject->result, "seed"));
     findings_answer(subject, test);
     harm_answer(subject, test);
+    accepted_answer(subject, test);
+    delay_answer(subject, test);
     setting_answer(subject, test);
     failures_add(subject, test);
     for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++)

@@ -55,19 +55,30 @@ bool child_wait(struct child *child, int64_t until_ns)
     supervisor_wait(child->supervisor, until_ns);
     if (state->lost && !child->gone)
         cli_say(stderr, "crashq: the process that supervises the command has died\n");
-    if (state->exited && !child->struck)
-        child_end(child, state->status);
-    child->gone = !state->populated;
+    child->tend_ns = crew_tend(&child->crew, state->now_ns);
+    if (child->crew.has_ended && !state->lost)
+        child_end(child, (int)child->crew.status);
+    child->gone = child->crew.is_gone || state->lost;
     return !state->lost;
+}
+
+static int part_start(void *supervisor, uint32_t part)
+{
+    return supervisor_start_part(supervisor, part);
+}
+
+static struct crew_state parts_signal(void *supervisor, struct crew_signal signal)
+{
+    if (signal.parts != 0)
+        supervisor_signal(supervisor, signal);
+    return supervisor_state(supervisor)->crew;
 }
 
 /* Returns the value of the answer. */
 static int child_order(struct child *child, int order)
 {
-    if (child->supervisor != NULL && order == KEEPER_START)
-        return supervisor_start(child->supervisor);
     if (child->supervisor != NULL)
-        supervisor_signal(child->supervisor, order);
+        return crew_start(&child->crew, supervisor_state(child->supervisor)->now_ns);
     if (child->watch == 0)
         return 0;
     send(child->socket, &order, sizeof order, MSG_NOSIGNAL);
@@ -86,9 +97,14 @@ static bool parent_start(struct child *child, const struct server_options *optio
         own = g_environ_setenv(own, "TMPDIR", run->isolation.temporary, TRUE);
         own = g_environ_setenv(own, "PYTHONUNBUFFERED", "1", FALSE); /* its output is a pipe, and has a time */
     }
+    if (run != NULL && run->supervised) {
+        g_auto(GStrv) parts = command_parts(options->command, &run->scenario->program);
+        child->supervisor = virtual_run_supervise(run, parts, own, options->json);
+        crew_init(&child->crew, parts, &run->scenario->program,
+                  (struct crew_owner){part_start, parts_signal, child->supervisor});
+        return child->supervisor != NULL;
+    }
     g_auto(GStrv) words = command_joined(options->command);
-    if (run != NULL && run->supervised)
-        return (child->supervisor = virtual_run_supervise(run, words, own, options->json)) != NULL;
     struct keeper_command command = {words, own, options->json, run != NULL ? &run->isolation : NULL};
     pid_t keeper = keeper_start(&command, &child->socket);
     if (keeper > 0) {
@@ -108,10 +124,22 @@ bool child_start(struct child *child, const struct server_options *options, char
 }
 
 /* If the command has ended by itself just before, the keeper says so before it answers. */
-void child_signal(struct child *child, int number)
+void child_signal(struct child *child, uint32_t parts, int number)
 {
-    child_order(child, number);
-    child->struck |= number == SIGTERM || number == SIGKILL;
+    if (child->supervisor != NULL)
+        crew_strike(&child->crew, parts, number);
+    else
+        child_order(child, number);
+    child->struck = true;
+}
+
+/* The end of a pause can follow the beginning of a `kill` or `stop`, which has ended that pause already. */
+void child_pause(struct child *child, uint32_t parts, bool begins)
+{
+    if (child->supervisor != NULL)
+        crew_pause(&child->crew, parts, begins);
+    else if ((begins ? child->pauses++ : --child->pauses) == 0 && !child->struck)
+        child_order(child, begins ? SIGSTOP : SIGCONT);
 }
 
 void child_restart(struct child *child)
@@ -128,14 +156,14 @@ void child_restart(struct child *child)
 
 void child_dismiss(struct child *child)
 {
-    if (!child->struck)
-        child_signal(child, SIGTERM);
+    if (child->supervisor != NULL || !child->struck)
+        child_signal(child, ~child->crew.struck, SIGTERM);
 }
 
 static void supervised_finish(struct child *child)
 {
     const struct supervisor_state *state = supervisor_state(child->supervisor);
-    for (int64_t until_ns = state->now_ns + GRACE_NS; state->populated && !state->exited && state->now_ns < until_ns;)
+    for (int64_t until_ns = state->now_ns + GRACE_NS; state->crew.running != 0 && state->now_ns < until_ns;)
         supervisor_wait(child->supervisor, until_ns);
     g_clear_pointer(&child->supervisor, supervisor_free);
 }

@@ -18,20 +18,24 @@
 /* GLib's default main context and the functions below set `ended`, `status` and `gone`. */
 struct child {
     struct supervisor *supervisor; /* NULL: there is none */
+    struct crew crew;              /* with a supervisor */
+    int64_t tend_ns;               /* ... when it is due */
     GPid keeper;                   /* 0: there is none */
     int socket;
     guint watch;     /* 0: the keeper is gone */
     bool struck;     /* since its start, crashq has sent it SIGTERM or SIGKILL */
     bool ended;      /* ... and without that, the command has ended */
-    bool gone;       /* none of its processes is left */
+    bool gone;       /* none of the struck processes is left */
+    uint32_t pauses; /* without a supervisor */
     uint32_t status; /* after a signal, 128 + its number */
 };
 
 bool child_start(struct child *child, const struct server_options *options, char **environment, GError **error);
 /* With a supervisor: see supervisor_wait(). False: the supervisor has died, and an error was printed. */
 bool child_wait(struct child *child, int64_t until_ns);
-/* Returns when all its processes have the signal. Stopped ones continue after SIGTERM. */
-void child_signal(struct child *child, int number);
+/* Ends parts (crew.h) with SIGTERM or SIGKILL, and returns when they have the signal. A keeper knows only the whole. */
+void child_signal(struct child *child, uint32_t parts, int number);
+void child_pause(struct child *child, uint32_t parts, bool begins);
 /* Starts the command again, if it is `gone` and has not `ended`. After an error, which is printed, it has ended. */
 void child_restart(struct child *child);
 /* Sends SIGTERM, unless a fault has done so. */
@@ -172,7 +176,6 @@ struct strikes {
     GString *answer; /* about the fault that is being injected */
     bool hit;
     struct child *child;
-    uint32_t pauses; /* of the program */
     bool ending;     /* a fault waits for the end of its processes */
     int64_t kill_ns; /* ... and sends SIGKILL then; NS_NEVER: it has */
 };

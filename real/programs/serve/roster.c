@@ -27,8 +27,7 @@
 struct member {
     char **arguments; /* NULL: they are unknown */
     uint32_t number;  /* 0: it has none */
-    bool is_command;  /* one of several */
-    bool joins;       /* it is the shell that starts them */
+    bool is_command;  /* the main process of its part */
     struct served_process record;
     char *last_words; /* its last line on standard error, apart from stack frames */
     int64_t last_words_ns;
@@ -46,6 +45,7 @@ struct roster {
     GPtrArray *dead;    /* those with an error that nothing has started again */
     GHashTable *by_id;
     uint32_t count;
+    bool has_several; /* commands */
     GRegex *names_error, *introduces, *place;
 };
 
@@ -117,6 +117,14 @@ uint32_t roster_number(struct roster *roster, int32_t id)
     if (member->number == 0)
         member->number = ++roster->count;
     return member->number;
+}
+
+uint32_t roster_part(const struct roster *roster, uint32_t number)
+{
+    for (guint i = roster->members->len; i-- > 0 && number != 0;)
+        if (((const struct member *)roster->members->pdata[i])->number == number)
+            return ((const struct member *)roster->members->pdata[i])->record.part;
+    return 0;
 }
 
 void roster_identify(struct roster *roster, int32_t id, const char *client)
@@ -241,7 +249,6 @@ static void arguments_set(struct member *member, const char *bytes, uint32_t cou
     GPtrArray *arguments = g_ptr_array_new();
     for (const char *at = bytes; at < bytes + count; at += strnlen(at, (size_t)(bytes + count - at)) + 1)
         g_ptr_array_add(arguments, g_strndup(at, (gsize)(bytes + count - at)));
-    member->joins = arguments->len > 2 && g_str_has_prefix(arguments->pdata[2], COMMAND_SCRIPT_HEAD);
     g_ptr_array_add(arguments, NULL);
     g_strfreev(member->arguments);
     member->arguments = (char **)g_ptr_array_free(arguments, FALSE);
@@ -261,7 +268,7 @@ static void restart_note(const struct roster *roster, const struct member *born)
 {
     for (guint i = 0; i < roster->dead->len && born->arguments != NULL; i++) {
         struct member *dead = roster->dead->pdata[i];
-        if (!arguments_continue(dead->arguments, born->arguments))
+        if (dead->record.part != born->record.part || !arguments_continue(dead->arguments, born->arguments))
             continue;
         dead->record.restarted = true;
         g_ptr_array_remove_index(roster->dead, i);
@@ -274,11 +281,13 @@ void roster_hear(struct roster *roster, const struct tracer_event *event, const 
     if (event->kind > TRACER_EVENT_ENDED)
         return;
     struct member *member = member_of(roster, event->process, event->time_ns);
+    member->record.part = event->part;
+    member->is_command = event->is_main;
+    roster->has_several |= event->part > 1;
     if (event->kind == TRACER_EVENT_FORKED) {
         const struct member *parent = g_hash_table_lookup(roster->by_id, GINT_TO_POINTER(event->value));
         g_strfreev(member->arguments);
         member->arguments = parent != NULL ? g_strdupv(parent->arguments) : NULL;
-        member->is_command = parent != NULL && parent->joins;
         restart_note(roster, member);
     } else if (event->kind == TRACER_EVENT_EXECUTED) {
         arguments_set(member, bytes, event->bytes);
@@ -344,7 +353,7 @@ void roster_end(struct roster *roster)
     g_autoptr(GPtrArray) programs = g_ptr_array_new();
     for (guint i = 0; i < roster->members->len; i++) {
         struct member *member = roster->members->pdata[i];
-        if (member->number == 0 && (member->is_command || member->record.buffers))
+        if (member->number == 0 && ((member->is_command && roster->has_several) || member->record.buffers))
             member->number = ++roster->count;
         if (member_has_name(member) && programs->len < PROGRAMS_MAX)
             g_ptr_array_add(programs, member->arguments);

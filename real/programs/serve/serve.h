@@ -157,6 +157,8 @@ void roster_use_ledger(struct roster *roster, struct work_ledger *ledger);
 void roster_hear(struct roster *roster, const struct tracer_event *event, const char *bytes);
 /* Processes are numbered from 1, in the order of these calls. The id 0 is an unknown process, and has the number 0. */
 uint32_t roster_number(struct roster *roster, int32_t id);
+/* The part of the process with this number, or 0. */
+uint32_t roster_part(const struct roster *roster, uint32_t number);
 /* `client` can be NULL. */
 void roster_identify(struct roster *roster, int32_t id, const char *client);
 /* Once, before crashq ends the processes that are left. */
@@ -165,12 +167,21 @@ void roster_end(struct roster *roster);
 /* ---- several.c ---- */
 
 #define COMMAND_SEPARATOR "--and"
-#define COMMAND_SCRIPT_HEAD "worst=0; set --; " /* of the shell that starts several commands */
+#define COPY_VARIABLE "CRASHQ_COPY"
 
 /* False: an error was printed. */
 bool command_is_valid(char *const *command);
-/* The words of one command that runs all. The caller frees them. */
+bool command_fits_roles(char *const *command, const struct scenario *scenario);
+/* Each of the commands, as a GStrv. The caller frees the list. */
+GPtrArray *commands_split(char *const *command);
+/* The same without repetitions: one for each role. */
+GPtrArray *commands_distinct(char *const *command);
+/* The words of one command that runs all; the command of a crew (crew.h). The caller frees them. */
 char **command_joined(char *const *command);
+char **command_parts(char *const *command, const struct scenario_program *program);
+/* Such as "worker" or "worker 2". NULL: the target is no role; the program has only one part. The caller frees it. */
+char *role_target_name(const struct scenario_program *program, const struct scenario_selector *target);
+char *role_part_name(const struct scenario_program *program, uint32_t part);
 /* The word of its script or module, or else its first word. */
 char *const *command_file(char *const *command);
 /* An escaped name, such as "worker.py+sender.py". The caller frees it. */

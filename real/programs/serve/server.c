@@ -74,7 +74,8 @@ bool server_options_valid(const struct server_options *options, const struct sce
     else if (options->command == NULL && needs_command(scenario))
         cli_say(stderr, "%s: " SERVED_NEEDS_COMMAND "\n", scenario->file);
     else
-        return (options->command == NULL || command_is_valid(options->command)) &&
+        return (options->command == NULL ||
+                (command_is_valid(options->command) && command_fits_roles(options->command, scenario))) &&
                services_valid(&options->services, scenario->node_count);
     return false;
 }
@@ -127,6 +128,7 @@ static int64_t server_turn(struct server *server)
         work_ledger_follow(server->ledger, server->stage->now_ns);
     int64_t due_ns = sockets_run(server->sockets);
     int64_t kill_ns = strikes_follow(&server->strikes);
+    kill_ns = server->child.supervisor != NULL ? MIN(kill_ns, server->child.tend_ns) : kill_ns;
     server->calm_ns = MIN(MIN(due_ns, kill_ns), server->stage->now_ns + WAIT_MAX_NS);
     strikes_print(&server->strikes);
     const struct watcher *watcher = server->options->watcher;

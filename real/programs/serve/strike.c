@@ -38,30 +38,30 @@ static void line_add(struct strikes *strikes, const struct history_event *event)
         g_string_append(strikes->line, strikes->targets == TARGETS_SHOWN + 1 ? " and others" : "");
         return;
     }
-    g_string_append_printf(strikes->line, "%s%s", strikes->targets > 1 ? ", " : "", actors[event->actor].name);
+    g_autofree char *role = role_target_name(&strikes->stage->scenario->program, &fault->target);
+    g_string_append_printf(strikes->line, "%s%s", strikes->targets > 1 ? ", " : "",
+                           role != NULL ? role : actors[event->actor].name);
     if (event->value != event->actor)
         g_string_append_printf(strikes->line, " %s %s", fault->one_way ? "->" : "<->", actors[event->value].name);
 }
 
 /* ---- the processes of the program ---- */
 
-/* The end of a pause can follow the beginning of a `kill` or `stop`, which has ended that pause already. */
 static void program_strike(struct strikes *strikes, const struct history_event *event)
 {
     const struct scenario_fault *fault = &strikes->stage->scenario->faults[event->fault];
     bool begins = event->kind == HISTORY_FAULT_BEGINS;
     if (!fault_signals_program(fault))
         return;
+    uint32_t parts = scenario_parts(&strikes->stage->scenario->program, &fault->target);
     if (fault->kind == &fault_unbind) {
         strikes->stage->unbinds += begins ? 1 : -1;
     } else if (fault->kind == &fault_pause) {
-        strikes->pauses = begins ? strikes->pauses + 1 : strikes->pauses - 1;
-        if (strikes->pauses == begins && !strikes->ending)
-            child_signal(strikes->child, begins ? SIGSTOP : SIGCONT);
+        child_pause(strikes->child, parts, begins);
     } else if (begins) {
         strikes->ending = true;
         strikes->kill_ns = fault->kind == &fault_stop ? event->time_ns + fault->grace_ns : NS_NEVER;
-        child_signal(strikes->child, fault->kind == &fault_stop ? SIGTERM : SIGKILL);
+        child_signal(strikes->child, parts, fault->kind == &fault_stop ? SIGTERM : SIGKILL);
     }
 }
 
@@ -82,7 +82,7 @@ int64_t strikes_follow(struct strikes *strikes)
         strikes->first.time_ns = stage->now_ns;
         strikes_print(strikes);
         strikes->kill_ns = NS_NEVER;
-        child_signal(strikes->child, SIGKILL);
+        child_signal(strikes->child, strikes->child->crew.struck, SIGKILL);
     }
     return strikes->child->gone ? stage->now_ns : strikes->kill_ns;
 }

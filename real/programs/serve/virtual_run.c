@@ -32,6 +32,8 @@ bool virtual_run_valid(const struct virtual_run *run, const struct scenario *sce
         cli_say(stderr, "crashq: with --virtual-time, the run has its own network: add --share-network to --listen\n");
     else if (!run->wanted && work_ledger_has_patterns(scenario))
         cli_say(stderr, "crashq: the patterns of a ledger need --virtual-time, in which crashq reads the output\n");
+    else if (!run->wanted && scenario->program.role_count > 0)
+        cli_say(stderr, "crashq: program.roles needs --virtual-time, in which crashq follows the processes\n");
     else
         return true;
     return false;

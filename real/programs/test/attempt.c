@@ -66,12 +66,18 @@ static void text_add(struct json_object *object, const char *key, const char *te
     json_object_object_add(object, key, text != NULL ? json_object_new_string(text) : NULL);
 }
 
+static bool problems_agree(struct json_object *one, struct json_object *other)
+{
+    return field_is(one, "mistake", field_text(other, "mistake")) &&
+           field_is(one, "accepted", "true") == field_is(other, "accepted", "true");
+}
+
 /* Makes the failure with this mistake the first problem of an answer. False: it has none, or only as a consequence. */
-static bool answer_focus(struct json_object *answer, const char *mistake)
+static bool answer_focus(struct json_object *answer, struct json_object *like)
 {
     struct json_object *problems = field(answer, "problems"), *problem;
     for (guint i = 0; (problem = field_item(problems, "", i)) != NULL; i++) {
-        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "mistake", mistake) ||
+        if (!outcome_is(problem, OUTCOME_FAILED) || !problems_agree(problem, like) ||
             field_is(problem, "follows", "true"))
             continue;
         if (i > 0) { /* the consequences belong to a graver one */
@@ -99,7 +105,7 @@ static struct json_object *plan_reduce(struct rig *rig, const struct traits *tra
             json_object_put(answer);
             return NULL;
         }
-        if (!answer_focus(other, field_text(field_item(answer, "problems", 0), "mistake")))
+        if (!answer_focus(other, field_item(answer, "problems", 0)))
             continue;
         json_object_put(answer);
         answer = g_steal_pointer(&other);
@@ -197,8 +203,7 @@ static bool others_explain(struct rig *rig, const struct traits *traits, const s
         if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "follows", "false"))
             continue;
         g_autoptr(json_object) focused = answer_copy(answer);
-        const char *mistake = field_text(problem, "mistake");
-        if (field_is(field_item(answer, "problems", 0), "mistake", mistake) || !answer_focus(focused, mistake) ||
+        if (problems_agree(field_item(answer, "problems", 0), problem) || !answer_focus(focused, problem) ||
             !is_new(context, focused))
             continue;
         struct json_object *reduced = answer_explain(rig, traits, *plan, g_steal_pointer(&focused));
@@ -211,6 +216,29 @@ static bool others_explain(struct rig *rig, const struct traits *traits, const s
     return true;
 }
 
+/* Beside a real broker, the end of all roles does not show which one has lost a job. So each is ended alone, and the
+ * first plan that still fails replaces this one. Takes the answer. NULL: see rig_run(). */
+static struct json_object *plan_narrow(struct rig *rig, const struct traits *traits, struct plan *plan,
+                                       struct json_object *answer)
+{
+    struct plan narrow = *plan;
+    struct planned_fault *fault = narrow.faults;
+    uint32_t roles = rig->scenario->program.role_count;
+    if (rig->broker == NULL || roles < 2 || plan->count != 1 || !fault_ends_program(fault) || fault->role != 0 ||
+        !outcome_is(answer, OUTCOME_FAILED) || field(field_item(answer, "problems", 0), "role") != NULL)
+        return answer;
+    for (fault->role = 1; fault->role <= roles; fault->role++) {
+        struct json_object *other = plan_run(rig, traits, &narrow);
+        if (other == NULL || outcome_is(other, OUTCOME_FAILED)) {
+            json_object_put(answer);
+            *plan = narrow;
+            return other;
+        }
+        json_object_put(other);
+    }
+    return answer;
+}
+
 struct json_object *attempt_perform(struct rig *rig, const struct traits *traits, struct plan plan,
                                     attempt_is_new *is_new, void *context)
 {
@@ -221,7 +249,7 @@ struct json_object *attempt_perform(struct rig *rig, const struct traits *traits
         json_object_put(answer);
         answer = plan_run(rig, traits, &plan);
     }
-    if (answer == NULL)
+    if (answer == NULL || (answer = plan_narrow(rig, traits, &plan, g_steal_pointer(&answer))) == NULL)
         return NULL;
     json_object_object_del(answer, "survey");
     struct json_object *reduced = NULL;

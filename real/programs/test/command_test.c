@@ -16,7 +16,7 @@ struct test_options {
     char **command;
     gint64 for_ns;
     const char *bodies, *queues;
-    bool shares_network, keeps_writes;
+    bool shares_network, keeps_writes, explains;
     const char *port, *management_port, *tls_port, *tls_certificate, *tls_key;
 };
 
@@ -39,10 +39,7 @@ static GPtrArray *serving_new(const struct test_options *options)
 static bool options_valid(const struct test_options *options)
 {
     const struct request *request = &options->request;
-    if (options->command == NULL || *options->command == NULL)
-        cli_say(stderr, "crashq: test takes a command after '--'. Try: crashq test -- python3 worker.py\n");
-    else if (options->queues != NULL && !g_str_equal(options->queues, "classic") &&
-             !g_str_equal(options->queues, "quorum"))
+    if (options->queues != NULL && !g_str_equal(options->queues, "classic") && !g_str_equal(options->queues, "quorum"))
         cli_say(stderr, "crashq: --queues takes classic or quorum, not '%s'\n", options->queues);
     else if (options->bodies != NULL && !g_file_test(options->bodies, G_FILE_TEST_IS_REGULAR))
         cli_say(stderr, "crashq: --bodies takes a file with a body on each line, and %s is no file\n", options->bodies);
@@ -61,12 +58,20 @@ static int test_main(const void *parsed)
 {
     const struct test_options *options = parsed;
     struct request request = options->request;
-    if (!options_valid(options) || !command_is_valid(options->command) || !result_directory_available(&request))
+    char **command = options->command != NULL && *options->command != NULL ? options->command : NULL;
+    g_autoptr(GPtrArray) files = g_ptr_array_new();
+    g_ptr_array_extend(files, request.input.files, NULL, NULL);
+    if (command == NULL && files->len == 0 && g_file_test(RIG_PROJECT_FILE, G_FILE_TEST_EXISTS))
+        g_ptr_array_add(files, (char *)RIG_PROJECT_FILE);
+    request.input.files = files;
+    if (!options_valid(options) || (command != NULL && !command_is_valid(command)) ||
+        !result_directory_available(&request))
         return EXIT_USAGE;
     if ((options->shares_network || options->keeps_writes) && request.jobs == 0)
         request.jobs = 1;
     struct rig rig = {.request = &request,
-                      .command = options->command,
+                      .command = command,
+                      .explains = options->explains,
                       .bodies = options->bodies,
                       .queues = options->queues,
                       .serving = serving_new(options)};
@@ -75,7 +80,9 @@ static int test_main(const void *parsed)
         request.seeds.runs_given = true;
         request.seeds.runs = 1;
     }
-    if (status == EXIT_HELD)
+    if (status == EXIT_HELD && rig.explains)
+        cli_print(rig.project);
+    else if (status == EXIT_HELD)
         status = campaign_run(&rig, options->for_ns > 0 || request.seeds.runs_given ? options->for_ns
                                     : rig.broker != NULL                            ? REAL_BUDGET_NS
                                                                                     : BUDGET_NS);
@@ -94,7 +101,11 @@ static const char about[] =
     "\n"
     "With --broker, COMMAND runs beside the real servers of that broker, which start empty. It finds them on the "
     "usual\n"
-    "ports of localhost, and in NATS_URL, KAFKA_BOOTSTRAP_SERVERS or AMQP_URL.\n"
+    "ports of localhost, and in NATS_URL, KAFKA_BOOTSTRAP_SERVERS or AMQP_URL. The recipes redis (one server),\n"
+    "valkey (three with Sentinels), mosquitto and artemis work too, and so does a recipe file of your own.\n"
+    "\n"
+    "Without COMMAND, it runs the roles in " RIG_PROJECT_FILE
+    ", or in the scenario that you name. --explain prints that file.\n"
     "\n"
     "Each finding has its remedy, its story, its smallest faults, and a command that repeats it. The FILEs are a\n"
     "scenario, or files of RabbitMQ as for 'crashq import', or both. The exit status is 1 after a finding, and 3 if\n"
@@ -102,7 +113,7 @@ static const char about[] =
 
 #define OPTIONS struct test_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("[FILE...] -- COMMAND...", request.input.files)},
+    {ARGUMENTS("[FILE...] [-- COMMAND...]", request.input.files)},
     {REST(command)},
     {"for", "DURATION", "end the search after this time (default without --runs: 60s, or 3m with --broker)",
      DURATION(for_ns)},
@@ -126,6 +137,7 @@ static const struct option_row rows[] = {
     OPTION_SET(request.input),
     {"only", "NAME,...", "try only these failures, and search only with --for or --runs; or use this variant",
      STRING(request.input.only)},
+    {"explain", NULL, "print the " RIG_PROJECT_FILE " for this command line, and test nothing", FLAG(explains)},
     OPTION_JOBS(request.jobs),
     OPTIONS_SHARDS(request.shards),
     {"resume", NULL, "continue after the runs that this command has finished, also with more --runs",

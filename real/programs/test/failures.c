@@ -4,12 +4,18 @@
 
 #include "models/base/units.h"
 #include "real/brokers/audit/audit.h"
+#include "real/programs/serve/serve.h"
 
 #define STREAM_NS (40 * NS_PER_S)
+#define RECONNECT_STEPS 8 /* round trips from a new connection to the first delivery */
+#define STEP_LATENCY_NS (10 * NS_PER_MS)
 #define WATCHED_NS (15 * NS_PER_S)
 
 /* The moment of the program from which the delay of a fault counts. */
-enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_REJECTED, AT_RETURN };
+enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_IDLE, AT_REJECTED, AT_RETURN };
+
+/* The part of the program that a fault of AIM_PROGRAM hits. */
+enum whom { WHOLE, WORKER, COPY, SENDER };
 
 enum need {
     NEEDS_NOTHING,
@@ -24,7 +30,10 @@ enum need {
     NEEDS_STREAM,
     NEEDS_REJECTS,
     NEEDS_MANDATORY,
-    NEEDS_SILENCE
+    NEEDS_SILENCE,
+    NEEDS_IDLENESS,
+    NEEDS_ROLES,
+    NEEDS_COPIES,
 };
 
 struct fault_row {
@@ -33,6 +42,9 @@ struct fault_row {
     int length_s;
     enum cue cue;
     int after_ms;
+    enum whom whom;
+    uint32_t steps;
+    const char *keys;
 };
 
 /* The simplest ones come first. A row without a description is the failure of an audit with that name. */
@@ -50,12 +62,18 @@ static const struct failure_row {
      .faults = {{.action = "disconnect"}, {"disconnect", .cue = AT_RETURN, .after_ms = 3000}}, .one_type = true},
     {"busy-reset", "its connections are reset after 10 s of work, with a faster feed", NEEDS_STREAM,
      .faults = {{"disconnect", .after_ms = 10000}}, .one_type = true, .under_load = true},
+    {"reset-at-work", "its connections are reset during a task", NEEDS_WORK,
+     .faults = {{"disconnect", .cue = AT_WORKING}}, .one_type = true},
+    {"half-open", "its connections are reset, but the broker does not see it",
+     .faults = {{"disconnect", .keys = SEEN_BY_PROGRAM_KEYS}}, .one_type = true},
     {.name = "process-dies"},
     {.name = "machine-dies"},
     {.name = "pause"},
     {"partition", .need = NEEDS_NODES},
     {.name = "rolling-restart"},
     {.name = "power-loss"},
+    {"idle-outage", "all nodes are killed for 10 s while it has no work", NEEDS_IDLENESS,
+     .faults = {{"kill", AIM_ALL, 10, AT_IDLE}}, .one_type = true},
     {"after-reject", "all nodes are killed for 5 s, soon after it has rejected a message", NEEDS_REJECTS,
      .faults = {{"kill", AIM_ALL, 5, AT_REJECTED, 100}}},
     {"long-outage", "all nodes are stopped for 5 minutes", .faults = {{"stop", AIM_ALL, .length_s = 300}},
@@ -68,15 +86,25 @@ static const struct failure_row {
     {"alarm", .need = NEEDS_ALARMS},
     {"queue-node-dies", "the node of its queues is killed for 30 s, and the program is on another one", NEEDS_LEADER,
      .faults = {{"kill", AIM_HOME, .length_s = 30}}},
+    /* A sender that reconnects at once would take all steps from the worker. */
+    {"flapping", "its connections are reset, and again at each step of its reconnection",
+     .faults = {{.action = "disconnect"},
+                {"pause", AIM_PROGRAM, 15, .whom = SENDER},
+                {"disconnect", .cue = AT_RETURN, .steps = RECONNECT_STEPS}},
+     .one_type = true},
     {"program-dies", "the program is killed, and restarts after 1 s",
      .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}}},
-    {"dies-at-work", "the same, between a delivery and its acknowledgement", NEEDS_WORK,
-     .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
-    {"dies-before-ack", "the same, after the work and before its acknowledgement arrives", NEEDS_ACKS,
+    {"dies-at-work", "its worker is killed during a task, and restarts after 1 s", NEEDS_WORK,
+     .faults = {{"kill", AIM_PROGRAM, 1, .cue = AT_WORKING, .whom = WORKER}}},
+    {"dies-before-ack", "the program is killed after the work, before its acknowledgement arrives", NEEDS_ACKS,
      .faults = {{"disconnect", .cue = AT_ACKNOWLEDGED}, {"kill", AIM_PROGRAM, 1, .cue = AT_ACKNOWLEDGED}},
      .one_type = true},
     {"program-stops", "the program gets SIGTERM, and restarts after 1 s",
      .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
+    {"deployment", "gets SIGTERM alone, and restarts after 5 s", NEEDS_ROLES,
+     .faults = {{"stop", AIM_PROGRAM, 5, .cue = AT_WORKING, .whom = WORKER}}, .one_type = true},
+    {"copy-dies", "is killed for 60 s, and the other copies go on", NEEDS_COPIES,
+     .faults = {{"kill", AIM_PROGRAM, 60, .cue = AT_WORKING, .whom = COPY}}, .one_type = true},
     /* The program starts again when its node is back. */
     {"both-die", "its node loses power for 2 s, and the program is killed in between", NEEDS_WANTS,
      .faults = {{"power-off", AIM_NODE, .length_s = 2}, {"kill", AIM_PROGRAM, 15, .after_ms = 500}}},
@@ -99,6 +127,14 @@ char *failures_text(void)
     for (size_t i = 1; i < G_N_ELEMENTS(rows); i++)
         g_string_append_printf(text, ", %s", rows[i].name);
     return g_string_free(text, FALSE);
+}
+
+/* Whether a row that strikes the roles in turn has a plan for this one. */
+static bool role_suits(enum need need, const struct rig *rig, const struct traits *traits, uint32_t role)
+{
+    const struct scenario_program *program = &rig->scenario->program;
+    return (traits->workers >> role & 1) != 0 &&
+           (need == NEEDS_COPIES ? program->roles[role - 1].copies : program->role_count) > 1;
 }
 
 /* Without lines `want`, nothing says that a killed program still owed its unconfirmed message. */
@@ -142,6 +178,14 @@ static const char *need_unmet(enum need need, const struct rig *rig, const struc
         return field_is(traits->answer, "survey.unwatched", "true")
                    ? NULL
                    : "a publisher with confirms and without heartbeats";
+    case NEEDS_IDLENESS:
+        return traits->idle.event != NULL ? NULL : "a consumer that waits for messages";
+    case NEEDS_ROLES:
+    case NEEDS_COPIES:
+        for (uint32_t role = 1; role <= rig->scenario->program.role_count; role++)
+            if (role_suits(need, rig, traits, role))
+                return NULL;
+        return need == NEEDS_ROLES ? "a worker and another command" : "two copies of a worker";
     case NEEDS_NOTHING:
         break;
     }
@@ -154,6 +198,7 @@ static struct moment cue_moment(enum cue cue, const struct traits *traits)
                                      [AT_ANSWERED] = traits->answered,
                                      [AT_WORKING] = traits->works ? traits->working : traits->acknowledged,
                                      [AT_ACKNOWLEDGED] = traits->acknowledged,
+                                     [AT_IDLE] = traits->idle,
                                      [AT_REJECTED] = traits->rejected,
                                      [AT_RETURN] = {.event = "reconnected", .nth = 1}};
     return moments[cue];
@@ -179,6 +224,13 @@ static void audit_take(struct plan *plan, const struct traits *traits, uint32_t 
                                .moment = cue_moment(of_all ? AT_ANSWERED : AT_USUAL, traits)};
 }
 
+/* Slow links keep the steps of a reconnection apart. A busy program would fall behind on them. */
+static int64_t steps_latency_ns(const struct rig *rig, const struct traits *traits)
+{
+    bool affords = traits->rate * 2 * in_seconds(STEP_LATENCY_NS) < 0.5;
+    return affords && variate_mean(&rig->scenario->latency) < STEP_LATENCY_NS ? STEP_LATENCY_NS : 0;
+}
+
 static struct plan plan_of(const struct failure_row *row, const struct rig *rig, const struct traits *traits)
 {
     struct plan plan = {.name = row->name,
@@ -189,13 +241,22 @@ static struct plan plan_of(const struct failure_row *row, const struct rig *rig,
                         .forbids = row->forbids,
                         .of_file = row->need == NEEDS_FAULTS,
                         .apart = row->faults[0].aim == AIM_HOME};
-    for (; plan.count < PLAN_FAULTS_MAX && row->faults[plan.count].action != NULL; plan.count++) {
-        const struct fault_row *fault = &row->faults[plan.count];
+    for (const struct fault_row *fault = row->faults; fault < row->faults + PLAN_FAULTS_MAX && fault->action != NULL;
+         fault++) {
+        uint32_t roles = fault->whom == SENDER ? traits->senders : traits->workers;
+        bool is_single =
+            fault->whom != WHOLE && __builtin_popcount(roles) == 1 && rig->scenario->program.role_count > 1;
+        if (fault->whom == SENDER && !is_single)
+            continue;
         plan.faults[plan.count] = (struct planned_fault){.action = fault->action,
                                                          .aim = fault->aim,
                                                          .length_ns = fault->length_s * NS_PER_S,
-                                                         .moment = cue_moment(fault->cue, traits)};
-        plan.faults[plan.count].moment.after_ns += fault->after_ms * NS_PER_MS;
+                                                         .keys = fault->keys,
+                                                         .moment = cue_moment(fault->cue, traits),
+                                                         .role = is_single ? (uint32_t)__builtin_ctz(roles) : 0,
+                                                         .steps = fault->steps};
+        plan.faults[plan.count++].moment.after_ns += fault->after_ms * NS_PER_MS;
+        plan.latency_ns = fault->steps > 0 ? steps_latency_ns(rig, traits) : 0;
     }
     if (row->need == NEEDS_LEADER && rig->broker != NULL)
         plan.description = "the leader of its messages is killed for 30 s";
@@ -224,6 +285,24 @@ char *failures_problem(const struct rig *rig, const struct traits *traits)
     return NULL;
 }
 
+/* One plan for each worker. Either of two copies can have the task of the moment, so each gets its plan. */
+static void roles_add(GArray *plans, struct plan plan, enum need need, const struct rig *rig,
+                      const struct traits *traits)
+{
+    const char *deed = plan.description;
+    for (uint32_t role = 1; role <= rig->scenario->program.role_count; role++)
+        for (uint32_t copy = need == NEEDS_COPIES;
+             role_suits(need, rig, traits, role) && copy <= 2U * (need == NEEDS_COPIES); copy++) {
+            struct scenario_selector target = {.role = (uint8_t)role, .copy = (uint8_t)copy};
+            g_autofree char *name = role_target_name(&rig->scenario->program, &target),
+                            *text = g_strjoin(" ", name, deed, NULL);
+            plan.description = g_intern_string(text);
+            plan.faults[0].role = role;
+            plan.faults[0].copy = copy;
+            g_array_append_val(plans, plan);
+        }
+}
+
 GArray *plans_standard(const struct rig *rig, const struct traits *traits)
 {
     GArray *plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
@@ -233,10 +312,12 @@ GArray *plans_standard(const struct rig *rig, const struct traits *traits)
         if (!row_is_chosen(row, rig) || need_unmet(row->need, rig, traits) != NULL)
             continue;
         struct plan plan = plan_of(row, rig, traits);
-        if (!row->one_type || !plans_vary_queues(rig, traits))
+        if (!row->one_type && plans_vary_queues(rig, traits))
             g_array_append_val(plans, plan);
-        plan.quorum = true;
-        if (plans_vary_queues(rig, traits))
+        plan.quorum = plans_vary_queues(rig, traits);
+        if (row->need == NEEDS_ROLES || row->need == NEEDS_COPIES)
+            roles_add(plans, plan, row->need, rig, traits);
+        else
             g_array_append_val(plans, plan);
     }
     return plans;

@@ -20,6 +20,7 @@ struct moment {
     uint32_t nth;
     int64_t after_ns;
     int64_t time_ns; /* of the event, in the last run without faults */
+    bool is_exact;   /* it suits only a run that begins as that one did */
 };
 
 struct traits {
@@ -39,6 +40,9 @@ struct traits {
     GArray *moments;
     struct moment usual, answered;       /* with a message on its way; soon after a confirm */
     struct moment working, acknowledged; /* in the middle of a piece of work; after it */
+    struct moment idle;                  /* between two pieces of work; `event` can be NULL */
+    uint32_t workers, senders;           /* bit per role that finishes work; that only sends it */
+    int64_t pause_ns;                    /* the longest time in which jobs wait and none is done */
     struct moment rejected;              /* it rejects a message without requeue; `event` can be NULL */
     bool works, wants, discards; /* it has such a middle; its ledger has lines `want`; it rejects messages for good */
 };
@@ -57,6 +61,8 @@ void traits_measure(struct traits *traits);
  * `crashq serve`. Its faults wait for events of the program, so they hit the same step of a changed program. */
 
 #define PLAN_FAULTS_MAX 3
+#define SEEN_BY_PROGRAM_KEYS "seen-by: program"
+#define SEEN_BY_BROKER_KEYS "seen-by: broker"
 
 enum aim {
     AIM_PROGRAM,
@@ -70,8 +76,10 @@ struct planned_fault {
     const char *action;
     enum aim aim;
     int64_t length_ns; /* until it has ended; 0: it has no length */
-    const char *keys;  /* that give this length; NULL: `restart` or `for` */
+    const char *keys;  /* further ones, which also give this length; NULL: `restart` or `for` */
     struct moment moment;
+    uint32_t role, copy; /* of AIM_PROGRAM, from 1; 0: all */
+    uint32_t steps;      /* it strikes in so many reconnections, each time a round trip later; 0: once */
 };
 
 struct plan {
@@ -117,6 +125,14 @@ char *failures_problem(const struct rig *rig, const struct traits *traits);
 bool plans_vary_queues(const struct rig *rig, const struct traits *traits);
 /* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
 GArray *plans_standard(const struct rig *rig, const struct traits *traits);
+
+/* ---- project.c: the file crashq.yaml, and the roles of a command ---- */
+
+/* Takes the commands out of rig->tree, and sets rig->command from them if it is NULL. Names the roles of several
+ * commands. False: an error was printed. */
+bool project_load(struct rig *rig);
+/* Gives SIGTERM only to the main process of each role, unless the scenario decides or that process is a shell. */
+void roles_signal_main(const struct rig *rig, struct tree_node *scenario);
 
 /* ---- real.c: prepares --broker ---- */
 

@@ -4,6 +4,7 @@
 
 #include "models/base/units.h"
 #include "real/brokers/audit/audit.h"
+#include "real/programs/serve/serve.h"
 #include "sim/scenario/value.h"
 
 #define SECONDS(count) ((count)*NS_PER_S)
@@ -15,6 +16,7 @@
 #define PATIENT_DRAIN_NS SECONDS(30)
 #define START_UP_TRIPS 40 /* round trips of a start-up and a recovery */
 #define LONG_FAULT_NS SECONDS(60)
+#define STEP_NS SECONDS(2) /* for each further attempt to reconnect */
 #define PATIENT_EVENTS 20000.0
 
 /* ---- simpler plans ---- */
@@ -27,7 +29,8 @@ bool fault_ends_program(const struct planned_fault *fault)
 static bool fault_equal(const struct planned_fault *one, const struct planned_fault *other)
 {
     return g_str_equal(one->action, other->action) && one->aim == other->aim && one->length_ns == other->length_ns &&
-           one->moment.nth == other->moment.nth && one->moment.after_ns == other->moment.after_ns;
+           one->moment.nth == other->moment.nth && one->moment.after_ns == other->moment.after_ns &&
+           one->keys == other->keys && one->role == other->role && one->steps == other->steps;
 }
 
 bool plan_equal(const struct plan *one, const struct plan *other)
@@ -44,13 +47,16 @@ enum fault_step { TO_DISCONNECT, TO_STOP, TO_SECOND, TO_TEN_SECONDS, TO_AT_ONCE,
 static void fault_simplify(struct planned_fault *fault, enum fault_step step)
 {
     int64_t length_ns = step == TO_SECOND ? SECONDS(1) : SECONDS(10);
-    if (step == TO_DISCONNECT && !fault_ends_program(fault) && fault->aim != AIM_HOME)
+    if (step == TO_DISCONNECT && !fault_ends_program(fault) && fault->aim != AIM_HOME && fault->role == 0 &&
+        fault->steps == 0)
         *fault = (struct planned_fault){.action = "disconnect", .moment = fault->moment};
     else if ((step == TO_SECOND || step == TO_TEN_SECONDS) && fault->keys == NULL && fault->length_ns > 2 * length_ns)
         fault->length_ns = length_ns;
     else if (step == TO_STOP && fault->aim != AIM_PROGRAM &&
              (g_str_equal(fault->action, "kill") || g_str_equal(fault->action, "power-off")))
         fault->action = "stop";
+    else if (step == TO_AT_ONCE && fault->steps > 0)
+        fault->steps /= 2;
     else if (step == TO_AT_ONCE)
         fault->moment.after_ns = 0;
 }
@@ -73,6 +79,7 @@ static void fault_drop(struct plan *plan, uint32_t dropped)
         else if (fault_awaits_recovery(&faults[i]) && faults[i].moment.nth > 1)
             faults[i].moment.nth--;
     }
+    faults[0].steps = 0;
     plan->count--;
 }
 
@@ -135,6 +142,18 @@ static void duration_put(struct tree_node *map, const char *key, int64_t length_
     tree_put(map, key, tree_text(text, map->at));
 }
 
+/* The longest time that the managers of its roles leave between SIGTERM and SIGKILL; 0: the default of the fault. */
+static int64_t grace_ns(const struct scenario_program *program, const struct planned_fault *fault)
+{
+    static const int64_t graces_ns[] = {[MANAGER_KUBERNETES] = SECONDS(30), [MANAGER_SYSTEMD] = SECONDS(90)};
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < program->role_count && fault->aim == AIM_PROGRAM && g_str_equal(fault->action, "stop");
+         i++)
+        if (fault->role == 0 || fault->role == i + 1)
+            longest_ns = MAX(longest_ns, graces_ns[program->roles[i].manager]);
+    return longest_ns;
+}
+
 static struct tree_node *fault_new(const struct rig *rig, const struct traits *traits,
                                    const struct planned_fault *fault)
 {
@@ -144,13 +163,18 @@ static struct tree_node *fault_new(const struct rig *rig, const struct traits *t
         tree_put(tree_get(entry, "when"), "nth", edit_value("%u", fault->moment.nth));
     if (fault->moment.after_ns > 0)
         duration_put(entry, "after", fault->moment.after_ns);
-    tree_put(entry, fault->action, target_new(rig, traits, fault->aim));
+    const struct scenario_program *program = &rig->scenario->program;
+    g_autofree char *role = role_target_name(
+        program, &(struct scenario_selector){.role = (uint8_t)fault->role, .copy = (uint8_t)fault->copy});
+    tree_put(entry, fault->action, role != NULL ? edit_value("role %s", role) : target_new(rig, traits, fault->aim));
     struct tree_node *keys = edit_value("{%s}", fault->keys != NULL ? fault->keys : "");
     for (guint i = 0; i < keys->items->len; i += 2)
         tree_put(entry, ((const struct tree_node *)keys->items->pdata[i])->text, tree_copy(keys->items->pdata[i + 1]));
     tree_free(keys);
     if (fault->keys == NULL && fault->length_ns > 0)
         duration_put(entry, restarts ? "restart" : "for", fault->length_ns);
+    if (grace_ns(program, fault) > 0)
+        duration_put(entry, "grace", grace_ns(program, fault));
     return entry;
 }
 
@@ -171,10 +195,11 @@ static int64_t plan_length_ns(const struct traits *traits, const struct plan *pl
     length_ns += plan->watched_ns + (int64_t)trips * 2 * plan->latency_ns;
     bool any_silent = false;
     for (const struct planned_fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
-        bool silent = g_str_equal(fault->action, "power-off") || g_str_equal(fault->action, "isolate");
+        bool silent = g_str_equal(fault->action, "power-off") || g_str_equal(fault->action, "isolate") ||
+                      g_strcmp0(fault->keys, SEEN_BY_BROKER_KEYS) == 0;
         int64_t once_ns = fault->moment.after_ns + fault->length_ns + MIN(fault->length_ns, BACKOFF_MAX_NS) +
                           (silent && fault->length_ns < 3 * traits->heartbeat_ns ? traits->heartbeat_ns / 2 : 0);
-        length_ns += once_ns + (fault > plan->faults ? RECOVERY_NS / 2 : 0);
+        length_ns += once_ns + fault->steps * STEP_NS + (fault > plan->faults ? RECOVERY_NS / 2 : 0);
         any_silent |= silent;
     }
     double rate = traits->length_ns > 0 ? 0 : traits->rate * (plan->fast ? FEED_FAST_FACTOR : 1);
@@ -200,6 +225,23 @@ static void note_forbid(struct tree_node *tree, const char *path)
 {
     if (tree_get(edit_map(tree, "expect"), path) == NULL)
         tree_put(edit_map(tree, "expect"), path, edit_value("0"));
+}
+
+/* Each step is a round trip, and the fault strikes in its middle. */
+static void faults_put(struct tree_node *tree, const struct rig *rig, const struct traits *traits,
+                       const struct plan *plan)
+{
+    int64_t latency_ns = plan->latency_ns > 0 ? plan->latency_ns : (int64_t)variate_mean(&rig->scenario->latency);
+    tree_put(tree, "faults", edit_value("[]"));
+    for (uint32_t i = 0; i < plan->count; i++)
+        for (uint32_t step = 0; step < MAX(plan->faults[i].steps, 1); step++) {
+            struct planned_fault fault = plan->faults[i];
+            fault.moment.nth += step;
+            fault.moment.after_ns += fault.steps > 0 ? (2 * step + 1) * latency_ns - latency_ns / 2 : 0;
+            g_ptr_array_add(tree_get(tree, "faults")->items, fault_new(rig, traits, &fault));
+            if (fault_ends_program(&fault) && g_str_equal(fault.action, "stop"))
+                roles_signal_main(rig, tree);
+        }
 }
 
 struct tree_node *plan_scenario(const struct rig *rig, const struct traits *traits, const struct plan *plan)
@@ -230,13 +272,20 @@ struct tree_node *plan_scenario(const struct rig *rig, const struct traits *trai
         tree_put(edit_map(tree, "program"), "must-end", edit_value("true"));
     if (traits->length_ns == 0 && !plan->fast && tree_get(edit_map(tree, "program"), "min-length") == NULL)
         duration_put(edit_map(tree, "program"), "min-length", MAX(traits->seen_ns * 9 / 10 / NS_PER_S, 1) * NS_PER_S);
-    duration_put(tree, "duration", plan_length_ns(traits, plan) + rig->scenario->program.patience_ns);
+    int64_t patience_ns = rig->scenario->program.patience_ns;
+    if (traits->pause_ns > DRAIN_NS) { /* such as that of a poller */
+        patience_ns = MAX(patience_ns, SECONDS(10)) + SECONDS(traits->pause_ns / NS_PER_S + 1);
+        duration_put(edit_map(tree, "program"), "patience", patience_ns);
+    }
     int64_t drain_ns = tree_get(rig->tree, "drain") != NULL ? rig->scenario->drain_ns : DRAIN_NS;
+    int64_t length_ns = plan_length_ns(traits, plan) + patience_ns;
+    drain_ns = plan->patient ? MAX(drain_ns, PATIENT_DRAIN_NS) : drain_ns;
+    if (plan->patient && plan->faults[MAX(plan->count, 1) - 1].steps > 0) /* its last step can come at the very end */
+        drain_ns += traits->is_real ? 0 : PATIENT_NS;
+    duration_put(tree, "duration", length_ns);
     tree_put(tree, "drain", edit_value("{}"));
-    duration_put(tree_get(tree, "drain"), "for", plan->patient ? MAX(drain_ns, PATIENT_DRAIN_NS) : drain_ns);
+    duration_put(tree_get(tree, "drain"), "for", drain_ns);
     if (plan->count > 0)
-        tree_put(tree, "faults", edit_value("[]"));
-    for (uint32_t i = 0; i < plan->count; i++)
-        g_ptr_array_add(tree_get(tree, "faults")->items, fault_new(rig, traits, &plan->faults[i]));
+        faults_put(tree, rig, traits, plan);
     return tree;
 }

@@ -115,6 +115,25 @@ static int64_t latency_draw(struct stream *dice, const struct rig *rig, const st
     return latency_ns > (int64_t)variate_mean(&rig->scenario->latency) && added_s < SLOWED_MAX_S ? latency_ns : 0;
 }
 
+/* Some faults of the program hit one role or copy, some resets reach one side, and some plans begin when it is idle. */
+static void aims_narrow(struct stream *dice, const struct rig *rig, const struct traits *traits, struct plan *plan)
+{
+    const struct scenario_program *program = &rig->scenario->program;
+    if (traits->idle.event != NULL && plan->count == 1 && below(dice, 4) == 0)
+        plan->faults[0].moment = traits->idle;
+    for (struct planned_fault *fault = plan->faults; fault < plan->faults + plan->count; fault++) {
+        bool resets = g_str_equal(fault->action, "disconnect");
+        if (resets && below(dice, 4) == 0)
+            fault->keys = below(dice, 2) == 0 ? SEEN_BY_PROGRAM_KEYS : SEEN_BY_BROKER_KEYS;
+        if (resets || fault->aim != AIM_PROGRAM || g_str_equal(fault->action, "isolate") || traits->workers == 0 ||
+            scenario_part_role(program, 2) == NULL || below(dice, 4) == 0)
+            continue;
+        fault->role = 1 + (uint32_t)below(dice, program->role_count);
+        if (program->roles[fault->role - 1].copies > 1)
+            fault->copy = (uint32_t)below(dice, program->roles[fault->role - 1].copies + 1);
+    }
+}
+
 struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64_t seed)
 {
     struct stream dice;
@@ -139,6 +158,7 @@ struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64
     plan.latency_ns = latency_draw(&dice, rig, traits);
     for (uint32_t i = 1; i < plan.count && plan.latency_ns > 0; i++)
         plan.faults[i].moment.after_ns = plan.latency_ns / 2 + plan.latency_ns * (int64_t)below(&dice, RECOVERY_STEPS);
+    aims_narrow(&dice, rig, traits, &plan);
     return plan;
 }
 

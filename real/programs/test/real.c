@@ -98,7 +98,9 @@ int real_load(struct rig *rig, bool has_nodes)
         tree_put(edit_map(rig->tree, "cluster"), "nodes", edit_value("%u", broker->node_count));
     if (!scenario_reload(rig) || (broker->recipe != NULL && !recipe_fits(rig->scenario, broker)))
         return EXIT_USAGE;
+    if (!command_fits_roles(rig->command, rig->scenario))
+        return EXIT_USAGE;
     rig->recipe = broker->recipe != NULL ? broker->recipe->text : NULL;
     rig->seed = request_seed(rig->request, rig->scenario);
-    return broker_check(rig, broker);
+    return rig->explains ? EXIT_HELD : broker_check(rig, broker);
 }

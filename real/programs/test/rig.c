@@ -131,6 +131,8 @@ int rig_load(struct rig *rig)
     cli_problems_print(problems);
     if (rig->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
+    if (!project_load(rig))
+        return EXIT_USAGE;
     g_autofree char *name = command_name(rig->command), *count = g_strdup_printf("%u", nodes);
     default_put(rig->tree, "name", name);
     rig->guesses_profile = rig->definitions->len == 0 && tree_get(rig->tree, "profile") == NULL;
@@ -154,6 +156,8 @@ int rig_load(struct rig *rig)
         cli_say(stderr, "crashq: --queues quorum needs several nodes: remove it, or raise cluster.nodes\n");
         return EXIT_USAGE;
     }
+    if (!command_fits_roles(rig->command, rig->scenario))
+        return EXIT_USAGE;
     bodies_anchor(rig);
     rig->seed = request_seed(rig->request, rig->scenario);
     return EXIT_HELD;
@@ -166,6 +170,8 @@ void rig_clear(struct rig *rig)
     g_clear_pointer(&rig->scenario, scenario_free);
     g_clear_pointer(&rig->only, g_ptr_array_unref);
     g_clear_pointer(&rig->broker, g_free);
+    g_clear_pointer(&rig->own_command, g_strfreev);
+    g_clear_pointer(&rig->project, g_free);
     g_clear_pointer(&rig->shares, g_ptr_array_unref);
     g_clear_pointer(&rig->serving, g_ptr_array_unref);
     g_clear_pointer(&rig->definitions, g_ptr_array_unref);

@@ -43,8 +43,7 @@ static bool plan_may_share(const struct plan *plan)
 {
     const struct planned_fault *first = plan->faults;
     return !plan->of_file && !plan_restarts_program(plan) &&
-           (plan->count == 0 || (!g_str_equal(first->action, "alarm") &&
-                                 !(g_str_equal(first->moment.event, "acknowledged") && first->moment.after_ns > 0)));
+           (plan->count == 0 || (!g_str_equal(first->action, "alarm") && !first->moment.is_exact));
 }
 
 static void share_join(struct share *share, struct plan *plan)

@@ -15,11 +15,15 @@
 
 #define RIG_PROFILE "rabbitmq-4.2"
 #define RIG_OLDER_PROFILE "rabbitmq-3.13"
+#define RIG_PROJECT_FILE "crashq.yaml"
 #define RIG_DISCARD_WRITES "--discard-writes" /* the default of a test */
 
 struct rig {
     const struct request *request;
-    char **command;
+    char **command;         /* NULL before rig_load(): that of the file */
+    char **own_command;     /* ... which this member owns */
+    bool explains;          /* rig_load() only checks the request, and sets the next member */
+    char *project;          /* the text of a RIG_PROJECT_FILE for it */
     const char *bodies;     /* NULL: there are none */
     const char *queues;     /* the type of the added queues; NULL: both */
     const char *file;       /* the scenario among the files of the request, or NULL */

@@ -8,6 +8,7 @@
 #include "analysis/result/json.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/folder.h"
+#include "models/base/units.h"
 #include "real/programs/verdict/verdict.h"
 #include "sim/scenario/profile.h"
 
@@ -20,6 +21,7 @@ struct finding {
     enum outcome_kind outcome;
     guint number; /* among those with its outcome, from 1 */
     guint first, last, runs;
+    GPtrArray *names;  /* borrowed texts for program.accept */
     bool only_classic; /* all these runs had classic queues, and the reduced one holds with quorum queues */
 };
 
@@ -85,6 +87,9 @@ struct json_object *program_described(const struct rig *rig, const struct traits
     json_bool(&json, "losses_tested",
               rig->scenario->broker.name == NULL ||
                   (field_number(answer, "wanted") > 0 && field_number(answer, "done") > 0));
+    json_copy(&json, "scorecard", field(answer, "scorecard"));
+    json_number(&json, "max_delay",
+                rig->scenario->program.max_delay_ns > 0 ? in_seconds(rig->scenario->program.max_delay_ns) : NAN);
     json_number(&json, "heartbeat", field_number(answer, "survey.heartbeat"));
     json_number(&json, "ends_after", traits->length_ns > 0 ? field_number(answer, "ended") : NAN);
     texts_json(&json, "serve_options", rig->serving, rig->definitions);
@@ -117,7 +122,7 @@ struct json_object *record_parse(const char *text)
 /* The records of older releases name no mistake. */
 static char *problem_key(struct json_object *problem)
 {
-    return g_strconcat(field_text(problem, "outcome"), " ",
+    return g_strconcat(field_is(problem, "accepted", "true") ? "accepted " : "", field_text(problem, "outcome"), " ",
                        field_text(problem, field(problem, "mistake") != NULL ? "mistake" : "key"), NULL);
 }
 
@@ -140,6 +145,7 @@ static void finding_clear(gpointer finding)
 {
     g_free(((struct finding *)finding)->key);
     g_free(((struct finding *)finding)->folder);
+    g_ptr_array_unref(((struct finding *)finding)->names);
 }
 
 /* The answer of the record that has this mistake as its first problem. NULL: there is none. */
@@ -157,6 +163,13 @@ static struct json_object *answer_find(struct json_object *record, const char *k
     return NULL;
 }
 
+static void name_add(const struct finding *finding, struct json_object *problem)
+{
+    const char *name = field_text_or_null(problem, "name");
+    if (name != NULL && !g_ptr_array_find_with_equal_func(finding->names, name, g_str_equal, NULL))
+        g_ptr_array_add(finding->names, (char *)name);
+}
+
 /* After an interrupt, the run that was being reduced is missing. A later one then stands for it, without a story. */
 static void finding_count(struct summary *summary, struct json_object *record, guint run, struct json_object *problem)
 {
@@ -164,6 +177,7 @@ static void finding_count(struct summary *summary, struct json_object *record, g
     if (known != NULL) {
         known->runs += known->last != run;
         known->last = run;
+        name_add(known, problem);
         known->only_classic &= field_is(record, "queues", "classic");
         return;
     }
@@ -173,11 +187,14 @@ static void finding_count(struct summary *summary, struct json_object *record, g
         return;
     struct finding finding = {.key = g_steal_pointer(&key),
                               .reduced = reduced,
-                              .outcome = test_run_row_of(record)->outcome,
+                              .outcome = field_is(problem, "accepted", "true") ? OUTCOME_HELD
+                                                                               : test_run_row_of(record)->outcome,
+                              .names = g_ptr_array_new(),
                               .first = run,
                               .last = run,
                               .runs = 1,
                               .only_classic = field_is(reduced, "with_quorum", test_run_word(OUTCOME_HELD))};
+    name_add(&finding, problem);
     g_array_append_val(summary->findings, finding);
 }
 
@@ -205,7 +222,7 @@ static void findings_number(GArray *findings)
     for (guint i = 0; i < findings->len; i++) {
         struct finding *finding = &g_array_index(findings, struct finding, i);
         finding->number = ++counts[finding->outcome];
-        if (field(finding->reduced, "files") != NULL)
+        if (field(finding->reduced, "files") != NULL && finding->outcome != OUTCOME_HELD)
             finding->folder =
                 g_strdup_printf("%s-%u", finding->outcome == OUTCOME_FAILED ? "finding" : "undecided", finding->number);
     }
@@ -245,6 +262,14 @@ static GPtrArray *texts_of_all(const struct summary *summary, const char *key)
     return texts;
 }
 
+static bool summary_has_news(const struct summary *summary)
+{
+    for (guint i = 0; i < summary->findings->len; i++)
+        if (g_array_index(summary->findings, struct finding, i).outcome != OUTCOME_HELD)
+            return true;
+    return false;
+}
+
 /* Why runs that all held would still not show that the program copes. The caller frees it. NULL: they would. */
 static char *summary_gap(const struct summary *summary)
 {
@@ -260,7 +285,7 @@ static char *summary_gap(const struct summary *summary)
         return g_strdup("no fault reached the program. Let it work for some seconds");
     for (guint i = 0; i < untested->len; i++)
         if (!g_ptr_array_find_with_equal_func(held, untested->pdata[i], g_str_equal, NULL) &&
-            summary->findings->len == 0)
+            !summary_has_news(summary))
             return g_strdup_printf("no run tested the expectation '%s'", (const char *)untested->pdata[i]);
     return NULL;
 }
@@ -275,6 +300,21 @@ static void members_copy(struct json *json, struct json_object *object, const ch
         json_copy(json, *key, field(object, *key));
 }
 
+/* An accepted finding stands for a run only if that has no other one. NULL: it has none. */
+static const struct finding *record_finding(const struct summary *summary, struct json_object *record)
+{
+    const struct finding *first = finding_find(summary, record_key(record));
+    struct json_object *problem;
+    for (guint i = 1;
+         first != NULL && first->outcome == OUTCOME_HELD && (problem = field_item(record, "problems", i)) != NULL;
+         i++) {
+        const struct finding *other = finding_find(summary, problem_key(problem));
+        first =
+            other != NULL && other->outcome == OUTCOME_FAILED && field_is(problem, "follows", "false") ? other : first;
+    }
+    return first;
+}
+
 static void rows_json(struct json *json, const struct summary *summary)
 {
     json_open(json, "failures", '[');
@@ -282,12 +322,14 @@ static void rows_json(struct json *json, const struct summary *summary)
         struct json_object *record = summary->records->pdata[run];
         if (field(record, "name") == NULL)
             continue;
-        const struct finding *finding = finding_find(summary, record_key(record));
+        const struct finding *finding = record_finding(summary, record);
         json_open(json, NULL, '{');
         members_copy(json, record, "name description queues outcome");
-        json_number(json, "finding", finding != NULL ? (double)finding->number : NAN);
+        json_number(json, "finding",
+                    finding != NULL && finding->outcome != OUTCOME_HELD ? (double)finding->number : NAN);
         json_copy(json, "problem", field(field_item(record, "problems", 0), "text"));
-        members_copy(json, record, "back lost twice");
+        json_bool(json, "accepted", finding != NULL && finding->outcome == OUTCOME_HELD);
+        members_copy(json, record, "back lost twice scorecard");
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -305,6 +347,7 @@ static void findings_json(struct json *json, const char *key, const struct summa
         json_unsigned(json, "first_run", finding->first + 1);
         json_bool(json, "only_classic", finding->only_classic);
         json_string(json, "folder", finding->folder);
+        texts_json(json, "names", finding->names, NULL);
         members_copy(json, finding->reduced, "key problems faults queues apart second_run limits story");
         json_close(json, '}');
     }
@@ -370,6 +413,7 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     json_open(&json, "test", '{');
     findings_json(&json, "findings", summary, OUTCOME_FAILED);
     findings_json(&json, "undecided", summary, OUTCOME_UNTESTED);
+    findings_json(&json, "accepted", summary, OUTCOME_HELD);
     others_json(&json, summary);
     rows_json(&json, summary);
     json_open(&json, "search", '{');
@@ -379,10 +423,10 @@ static char *summary_text(const struct summary *summary, bool unfinished, int *r
     json_close(&json, '}');
     runs_with_json(&json, summary);
     texts_json(&json, "limits", limits, NULL);
-    members_copy(
-        &json, summary->program,
-        "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
-        "receives ledger ledger_problem losses_tested broker heartbeat ends_after only kept_writes serve_options");
+    members_copy(&json, summary->program,
+                 "nodes profile older_profile created created_as exchanges fed unfed made_up bodies_unused publishes "
+                 "receives scorecard max_delay ledger ledger_problem losses_tested broker heartbeat ends_after only "
+                 "kept_writes serve_options");
     json_close(&json, '}');
     return json_finish(&json);
 }
@@ -409,7 +453,7 @@ static void files_add(GArray *files, GPtrArray *paths, const struct finding *fin
 {
     struct json_object *stored = field(finding->reduced, "files");
     g_autoptr(GPtrArray) names = field_keys(stored, "");
-    for (guint i = 0; i < names->len; i++) {
+    for (guint i = 0; i < names->len && finding->folder != NULL; i++) {
         if (strstr(names->pdata[i], "..") != NULL)
             continue;
         g_ptr_array_add(paths, g_build_filename(finding->folder, names->pdata[i], NULL));

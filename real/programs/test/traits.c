@@ -84,6 +84,7 @@ static void ends_add(struct traits *traits, struct json_object *times, int64_t f
         struct moment moment = g_array_index(traits->moments, struct moment, i);
         struct json_object *next = field_item(times, "acknowledged", moment.nth);
         moment.after_ns = (field_ns(next, "") - moment.time_ns) / NS_PER_MS * NS_PER_MS - 2 * NS_PER_MS;
+        moment.is_exact = true;
         if (!g_str_equal(moment.event, "acknowledged") || next == NULL || moment.after_ns <= 0)
             continue;
         g_array_append_val(traits->moments, moment);
@@ -91,6 +92,17 @@ static void ends_add(struct traits *traits, struct json_object *times, int64_t f
             traits->working = moment;
         traits->works = true;
     }
+}
+
+/* The program is idle from the end of a piece of work until the next message, if that comes later. Beside a real broker,
+ * any bytes can be a message, so a third of the time to the next end must do. */
+static void idle_find(struct traits *traits, struct json_object *times, bool is_real)
+{
+    struct moment idle = traits->acknowledged;
+    struct json_object *next = field_item(times, is_real ? "acknowledged" : "delivered", idle.nth);
+    idle.after_ns = next != NULL ? (field_ns(next, "") - idle.time_ns) / 3 / NS_PER_MS * NS_PER_MS : 0;
+    if (g_str_equal(idle.event, "acknowledged") && idle.after_ns > 0)
+        traits->idle = idle;
 }
 
 /* The first one of this event from a time on, or else its last one. `otherwise` if there is none. */
@@ -124,7 +136,7 @@ static void moments_find(struct traits *traits, struct json_object *survey)
         guint nth = CLAMP(field_count(times, event), 1, STARTING_COUNT);
         int64_t time_ns = field_count(times, event) > 0 ? field_ns(field_item(times, event, nth - 1), "") : 0;
         int64_t after_ns = traits->length_ns > 0 ? CLAMP((traits->length_ns - time_ns) / 2, 0, RHYTHM_NS) : RHYTHM_NS;
-        g_array_append_vals(traits->moments, &(struct moment){event, nth, after_ns, time_ns}, 1);
+        g_array_append_vals(traits->moments, &(struct moment){event, nth, after_ns, time_ns, false}, 1);
     }
     from_ns += MIN(RHYTHM_NS, (last_ns - from_ns) / 4);
     struct moment any = g_array_index(traits->moments, struct moment, 0);
@@ -133,6 +145,7 @@ static void moments_find(struct traits *traits, struct json_object *survey)
     traits->answered = moment_find(traits, "answered", from_ns, traits->usual);
     traits->answered.after_ns += CLAMP(last_ns - traits->answered.time_ns, 0, RHYTHM_NS) / 2 / NS_PER_MS * NS_PER_MS;
     (is_real ? ends_add : middles_add)(traits, times, from_ns);
+    idle_find(traits, times, is_real);
     for (guint i = field_count(survey, "rejected"); i-- > 0;) {
         uint32_t nth = (uint32_t)field_number(field_item(survey, "rejected", i), "");
         int64_t time_ns = field_ns(field_item(times, "acknowledged", nth - 1), "");
@@ -153,6 +166,7 @@ void traits_measure(struct traits *traits)
     traits->wants = field_number(answer, "wanted") > 0;
     traits->discards = field_number(answer, "discarded") > 0;
     traits->seen_ns = ended_ns;
+    traits->pause_ns = field(answer, "longest_pause") != NULL ? field_ns(answer, "longest_pause") : 0;
     traits->is_real = field_count(answer, "limits") > 0;
     double begun_s =
         field_count(survey, "times.connected") > 0 ? field_number(field_item(survey, "times.connected", 0), "") : 0;
@@ -197,6 +211,14 @@ void traits_init(struct traits *traits)
                               .unfed = g_ptr_array_new_with_free_func(g_free)};
 }
 
+static uint32_t roles_with(const struct scenario_program *program, struct json_object *answer, const char *key)
+{
+    uint32_t roles = 0, parts = field_number(answer, key) > 0 ? (uint32_t)field_number(answer, key) : 0;
+    for (uint32_t part = 1; scenario_part_role(program, part) != NULL; part++)
+        roles |= (parts >> part & 1) << (scenario_part_role(program, part) - program->roles + 1);
+    return roles;
+}
+
 bool traits_learn(struct traits *traits, struct rig *rig)
 {
     for (guint round = 1; round == 1 || (round <= ROUNDS_MAX && needs_meet(traits, rig)); round++) {
@@ -209,6 +231,8 @@ bool traits_learn(struct traits *traits, struct rig *rig)
         if (!name_is_internal(field_text(starved, "queue")))
             g_ptr_array_add(traits->unfed, g_strdup(field_text(starved, "queue")));
     traits_measure(traits);
+    traits->workers = roles_with(&rig->scenario->program, traits->answer, "workers");
+    traits->senders = roles_with(&rig->scenario->program, traits->answer, "senders") & ~traits->workers;
     problem_weigh(traits, rig);
     return true;
 }

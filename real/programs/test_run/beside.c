@@ -351,7 +351,9 @@ int beside_perform(const struct serve_options *options, struct tree_node *tree, 
         .learns = learns, .trees = trees, .scenarios = scenarios, .answers = answers, .census.leader = LIVE_NO_NODE};
     if (!turns_load(&run, files->len > 0 ? files->pdata[0] : NULL, tree, builder))
         return EXIT_USAGE;
-    g_auto(GStrv) texts = g_strv_builder_end(builder), command = command_joined(options->server.command);
+    g_auto(GStrv) texts = g_strv_builder_end(builder),
+                  command =
+                      command_parts(options->server.command, &((const struct scenario *)scenarios->pdata[0])->program);
     g_auto(GStrv) environment = g_get_environ();
     struct live_program program = {.command = command,
                                    .environment = environment,

@@ -66,6 +66,10 @@ void run_story_free(struct run_story *story);
 
 void run_story_recorded(struct run_story *story, const struct stage *stage, const struct history_event *event);
 void run_story_noted(struct run_story *story, int64_t time_ns, const char *text, bool of_fault);
+/* From now on, lines name the roles of this program, which it borrows. */
+void run_story_cast(struct run_story *story, const struct scenario_program *program);
+/* Tells a deed of a part of the program, after its name. */
+void run_story_acted(struct run_story *story, int64_t time_ns, uint32_t part, const char *deed, const char *object);
 /* A fault begins; the ledger gets a line. run_story_recorded() needs neither. */
 void run_story_struck(struct run_story *story, int64_t time_ns);
 void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign);

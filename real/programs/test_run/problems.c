@@ -73,6 +73,31 @@ static gint ranked_compare(gconstpointer one, gconstpointer other)
     return busy != 0 ? busy : (int)a->mistake.rank - (int)b->mistake.rank;
 }
 
+/* A run without faults must pass, or no failure is tried. */
+static void name_json(struct json *json, const struct ranked *it, const struct program_verdict *verdict)
+{
+    const char *const *accepted = (const char *const *)verdict->scenario->program.accepted;
+    g_autofree char *name = g_strjoin(" of ", it->problem->key, it->mistake.role, NULL);
+    json_string(json, "role", it->mistake.role);
+    if (!g_regex_match_simple("^[\\w.]+$", it->problem->key, G_REGEX_RAW, 0) || !verdict->struck)
+        return;
+    json_string(json, "name", name);
+    json_bool(json, "accepted",
+              accepted != NULL && (g_strv_contains(accepted, name) || g_strv_contains(accepted, it->problem->key)));
+}
+
+static void score_json(struct json *json, const struct score *score)
+{
+    json_open(json, "scorecard", '{');
+    json_unsigned(json, "lost", score->lost);
+    json_unsigned(json, "duplicated", score->duplicated);
+    json_unsigned(json, "unfinished", score->unfinished);
+    json_decimal(json, "longest_delay", score->delay_ns, 9);
+    json_decimal(json, "longest_wait", score->wait_ns, 9);
+    json_close(json, '}');
+    json_decimal(json, "longest_pause", score->pause_ns, 9);
+}
+
 void problems_json(struct json *json, const GArray *problems, const struct program_verdict *verdict)
 {
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct ranked));
@@ -91,6 +116,7 @@ void problems_json(struct json *json, const GArray *problems, const struct progr
         json_string(json, "text", it->problem->text);
         json_string(json, "remedy", it->problem->remedy);
         json_string(json, "mistake", it->mistake.name);
+        name_json(json, it, verdict);
         json_unsigned(json, "rank", it->mistake.rank);
         json_bool(json, "follows", i > 0 && it->mistake.follows);
         json_close(json, '}');
@@ -113,6 +139,10 @@ void verdict_numbers_json(struct json *json, const struct program_verdict *verdi
     json_unsigned(json, "twice", verdict->symptoms[SYMPTOM_TWICE].count);
     json_number(json, "back",
                 returned ? (double)MAX(verdict->connection.longest_ns, verdict->consumer.longest_ns) / 1e9 : NAN);
+    json_unsigned(json, "workers", verdict->workers);
+    json_unsigned(json, "senders", verdict->senders);
+    if (verdict->score.is_known)
+        score_json(json, &verdict->score);
     if (verdict->shape != NULL)
         return;
     json_unsigned(json, "lost", verdict->symptoms[SYMPTOM_BROKER].count);

@@ -15,7 +15,9 @@ static const struct protocol {
     {"AMQP 1.0", {0}, "It needs a real broker: add --broker artemis, or --broker rabbitmq for version 4."},
     {"MQTT", {1883}, "Add --broker mosquitto."},
     {"STOMP", {61613}, "Add --broker artemis."},
-    {"Redis", {6379, 26379}, "Add --broker valkey." OR_SERVER},
+    {"Redis",
+     {6379, 26379},
+     "Add --broker redis for one server, or --broker valkey for three with Sentinels." OR_SERVER},
     {"AMQP", {5672}, "Use --broker rabbitmq or artemis, or remove --broker."},
 };
 

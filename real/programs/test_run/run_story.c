@@ -45,7 +45,7 @@ struct entry {
 /* Python writes the words of one print() one by one, so each thread has its own line in each stream. */
 struct writer {
     int32_t process, thread;
-    uint32_t stream;
+    uint32_t stream, part;
     GString *line;
     bool in_escape; /* a sequence for the terminal, such as a colour */
 };
@@ -62,6 +62,10 @@ struct run_story {
     guint counting;     /* 1 + the entry that counts messages; 0: none */
     int64_t struck_ns;
     struct guest_input input;
+    const struct scenario_program *program; /* or NULL */
+    uint8_t parts[GUEST_WIRES];             /* by wire */
+    uint32_t ended;                         /* the parts without their main process */
+    uint32_t part;                          /* that the last input or frame concerned */
 };
 
 static void entry_clear(gpointer entry)
@@ -157,6 +161,18 @@ static G_GNUC_PRINTF(3, 4) void broker_tell(struct run_story *story, int64_t tim
     entry_add(story, time_ns, OF_BROKER, text);
 }
 
+void run_story_cast(struct run_story *story, const struct scenario_program *program)
+{
+    story->program = program;
+}
+
+void run_story_acted(struct run_story *story, int64_t time_ns, uint32_t part, const char *deed, const char *object)
+{
+    g_autofree char *name = story->program != NULL ? role_part_name(story->program, part) : NULL;
+    broker_tell(story, time_ns, "%s %s%s%s", name != NULL ? name : "the program", deed, object != NULL ? " " : "",
+                object != NULL ? object : "");
+}
+
 /* The history marks the confirm of a returned message as negative, but the program gets a positive one. */
 static enum count count_of(const struct observation *seen)
 {
@@ -200,18 +216,20 @@ static void guest_event_tell(struct run_story *story, const struct scenario *sce
     const char *queue = told->queue < scenario->queue_count ? scenario->queues[told->queue].name : "a queue";
     if (told->kind == EVENT_CANCELLED)
         broker_tell(story, event->time_ns, "its consumer of %s gets basic.cancel", queue);
-    else if (told->kind == EVENT_RESTARTED)
-        broker_tell(story, event->time_ns, "the command starts again");
 }
 
-static void input_tell(struct run_story *story, const struct guest *guest, const struct history_event *event)
+static void input_tell(struct run_story *story, const struct stage *stage, const struct history_event *event)
 {
+    const struct guest *guest = stage->scenario->guest;
     struct guest_input *input = &story->input;
     CHECK(guest_input_read(guest->inputs + event->value, guest->input_bytes - event->value, input) > 0);
+    if (input->kind == GUEST_SIGN && input->value == SIGN_LOGIN)
+        story->parts[input->wire] = (uint8_t)roster_part(stage->roster, (uint32_t)input->alike);
+    story->part = story->parts[input->wire];
     if (input->kind == GUEST_END && input->value == WIRE_END_ORDERLY)
-        broker_tell(story, event->time_ns, "the program closes a connection");
+        run_story_acted(story, event->time_ns, story->part, "closes a connection", NULL);
     else if (input->kind == GUEST_CANCEL)
-        broker_tell(story, event->time_ns, "the program cancels a consumer");
+        run_story_acted(story, event->time_ns, story->part, "cancels a consumer", NULL);
     else if (input->kind == GUEST_BLOCK && input->value != GUEST_NOT_BLOCKED)
         broker_tell(story, event->time_ns, "its publishes are blocked");
 }
@@ -219,23 +237,27 @@ static void input_tell(struct run_story *story, const struct guest *guest, const
 void run_story_recorded(struct run_story *story, const struct stage *stage, const struct history_event *event)
 {
     const struct scenario *scenario = stage->scenario;
+    run_story_cast(story, &scenario->program);
     if (event->kind == HISTORY_FAULT_BEGINS) {
         run_story_struck(story, event->time_ns);
     } else if (event->kind == HISTORY_GUEST_EVENT) {
         guest_event_tell(story, scenario, event);
     } else if (event->kind == HISTORY_GUEST_INPUT) {
-        input_tell(story, scenario->guest, event);
+        input_tell(story, stage, event);
+    } else if (event->kind == HISTORY_GUEST_HEARD) {
+        story->part = story->parts[event->value];
     }
     if (event->kind != HISTORY_OBSERVED || event->observation->actor != stage->shape->guest)
         return;
     const struct observation *seen = event->observation;
     bool of_connection = seen->value == 0 && seen->connection / 2U < scenario->node_count;
     if (seen->kind == OBSERVE_OPENED && of_connection)
-        broker_tell(story, event->time_ns, "the program connects to %s", scenario->nodes[seen->connection / 2U].name);
+        run_story_acted(story, event->time_ns, story->part, "connects to", scenario->nodes[seen->connection / 2U].name);
     else if (seen->kind == OBSERVE_OPENED && seen->queue < scenario->queue_count)
-        broker_tell(story, event->time_ns, "the program subscribes to %s", scenario->queues[seen->queue].name);
+        run_story_acted(story, event->time_ns, story->part, "subscribes to", scenario->queues[seen->queue].name);
     else if (seen->kind == OBSERVE_LOST && of_connection && scenario->guest->end.how == GUEST_RUNS)
-        broker_tell(story, event->time_ns, "its connection to %s is lost", scenario->nodes[seen->connection / 2U].name);
+        run_story_acted(story, event->time_ns, story->part, "loses a connection to",
+                        scenario->nodes[seen->connection / 2U].name);
     else
         traffic_count(story, event->time_ns, count_of(seen));
 }
@@ -284,7 +306,9 @@ static void line_end(struct run_story *story, struct writer *writer, int64_t now
     if (!line_tells(text))
         return;
     g_free(story->last);
-    story->last = line_shortened(text);
+    g_autofree char *name = story->program != NULL ? role_part_name(story->program, writer->part) : NULL;
+    g_autofree char *named = name != NULL ? g_strconcat(name, ": ", text, NULL) : NULL;
+    story->last = line_shortened(named != NULL ? named : text);
     entry_add(story, now_ns, OF_OUTPUT, story->last);
 }
 
@@ -307,8 +331,11 @@ static guint writer_need(struct run_story *story, const struct tracer_event *eve
             return i;
     if (story->writers->len == WRITERS_MAX)
         writer_end(story, 0, event->time_ns);
-    struct writer writer = {
-        .process = event->process, .thread = event->thread, .stream = event->value, .line = g_string_new(NULL)};
+    struct writer writer = {.process = event->process,
+                            .thread = event->thread,
+                            .stream = event->value,
+                            .part = event->part,
+                            .line = g_string_new(NULL)};
     return g_array_append_val(story->writers, writer)->len - 1;
 }
 
@@ -334,6 +361,11 @@ void run_story_hear(struct run_story *story, const struct tracer_event *event, c
     story->has_events = true;
     if (event->kind == TRACER_EVENT_OUTPUT)
         output_take(story, event, bytes);
+    if (event->is_main && event->kind == TRACER_EVENT_EXECUTED && (story->ended >> event->part & 1) != 0)
+        run_story_acted(story, event->time_ns, event->part, "starts again", NULL);
+    if (event->is_main)
+        story->ended = (story->ended & ~((uint32_t)(event->kind == TRACER_EVENT_EXECUTED) << event->part)) |
+                       (uint32_t)(event->kind == TRACER_EVENT_ENDED) << event->part;
     for (guint i = 0; event->kind == TRACER_EVENT_ENDED && i < story->writers->len;) {
         if (writer_at(story, i)->process == event->process)
             writer_end(story, i, event->time_ns);

@@ -75,12 +75,12 @@ static void traffic_read(struct reading *reading, const struct tracer_event *eve
         enum sighting_kind kind;
         const char *words; /* before the node */
     } rows[] = {[TRAFFIC_DIALLED] = {SEEN_DIALLED, NULL},
-                [TRAFFIC_REFUSED] = {SEEN_REFUSED, "the program is refused by"},
-                [TRAFFIC_OPENED] = {SEEN_OPENED, "the program connects to"},
+                [TRAFFIC_REFUSED] = {SEEN_REFUSED, "is refused by"},
+                [TRAFFIC_OPENED] = {SEEN_OPENED, "connects to"},
                 [TRAFFIC_SENT] = {SEEN_SENT, NULL},
                 [TRAFFIC_RECEIVED] = {SEEN_RECEIVED, NULL},
-                [TRAFFIC_CLOSED] = {SEEN_CLOSED, "the program closes a connection to"},
-                [TRAFFIC_BROKEN] = {SEEN_BROKEN, "the program loses a connection to"}};
+                [TRAFFIC_CLOSED] = {SEEN_CLOSED, "closes a connection to"},
+                [TRAFFIC_BROKEN] = {SEEN_BROKEN, "loses a connection to"}};
     gpointer port = GUINT_TO_POINTER(traffic->own_port);
     if (traffic->peer == reading->scenario->node_count) /* its own localhost */
         protocol_dialled(&reading->sights->protocol, traffic->port);
@@ -99,8 +99,9 @@ static void traffic_read(struct reading *reading, const struct tracer_event *eve
     sighting.kind = rows[traffic->kind].kind;
     sighting.value = traffic->bytes;
     sighting_add(reading, sighting);
-    if (rows[traffic->kind].words != NULL)
-        story_tell(reading, "%s %s", rows[traffic->kind].words, actor_name(reading, sighting.node));
+    if (rows[traffic->kind].words != NULL && reading->began_ns != NS_NEVER)
+        run_story_acted(reading->sights->story, reading->now_ns, roster_part(reading->roster, sighting.process),
+                        rows[traffic->kind].words, actor_name(reading, sighting.node));
     if (traffic->kind <= TRAFFIC_OPENED)
         connection->kind = sighting.kind;
     if (traffic->kind == TRAFFIC_REFUSED || traffic->kind >= TRAFFIC_CLOSED)
@@ -149,6 +150,8 @@ static void strike_begin(struct reading *reading, const struct live_note *note, 
         sighting.time_ns = sighting_at(reading, at - 1)->time_ns;
     sighting.flags = ((fault_effects(fault) & FAULT_CRASHES) != 0 ? STRIKES_DEAD : 0) |
                      ((fault_effects(fault) & ~FAULT_DELAYS) == 0 ? STRIKES_SLOW : 0);
+    sighting.flags |= fault->target.copy != 0 ? STRIKES_COPY : 0;
+    sighting.spared = ~scenario_parts(&reading->scenario->program, &fault->target);
     g_array_insert_val(sightings, at, sighting);
     reading->strike = *note;
     reading->sighting = at;
@@ -177,13 +180,21 @@ static void fault_read(struct reading *reading, const struct live_note *note)
         sighting_at(reading, reading->sighting)->value |= UINT64_C(1) << note->actor | UINT64_C(1) << note->value;
     if (reading->line->len == 0 || reading->targets > TARGETS_SHOWN)
         return;
-    g_string_append_printf(reading->line, "%s %s", reading->targets > 1 ? "," : "", actor_name(reading, note->actor));
+    g_autofree char *role = role_target_name(&reading->scenario->program, &fault->target);
+    g_string_append_printf(reading->line, "%s %s", reading->targets > 1 ? "," : "",
+                           role != NULL ? role : actor_name(reading, note->actor));
     if (note->value != note->actor)
         g_string_append_printf(reading->line, " %s %s", fault->one_way ? "->" : "<->",
                                actor_name(reading, note->value));
 }
 
 /* ---- all events ---- */
+
+static void node_serves(const struct reading *reading, uint32_t node)
+{
+    sighting_add(reading, (struct sighting){.kind = SEEN_SERVES, .node = node});
+    story_tell(reading, "%s accepts connections again", actor_name(reading, node));
+}
 
 static void note_read(struct reading *reading, const struct live_note *note)
 {
@@ -194,9 +205,7 @@ static void note_read(struct reading *reading, const struct live_note *note)
     else if (note->kind == NOTE_LEDGER)
         work_ledger_take(reading->ledger, note->text, note->value);
     else if (note->kind == NOTE_SERVES)
-        story_tell(reading, "%s accepts connections again", actor_name(reading, note->actor));
-    else if (note->kind == NOTE_STARTED && sights->sightings->len > 0)
-        story_tell(reading, "the command starts again");
+        node_serves(reading, note->actor);
     else if (note->kind == NOTE_KILLED)
         story_tell(reading, "the program has not ended within its grace time, and gets SIGKILL");
     else if (note->kind == NOTE_EXITED)
@@ -242,6 +251,7 @@ struct sights sights_read(const struct scenario *scenario, const struct live_log
                               .began_ns = NS_NEVER,
                               .connections = g_hash_table_new_full(NULL, NULL, NULL, g_free),
                               .line = g_string_new(NULL)};
+    run_story_cast(sights.story, &scenario->program);
     reading.ledger = work_ledger_for(scenario, (struct ledger_sink){line_take, &reading, sights.work});
     struct tracer_event event;
     struct live_note note;

@@ -7,19 +7,16 @@
 #define RECONNECT "reconnect"
 #define NOT_DELIVERED_AGAIN "not delivered again"
 #define AWAITS_NO_ANSWER "awaits no answer"
-#define SUPERVISED " If a supervisor restarts your program, put that loop into the command."
-#define REDELIVERY_TIMER                                                                                               \
-    "If the redelivery timer of the broker is longer than this wait, use --set program.patience=TIME."
-#define OTHER_NAME "its session or consumer has another name after each start"
-#define NO_REDELIVERY "it never claims its pending messages, or a delivery limit forbids a second delivery"
+#define SUPERVISED " If a manager restarts your program, name it in program.roles."
+#define LIBRARY " If your client library promises this step, the fault is in the library."
+#define REDELIVERY_TIMER " For a redelivery timer that is longer than this wait, raise program.patience."
 #define OUTBOX                                                                                                         \
     "Accept work only after the answer of the broker. Or keep it on disk until that answer has come, and send the "    \
     "rest after each start."
-#define RESUME_PLACE "after its last acknowledged message, and not at the newest one"
-#define STOPPED_ONE "process has stopped working"
-#define STOPPED_MANY "processes have stopped working"
-#define KILLED_ONE "message was not done after the program was ended and started again"
-#define KILLED_MANY "messages were not done after the program was ended and started again"
+#define KILLED_ONE "message was not done after a restart"
+#define KILLED_MANY "messages were not done after a restart"
+#define TAKEN_ONE "message was lost at the consumer after its connection had failed"
+#define TAKEN_MANY "messages were lost at the consumer after its connection had failed"
 #define PERMIT_LOSS "If the broker may lose them, use --set \"program.may-lose='*'\"."
 #define UNANSWERED_ONE "message was reported as sent without an answer of the broker, and the program lost it"
 #define UNANSWERED_MANY "messages were reported as sent without an answer of the broker, and the program lost them"
@@ -35,10 +32,11 @@ const struct cause_row cause_rows[CAUSES] = {
                      "loop, without a limit on the attempts."},
     [CAUSE_NEVER_DIALS] = {.mistake = RECONNECT,
                            "It does not connect again after it has lost its connection. Do so in a loop, "
-                           "and then subscribe and send again."},
-    [CAUSE_SECOND_LOSS] = {.mistake = RECONNECT,
-                           "It reconnected after an earlier loss, but not after this one. Watch each new connection "
-                           "for errors, also while it is set up, and reset the count of attempts after a success."},
+                           "and then subscribe and send again." LIBRARY},
+    [CAUSE_SECOND_LOSS] =
+        {.mistake = RECONNECT,
+         "It reconnected after an earlier loss, but not after this one. Watch each new connection "
+         "for errors, also while it is set up, and reset the count of attempts after a success." LIBRARY},
     [CAUSE_GIVES_UP] = {.mistake = RECONNECT,
                         "It does not return after an outage of this length. Remove the limit on its "
                         "attempts or on their time, and go on after an attempt that fails."},
@@ -49,7 +47,7 @@ const struct cause_row cause_rows[CAUSES] = {
                     "heartbeats, pings or a timeout for reading, and connect again when they fail."},
     [CAUSE_NOT_SUBSCRIBED] = {.mistake = "resubscribe",
                               "It connects again, but does not subscribe again. Declare and subscribe "
-                              "on each new connection, and not only at the start."},
+                              "on each new connection, and not only at the start." LIBRARY},
     [CAUSE_CANCELLED] = {.mistake = "cancel",
                          "Its connection stayed open, and the broker sent basic.cancel. Handle that, and "
                          "subscribe again until it succeeds."},
@@ -65,27 +63,19 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_REQUEUES] = {.mistake = "requeues",
                         "It gets deliveries, but each one returns to the queue. Repair the cause of the "
                         "error, such as a closed channel for its output, before you requeue."},
-    [CAUSE_STOPS_WORKING] =
-        {.remedy = "It keeps its connection, but does no more work. Go on after an error or a timeout in the "
-                   "loop that fetches messages, and subscribe again if the broker has ended the subscription.",
-         "consumer has stopped working",
-         "consumers have stopped working"},
+    [CAUSE_STOPS_WORKING] = {.remedy = "It keeps its connection, but does no more work.",
+                             "consumer has stopped working",
+                             "consumers have stopped working"},
     [CAUSE_BACK_BUT_IDLE] =
         {.mistake = "resubscribe",
-         "It connects again, but does no more work. Most likely it does not subscribe again: declare and subscribe on "
-         "each new connection. Otherwise it waits at a node that no longer leads, or its loop has ended."},
-    [CAUSE_KEEPS_FAILING] =
-        {.mistake = "keeps failing",
-         "It has a connection, but still reports an error. Most likely it repeats a step that needs something from "
-         "before the fault: declare, subscribe or connect again after this error.",
-         STOPPED_ONE,
-         STOPPED_MANY},
-    [CAUSE_OLD_LEADER] =
-        {.mistake = "keeps failing",
-         "It has a connection, but still reports an error. Most likely that node no longer leads: ask for the leader "
-         "again after each error, and not only at the start. Otherwise, declare and subscribe again after this error.",
-         STOPPED_ONE,
-         STOPPED_MANY},
+         "It connects again, but does no more work. A new connection needs its subscriptions again." LIBRARY},
+    [CAUSE_KEEPS_FAILING] = {.mistake = "keeps failing",
+                             "It has a connection, but still reports this error.",
+                             "process has stopped working",
+                             "processes have stopped working"},
+    [CAUSE_STANDSTILL] = {.remedy = "The work went on by itself later. To permit such a pause, set program.max-delay.",
+                          "pause of all work lasted minutes",
+                          "pauses of all work lasted minutes"},
     [CAUSE_TAKES_FOR_POISON] =
         {.remedy = "A redelivery only means that an earlier attempt did not finish. Process it again, and "
                    "leave real poison to a delivery limit with a dead-letter exchange.",
@@ -95,7 +85,7 @@ const struct cause_row cause_rows[CAUSES] = {
                                          "with the routing key of the dead letters."},
     [CAUSE_WAITS_ON_OLD] = {.remedy =
                                 "It connects again, but its publisher stays with the old connection. Fail each wait "
-                                "for an answer when its connection ends, and publish on the new one."},
+                                "for an answer when its connection ends, and publish on the new one." LIBRARY},
     [CAUSE_WAITS_FOR_ANSWER] = {.remedy =
                                     "It keeps its connection, but sends no more. Put a timeout on each wait for an "
                                     "answer, and go on after an error."},
@@ -160,60 +150,49 @@ const struct cause_row cause_rows[CAUSES] = {
                               " Flush the client before an exit.",
                               UNANSWERED_ONE,
                               UNANSWERED_MANY},
-    [CAUSE_SUBSCRIBER_AWAY] = {.mistake = "not durable",
-                               "Most likely its subscription does not outlast its connection: use a queue, a stream "
-                               "with a named consumer or a persistent session. If it has one, check that it does not "
-                               "expire during an absence, that its name is the same at each start, that the broker "
-                               "stores it, and that it goes on " RESUME_PLACE ".",
-                               "message arrived before its consumer was back at work, and was never done",
-                               "messages arrived before their consumer was back at work, and were never done"},
+    [CAUSE_SUBSCRIBER_AWAY] =
+        {.mistake = "not durable",
+         "The broker kept no job for the worker during its absence. A worker needs a subscription "
+         "that outlasts it, under the same name at each start.",
+         "message arrived before its consumer was back at work, and was never done",
+         "messages arrived before their consumer was back at work, and were never done"},
     [CAUSE_IDS_BEGIN_AGAIN] = {.mistake = "ids begin again",
-                               "The broker answered, and the worker was connected. Most likely the ids or sequence "
-                               "numbers of the sender begin again at each start, so new messages count as duplicates: "
-                               "make them unique across starts. Otherwise the worker must go on " RESUME_PLACE ".",
-                               "message was sent after a restart of the program, and was never done",
-                               "messages were sent after a restart of the program, and were never done"},
-    [CAUSE_RESUMES_LATE] = {.mistake = "not durable",
-                            "The broker answered, and the worker was connected. Most likely its subscription ended "
-                            "with the fault, and it subscribes again later. Use one that outlasts any absence, and go "
-                            "on " RESUME_PLACE ".",
-                            "message was sent after the fault was over, and was never done",
-                            "messages were sent after the fault was over, and were never done"},
+                               "Only the sender was restarted, and the broker answered it. Its new messages must not "
+                               "count as duplicates: make their ids unique across starts.",
+                               "message was sent after a restart of its sender, and was never done",
+                               "messages were sent after a restart of their sender, and were never done"},
+    [CAUSE_RESTARTED] = {.remedy = "The run does not show whether the sender or the worker lost it.",
+                         KILLED_ONE,
+                         KILLED_MANY},
     [CAUSE_ON_ITS_WAY] = {.mistake = NOT_DELIVERED_AGAIN,
-                          "Possible causes: the broker takes a delivery for done, as with automatic acknowledgements "
-                          "or a session that ends with its connection; " NO_REDELIVERY ". " REDELIVERY_TIMER,
-                          "message was lost on its way to the consumer, when its connection had failed",
-                          "messages were lost on their way to the consumer, when its connection had failed"},
-    [CAUSE_KILLED_AT_WORK] =
+                          "The broker had answered the sender." REDELIVERY_TIMER,
+                          TAKEN_ONE,
+                          TAKEN_MANY},
+    [CAUSE_TAKEN] = {.mistake = NOT_DELIVERED_AGAIN,
+                     "The broker had answered the sender, and it kept the next job for the worker. So the worker took "
+                     "the job and lost it. If your code acknowledges only after the work, the fault is in its "
+                     "library." REDELIVERY_TIMER,
+                     TAKEN_ONE,
+                     TAKEN_MANY},
+    [CAUSE_KILLED_AT_WORK] = {.mistake = NOT_DELIVERED_AGAIN,
+                              "A job must stay with the broker until its work is done, and return to a worker after a "
+                              "restart." REDELIVERY_TIMER,
+                              KILLED_ONE,
+                              KILLED_MANY},
+    [CAUSE_EARLY_COMMIT] =
         {.mistake = NOT_DELIVERED_AGAIN,
-         "Possible causes: it acknowledges, commits or removes a message before the work; " OTHER_NAME
-         "; " NO_REDELIVERY ". " REDELIVERY_TIMER,
+         "The worker went on behind this record, so it commits early. Store an offset only after the "
+         "work on its record.",
          KILLED_ONE,
          KILLED_MANY},
-    [CAUSE_ANSWERED_EARLY] =
-        {.mistake = NOT_DELIVERED_AGAIN,
-         "The worker sent bytes between the delivery and its end, so most likely it acknowledges or commits before the "
-         "work: do so after it, and not automatically. Other causes: " OTHER_NAME "; " NO_REDELIVERY
-         ". " REDELIVERY_TIMER,
-         KILLED_ONE,
-         KILLED_MANY},
-    [CAUSE_NOT_REDELIVERED] = {.mistake = NOT_DELIVERED_AGAIN,
-                               "The worker sent nothing between the delivery and its end, not even an acknowledgement. "
-                               "Possible causes: " NO_REDELIVERY "; " OTHER_NAME
-                               "; the delivery itself removes the message, as a pop or a mode without acknowledgements "
-                               "does. " REDELIVERY_TIMER,
-                               KILLED_ONE,
-                               KILLED_MANY},
     [CAUSE_NOT_STORED] = {.mistake = "not stored",
                           "Ask the broker to keep them: replicated and durable storage, persistent messages, and an "
                           "acknowledgement by all replicas. Check that the answer is no error.",
                           "message had an answer of the broker, and was lost in the failure of a node",
                           "messages had an answer of the broker, and were lost in the failure of a node"},
-    [CAUSE_BROKER] =
-        {.remedy = "Either the program has not asked the broker to keep them, with a persistent session, durable "
-                   "storage and a wait for replicas, or the broker cannot. " PERMIT_LOSS,
-         "message had an answer of the broker, and was lost in the failure of a node",
-         "messages had an answer of the broker, and were lost in the failure of a node"},
+    [CAUSE_BROKER] = {.remedy = PERMIT_LOSS,
+                      "message had an answer of the broker, and was lost in the failure of a node",
+                      "messages had an answer of the broker, and were lost in the failure of a node"},
     [CAUSE_EITHER] =
         {.remedy =
              "Write 'want' only after the answer of the broker, which shows that the message has arrived. " PERMIT_LOSS,

@@ -11,12 +11,6 @@
 
 #define ADJACENT_NS (20 * NS_PER_MS) /* a line and a transfer so close to each other belong together */
 
-struct seen_fault {
-    int64_t began_ns, ended_ns; /* NS_NEVER: it has not ended */
-    uint64_t nodes;
-    uint32_t flags;
-};
-
 /* An attempt to connect, and the connection that it has led to. NS_NEVER: it has not happened. */
 struct call {
     uint32_t process, node;
@@ -26,11 +20,10 @@ struct call {
     bool lost;                    /* it broke, or the program closed it during a fault */
 };
 
-struct errand {                 /* a piece of work */
-    int64_t wanted_ns, done_ns; /* its last line `want`, and its first line `done`; NS_NEVER: none */
-    int64_t answered_ns;        /* the last answer to its sender before that `want` */
-    guint line;                 /* the index of that `want` among the sightings */
-    uint32_t sender, once;
+struct errand { /* an element of verdict->jobs */
+    struct job job;
+    guint line; /* the index of its last line `want` among the sightings */
+    uint32_t sender;
     bool answered; /* the broker answered its sender between the previous `want` and this one */
 };
 
@@ -44,9 +37,10 @@ enum habit_of_sender {
 struct sight {
     struct program_verdict *verdict;
     const GArray *sightings;
-    GArray *outages, *calls, *errands; /* errands by their numbers */
+    GArray *calls;
     int64_t struck_ns, last_struck_ns; /* the first and the last fault began; NS_NEVER: none has */
     int64_t disturbed_ns, due_ns;      /* the last one began or ended; the program must be at work again */
+    int64_t answered_ns;               /* the last answer of the broker to a sender */
     enum habit_of_sender habit;
     uint32_t worker;   /* the process of the last line `done` */
     int64_t worked_ns; /* ... and its time; 0: there is none */
@@ -64,21 +58,13 @@ static inline const struct call *call_at(const struct sight *sight, guint index)
 
 static inline struct errand *errand_at(const struct sight *sight, guint number)
 {
-    return &g_array_index(sight->errands, struct errand, number);
-}
-
-static inline const struct seen_fault *outage_at(const struct sight *sight, guint index)
-{
-    return &g_array_index(sight->outages, struct seen_fault, index);
+    return (struct errand *)job_at(sight->verdict, number);
 }
 
 static inline bool fault_hits_node(const struct seen_fault *fault, uint32_t node)
 {
     return (fault->flags & STRIKES_PROGRAM) == 0 && (fault->nodes >> node & 1) != 0;
 }
-
-/* sight.c: the process that has written a line of the ledger. */
-uint32_t line_writer(const struct sight *sight, guint index);
 
 /* sight_progress.c */
 void progress_judge(const struct sight *sight);

@@ -37,8 +37,8 @@ struct transfers {
 
 static bool node_was_hit(const struct sight *sight, const struct call *call, uint32_t flags, bool is_over)
 {
-    for (guint i = 0; i < sight->outages->len; i++) {
-        const struct seen_fault *outage = &g_array_index(sight->outages, struct seen_fault, i);
+    for (guint i = 0; i < sight->verdict->outages->len; i++) {
+        const struct seen_fault *outage = outage_at(sight->verdict, i);
         if ((outage->nodes >> call->node & 1) != 0 && (outage->flags & flags) == flags &&
             (outage->ended_ns != NS_NEVER) == is_over && outage->began_ns >= call->dialled_ns &&
             call->received_ns <= outage->began_ns + ADJACENT_NS)
@@ -95,8 +95,8 @@ static const char *dials_words(const struct sight *sight, const struct standing 
 static bool nodes_are_down(const struct sight *sight, uint64_t nodes)
 {
     uint64_t down = 0, all = (UINT64_C(1) << sight->verdict->scenario->node_count) - 1;
-    for (guint i = 0; i < sight->outages->len; i++) {
-        const struct seen_fault *outage = &g_array_index(sight->outages, struct seen_fault, i);
+    for (guint i = 0; i < sight->verdict->outages->len; i++) {
+        const struct seen_fault *outage = outage_at(sight->verdict, i);
         down |= outage->ended_ns == NS_NEVER && outage->flags == STRIKES_DEAD ? outage->nodes : 0;
     }
     return (nodes & ~down) == 0 && down != all;
@@ -123,28 +123,6 @@ static void absence_explain(const struct sight *sight, const struct standing *st
     }
 }
 
-/* Sets the cause of a process that is connected and still reports an error. The sightings do not show who leads, but a
- * node that has failed has usually lost the lead. */
-static void error_explain(const struct sight *sight, struct instance *halt)
-{
-    const struct scenario *scenario = sight->verdict->scenario;
-    const struct call *last = NULL;
-    for (guint i = 0; i < sight->calls->len; i++) {
-        const struct call *call = call_at(sight, i);
-        if (call->process == halt->process && (last == NULL || call->received_ns > last->received_ns))
-            last = call;
-    }
-    halt->cause = CAUSE_KEEPS_FAILING;
-    if (last == NULL || last->received_ns < sight->verdict->end->time_ns - patience_ns(sight->verdict))
-        return;
-    for (guint i = 0; i < sight->outages->len && scenario->node_count > 1; i++)
-        if (fault_hits_node(outage_at(sight, i), last->node))
-            halt->cause = CAUSE_OLD_LEADER;
-    halt->detail = verdict_keep(sight->verdict,
-                                g_strdup_printf("it still gets answers from %s%s", scenario->nodes[last->node].name,
-                                                halt->cause == CAUSE_OLD_LEADER ? ", which had failed" : ""));
-}
-
 /* Reports that an activity of a process has stopped. Its connections tell why. */
 static void halt_add(const struct sight *sight, uint32_t process, bool consumes, struct instance halt)
 {
@@ -160,7 +138,7 @@ static void halt_add(const struct sight *sight, uint32_t process, bool consumes,
     } else if (standing.is_deaf || (!standing.is_connected && standing.lost != NULL)) {
         absence_explain(sight, &standing, &halt);
     } else if (record->error != NULL && record->error_ns > MAX(halt.time_ns, lately_ns)) {
-        error_explain(sight, &halt);
+        halt.cause = CAUSE_KEEPS_FAILING;
         symptom = consumes ? SYMPTOM_CONSUMER_STALLED : symptom;
     } else if (standing.is_back) {
         halt.cause = !consumes ? CAUSE_WAITS_ON_OLD : CAUSE_BACK_BUT_IDLE;
@@ -171,14 +149,16 @@ static void halt_add(const struct sight *sight, uint32_t process, bool consumes,
     symptom_add(sight->verdict, symptom, halt);
 }
 
-/* After a restart, the successor of the worker is to blame. */
+/* After a restart, the successor of the worker is to blame. The worker of a pool has no connection of its own. */
 void progress_worker_stopped(const struct sight *sight, enum outcome_kind weight)
 {
     const struct served_process *last = process_record(sight->verdict, sight->worker);
     uint32_t worker = sight->worker;
-    for (uint32_t later = worker + 1; later <= sight->verdict->roster->len && last->ended_ns != NS_NEVER; later++)
-        if (g_strcmp0(process_record(sight->verdict, later)->name, last->name) == 0)
-            worker = later;
+    for (guint i = 0; i < sight->calls->len; i++) {
+        const struct served_process *other = process_record(sight->verdict, call_at(sight, i)->process);
+        if (other->part == last->part && g_strcmp0(other->name, last->name) == 0)
+            worker = call_at(sight, i)->process;
+    }
     halt_add(sight, worker, true, (struct instance){.weight = weight, .time_ns = sight->worked_ns});
 }
 
@@ -267,9 +247,9 @@ static bool wants_judge(const struct sight *sight, uint32_t process, const struc
             int64_t since_ns = seen->time_ns - wants.last_ns, gap_ns = rhythm_gap_ns(&wants);
             was_busy |= since_ns > gap_ns / 2 && since_ns <= 2 * gap_ns;
         } else if (seen->kind == SEEN_LINE && (seen->flags == SIGN_WANT || seen->flags == SIGN_REFUSED) &&
-                   line_writer(sight, i) == process) {
+                   seen->process == process) {
             rhythm_add(&wants, seen->time_ns);
-            is_open = sight->worked_ns != 0 && errand_at(sight, (guint)seen->value)->done_ns == NS_NEVER;
+            is_open = sight->worked_ns != 0 && job_at(sight->verdict, seen->value)->done == 0;
             was_busy = false;
         }
     }
@@ -283,6 +263,14 @@ static bool wants_judge(const struct sight *sight, uint32_t process, const struc
     return wants.count > 0;
 }
 
+static bool process_has_lines(const struct sight *sight, uint32_t process)
+{
+    for (guint i = 0; i < sight->sightings->len; i++)
+        if (sighting_at(sight, i)->kind == SEEN_LINE && sighting_at(sight, i)->process == process)
+            return true;
+    return false;
+}
+
 static void process_judge(const struct sight *sight, uint32_t process)
 {
     struct program_verdict *verdict = sight->verdict;
@@ -290,7 +278,9 @@ static void process_judge(const struct sight *sight, uint32_t process)
     int64_t due_ns = MAX(sight->due_ns, standing.lost != NULL ? standing.lost->ended_ns + patience_ns(verdict) : 0);
     enum outcome_kind weight = due_ns <= verdict->end->time_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
     bool has_wants = wants_judge(sight, process, &standing, weight);
-    if (has_wants || (process == sight->worker && verdict->ledger.wanted > 0))
+    bool has_ledger = verdict->ledger.wanted > 0 && verdict->ledger.done > 0;
+    if (has_wants || (process == sight->worker && verdict->ledger.wanted > 0) ||
+        (has_ledger && !process_has_lines(sight, process)))
         return;
     bool listens = process_listens(sight, process) || process == sight->worker;
     struct transfers traffic = traffic_of(sight, process, listens ? SEEN_RECEIVED : SEEN_SENT, standing.back_ns);
@@ -299,6 +289,8 @@ static void process_judge(const struct sight *sight, uint32_t process)
     if (!standing.is_connected && (standing.lost != NULL || standing.is_deaf)) {
         if (was_steady || listens)
             halt_add(sight, process, listens, halt);
+    } else if (has_ledger) {
+        return; /* another copy can take all jobs */
     } else if (traffic_has_collapsed(sight, &traffic) && listens && another_sends(sight, process)) {
         halt_add(sight, process, true, halt);
     } else if (traffic_has_collapsed(sight, &traffic) && !listens && traffic.after.count < STEADY_COUNT) {
@@ -317,35 +309,33 @@ static void end_explain(const struct sight *sight, struct instance *end, uint32_
     end->detail = dials_words(sight, &standing);
 }
 
-/* Work waits while more of it is open than at any time before the first fault. */
+/* Work has waited without a break since the oldest unfinished job was wanted. */
 static void lines_pace_judge(const struct sight *sight)
 {
     struct program_verdict *verdict = sight->verdict;
     g_autoptr(GArray) finished_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    int64_t open = 0, calm_open = 0, calm_ns = 0;
+    int64_t from_ns = NS_NEVER;
     for (guint i = 0; i < sight->sightings->len; i++) {
         const struct sighting *seen = sighting_at(sight, i);
-        if (seen->kind != SEEN_LINE || seen->flags < SIGN_WANT || seen->flags > SIGN_ONCE)
-            continue;
-        if (seen->flags >= SIGN_DONE)
+        if (seen->kind == SEEN_LINE && (seen->flags == SIGN_DONE || seen->flags == SIGN_ONCE))
             g_array_append_val(finished_ns, seen->time_ns);
-        const struct errand *errand = errand_at(sight, (guint)seen->value);
-        if (errand->wanted_ns != NS_NEVER)
-            open += seen->flags == SIGN_WANT                                       ? errand->line == i
-                    : seen->flags >= SIGN_DONE && errand->done_ns == seen->time_ns ? -1
-                                                                                   : 0;
-        calm_open = seen->time_ns < sight->struck_ns ? MAX(calm_open, open) : calm_open;
-        calm_ns = open <= calm_open ? seen->time_ns : calm_ns;
+        else if (seen->kind == SEEN_LINE && seen->flags == SIGN_WANT && job_at(verdict, seen->value)->waits &&
+                 seen->time_ns > sight->disturbed_ns)
+            from_ns = MIN(from_ns, seen->time_ns);
     }
-    if (open > calm_open && sight->due_ns != NS_NEVER && verdict->symptoms[SYMPTOM_CONSUMER_AWAY].count == 0)
-        pace_judge(
-            verdict, finished_ns, MAX(calm_ns, sight->disturbed_ns + patience_short_ns(verdict)),
-            (struct instance){.time_ns = sight->struck_ns, .message.route = UINT16_MAX, .process = sight->worker});
+    if (from_ns != NS_NEVER && sight->due_ns != NS_NEVER && verdict->symptoms[SYMPTOM_CONSUMER_AWAY].count == 0)
+        pace_judge(verdict, finished_ns, MAX(from_ns, sight->disturbed_ns + patience_short_ns(verdict)),
+                   instance_of_job(OUTCOME_FAILED, sight->struck_ns, 0, sight->worker));
 }
 
 void progress_judge(const struct sight *sight)
 {
     struct program_verdict *verdict = sight->verdict;
+    for (uint32_t process = 1; process <= verdict->roster->len; process++)
+        if (sight->worker == 0 && process_listens(sight, process))
+            verdict->workers |= 1U << process_record(verdict, process)->part;
+    if (verdict->outages->len == 0)
+        return;
     for (uint32_t process = 1; process <= verdict->roster->len; process++)
         if (process_record(verdict, process)->ended_ns == NS_NEVER)
             process_judge(sight, process);

@@ -9,6 +9,7 @@
 enum sighting_kind {
     SEEN_FAULT_BEGINS, /* value: the nodes that it hits, as bits; flags: enum sighting_flag */
     SEEN_FAULT_ENDS,   /* with the same value and flags; its nodes or the program start again */
+    SEEN_SERVES,       /* `node` accepts connections again */
     SEEN_DIALLED,      /* `process` calls connect() for `connection` to `node` */
     SEEN_REFUSED,      /* ... which fails */
     SEEN_OPENED,       /* ... or succeeds */
@@ -24,6 +25,7 @@ enum sighting_flag {
     STRIKES_PROGRAM = 1, /* its processes, its connections or its links, and no node */
     STRIKES_DEAD = 2,    /* processes end: by kill, stop, power-off or a rolling restart */
     STRIKES_SLOW = 4,    /* it only delays */
+    STRIKES_COPY = 8,    /* one copy of a role */
 };
 
 struct sighting {
@@ -34,6 +36,7 @@ struct sighting {
     uint32_t node;       /* an index of the scenario's nodes */
     uint32_t flags;
     uint64_t value;
+    uint32_t spared; /* of a fault: the parts of the program that go on (real/supervisor/crew.h) */
 };
 
 /* The verdict borrows all but the sightings. */

@@ -31,6 +31,7 @@ struct program_verdict *verdict_new(const struct world_shape *shape, struct reco
     verdict->work = served_of(scenario)->work;
     verdict->roster = served_of(scenario)->processes;
     verdict->texts = g_ptr_array_new_with_free_func(g_free);
+    verdict->outages = g_array_new(FALSE, FALSE, sizeof(struct seen_fault));
     follow->recorder = recorder;
     follow->end = &scenario->guest->end;
     recorder_waits_end_at(recorder, follow->end->time_ns);
@@ -46,7 +47,7 @@ struct program_verdict *verdict_new(const struct world_shape *shape, struct reco
     follow->presence = presence_new();
     follow->senders = senders_new();
     follow->workers = workers_new(scenario_queue_room(scenario));
-    follow->book = work_new();
+    follow->book = work_new(verdict);
     return verdict;
 }
 
@@ -73,6 +74,8 @@ void verdict_free(struct program_verdict *verdict)
     g_clear_pointer(&verdict->follow, follow_free);
     g_clear_pointer(&verdict->remarks, g_array_unref);
     g_ptr_array_unref(verdict->texts);
+    g_array_unref(verdict->jobs);
+    g_array_unref(verdict->outages);
     g_free(verdict);
 }
 
@@ -215,6 +218,7 @@ void verdict_end(struct program_verdict *verdict, bool complete)
         work_judge(verdict);
         messages_end(verdict);
         letters_end(verdict);
+        jobs_judge(verdict);
     }
     bool progresses = complete && verdict->detailed && verdict->struck;
     if (progresses) {

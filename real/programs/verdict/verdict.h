@@ -48,6 +48,7 @@ enum symptom {
     /* the ledger */
     SYMPTOM_WANTED,
     SYMPTOM_ACKNOWLEDGED,
+    SYMPTOM_LATE,
     SYMPTOM_DONE_TWICE,
     /* others */
     SYMPTOM_EXHAUSTED, /* the delivery limit has removed it during a fault */
@@ -97,6 +98,13 @@ struct ledger_summary {
     bool overflows;
 };
 
+struct score { /* of the jobs in the ledger */
+    bool is_known;
+    uint64_t lost, duplicated, unfinished;
+    int64_t delay_ns, wait_ns; /* the longest time from `want` to `done`; its longest part while the broker serves */
+    int64_t pause_ns;          /* the longest time in which jobs wait and none is done */
+};
+
 struct program_verdict {
     const struct world_shape *shape; /* NULL: the broker is a real one, and the numbers of messages count transfers */
     const struct scenario *scenario;
@@ -110,10 +118,13 @@ struct program_verdict {
     struct symptom_count symptoms[SYMPTOMS];
     struct absence connection, consumer;
     struct ledger_summary ledger;
-    bool struck;            /* a fault has begun */
-    bool left_down;         /* ... has ended the program, and it has not been started again */
-    bool had_no_time;       /* the command has succeeded during a fault, or a moment after the last one */
-    bool detailed;          /* the inputs have signs. Older ones keep the rules of their release */
+    GArray *jobs, *outages; /* see verdict_state.h */
+    struct score score;
+    uint32_t workers, senders; /* the parts of the program that finish work, and those that send it */
+    bool struck;               /* a fault has begun */
+    bool left_down;            /* ... has ended the program, and it has not been started again */
+    bool had_no_time;          /* the command has succeeded during a fault, or a moment after the last one */
+    bool detailed;             /* the inputs have signs. Older ones keep the rules of their release */
     GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a symptom, or REMARK_OF_STATUS */
     struct message example; /* of the first remark that has failed; sequence 0: none */
     struct follow *follow;  /* until verdict_end() */
@@ -133,6 +144,7 @@ void verdict_free(struct program_verdict *verdict);
 struct mistake {
     const char *name; /* the same in all runs that show this mistake */
     uint32_t rank;    /* the gravest one has the lowest */
+    const char *role; /* that has made it; NULL: unknown, or the program has only one */
     bool follows;     /* a graver failure of this run explains it */
 };
 

@@ -220,17 +220,29 @@ static void node_strike(struct program_verdict *verdict, uint32_t number, int64_
 }
 
 /* However a process ends its connections after such a fault, the restarted one must replace them. */
-static void program_strike(struct program_verdict *verdict, bool ends, int64_t now_ns)
+static void program_strike(struct program_verdict *verdict, bool ends, uint32_t parts, int64_t now_ns)
 {
     struct follow *follow = verdict->follow;
     follow->touched |= verdict->connections > 0;
     for (uint32_t wire = 0; wire < GUEST_WIRES && ends; wire++) {
         struct session *session = session_open(follow, wire);
-        if (session == NULL)
+        if (session == NULL || (parts >> process_record(verdict, session->process)->part & 1) == 0)
             continue;
         session->killed = true;
         session_lose(verdict, session, now_ns);
     }
+}
+
+static void outage_follow(struct program_verdict *verdict, const struct history_event *event,
+                          const struct scenario_fault *fault)
+{
+    struct seen_fault outage = {event->time_ns,
+                                .flags = (fault_effects(fault) & FAULT_CRASHES) != 0 ? STRIKES_DEAD : 0};
+    if (shape_is_node(verdict->shape, MAX(event->actor, (uint32_t)event->value)))
+        outage.nodes = UINT64_C(1) << event->actor | UINT64_C(1) << event->value;
+    if (outage.nodes == 0 || (fault_effects(fault) & FAULT_BLOCKS) != 0)
+        outage.flags |= STRIKES_PROGRAM | (fault->target.copy != 0 ? STRIKES_COPY : 0);
+    outage_note(verdict, outage, event->kind == HISTORY_FAULT_BEGINS);
 }
 
 void presence_fault(struct program_verdict *verdict, const struct history_event *event)
@@ -247,6 +259,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
     bool disturbs = kind->clock != FAULT_CLOCK_RIGHT ? !shape_clock_fault_is_unnoticed(shape, fault)
                                                      : kind->effects != FAULT_DELAYS || fault->loss_ppm > 0;
     if (disturbs) {
+        outage_follow(verdict, event, fault);
         follow->active += step;
         follow->disturbed_ns = event->time_ns;
         follow->struck_ns = begins ? event->time_ns : follow->struck_ns;
@@ -255,7 +268,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
         bool ends = kind == &fault_kill || kind == &fault_stop || kind == &fault_power_off;
         follow->program_down = ends ? begins : follow->program_down;
         if (begins)
-            program_strike(verdict, ends, event->time_ns);
+            program_strike(verdict, ends, scenario_parts(&shape->scenario->program, &fault->target), event->time_ns);
     }
     const uint32_t ends[] = {event->actor, event->value};
     for (uint32_t i = 0; i < (event->actor == event->value ? 1U : 2U); i++) {
@@ -319,6 +332,7 @@ void presence_input(struct program_verdict *verdict, int64_t now_ns)
         subscription_add(session, frame, now_ns);
     } else if (input->kind == GUEST_PUBLISH) {
         session->publishes = true;
+        verdict->senders |= 1U << process_record(verdict, session->process)->part;
     } else if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR) {
         error_note(verdict, session, now_ns);
     } else if ((input->kind == GUEST_CANCEL || input->kind == GUEST_CLOSE) && session->silent_ns == NS_NEVER &&
@@ -379,6 +393,7 @@ static void session_observed(struct program_verdict *verdict, struct session *se
         follow->touched |= verdict->struck;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         struct process *process = process_of(follow, session);
+        verdict->workers |= 1U << process_record(verdict, session->process)->part;
         process->received_ns = MIN(process->received_ns, event->time_ns);
         follow->queues[seen->queue].fed_ns = process->last_received_ns = event->time_ns;
     }
@@ -396,6 +411,8 @@ void presence_observed(struct program_verdict *verdict, const struct history_eve
         follow->queues[seen->queue].leader = seen->actor;
     } else if (seen->kind == OBSERVE_CRASHED && shape_is_node(verdict->shape, seen->actor)) {
         follow->presence->crashed_ns = event->time_ns;
+    } else if (seen->kind == OBSERVE_RECOVERY_DONE && shape_is_node(verdict->shape, seen->actor)) {
+        outage_node_serves(verdict, seen->actor, event->time_ns);
     } else if (seen->actor == verdict->shape->guest && seen->kind == OBSERVE_DELETED) {
         queue_deleted(verdict, seen->queue, event->time_ns);
     } else if (seen->actor == verdict->shape->guest && follow->session != NULL) {

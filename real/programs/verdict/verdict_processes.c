@@ -10,9 +10,19 @@ const struct served_process *process_record(const struct program_verdict *verdic
     return known ? &g_array_index(verdict->roster, struct served_process, process - 1) : &unknown;
 }
 
-/* A loop that has restarted such a process before may only be pausing. */
+const char *process_role(const struct program_verdict *verdict, uint32_t process)
+{
+    const struct scenario_program *program = &verdict->scenario->program;
+    const struct scenario_role *role = scenario_part_role(program, process_record(verdict, process)->part);
+    return role != NULL && program->role_count > 1 ? role->name : NULL;
+}
+
+/* A manager, or a loop that has restarted such a process before, may only be pausing. */
 static bool process_is_supervised(const struct program_verdict *verdict, const struct served_process *dead)
 {
+    const struct scenario_role *role = scenario_part_role(&verdict->scenario->program, dead->part);
+    if (role != NULL && role->restart != RESTART_NEVER && role->manager != MANAGER_SYSTEMD)
+        return true;
     for (uint32_t process = 1; process <= verdict->roster->len; process++) {
         const struct served_process *other = process_record(verdict, process);
         if (g_strcmp0(other->name, dead->name) == 0 && other->restarted && verdict->end->how != GUEST_EXITED &&

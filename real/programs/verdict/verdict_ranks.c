@@ -94,10 +94,12 @@ struct mistake verdict_mistake(const struct program_verdict *verdict, const char
 {
     const char *death = verdict->symptoms[SYMPTOM_DIED].mistake;
     if (g_str_equal(key, REMARK_OF_STATUS))
-        return (struct mistake){death != NULL ? death : key, symptom_rank(SYMPTOM_DIED), false};
+        return (struct mistake){death != NULL ? death : key, symptom_rank(SYMPTOM_DIED),
+                                process_role(verdict, verdict->symptoms[SYMPTOM_DIED].first.process), false};
     for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++)
         if (g_str_equal(key, symptom_key(symptom)) && verdict->symptoms[symptom].mistake != NULL)
             return (struct mistake){verdict->symptoms[symptom].mistake, symptom_rank(symptom),
+                                    process_role(verdict, verdict->symptoms[symptom].first.process),
                                     symptom_follows(verdict, symptom)};
-    return (struct mistake){key, symptom_rank(SYMPTOM_WANTED) + 1, false};
+    return (struct mistake){key, symptom_rank(SYMPTOM_WANTED) + 1, NULL, false};
 }

@@ -11,7 +11,8 @@
  *   verdict_pace.c      whether consumers are as fast as before
  *   verdict_leaks.c     whether connections or subscriptions multiply
  *   verdict_settings.c  whether new channels have the settings of the old ones
- *   verdict_work.c      the ledger
+ *   verdict_work.c      which jobs of the ledger are lost
+ *   verdict_jobs.c      how long they wait
  *   verdict_processes.c which processes have died
  *   verdict_causes.c    the mistake behind each symptom
  *
@@ -24,6 +25,21 @@
 #include "sim/world/guest_input.h"
 
 #define MOMENT_NS (1500 * NS_PER_MS) /* an immediate reaction of a program takes at most so long */
+#define UNDER_WAY_NS (2 * NS_PER_S)  /* if the scenario ends the run, younger work is still in progress */
+
+struct job { /* each element of verdict->jobs begins with one */
+    int64_t wanted_ns, done_ns;
+    uint32_t done, once; /* its lines */
+    bool is_wanted;
+    bool is_lost, waits; /* at the end, unless it is done */
+};
+
+struct seen_fault {
+    int64_t began_ns, ended_ns, served_ns; /* served_ns: its nodes have also booted. NS_NEVER: it has not ended */
+    uint64_t nodes, booting;
+    uint32_t flags, spared; /* as in struct sighting */
+    bool blocks;            /* no program could work during it */
+};
 
 /* A connection that has logged in. NS_NEVER: it has not happened. */
 struct session {
@@ -134,9 +150,30 @@ static inline bool ledger_is_sound(const struct ledger_summary *ledger)
     return !ledger->overflows && ledger->bad_lines == 0 && ledger->buffered == 0;
 }
 
+static inline struct instance instance_of_job(enum outcome_kind weight, int64_t time_ns, uint64_t job, uint32_t process)
+{
+    return (struct instance){weight, time_ns, .message.route = UINT16_MAX, .work = (uint32_t)job, .process = process};
+}
+
+static inline const struct seen_fault *outage_at(const struct program_verdict *verdict, guint index)
+{
+    return &g_array_index(verdict->outages, struct seen_fault, index);
+}
+
+/* verdict_jobs.c */
+struct job *job_at(const struct program_verdict *verdict, uint64_t number);
+struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns, uint32_t process);
+/* A fault begins or ends at `fault.began_ns`. */
+void outage_note(struct program_verdict *verdict, struct seen_fault fault, bool begins);
+void outage_node_serves(struct program_verdict *verdict, uint32_t node, int64_t now_ns);
+/* The longest pause after which the work has gone on twice, such as that of a poller. Call it before jobs wait. */
+int64_t jobs_usual_pause_ns(const struct program_verdict *verdict);
+void jobs_judge(struct program_verdict *verdict);
+
 /* verdict_processes.c */
 /* An unknown process has a record without texts, and has not ended. */
 const struct served_process *process_record(const struct program_verdict *verdict, uint32_t process);
+const char *process_role(const struct program_verdict *verdict, uint32_t process); /* see struct mistake */
 void processes_judge(struct program_verdict *verdict);
 
 /* verdict_causes.c */
@@ -228,7 +265,7 @@ void workers_observed(struct program_verdict *verdict, const struct history_even
 void workers_end(struct program_verdict *verdict);
 
 /* verdict_work.c */
-struct work_book *work_new(void);
+struct work_book *work_new(struct program_verdict *verdict); /* also makes its jobs */
 void work_free(struct work_book *book);
 void work_input(struct program_verdict *verdict, int64_t now_ns);
 void work_observed(struct program_verdict *verdict, const struct history_event *event);

@@ -114,6 +114,8 @@ static const struct symptom_row {
     [SYMPTOM_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
                               "messages were acknowledged, but their work was never done",
                               "Acknowledge a message after its work, and turn automatic acknowledgements off."},
+    [SYMPTOM_LATE] = {"late_jobs", "job waited longer than program.max-delay",
+                      "jobs waited longer than program.max-delay", NULL},
     [SYMPTOM_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                             "pieces of work were promised once and done twice",
                             "Store the id of each message together with its effect, and skip known ids."},
@@ -210,7 +212,9 @@ static void instance_describe(const struct program_verdict *verdict, const struc
     if (message->route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
     const char *process = process_record(verdict, instance->process)->name;
-    if (process != NULL && names_differ(verdict))
+    if (process_role(verdict, instance->process) != NULL)
+        g_string_append_printf(text, ", role %s", process_role(verdict, instance->process));
+    else if (process != NULL && names_differ(verdict))
         g_string_append_printf(text, ", in '%s'", process);
     else if (process == NULL && instance->process != 0 && verdict->processes > 1)
         g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, verdict->processes);
@@ -225,6 +229,8 @@ static void death_describe(const struct program_verdict *verdict, const struct s
         g_string_append_printf(text, "the command ended with status %u: ", verdict->end->status);
     g_string_append_printf(text, "'%s' died at " MOMENT, record->name != NULL ? record->name : "a process",
                            in_seconds(record->ended_ns));
+    if (process_role(verdict, count->first.process) != NULL)
+        g_string_append_printf(text, " in the role %s", process_role(verdict, count->first.process));
     if (record->status != verdict->end->status)
         g_string_append_printf(text, " with status %u", record->status);
     if (record->error != NULL)
@@ -463,9 +469,7 @@ void verdict_judge(struct program_verdict *verdict)
         (verdict->symptoms[SYMPTOM_DIED].count == 0 || symptom_weight(verdict, SYMPTOM_DIED) != OUTCOME_FAILED))
         judgement_add(verdict->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
                       g_strdup_printf("the command ended with status %u", verdict->end->status))
-            ->remedy = verdict->struck ? "Catch the error, and connect again. If a supervisor restarts your program, "
-                                         "put that loop into the command."
-                                       : NULL;
+            ->remedy = verdict->struck ? cause_rows[CAUSE_UNCAUGHT].remedy : NULL;
     for (const enum symptom *symptom = order; symptom < order + SYMPTOMS; symptom++)
         if (verdict->symptoms[*symptom].count > 0 && (*symptom != SYMPTOM_UNNAMED || verdict->connection.losses > 0))
             symptom_tell(verdict, *symptom);

@@ -6,15 +6,12 @@
 #include "analysis/result/result.h"
 #include "real/programs/verdict/verdict_state.h"
 
-#define UNDER_WAY_NS (2 * NS_PER_S) /* if the scenario ends the run, younger work is still in progress */
-#define FORESEEN_COUNT 3            /* with less work after its last `want`, the program might have had more to come */
+#define FORESEEN_COUNT 3 /* with less work after its last `want`, the program might have had more to come */
 
 struct work_item {
-    int64_t wanted_ns;  /* NS_NEVER: it is not wanted */
-    int64_t settled_ns; /* it was first published or done; NS_NEVER: never */
-    int64_t done_ns;    /* NS_NEVER: never */
-    uint32_t once;
-    bool listed; /* the ledger has a line about it */
+    struct job job;
+    int64_t published_ns; /* the first time; 0: never */
+    bool listed;          /* the ledger has a line about it */
     bool refused;
     bool safe;      /* a queue or a simulated consumer has a message of it */
     bool passed_on; /* ... which the program has not acknowledged */
@@ -43,7 +40,7 @@ struct fate {
 };
 
 struct work_book {
-    GArray *work; /* by number */
+    const struct program_verdict *verdict;
     GArray *fates;
     GHashTable *index;       /* message -> 1 + its place in `fates` */
     int64_t last_want_ns;    /* or `refused` */
@@ -54,10 +51,11 @@ struct work_book {
     bool finished; /* ... all work was known in advance, and is safe */
 };
 
-struct work_book *work_new(void)
+struct work_book *work_new(struct program_verdict *verdict)
 {
     struct work_book *book = g_new0(struct work_book, 1);
-    book->work = g_array_new(FALSE, FALSE, sizeof(struct work_item));
+    book->verdict = verdict;
+    verdict->jobs = g_array_new(FALSE, TRUE, sizeof(struct work_item));
     book->fates = g_array_new(FALSE, FALSE, sizeof(struct fate));
     book->index = g_hash_table_new(NULL, NULL);
     return book;
@@ -65,7 +63,6 @@ struct work_book *work_new(void)
 
 void work_free(struct work_book *book)
 {
-    g_array_unref(book->work);
     g_array_unref(book->fates);
     g_hash_table_unref(book->index);
     g_free(book->coverage);
@@ -74,11 +71,14 @@ void work_free(struct work_book *book)
 
 static struct work_item *work_at(const struct work_book *book, uint64_t number)
 {
-    struct work_item unseen = {
-        .wanted_ns = NS_NEVER, .settled_ns = NS_NEVER, .done_ns = NS_NEVER, .example.route = UINT16_MAX};
-    while (book->work->len <= number)
-        g_array_append_val(book->work, unseen);
-    return &g_array_index(book->work, struct work_item, number);
+    return (struct work_item *)job_at(book->verdict, number);
+}
+
+/* When it was first published or done. */
+static int64_t work_settled_ns(const struct work_item *work)
+{
+    return MIN(work->published_ns != 0 ? work->published_ns : NS_NEVER,
+               work->job.done > 0 ? work->job.done_ns : NS_NEVER);
 }
 
 static struct fate *fate_find(const struct work_book *book, const struct message *message)
@@ -106,25 +106,15 @@ static struct fate *fate_of(const struct work_book *book, const struct message *
 static void line_add(struct program_verdict *verdict, const struct guest_input *input, int64_t now_ns)
 {
     struct work_book *book = verdict->follow->book;
-    struct work_item *work = work_at(book, input->alike);
+    struct work_item *work = (struct work_item *)job_line(verdict, input->value, input->alike, now_ns, 0);
     work->listed = true;
-    if (input->value == SIGN_WANT || input->value == SIGN_REFUSED) {
-        work->refused = input->value == SIGN_REFUSED;
-        work->wanted_ns = work->refused ? NS_NEVER : MIN(work->wanted_ns, now_ns);
-        book->has_wants = true;
-        book->last_want_ns = now_ns;
-        book->refused_ns[1] = work->refused ? book->refused_ns[0] : book->refused_ns[1];
-        book->refused_ns[0] = work->refused ? now_ns : book->refused_ns[0];
+    if (input->value != SIGN_WANT && input->value != SIGN_REFUSED)
         return;
-    }
-    work->done_ns = MIN(work->done_ns, now_ns);
-    work->settled_ns = MIN(work->settled_ns, now_ns);
-    if (input->value == SIGN_ONCE && ++work->once == 2)
-        symptom_add(verdict, SYMPTOM_DONE_TWICE,
-                    (struct instance){.weight = OUTCOME_FAILED,
-                                      .time_ns = now_ns,
-                                      .message.route = UINT16_MAX,
-                                      .work = (uint32_t)input->alike});
+    work->refused = input->value == SIGN_REFUSED;
+    book->has_wants = true;
+    book->last_want_ns = now_ns;
+    book->refused_ns[1] = work->refused ? book->refused_ns[0] : book->refused_ns[1];
+    book->refused_ns[0] = work->refused ? now_ns : book->refused_ns[0];
 }
 
 void work_input(struct program_verdict *verdict, int64_t now_ns)
@@ -206,7 +196,7 @@ static enum coverage *queues_coverage(const struct program_verdict *verdict)
         for (int early = 0; fate->acknowledged_ns != NS_NEVER && early <= ((fate->flags & FATE_EARLY) != 0); early++) {
             struct tally *tally = &tallies[fate->message.route];
             tally->acknowledged[early]++;
-            tally->done[early] += fate->work != 0 && work_at(book, fate->work)->done_ns != NS_NEVER;
+            tally->done[early] += fate->work != 0 && work_at(book, fate->work)->job.done > 0;
         }
     }
     for (uint32_t queue = 0; queue < count; queue++) {
@@ -236,7 +226,7 @@ static uint64_t fates_apply(struct program_verdict *verdict, const enum coverage
             continue;
         *ret_matched |= work->listed;
         work->example = fate->message;
-        work->settled_ns = MIN(work->settled_ns, fate->published_ns);
+        work->published_ns = MIN(work->published_ns != 0 ? work->published_ns : NS_NEVER, MAX(fate->published_ns, 1));
         work->safe |= safe;
         work->passed_on |= safe && !acknowledged;
         work->trusted |= trusted && verdict->ledger.done == 0;
@@ -249,8 +239,7 @@ static uint64_t fates_apply(struct program_verdict *verdict, const enum coverage
 
 static bool work_is_open(const struct work_item *work)
 {
-    return work->wanted_ns != NS_NEVER && work->done_ns == NS_NEVER && !work->safe && !work->trusted &&
-           !work->permitted;
+    return work->job.is_wanted && work->job.done == 0 && !work->safe && !work->trusted && !work->permitted;
 }
 
 /* Whether the program was still catching up at the end: it has lately settled work that had waited. */
@@ -258,16 +247,17 @@ static bool backlog_shrinks(const struct program_verdict *verdict)
 {
     const struct work_book *book = verdict->follow->book;
     int64_t lately_ns = verdict->follow->end->time_ns - patience_short_ns(verdict);
-    for (guint i = 0; i < book->work->len; i++) {
+    for (guint i = 0; i < verdict->jobs->len; i++) {
         const struct work_item *work = work_at(book, i);
-        if (work->settled_ns != NS_NEVER && work->settled_ns > lately_ns &&
-            work->settled_ns - UNDER_WAY_NS >= work->wanted_ns)
+        int64_t settled_ns = work_settled_ns(work);
+        if (work->job.is_wanted && settled_ns != NS_NEVER && settled_ns > lately_ns &&
+            settled_ns - UNDER_WAY_NS >= work->job.wanted_ns)
             return true;
     }
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
-        int64_t done_ns = work_at(book, fate->work)->done_ns;
-        if (done_ns != NS_NEVER && done_ns > lately_ns && done_ns - UNDER_WAY_NS >= fate->acknowledged_ns)
+        const struct job *job = job_at(verdict, fate->work);
+        if (job->done > 0 && job->done_ns > lately_ns && job->done_ns - UNDER_WAY_NS >= fate->acknowledged_ns)
             return true;
     }
     return false;
@@ -296,11 +286,11 @@ static int64_t overtaken_before_ns(const struct program_verdict *verdict)
     int64_t latest_ns = 0, slowest_ns = 0;
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
-        int64_t done_ns = work_at(book, fate->work)->done_ns;
-        if (fate->acknowledged_ns == NS_NEVER || done_ns == NS_NEVER)
+        const struct job *job = job_at(verdict, fate->work);
+        if (fate->acknowledged_ns == NS_NEVER || job->done == 0)
             continue;
         latest_ns = MAX(latest_ns, fate->acknowledged_ns);
-        slowest_ns = MAX(slowest_ns, done_ns - fate->acknowledged_ns);
+        slowest_ns = MAX(slowest_ns, job->done_ns - fate->acknowledged_ns);
     }
     return latest_ns - MAX(patience_ns(verdict), 2 * slowest_ns);
 }
@@ -336,7 +326,7 @@ static void acknowledged_judge(struct program_verdict *verdict, const enum cover
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         struct work_item *work = work_at(book, fate->work);
-        if (fate->acknowledged_ns == NS_NEVER || work->done_ns != NS_NEVER || work->refused || work->passed_on ||
+        if (fate->acknowledged_ns == NS_NEVER || work->job.done > 0 || work->refused || work->passed_on ||
             work->reported || queue_may_lose(verdict->shape->scenario, fate->message.route))
             continue;
         verdict->ledger.unlisted += coverage[fate->message.route] == COVERS_PART;
@@ -344,7 +334,8 @@ static void acknowledged_judge(struct program_verdict *verdict, const enum cover
             continue;
         const struct fate *result = fate_result(book, fate);
         if (result != NULL && fate_was_dropped(verdict, result)) { /* the acknowledgement was right */
-            work->wanted_ns = MIN(work->wanted_ns, fate->acknowledged_ns);
+            work->job.wanted_ns = MIN(work->job.is_wanted ? work->job.wanted_ns : NS_NEVER, fate->acknowledged_ns);
+            work->job.is_wanted = true;
             continue;
         }
         work->reported = fate->work != 0;
@@ -379,9 +370,9 @@ void work_judge(struct program_verdict *verdict)
     struct work_book *book = verdict->follow->book;
     if (verdict->ledger.lines == 0)
         return;
-    for (guint i = 0; i < book->work->len; i++) {
-        verdict->ledger.wanted += work_at(book, i)->wanted_ns != NS_NEVER;
-        verdict->ledger.done += work_at(book, i)->done_ns != NS_NEVER;
+    for (guint i = 0; i < verdict->jobs->len; i++) {
+        verdict->ledger.wanted += work_at(book, i)->job.is_wanted;
+        verdict->ledger.done += work_at(book, i)->job.done > 0;
     }
     recorder_foreach_kept(verdict->follow->recorder, verdict->shape->guest, message_is_kept, verdict);
     recorder_foreach_gone(verdict->follow->recorder, verdict->shape->guest, message_is_gone, verdict);
@@ -390,10 +381,10 @@ void work_judge(struct program_verdict *verdict)
     uint64_t unknown = fates_apply(verdict, coverage, &matched), open_count = 0;
     bool catches_up = backlog_shrinks(verdict);
     uint64_t foreseen = 0;
-    for (guint i = 0; i < book->work->len; i++) {
+    for (guint i = 0; i < verdict->jobs->len; i++) {
         const struct work_item *work = work_at(book, i);
         open_count += work_is_open(work);
-        foreseen += work->wanted_ns != NS_NEVER && work->settled_ns > book->last_want_ns;
+        foreseen += work->job.is_wanted && work_settled_ns(work) > book->last_want_ns;
     }
     book->finished = open_count == 0 && foreseen >= FORESEEN_COUNT;
     book->reliable = book->has_wants && (matched || open_count == 0) && !verdict->ledger.overflows;
@@ -402,11 +393,19 @@ void work_judge(struct program_verdict *verdict)
     unfinished_judge(verdict);
     /* Messages without a known id can account for as much work as there are of them. */
     uint64_t accounted = matched ? 0 : unknown;
-    for (guint i = 0; i < book->work->len; i++) {
-        const struct work_item *work = work_at(book, i);
+    for (guint i = 0; i < verdict->jobs->len; i++) {
+        struct work_item *work = work_at(book, i);
+        bool is_young =
+            !program_finished(verdict->follow) && verdict->end->time_ns - work->job.wanted_ns < UNDER_WAY_NS;
+        bool is_left = work->job.is_wanted && work->job.done == 0;
+        work->job.waits =
+            is_left &&
+            (work->safe ? work->example.route != UINT16_MAX && coverage[work->example.route] == COVERS_ALL : is_young);
+        work->job.is_lost = is_left && !work->safe && !is_young;
         if (!work_is_open(work) || work->reported)
             continue;
-        struct instance open = {.time_ns = work->wanted_ns, .message = work->example, .work = i};
+        struct instance open = {.time_ns = work->job.wanted_ns, .message = work->example, .work = i};
+        open.message.route = work->example.sequence != 0 ? work->example.route : UINT16_MAX;
         if (accounted > 0)
             accounted--;
         else
@@ -436,7 +435,7 @@ bool work_is_settled(const struct program_verdict *verdict, const struct message
     const struct work_book *book = verdict->follow->book;
     const struct fate *fate = fate_find(book, message);
     const struct work_item *work = work_at(book, fate != NULL ? fate->work : 0);
-    return work->done_ns != NS_NEVER || work->refused || work->passed_on;
+    return work->job.done > 0 || work->refused || work->passed_on;
 }
 
 bool work_is_finished(const struct program_verdict *verdict)

@@ -7,12 +7,15 @@
 
 static const struct key disconnect_keys[] = {
     {IN_FAULT, "disconnect", KEY_OWN, .line = "its connections are reset"},
+    {IN_FAULT, "seen-by", KEY_WORD, FAULT_FIELD(seen_by), .words = "both|program|broker", .fallback = "both",
+     .line = "the real program: the side that gets the reset; the other one learns of it when it sends",
+     .not_drawn = "it needs a real program"},
     {.name = NULL},
 };
 
 static bool disconnect_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
-    bool hit = sim->wires != NULL && wires_break(sim, actor);
+    bool hit = sim->wires != NULL && wires_break(sim, actor, sim->scenario->faults[fault].seen_by);
     for (uint32_t slot = 0; slot < shape_slots(sim->shape, actor); slot++) {
         struct action action = {.kind = ACTION_BREAK, .connection = shape_connection_of(sim->shape, actor, slot)};
         for (unsigned end = 0; end < 2 && action.connection != SHAPE_NO_CONNECTION; end++) {

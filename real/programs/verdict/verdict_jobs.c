@@ -1,0 +1,157 @@
+/* Measures the work of the program under test by its own work log (the ledger), beside any broker. A job waits from its
+ * first line `want` to its first line `done`. The result is the scorecard, and the jobs that were late.
+ *
+ * A job does not wait for the program while a fault stops the program, or half of the nodes. With program.max-delay,
+ * each job has that limit for the rest of its wait. Without it, a backlog or a redelivery may take any time, but the
+ * work as a whole must not stand still for minutes after the faults. */
+#include "real/programs/verdict/verdict_state.h"
+
+#define STANDSTILL_NS (170 * NS_PER_S) /* and the patience */
+
+struct job *job_at(const struct program_verdict *verdict, uint64_t number)
+{
+    GArray *jobs = verdict->jobs;
+    for (size_t bytes = g_array_get_element_size(jobs);; g_array_set_size(jobs, jobs->len + 1))
+        if (number < jobs->len)
+            return (struct job *)(void *)(jobs->data + number * bytes);
+}
+
+struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns, uint32_t process)
+{
+    struct job *job = job_at(verdict, number);
+    if (sign == SIGN_WANT || sign == SIGN_REFUSED) {
+        job->wanted_ns = job->is_wanted ? job->wanted_ns : now_ns;
+        job->is_wanted = sign == SIGN_WANT;
+        return job;
+    }
+    job->done_ns = job->done++ == 0 ? now_ns : job->done_ns;
+    if (sign == SIGN_ONCE && ++job->once == 2)
+        symptom_add(verdict, SYMPTOM_DONE_TWICE, instance_of_job(OUTCOME_FAILED, now_ns, number, process));
+    return job;
+}
+
+/* ---- outages ---- */
+
+void outage_note(struct program_verdict *verdict, struct seen_fault fault, bool begins)
+{
+    uint64_t down = fault.nodes;
+    for (guint i = 0; i < verdict->outages->len; i++) {
+        struct seen_fault *other = &g_array_index(verdict->outages, struct seen_fault, i);
+        down |= other->ended_ns == NS_NEVER ? other->nodes : 0;
+        if (!begins && other->ended_ns == NS_NEVER && other->flags == fault.flags && other->spared == fault.spared &&
+            (other->nodes == fault.nodes || (other->nodes & fault.nodes) != 0))
+            other->ended_ns = other->served_ns = fault.began_ns;
+    }
+    fault.ended_ns = fault.served_ns = NS_NEVER;
+    fault.booting = (fault.flags & STRIKES_DEAD) != 0 ? fault.nodes : 0;
+    fault.blocks = (fault.flags & STRIKES_PROGRAM) != 0
+                       ? (fault.flags & STRIKES_COPY) == 0
+                       : 2 * (uint32_t)__builtin_popcountll(down) >= verdict->scenario->node_count;
+    if (begins)
+        g_array_append_val(verdict->outages, fault);
+}
+
+void outage_node_serves(struct program_verdict *verdict, uint32_t node, int64_t now_ns)
+{
+    for (guint i = 0; i < verdict->outages->len; i++) {
+        struct seen_fault *outage = &g_array_index(verdict->outages, struct seen_fault, i);
+        outage->served_ns =
+            (outage->booting >> node & 1) != 0 && outage->ended_ns != NS_NEVER ? now_ns : outage->served_ns;
+        outage->booting &= ~(UINT64_C(1) << node);
+    }
+}
+
+/* Since when the program could have worked, as seen at this time. */
+static int64_t served_since_ns(const struct program_verdict *verdict, int64_t time_ns, bool of_all_faults)
+{
+    int64_t since_ns = 0;
+    for (guint i = 0; i < verdict->outages->len && outage_at(verdict, i)->began_ns <= time_ns; i++)
+        if (of_all_faults || outage_at(verdict, i)->blocks)
+            since_ns = MAX(since_ns, outage_at(verdict, i)->served_ns);
+    return MIN(since_ns, time_ns);
+}
+
+/* ---- waits ---- */
+
+struct job_wait {
+    int64_t from_ns, until_ns;
+    int64_t still_ns; /* since then, some job has waited and none was done */
+    guint job;
+};
+
+static gint wait_compare(gconstpointer one, gconstpointer other)
+{
+    const struct job_wait *a = one, *b = other;
+    return (a->until_ns > b->until_ns) - (a->until_ns < b->until_ns);
+}
+
+/* In the order of their ends. The start-up of the program, up to its first finished job, is no wait. */
+static GArray *waits_list(const struct program_verdict *verdict)
+{
+    GArray *list = g_array_new(FALSE, FALSE, sizeof(struct job_wait));
+    int64_t begun_ns = verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER, oldest_ns = NS_NEVER;
+    for (guint number = 1; number < verdict->jobs->len; number++) {
+        const struct job *job = job_at(verdict, number);
+        struct job_wait wait = {job->wanted_ns, job->done > 0 ? job->done_ns : verdict->end->time_ns, .job = number};
+        begun_ns = job->done > 0 ? MIN(begun_ns, job->done_ns) : begun_ns;
+        if (job->is_wanted && (job->done > 0 || job->waits))
+            g_array_append_val(list, wait);
+    }
+    g_array_sort(list, wait_compare);
+    for (guint i = list->len; i-- > 0;) {
+        struct job_wait *wait = &g_array_index(list, struct job_wait, i);
+        wait->from_ns = MIN(MAX(wait->from_ns, begun_ns), wait->until_ns);
+        oldest_ns = MIN(oldest_ns, wait->from_ns);
+        wait->still_ns = MAX(oldest_ns, i > 0 ? wait[-1].until_ns : 0);
+    }
+    return list;
+}
+
+int64_t jobs_usual_pause_ns(const struct program_verdict *verdict)
+{
+    g_autoptr(GArray) waits = waits_list(verdict);
+    int64_t longest_ns = 0, second_ns = 0;
+    for (guint i = 0; i < waits->len; i++) {
+        const struct job_wait *wait = &g_array_index(waits, struct job_wait, i);
+        int64_t pause_ns = wait->until_ns - MAX(wait->still_ns, served_since_ns(verdict, wait->until_ns, true));
+        second_ns = CLAMP(pause_ns, second_ns, longest_ns);
+        longest_ns = MAX(longest_ns, pause_ns);
+    }
+    return second_ns;
+}
+
+/* A standstill that lasts to the end has a better name: the worker has stopped. */
+static void wait_judge(struct program_verdict *verdict, const struct job_wait *wait)
+{
+    struct score *score = &verdict->score;
+    int64_t limit_ns = verdict->scenario->program.max_delay_ns;
+    int64_t waited_ns = wait->until_ns - MAX(wait->from_ns, served_since_ns(verdict, wait->until_ns, false));
+    int64_t still_ns = wait->until_ns - MAX(wait->still_ns, served_since_ns(verdict, wait->until_ns, true));
+    struct instance late = instance_of_job(OUTCOME_FAILED, wait->from_ns, wait->job, 0);
+    score->delay_ns = MAX(score->delay_ns, wait->until_ns - wait->from_ns);
+    score->wait_ns = MAX(score->wait_ns, waited_ns);
+    score->pause_ns = MAX(score->pause_ns, wait->until_ns - wait->still_ns);
+    late.cause = limit_ns != 0 ? CAUSE_UNKNOWN : CAUSE_STANDSTILL;
+    if (limit_ns != 0
+            ? waited_ns > limit_ns
+            : verdict->struck && !job_at(verdict, wait->job)->waits && still_ns > STANDSTILL_NS + patience_ns(verdict))
+        symptom_add(verdict, SYMPTOM_LATE, late);
+}
+
+void jobs_judge(struct program_verdict *verdict)
+{
+    struct score *score = &verdict->score;
+    for (guint number = 1; number < verdict->jobs->len; number++) {
+        const struct job *job = job_at(verdict, number);
+        score->duplicated += job->done > 1;
+        score->unfinished += job->waits;
+        score->lost += job->is_lost;
+    }
+    score->is_known = verdict->ledger.wanted > 0 && verdict->ledger.done > 0 && ledger_is_sound(&verdict->ledger) &&
+                      !verdict->ledger.unmatched;
+    g_autoptr(GArray) waits = waits_list(verdict);
+    for (guint i = 0; i < waits->len && score->is_known; i++)
+        wait_judge(verdict, &g_array_index(waits, struct job_wait, i));
+    verdict->symptoms[SYMPTOM_LATE].first.detail = verdict_keep(
+        verdict, g_strdup_printf("jobs waited up to %.1f s while the broker served", in_seconds(score->wait_ns)));
+}

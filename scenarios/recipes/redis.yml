@@ -1,0 +1,11 @@
+# One server of Redis, or of Valkey if Redis is not installed. It syncs each write before its answer.
+name: Redis
+install: |
+  Install redis-server or valkey-server, for example without root:
+    micromamba create -p ~/valkey -c conda-forge valkey-server=9.1.0
+  and add --broker-dir ~/valkey
+version: $(command -v redis-server || echo valkey-server) --version
+ports: [6379]
+start: exec $(command -v redis-server || echo valkey-server) --bind {{address}} --protected-mode no --appendonly yes --appendfsync always
+environment:
+  REDIS_URL: "redis://{{address1}}:6379"
