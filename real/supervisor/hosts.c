@@ -77,9 +77,9 @@ bool host_reset(uint32_t host, uint16_t port)
     return host_order_give(HOST_RESET, host, port, RESET_BOTH, 0) > 0;
 }
 
-bool host_reset_side(uint32_t host, bool of_peers)
+bool host_reset_side(uint32_t host, bool of_peers, int64_t mute_ns)
 {
-    return host_order_give(HOST_RESET, host, 0, of_peers ? RESET_PEERS : RESET_HOST, 0) > 0;
+    return host_order_give(HOST_RESET, host, 0, of_peers ? RESET_PEERS : RESET_HOST, mute_ns) > 0;
 }
 
 void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic)

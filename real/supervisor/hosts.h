@@ -47,8 +47,9 @@ int64_t host_computed_ns(uint32_t host);
 void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_ns);
 /* Resets the connections between a host and the others, or only those at its `port`. False: there was none. */
 bool host_reset(uint32_t host, uint16_t port);
-/* Resets only their ends at the host, or only the other ends. A spared end learns of it when it sends. */
-bool host_reset_side(uint32_t host, bool of_peers);
+/* Resets only their ends at the host, or only the other ends. A spared end learns of it when it sends, but the
+ * host answers no packet of these connections for `mute_ns`. */
+bool host_reset_side(uint32_t host, bool of_peers, int64_t mute_ns);
 
 /* ---- traffic: the connections that a watched host makes to other hosts ---- */
 

@@ -282,7 +282,7 @@ bool links_need(struct tree *tree)
 /* ---- orders ---- */
 
 /* Returns how many of their connections were established. */
-static long ends_forget(struct tree *tree, uint32_t host, uint16_t port, enum reset_side side)
+static long ends_forget(struct tree *tree, uint32_t host, uint16_t port, enum reset_side side, int64_t mute_ns)
 {
     long count = 0;
     for (guint i = 0; i < tree->links->wires->len; i++) {
@@ -291,6 +291,7 @@ static long ends_forget(struct tree *tree, uint32_t host, uint16_t port, enum re
         if (end->host != host || end->socket < 0 || (port != 0 && address_port(&end->address) != port))
             continue;
         count += !end->finished && !end->peer->finished;
+        end->mute_ns = tree->now_ns + mute_ns;
         wire_end_forget(side == RESET_PEERS ? end->peer : end, side == RESET_BOTH, tree->now_ns);
     }
     return count;
@@ -306,7 +307,7 @@ void links_power(struct tree *tree, uint32_t host)
         tree->links->lanes[host][other].unpowered = tree->links->lanes[other][host].unpowered =
             tree->hosts[host].off || tree->hosts[other].off;
     if (tree->hosts[host].off)
-        ends_forget(tree, host, 0, RESET_BOTH);
+        ends_forget(tree, host, 0, RESET_BOTH, 0);
 }
 
 long order_lane_set(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
@@ -329,5 +330,5 @@ long order_reset(struct tree *tree, struct thread *thread, uint32_t host, const 
     if (!links_need(tree))
         return -EINVAL;
     links_advance(tree);
-    return ends_forget(tree, host, (uint16_t)values[0], (enum reset_side)values[1]);
+    return ends_forget(tree, host, (uint16_t)values[0], (enum reset_side)values[1], values[2]);
 }

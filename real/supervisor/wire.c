@@ -258,7 +258,8 @@ static void packet_receive(struct wire_end *end, const struct packet *packet, in
         return;
     }
     if (end->socket < 0) {
-        packet_send(end, (struct packet){.segment = NO_SEGMENT, .resets = true}, now_ns);
+        if (now_ns >= end->mute_ns)
+            packet_send(end, (struct packet){.segment = NO_SEGMENT, .resets = true}, now_ns);
         return;
     }
     end->heard_ns = now_ns;

@@ -29,6 +29,7 @@ struct wire_end {
     uint32_t host;
     union address address; /* of the program's socket */
     int socket;            /* the tracer's; -1: the host has forgotten the connection */
+    int64_t mute_ns;       /* ... and answers no packet with a reset before this time */
     uint32_t events;       /* that epoll has reported for it, and that still hold */
     bool held;             /* a program has its socket open, so connections.c ends it after a long silence */
     bool finished;         /* its last segment is a FIN */

@@ -1,5 +1,5 @@
 # One server of Redis, or of Valkey if Redis is not installed. It syncs each write before its answer.
-name: Redis
+name: Redis or Valkey
 install: |
   Install redis-server or valkey-server, for example without root:
     micromamba create -p ~/valkey -c conda-forge valkey-server=9.1.0

@@ -228,6 +228,7 @@ bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by se
             continue;
         way_drop(sim->wires, &wire->way[TO_CLIENT]);
         wire->seen_by = (uint8_t)(wire->node_end == NODE_END_OPEN ? seen_by : SEEN_BY_BOTH);
+        wire->reset_ns = sim->now_ns;
         if (wire->seen_by != SEEN_BY_BROKER)
             client_notify(sim, wire, WIRE_RESET);
         if (wire->node_end != NODE_END_OPEN)
@@ -336,8 +337,11 @@ static void node_output(struct simulator *sim, const struct pending *pending)
         node_end_goes(sim, wire);
         return;
     }
-    if (wire->seen_by == SEEN_BY_PROGRAM) { /* the machine of the client answers with a reset */
-        wire_task(sim, wire, TASK_LOSS);
+    if (wire->seen_by == SEEN_BY_PROGRAM) { /* a later retransmission of this frame meets a reset */
+        struct due loss = task_token(sim, wire, TASK_LOSS);
+        int64_t heard_ns = wire->reset_ns + SEEN_BY_PROGRAM_NS;
+        loss.kind = DUE_APPLY;
+        event_queue_push(&sim->queue, heard_ns > sim->now_ns ? heard_ns : sim->now_ns, &loss);
         return;
     }
     wire_send(sim, wire, TO_CLIENT, &(struct wire_packet){.kind = PACKET_FRAME, .frame = *pending->frame});

@@ -43,6 +43,7 @@ struct wire {
     bool replaced;     /* it has failed, and the guest has opened another one for it */
     uint32_t used_at;  /* where its opening or its last frame stands in the inputs */
     int64_t gone_ns;   /* of the node's end */
+    int64_t reset_ns;  /* see `seen_by` */
     int64_t silent_ns; /* see GUEST_SILENCE; 0: it is not silent */
     int64_t block_ns;  /* the time of the last change of `block` */
     uint32_t block;    /* enum guest_block */

@@ -330,6 +330,7 @@ struct fault_kind {
 };
 extern const struct fault_kind *const fault_kinds[]; /* ends with NULL */
 
+#define SEEN_BY_PROGRAM_NS INT64_C(10000000000) /* after such a reset, the packets of the broker vanish for so long */
 enum scenario_seen_by { SEEN_BY_BOTH, SEEN_BY_PROGRAM, SEEN_BY_BROKER };
 enum scenario_in_flight { IN_FLIGHT_DELIVERED, IN_FLIGHT_LOST, IN_FLIGHT_DRAWN };
 

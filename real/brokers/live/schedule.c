@@ -380,7 +380,7 @@ static enum fault_skip actor_strike(struct schedule *schedule, uint32_t index, u
         !damage_hide(schedule->cluster, actor, fault, stream_next(&schedule->courses[index].picks)))
         return SKIP_NO_DATA;
     if (fault->kind != &fault_disconnect ||
-        (fault->seen_by != SEEN_BY_BOTH ? host_reset_side(actor, fault->seen_by == SEEN_BY_BROKER)
+        (fault->seen_by != SEEN_BY_BOTH ? host_reset_side(actor, fault->seen_by == SEEN_BY_BROKER, SEEN_BY_PROGRAM_NS)
                                         : lan_reset(&schedule->cluster->lan, actor, 0)))
         hit_add(schedule,
                 (struct hit){.fault = index, .actor = actor, .other = actor, .ends_ns = fault_end_ns(schedule, index)});

@@ -28,6 +28,7 @@ struct socket {
     int descriptor;    /* -1: closed, but its node may not know */
     struct link *link; /* until it is closed */
     struct tls *tls;   /* the same; or NULL */
+    struct link *left; /* after a reset that its node has not seen, the link still holds its exclusive queues */
     uint32_t wire, events, patience_s;
     uint16_t node;
     bool listed; /* in sockets.pending */
@@ -127,9 +128,8 @@ static void hook_changed(void *host, void *socket)
     socket_list(host, socket);
 }
 
-static void hook_note(void *host, void *socket, const char *text)
+static void hook_note(void *host, G_GNUC_UNUSED void *socket, const char *text)
 {
-    (void)socket;
     sockets_note(host, text);
 }
 
@@ -324,7 +324,9 @@ static void socket_close(struct sockets *sockets, struct socket *socket, bool re
     socket_await(sockets, socket, 0);
     port_end_close(socket->descriptor, resets);
     socket->descriptor = -1;
-    g_clear_pointer(&socket->link, link_free);
+    socket->left = g_steal_pointer(&socket->link);
+    if (!socket->lost || !paced_wire(sockets->stage->sim, socket->wire).unheard)
+        g_clear_pointer(&socket->left, link_free);
     g_clear_pointer(&socket->tls, tls_free);
     sockets->stirred = true;
 }
@@ -455,6 +457,7 @@ static void socket_visit(struct sockets *sockets, struct socket *socket)
     socket->listed = false;
     socket_time_out(sockets, socket, view.unheard);
     if (socket->link == NULL && !view.used) {
+        g_clear_pointer(&socket->left, link_free);
         sockets->by_wire[socket->wire] = NULL;
         g_free(socket);
     } else if (socket->link == NULL || socket_serve(sockets, socket, &view)) {

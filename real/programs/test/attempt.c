@@ -95,8 +95,9 @@ static bool answer_focus(struct json_object *answer, struct json_object *like)
 static struct json_object *plan_reduce(struct rig *rig, const struct traits *traits, struct plan *plan,
                                        struct json_object *answer)
 {
-    struct plan simpler;
-    for (guint step = 0, runs = 0; runs < REDUCTIONS_MAX && plan_simplify(traits, plan, step, &simpler); step++) {
+    struct plan simpler = plan_last_step(rig, plan, answer);
+    for (guint step = 0, runs = 0;
+         runs < REDUCTIONS_MAX && (step == 0 || plan_simplify(traits, plan, step - 1, &simpler)); step++) {
         if (plan_equal(plan, &simpler))
             continue;
         runs++;

@@ -109,6 +109,8 @@ struct plan plan_draw(const struct rig *rig, const struct traits *traits, uint64
 struct plan plan_vary(const GArray *plans, uint64_t seed);
 /* Simplification number `step` of a plan. False: there are no more steps. The result can equal the plan. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan);
+/* Keeps only the last one of its `steps` that has struck in the run of this answer. */
+struct plan plan_last_step(const struct rig *rig, const struct plan *plan, struct json_object *answer);
 bool plan_equal(const struct plan *one, const struct plan *other);
 
 /* The caller frees the tree. */

@@ -55,8 +55,6 @@ static void fault_simplify(struct planned_fault *fault, enum fault_step step)
     else if (step == TO_STOP && fault->aim != AIM_PROGRAM &&
              (g_str_equal(fault->action, "kill") || g_str_equal(fault->action, "power-off")))
         fault->action = "stop";
-    else if (step == TO_AT_ONCE && fault->steps > 0)
-        fault->steps /= 2;
     else if (step == TO_AT_ONCE)
         fault->moment.after_ns = 0;
 }
@@ -199,6 +197,7 @@ static int64_t plan_length_ns(const struct traits *traits, const struct plan *pl
                       g_strcmp0(fault->keys, SEEN_BY_BROKER_KEYS) == 0;
         int64_t once_ns = fault->moment.after_ns + fault->length_ns + MIN(fault->length_ns, BACKOFF_MAX_NS) +
                           (silent && fault->length_ns < 3 * traits->heartbeat_ns ? traits->heartbeat_ns / 2 : 0);
+        once_ns += g_strcmp0(fault->keys, SEEN_BY_PROGRAM_KEYS) == 0 ? SEEN_BY_PROGRAM_NS : 0;
         length_ns += once_ns + fault->steps * STEP_NS + (fault > plan->faults ? RECOVERY_NS / 2 : 0);
         any_silent |= silent;
     }
@@ -227,17 +226,33 @@ static void note_forbid(struct tree_node *tree, const char *path)
         tree_put(edit_map(tree, "expect"), path, edit_value("0"));
 }
 
-/* Each step is a round trip, and the fault strikes in its middle. */
+/* Each step is a round trip, and the fault strikes early in it. */
+static int64_t step_delay_ns(const struct rig *rig, const struct plan *plan, uint32_t step)
+{
+    int64_t latency_ns = plan->latency_ns > 0 ? plan->latency_ns : (int64_t)variate_mean(&rig->scenario->latency);
+    return 2 * latency_ns * step + latency_ns / 2;
+}
+
+struct plan plan_last_step(const struct rig *rig, const struct plan *plan, struct json_object *answer)
+{
+    struct plan simpler = *plan;
+    struct planned_fault *last = &simpler.faults[MAX(plan->count, 1) - 1];
+    for (uint32_t step = 0; step < plan->faults[last - simpler.faults].steps; step++)
+        if (field_is(field_item(answer, "struck", plan->count - 1 + step), "", "true"))
+            last->moment.after_ns = step_delay_ns(rig, plan, step);
+    last->steps = 0;
+    return simpler;
+}
+
 static void faults_put(struct tree_node *tree, const struct rig *rig, const struct traits *traits,
                        const struct plan *plan)
 {
-    int64_t latency_ns = plan->latency_ns > 0 ? plan->latency_ns : (int64_t)variate_mean(&rig->scenario->latency);
     tree_put(tree, "faults", edit_value("[]"));
     for (uint32_t i = 0; i < plan->count; i++)
         for (uint32_t step = 0; step < MAX(plan->faults[i].steps, 1); step++) {
             struct planned_fault fault = plan->faults[i];
             fault.moment.nth += step;
-            fault.moment.after_ns += fault.steps > 0 ? (2 * step + 1) * latency_ns - latency_ns / 2 : 0;
+            fault.moment.after_ns += fault.steps > 0 ? step_delay_ns(rig, plan, step) : 0;
             g_ptr_array_add(tree_get(tree, "faults")->items, fault_new(rig, traits, &fault));
             if (fault_ends_program(&fault) && g_str_equal(fault.action, "stop"))
                 roles_signal_main(rig, tree);

@@ -24,24 +24,17 @@
 const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_UNCAUGHT] = {.remedy = "Catch this error, and repeat the step when the connection is back. Connect again "
                                   "unless the client library does." SUPERVISED},
-    [CAUSE_DIES_OF_OUTAGE] = {.remedy =
-                                  "It outlives the loss of its connection, but gives up during the outage. Remove "
-                                  "the limit on its attempts or on their time." SUPERVISED},
+    [CAUSE_DIES_OF_OUTAGE] = {.remedy = "It gives up during the outage. Let it try without a limit." SUPERVISED},
     [CAUSE_QUITS] = {.mistake = RECONNECT,
                      "It takes the loss of its connection for the end of its work. Connect again in a "
                      "loop, without a limit on the attempts."},
     [CAUSE_NEVER_DIALS] = {.mistake = RECONNECT,
                            "It does not connect again after it has lost its connection. Do so in a loop, "
                            "and then subscribe and send again." LIBRARY},
-    [CAUSE_SECOND_LOSS] =
-        {.mistake = RECONNECT,
-         "It reconnected after an earlier loss, but not after this one. Watch each new connection "
-         "for errors, also while it is set up, and reset the count of attempts after a success." LIBRARY},
+    [CAUSE_SECOND_LOSS] = {.mistake = RECONNECT,
+                           "It reconnected after an earlier loss, but not after this one." LIBRARY},
     [CAUSE_GIVES_UP] = {.mistake = RECONNECT,
-                        "It does not return after an outage of this length. Remove the limit on its "
-                        "attempts or on their time, and go on after an attempt that fails."},
-    [CAUSE_ONE_NODE] = {.mistake = "one node",
-                        "It dials only a node that is down. Give it the addresses of all nodes."},
+                        "It gives up during an outage of this length. Let it try without a limit."},
     [CAUSE_DEAF] = {.mistake = "no heartbeats",
                     "It still waits on a connection that the broker has forgotten. Turn on "
                     "heartbeats, pings or a timeout for reading, and connect again when they fail."},

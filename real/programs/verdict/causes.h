@@ -14,7 +14,6 @@ enum symptom_cause {
     CAUSE_NEVER_DIALS,
     CAUSE_SECOND_LOSS,
     CAUSE_GIVES_UP,
-    CAUSE_ONE_NODE,
     CAUSE_DEAF,
     /* consumers */
     CAUSE_NOT_SUBSCRIBED,

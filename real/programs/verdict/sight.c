@@ -73,11 +73,11 @@ static void call_read(const struct reading *reading, const struct sighting *seen
         sight->verdict->deliveries++;
     } else if (seen->kind != SEEN_DIALLED && call->ended_ns == NS_NEVER) {
         bool disturbed =
-            reading->active > 0 || (sight->verdict->outages->len > 0 && call->received_ns <= sight->disturbed_ns &&
+            reading->active > 0 || (sight->struck_ns != NS_NEVER && call->received_ns <= sight->disturbed_ns &&
                                     call->dialled_ns <= sight->disturbed_ns);
         call->ended_ns = seen->time_ns;
         call->lost =
-            call->opened_ns != NS_NEVER && sight->verdict->outages->len > 0 && (seen->kind == SEEN_BROKEN || disturbed);
+            call->opened_ns != NS_NEVER && sight->struck_ns != NS_NEVER && (seen->kind == SEEN_BROKEN || disturbed);
     }
 }
 
@@ -91,8 +91,7 @@ static void want_read(struct reading *reading, struct errand *errand, guint inde
     bool prompt = sender->answered_ns != 0 && now_ns - sender->answered_ns <= soon_ns;
     errand->line = index;
     errand->answered = prompt || sender->answered_ns > sender->wanted_ns;
-    if (reading->sight->verdict->outages->len == 0 &&
-        sender->wanted_ns != 0) { /* the first one follows the handshake */
+    if (reading->sight->struck_ns == NS_NEVER && sender->wanted_ns != 0) { /* the first one follows the handshake */
         reading->wants++;
         reading->prompt += prompt;
         reading->answered += errand->answered;
@@ -114,7 +113,7 @@ static void line_read(struct reading *reading, guint index)
     if (line->flags < SIGN_DONE)
         return;
     if (job->done > 1 && job->once != 2)
-        symptom_add(sight->verdict, SYMPTOM_TWICE, instance_of_job(OUTCOME_HELD, line->time_ns, line->value, 0));
+        symptom_add(sight->verdict, SYMPTOM_TWICE, instance_of(OUTCOME_HELD, line->time_ns, line->value, 0));
     sight->worker = line->process;
     sight->worked_ns = MAX(line->time_ns, 1);
 }
@@ -143,8 +142,7 @@ static void sight_read(struct sight *sight)
                    : 100 * reading.prompt >= HABIT_PERCENT * reading.wants   ? AFTER_ANSWER
                    : 100 * reading.answered >= HABIT_PERCENT * reading.wants ? BEFORE_ANSWER
                                                                              : WITHOUT_ANSWER;
-    int64_t outage_ns =
-        sight->verdict->outages->len > 0 ? MIN(sight->disturbed_ns - sight->struck_ns, BACKOFF_MAX_NS) : 0;
+    int64_t outage_ns = sight->struck_ns != NS_NEVER ? MIN(sight->disturbed_ns - sight->struck_ns, BACKOFF_MAX_NS) : 0;
     sight->due_ns = reading.active > 0 ? NS_NEVER : sight->disturbed_ns + MAX(patience_ns(sight->verdict), outage_ns);
 }
 
@@ -198,16 +196,10 @@ static void ending_judge(const struct sight *sight)
 
 struct program_verdict *verdict_of_sightings(const struct sighted_run *run)
 {
-    struct program_verdict *verdict = g_new(struct program_verdict, 1);
-    *verdict = (struct program_verdict){.scenario = run->scenario,
-                                        .end = run->end,
-                                        .work = run->work,
-                                        .roster = run->processes,
-                                        .texts = g_ptr_array_new_with_free_func(g_free),
-                                        .jobs = g_array_new(FALSE, TRUE, sizeof(struct errand)),
-                                        .outages = g_array_new(FALSE, FALSE, sizeof(struct seen_fault)),
-                                        .processes = run->processes->len,
-                                        .detailed = true};
+    struct program_verdict *verdict = verdict_begin(run);
+    verdict->jobs = g_array_new(FALSE, TRUE, sizeof(struct errand));
+    verdict->processes = run->processes->len;
+    verdict->detailed = true;
     g_autoptr(GArray) calls = g_array_new(FALSE, FALSE, sizeof(struct call));
     struct sight sight = {verdict, run->sightings, calls, NS_NEVER, NS_NEVER, .habit = BEFORE_ANSWER};
     sight_read(&sight);

@@ -131,10 +131,10 @@ static void loss_add(const struct sight *sight, guint number, bool is_passed, bo
     const char *const *may_lose = (const char *const *)verdict->scenario->program.may_lose;
     bool is_permitted = blame.symptom == SYMPTOM_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");
     bool is_certain = blame.symptom != SYMPTOM_BROKER && is_final && ledger_is_sound(&verdict->ledger);
-    struct instance loss = instance_of_job(is_permitted ? OUTCOME_HELD
-                                           : is_certain ? OUTCOME_FAILED
-                                                        : OUTCOME_UNTESTED,
-                                           errand->job.wanted_ns, number, blame.process);
+    struct instance loss = instance_of(is_permitted ? OUTCOME_HELD
+                                       : is_certain ? OUTCOME_FAILED
+                                                    : OUTCOME_UNTESTED,
+                                       errand->job.wanted_ns, number, blame.process);
     loss.cause = blame.cause;
     if (blame.symptom == SYMPTOM_ACKNOWLEDGED || blame.symptom == SYMPTOM_AUTO_ACK)
         loss.detail =
@@ -184,13 +184,15 @@ void losses_judge(const struct sight *sight)
         struct job *job = job_at(verdict, number);
         bool is_passed = job->wanted_ns <= frontier.last_ns;
         bool is_in_turn = frontier.oldest_ns != NS_NEVER && job->wanted_ns >= frontier.oldest_ns - UNDER_WAY_NS;
+        if (job->is_wanted && sight->habit != WITHOUT_ANSWER && message_has_arrived(sight, errand_at(sight, number)))
+            job->accepted_ns = job->wanted_ns;
         if (job->is_wanted && job->done > 0)
             next_was_kept = job->done_ns - job->wanted_ns > frontier.calm_ns + MOMENT_NS / 3;
         job->waits = job->is_wanted && job->done == 0 && job->wanted_ns >= frontier.first_ns;
         if (!job->waits || (!exited && job->wanted_ns > end_ns - UNDER_WAY_NS))
             continue;
         if (is_in_turn && is_passed && job->wanted_ns <= sight->disturbed_ns)
-            symptom_add(verdict, SYMPTOM_WANTED, instance_of_job(OUTCOME_UNTESTED, job->wanted_ns, number, 0));
+            symptom_add(verdict, SYMPTOM_WANTED, instance_of(OUTCOME_UNTESTED, job->wanted_ns, number, 0));
         if (is_in_turn)
             continue;
         if (!is_passed && message_has_arrived(sight, errand_at(sight, number)))

@@ -35,13 +35,13 @@ struct transfers {
     int64_t from_ns;             /* of `after` */
 };
 
-static bool node_was_hit(const struct sight *sight, const struct call *call, uint32_t flags, bool is_over)
+/* Whether it has had no bytes since its node died, and that node is back. */
+static bool call_is_forgotten(const struct sight *sight, const struct call *call)
 {
     for (guint i = 0; i < sight->verdict->outages->len; i++) {
         const struct seen_fault *outage = outage_at(sight->verdict, i);
-        if ((outage->nodes >> call->node & 1) != 0 && (outage->flags & flags) == flags &&
-            (outage->ended_ns != NS_NEVER) == is_over && outage->began_ns >= call->dialled_ns &&
-            call->received_ns <= outage->began_ns + ADJACENT_NS)
+        if (fault_hits_node(outage, call->node) && outage->flags == STRIKES_DEAD && outage->ended_ns != NS_NEVER &&
+            outage->began_ns >= call->dialled_ns && call->received_ns <= outage->began_ns + ADJACENT_NS)
             return true;
     }
     return false;
@@ -64,7 +64,7 @@ static struct standing standing_of(const struct sight *sight, uint32_t process)
         if (call->process != process)
             continue;
         bool is_open = call->opened_ns != NS_NEVER && call->ended_ns == NS_NEVER;
-        bool is_deaf = is_open && node_was_hit(sight, call, STRIKES_DEAD, true);
+        bool is_deaf = is_open && call_is_forgotten(sight, call);
         bool works = call->received_ns != 0 && !call->lost;
         standing.is_deaf |= is_deaf;
         standing.is_connected |= (is_open && !is_deaf) || (works && call->received_ns > sight->disturbed_ns);
@@ -92,16 +92,6 @@ static const char *dials_words(const struct sight *sight, const struct standing 
                                                         is_one ? ", only to " : "", node));
 }
 
-static bool nodes_are_down(const struct sight *sight, uint64_t nodes)
-{
-    uint64_t down = 0, all = (UINT64_C(1) << sight->verdict->scenario->node_count) - 1;
-    for (guint i = 0; i < sight->verdict->outages->len; i++) {
-        const struct seen_fault *outage = outage_at(sight->verdict, i);
-        down |= outage->ended_ns == NS_NEVER && outage->flags == STRIKES_DEAD ? outage->nodes : 0;
-    }
-    return (nodes & ~down) == 0 && down != all;
-}
-
 /* Sets the cause of a process that has no working connection. One that still dials may only wait for the broker. */
 static void absence_explain(const struct sight *sight, const struct standing *standing, struct instance *absence)
 {
@@ -112,26 +102,19 @@ static void absence_explain(const struct sight *sight, const struct standing *st
     }
     absence->detail = dials_words(sight, standing);
     bool goes_on = end_ns - standing->dialled_ns <= MAX(patience_ns(sight->verdict), 3 * standing->pause_ns);
-    bool waited = end_ns - standing->lost->ended_ns >= patience_ns(sight->verdict);
-    if (!goes_on) {
-        absence->cause = CAUSE_GIVES_UP;
-    } else if (waited && nodes_are_down(sight, standing->nodes)) {
-        absence->cause = CAUSE_ONE_NODE;
-        absence->weight = OUTCOME_FAILED;
-    } else {
-        absence->weight = OUTCOME_UNTESTED;
-    }
+    absence->cause = goes_on ? CAUSE_UNKNOWN : CAUSE_GIVES_UP;
+    absence->weight = goes_on ? OUTCOME_UNTESTED : absence->weight;
 }
 
 /* Reports that an activity of a process has stopped. Its connections tell why. */
-static void halt_add(const struct sight *sight, uint32_t process, bool consumes, struct instance halt)
+static void halt_add(const struct sight *sight, uint32_t process, bool consumes, enum outcome_kind weight,
+                     int64_t time_ns)
 {
     const struct served_process *record = process_record(sight->verdict, process);
     struct standing standing = standing_of(sight, process);
     enum symptom symptom = consumes ? SYMPTOM_CONSUMER_AWAY : SYMPTOM_PUBLISHER_STALLED;
     int64_t lately_ns = MAX(sight->due_ns, sight->verdict->end->time_ns - patience_ns(sight->verdict));
-    halt.process = process;
-    halt.message.route = UINT16_MAX;
+    struct instance halt = instance_of(weight, time_ns, 0, process);
     if (record->ended_ns != NS_NEVER) {
         halt.cause = record->status == 0 && !record->dismissed ? CAUSE_QUITS : CAUSE_UNKNOWN;
         halt.detail = standing.dials > 0 ? dials_words(sight, &standing) : NULL;
@@ -159,7 +142,7 @@ void progress_worker_stopped(const struct sight *sight, enum outcome_kind weight
         if (other->part == last->part && g_strcmp0(other->name, last->name) == 0)
             worker = call_at(sight, i)->process;
     }
-    halt_add(sight, worker, true, (struct instance){.weight = weight, .time_ns = sight->worked_ns});
+    halt_add(sight, worker, true, weight, sight->worked_ns);
 }
 
 /* ---- rhythms ---- */
@@ -257,18 +240,8 @@ static bool wants_judge(const struct sight *sight, uint32_t process, const struc
                       wants.last_ns <= sight->last_struck_ns + rhythm_gap_ns(&wants) + ADJACENT_NS;
     bool complains = process_record(sight->verdict, process)->error_ns >= wants.last_ns && !standing->is_connected;
     if (with_fault && (was_busy || is_open || complains || !standing->is_connected))
-        halt_add(sight, process, false,
-                 (struct instance){.weight = was_busy || is_open || complains ? weight : OUTCOME_UNTESTED,
-                                   .time_ns = wants.last_ns});
+        halt_add(sight, process, false, was_busy || is_open || complains ? weight : OUTCOME_UNTESTED, wants.last_ns);
     return wants.count > 0;
-}
-
-static bool process_has_lines(const struct sight *sight, uint32_t process)
-{
-    for (guint i = 0; i < sight->sightings->len; i++)
-        if (sighting_at(sight, i)->kind == SEEN_LINE && sighting_at(sight, i)->process == process)
-            return true;
-    return false;
 }
 
 static void process_judge(const struct sight *sight, uint32_t process)
@@ -277,26 +250,19 @@ static void process_judge(const struct sight *sight, uint32_t process)
     struct standing standing = standing_of(sight, process);
     int64_t due_ns = MAX(sight->due_ns, standing.lost != NULL ? standing.lost->ended_ns + patience_ns(verdict) : 0);
     enum outcome_kind weight = due_ns <= verdict->end->time_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
-    bool has_wants = wants_judge(sight, process, &standing, weight);
-    bool has_ledger = verdict->ledger.wanted > 0 && verdict->ledger.done > 0;
-    if (has_wants || (process == sight->worker && verdict->ledger.wanted > 0) ||
-        (has_ledger && !process_has_lines(sight, process)))
+    if (wants_judge(sight, process, &standing, weight) || (process == sight->worker && verdict->ledger.wanted > 0))
         return;
+    bool has_jobs = verdict->ledger.wanted > 0 && verdict->ledger.done > 0; /* then only another copy can be missing */
     bool listens = process_listens(sight, process) || process == sight->worker;
     struct transfers traffic = traffic_of(sight, process, listens ? SEEN_RECEIVED : SEEN_SENT, standing.back_ns);
-    struct instance halt = {.weight = weight, .time_ns = sight->last_struck_ns};
-    bool was_steady = rhythm_reaches(&traffic.before, sight->struck_ns);
-    if (!standing.is_connected && (standing.lost != NULL || standing.is_deaf)) {
-        if (was_steady || listens)
-            halt_add(sight, process, listens, halt);
-    } else if (has_ledger) {
-        return; /* another copy can take all jobs */
-    } else if (traffic_has_collapsed(sight, &traffic) && listens && another_sends(sight, process)) {
-        halt_add(sight, process, true, halt);
-    } else if (traffic_has_collapsed(sight, &traffic) && !listens && traffic.after.count < STEADY_COUNT) {
-        halt.weight = OUTCOME_UNTESTED;
-        halt_add(sight, process, false, halt);
-    }
+    bool is_away = !standing.is_connected && (standing.lost != NULL || standing.is_deaf);
+    bool is_silent = !has_jobs && !is_away && traffic_has_collapsed(sight, &traffic);
+    bool was_busy = has_jobs ? (verdict->workers >> process_record(verdict, process)->part & 1) != 0 && listens
+                             : listens || rhythm_reaches(&traffic.before, sight->struck_ns);
+    if ((is_away && was_busy) || (is_silent && listens && another_sends(sight, process)))
+        halt_add(sight, process, listens, weight, sight->last_struck_ns);
+    else if (is_silent && !listens && traffic.after.count < STEADY_COUNT)
+        halt_add(sight, process, false, OUTCOME_UNTESTED, sight->last_struck_ns);
 }
 
 /* A process that has dialled in vain for a while before its end has given up. */
@@ -325,20 +291,18 @@ static void lines_pace_judge(const struct sight *sight)
     }
     if (from_ns != NS_NEVER && sight->due_ns != NS_NEVER && verdict->symptoms[SYMPTOM_CONSUMER_AWAY].count == 0)
         pace_judge(verdict, finished_ns, MAX(from_ns, sight->disturbed_ns + patience_short_ns(verdict)),
-                   instance_of_job(OUTCOME_FAILED, sight->struck_ns, 0, sight->worker));
+                   instance_of(OUTCOME_FAILED, sight->struck_ns, 0, sight->worker));
 }
 
 void progress_judge(const struct sight *sight)
 {
     struct program_verdict *verdict = sight->verdict;
-    for (uint32_t process = 1; process <= verdict->roster->len; process++)
+    for (uint32_t process = 1; process <= verdict->roster->len; process++) {
         if (sight->worker == 0 && process_listens(sight, process))
             verdict->workers |= 1U << process_record(verdict, process)->part;
-    if (verdict->outages->len == 0)
-        return;
-    for (uint32_t process = 1; process <= verdict->roster->len; process++)
-        if (process_record(verdict, process)->ended_ns == NS_NEVER)
+        if (verdict->outages->len > 0 && process_record(verdict, process)->ended_ns == NS_NEVER)
             process_judge(sight, process);
+    }
     lines_pace_judge(sight);
     if (verdict->symptoms[SYMPTOM_DIED].count > 0)
         end_explain(sight, &verdict->symptoms[SYMPTOM_DIED].first, verdict->symptoms[SYMPTOM_DIED].first.process);

@@ -20,18 +20,23 @@ static void session_free(gpointer session)
     g_free(session);
 }
 
+struct program_verdict *verdict_begin(const struct sighted_run *run)
+{
+    struct program_verdict verdict = {
+        .scenario = run->scenario, .end = run->end, .work = run->work, .roster = run->processes};
+    verdict.texts = g_ptr_array_new_with_free_func(g_free);
+    verdict.outages = g_array_new(FALSE, FALSE, sizeof(struct seen_fault));
+    return g_memdup2(&verdict, sizeof verdict);
+}
+
 struct program_verdict *verdict_new(const struct world_shape *shape, struct recorder *recorder)
 {
     const struct scenario *scenario = shape->scenario;
-    struct program_verdict *verdict = g_new0(struct program_verdict, 1);
+    const struct served *served = served_of(scenario);
+    struct program_verdict *verdict =
+        verdict_begin(&(struct sighted_run){scenario, NULL, served->processes, served->work, &served->guest.end});
     struct follow *follow = verdict->follow = g_new0(struct follow, 1);
     verdict->shape = shape;
-    verdict->scenario = scenario;
-    verdict->end = &scenario->guest->end;
-    verdict->work = served_of(scenario)->work;
-    verdict->roster = served_of(scenario)->processes;
-    verdict->texts = g_ptr_array_new_with_free_func(g_free);
-    verdict->outages = g_array_new(FALSE, FALSE, sizeof(struct seen_fault));
     follow->recorder = recorder;
     follow->end = &scenario->guest->end;
     recorder_waits_end_at(recorder, follow->end->time_ns);
@@ -159,12 +164,8 @@ static void input_follow(struct program_verdict *verdict, const struct history_e
     workers_input(verdict, event->time_ns);
     bool is_error = input->kind == GUEST_SIGN && input->value == SIGN_ERROR;
     enum symptom symptom = is_error ? error_symptom(input->frame.count, input->frame.tag) : SYMPTOMS;
-    struct instance error = {.weight = OUTCOME_FAILED,
-                             .time_ns = event->time_ns,
-                             .message.route = UINT16_MAX,
-                             .process = follow->session->process};
     if (symptom != SYMPTOMS)
-        symptom_add(verdict, symptom, error);
+        symptom_add(verdict, symptom, instance_of(OUTCOME_FAILED, event->time_ns, 0, follow->session->process));
 }
 
 void verdict_recorded(struct program_verdict *verdict, const struct history_event *event)

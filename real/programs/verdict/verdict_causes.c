@@ -39,8 +39,6 @@ static enum symptom_cause absence_cause(const struct follow *follow, const struc
 {
     if (!course->lost->noticed && course->lost->heartbeat_s == 0)
         return CAUSE_DEAF;
-    if (course->lost->killed)
-        return CAUSE_UNKNOWN;
     if (follow->disturbed_ns - course->lost->lost_ns > MOMENT_NS / 2 && follow->disturbed_ns > follow->struck_ns)
         return CAUSE_GIVES_UP;
     return course->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
@@ -54,37 +52,12 @@ static enum symptom_cause halt_cause(const struct program_verdict *verdict, cons
         return halt->error == CODE_NOT_FOUND ? CAUSE_NOT_FOUND : CAUSE_LOCKED;
     if (course.lost == NULL)
         return halt->error != 0 ? CAUSE_CHANNEL_CLOSED : consumes ? CAUSE_CANCELLED : CAUSE_WAITS_FOR_ANSWER;
-    if (!course.is_back)
-        return absence_cause(follow, &course);
     if (course.lost->killed)
         return CAUSE_UNKNOWN;
+    if (!course.is_back)
+        return absence_cause(follow, &course);
     bool has_resubscribed = course.was_back && verdict->consumer.returns > 0;
     return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
-}
-
-/* A process that outlives the notice of its loss for a while, and ends during the outage, has waited for the broker. */
-static void death_explain(struct program_verdict *verdict, struct instance *death)
-{
-    const struct follow *follow = verdict->follow;
-    struct course course = course_of(follow, death->process, 0);
-    if (course.lost == NULL || course.is_back || (follow->active == 0 && death->time_ns > follow->disturbed_ns))
-        return;
-    int64_t waited_ns = death->time_ns - MIN(course.lost->told_ns, course.lost->ended_ns);
-    if (waited_ns <= 2 * MOMENT_NS)
-        return;
-    death->cause = CAUSE_DIES_OF_OUTAGE;
-    death->detail =
-        verdict_keep(verdict, g_strdup_printf("%.1f s after it lost its connection", in_seconds(waited_ns)));
-}
-
-static void quit_explain(struct program_verdict *verdict, struct instance *quit)
-{
-    const GPtrArray *sessions = verdict->follow->sessions;
-    struct instance end = *quit;
-    end.process = sessions->len > 0 ? ((const struct session *)sessions->pdata[sessions->len - 1])->process : 0;
-    death_explain(verdict, &end);
-    quit->cause = end.cause;
-    quit->detail = end.detail;
 }
 
 /* On the first connection of a process, no bytes of an earlier one can be to blame. */
@@ -125,13 +98,9 @@ void causes_find(struct program_verdict *verdict)
     const struct follow *follow = verdict->follow;
     for (enum symptom symptom = 0; symptom < SYMPTOMS && verdict->detailed; symptom++) {
         struct instance *first = &verdict->symptoms[symptom].first;
-        if (verdict->symptoms[symptom].count == 0)
+        if (verdict->symptoms[symptom].count == 0 || symptom == SYMPTOM_DIED)
             continue;
-        if (symptom == SYMPTOM_DIED)
-            death_explain(verdict, first);
-        else if (symptom == SYMPTOM_QUIT)
-            quit_explain(verdict, first);
-        else if (threads_collide(verdict, symptom))
+        if (threads_collide(verdict, symptom))
             first->cause = CAUSE_SHARED_CHANNEL;
         else if (drop_explains(verdict, first))
             first->cause = verdict->symptoms[SYMPTOM_SETTING_DROPPED].first.cause;

@@ -3,17 +3,16 @@
  *
  * A job does not wait for the program while a fault stops the program, or half of the nodes. With program.max-delay,
  * each job has that limit for the rest of its wait. Without it, a backlog or a redelivery may take any time, but the
- * work as a whole must not stand still for minutes after the faults. */
+ * work as a whole must not stand still for minutes after the faults, or while the other nodes accept jobs. */
 #include "real/programs/verdict/verdict_state.h"
 
 #define STANDSTILL_NS (170 * NS_PER_S) /* and the patience */
 
 struct job *job_at(const struct program_verdict *verdict, uint64_t number)
 {
-    GArray *jobs = verdict->jobs;
-    for (size_t bytes = g_array_get_element_size(jobs);; g_array_set_size(jobs, jobs->len + 1))
-        if (number < jobs->len)
-            return (struct job *)(void *)(jobs->data + number * bytes);
+    if (number >= verdict->jobs->len)
+        g_array_set_size(verdict->jobs, (guint)number + 1);
+    return (struct job *)(void *)(verdict->jobs->data + number * g_array_get_element_size(verdict->jobs));
 }
 
 struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns, uint32_t process)
@@ -26,7 +25,7 @@ struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t nu
     }
     job->done_ns = job->done++ == 0 ? now_ns : job->done_ns;
     if (sign == SIGN_ONCE && ++job->once == 2)
-        symptom_add(verdict, SYMPTOM_DONE_TWICE, instance_of_job(OUTCOME_FAILED, now_ns, number, process));
+        symptom_add(verdict, SYMPTOM_DONE_TWICE, instance_of(OUTCOME_FAILED, now_ns, number, process));
     return job;
 }
 
@@ -75,7 +74,7 @@ static int64_t served_since_ns(const struct program_verdict *verdict, int64_t ti
 
 struct job_wait {
     int64_t from_ns, until_ns;
-    int64_t still_ns; /* since then, some job has waited and none was done */
+    int64_t still_ns; /* since then, some job has waited, none was done, and the broker has surely served */
     guint job;
 };
 
@@ -89,7 +88,8 @@ static gint wait_compare(gconstpointer one, gconstpointer other)
 static GArray *waits_list(const struct program_verdict *verdict)
 {
     GArray *list = g_array_new(FALSE, FALSE, sizeof(struct job_wait));
-    int64_t begun_ns = verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER, oldest_ns = NS_NEVER;
+    int64_t begun_ns = verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER;
+    int64_t oldest_ns = NS_NEVER, proven_ns = NS_NEVER;
     for (guint number = 1; number < verdict->jobs->len; number++) {
         const struct job *job = job_at(verdict, number);
         struct job_wait wait = {job->wanted_ns, job->done > 0 ? job->done_ns : verdict->end->time_ns, .job = number};
@@ -102,7 +102,12 @@ static GArray *waits_list(const struct program_verdict *verdict)
         struct job_wait *wait = &g_array_index(list, struct job_wait, i);
         wait->from_ns = MIN(MAX(wait->from_ns, begun_ns), wait->until_ns);
         oldest_ns = MIN(oldest_ns, wait->from_ns);
-        wait->still_ns = MAX(oldest_ns, i > 0 ? wait[-1].until_ns : 0);
+        int64_t accepted_ns = job_at(verdict, wait->job)->accepted_ns, early_ns = accepted_ns - MOMENT_NS;
+        if (early_ns > 0 && served_since_ns(verdict, early_ns, true) == early_ns) /* during a fault */
+            proven_ns = MIN(proven_ns, accepted_ns);
+        int64_t served_ns = CLAMP(proven_ns, served_since_ns(verdict, wait->until_ns, false),
+                                  served_since_ns(verdict, wait->until_ns, true));
+        wait->still_ns = MAX(MAX(oldest_ns, served_ns), i > 0 ? wait[-1].until_ns : 0);
     }
     return list;
 }
@@ -112,8 +117,8 @@ int64_t jobs_usual_pause_ns(const struct program_verdict *verdict)
     g_autoptr(GArray) waits = waits_list(verdict);
     int64_t longest_ns = 0, second_ns = 0;
     for (guint i = 0; i < waits->len; i++) {
-        const struct job_wait *wait = &g_array_index(waits, struct job_wait, i);
-        int64_t pause_ns = wait->until_ns - MAX(wait->still_ns, served_since_ns(verdict, wait->until_ns, true));
+        int64_t pause_ns =
+            g_array_index(waits, struct job_wait, i).until_ns - g_array_index(waits, struct job_wait, i).still_ns;
         second_ns = CLAMP(pause_ns, second_ns, longest_ns);
         longest_ns = MAX(longest_ns, pause_ns);
     }
@@ -126,11 +131,11 @@ static void wait_judge(struct program_verdict *verdict, const struct job_wait *w
     struct score *score = &verdict->score;
     int64_t limit_ns = verdict->scenario->program.max_delay_ns;
     int64_t waited_ns = wait->until_ns - MAX(wait->from_ns, served_since_ns(verdict, wait->until_ns, false));
-    int64_t still_ns = wait->until_ns - MAX(wait->still_ns, served_since_ns(verdict, wait->until_ns, true));
-    struct instance late = instance_of_job(OUTCOME_FAILED, wait->from_ns, wait->job, 0);
+    int64_t still_ns = wait->until_ns - wait->still_ns;
+    struct instance late = instance_of(OUTCOME_FAILED, wait->from_ns, wait->job, 0);
     score->delay_ns = MAX(score->delay_ns, wait->until_ns - wait->from_ns);
     score->wait_ns = MAX(score->wait_ns, waited_ns);
-    score->pause_ns = MAX(score->pause_ns, wait->until_ns - wait->still_ns);
+    score->pause_ns = MAX(score->pause_ns, still_ns);
     late.cause = limit_ns != 0 ? CAUSE_UNKNOWN : CAUSE_STANDSTILL;
     if (limit_ns != 0
             ? waited_ns > limit_ns

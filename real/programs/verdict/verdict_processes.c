@@ -42,11 +42,8 @@ void processes_judge(struct program_verdict *verdict)
             continue;
         bool is_final =
             verdict->end->how == GUEST_EXITED || verdict->end->time_ns - record->ended_ns >= patience_ns(verdict);
-        symptom_add(verdict, SYMPTOM_DIED,
-                    (struct instance){.weight = is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                                      .time_ns = record->ended_ns,
-                                      .message.route = UINT16_MAX,
-                                      .process = process,
-                                      .cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN});
+        struct instance death = instance_of(is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED, record->ended_ns, 0, process);
+        death.cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN;
+        symptom_add(verdict, SYMPTOM_DIED, death);
     }
 }

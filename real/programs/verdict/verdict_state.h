@@ -29,6 +29,7 @@
 
 struct job { /* each element of verdict->jobs begins with one */
     int64_t wanted_ns, done_ns;
+    int64_t accepted_ns; /* the broker answered its sender; 0: that is unknown */
     uint32_t done, once; /* its lines */
     bool is_wanted;
     bool is_lost, waits; /* at the end, unless it is done */
@@ -136,6 +137,7 @@ static inline gpointer key_of(uint64_t one, uint64_t other)
     return GSIZE_TO_POINTER(digest_u64(one, other));
 }
 
+struct program_verdict *verdict_begin(const struct sighted_run *run); /* without its jobs */
 void symptom_add(struct program_verdict *verdict, enum symptom symptom, struct instance instance);
 /* Takes a text, which then lives as long as the verdict. */
 const char *verdict_keep(const struct program_verdict *verdict, char *text);
@@ -150,7 +152,7 @@ static inline bool ledger_is_sound(const struct ledger_summary *ledger)
     return !ledger->overflows && ledger->bad_lines == 0 && ledger->buffered == 0;
 }
 
-static inline struct instance instance_of_job(enum outcome_kind weight, int64_t time_ns, uint64_t job, uint32_t process)
+static inline struct instance instance_of(enum outcome_kind weight, int64_t time_ns, uint64_t job, uint32_t process)
 {
     return (struct instance){weight, time_ns, .message.route = UINT16_MAX, .work = (uint32_t)job, .process = process};
 }

@@ -10,8 +10,8 @@
 
 struct work_item {
     struct job job;
-    int64_t published_ns; /* the first time; 0: never */
-    bool listed;          /* the ledger has a line about it */
+    int64_t settled_ns; /* it was first published or done; 0: never */
+    bool listed;        /* the ledger has a line about it */
     bool refused;
     bool safe;      /* a queue or a simulated consumer has a message of it */
     bool passed_on; /* ... which the program has not acknowledged */
@@ -35,6 +35,7 @@ enum coverage { COVERS_NONE, COVERS_PART, COVERS_ALL }; /* of the work of a queu
 struct fate {
     struct message message;                /* `route`: the queue in which it was acknowledged, or its first one */
     int64_t published_ns, acknowledged_ns; /* by the program; NS_NEVER: never */
+    int64_t confirmed_ns;                  /* 0: never */
     uint32_t work, flags;
     const struct session *receiver; /* of its last redelivery; NULL: it had none */
 };
@@ -74,13 +75,6 @@ static struct work_item *work_at(const struct work_book *book, uint64_t number)
     return (struct work_item *)job_at(book->verdict, number);
 }
 
-/* When it was first published or done. */
-static int64_t work_settled_ns(const struct work_item *work)
-{
-    return MIN(work->published_ns != 0 ? work->published_ns : NS_NEVER,
-               work->job.done > 0 ? work->job.done_ns : NS_NEVER);
-}
-
 static struct fate *fate_find(const struct work_book *book, const struct message *message)
 {
     guint place = GPOINTER_TO_UINT(g_hash_table_lookup(book->index, key_of(message->producer, message->sequence)));
@@ -108,6 +102,7 @@ static void line_add(struct program_verdict *verdict, const struct guest_input *
     struct work_book *book = verdict->follow->book;
     struct work_item *work = (struct work_item *)job_line(verdict, input->value, input->alike, now_ns, 0);
     work->listed = true;
+    work->settled_ns = work->job.done_ns;
     if (input->value != SIGN_WANT && input->value != SIGN_REFUSED)
         return;
     work->refused = input->value == SIGN_REFUSED;
@@ -136,6 +131,8 @@ static void guest_observed(const struct follow *follow, const struct history_eve
     bool rejected = seen->kind == OBSERVE_ACKED && (seen->flags & (FRAME_NEGATIVE | FRAME_REQUEUE)) == FRAME_NEGATIVE;
     if (rejected || (seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0)) {
         fate_of(book, &seen->message)->flags |= FATE_DISOWNED;
+    } else if (seen->kind == OBSERVE_ANSWERED) {
+        fate_of(book, &seen->message)->confirmed_ns = event->time_ns;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         struct fate *fate = fate_of(book, &seen->message);
         fate->flags |= FATE_DELIVERED;
@@ -226,7 +223,9 @@ static uint64_t fates_apply(struct program_verdict *verdict, const enum coverage
             continue;
         *ret_matched |= work->listed;
         work->example = fate->message;
-        work->published_ns = MIN(work->published_ns != 0 ? work->published_ns : NS_NEVER, MAX(fate->published_ns, 1));
+        if (fate->published_ns != NS_NEVER && (work->settled_ns == 0 || fate->published_ns < work->settled_ns))
+            work->settled_ns = MAX(fate->published_ns, 1);
+        work->job.accepted_ns = MAX(work->job.accepted_ns, fate->confirmed_ns);
         work->safe |= safe;
         work->passed_on |= safe && !acknowledged;
         work->trusted |= trusted && verdict->ledger.done == 0;
@@ -249,9 +248,8 @@ static bool backlog_shrinks(const struct program_verdict *verdict)
     int64_t lately_ns = verdict->follow->end->time_ns - patience_short_ns(verdict);
     for (guint i = 0; i < verdict->jobs->len; i++) {
         const struct work_item *work = work_at(book, i);
-        int64_t settled_ns = work_settled_ns(work);
-        if (work->job.is_wanted && settled_ns != NS_NEVER && settled_ns > lately_ns &&
-            settled_ns - UNDER_WAY_NS >= work->job.wanted_ns)
+        if (work->job.is_wanted && work->settled_ns > MAX(lately_ns, 0) &&
+            work->settled_ns - UNDER_WAY_NS >= work->job.wanted_ns)
             return true;
     }
     for (guint i = 0; i < book->fates->len; i++) {
@@ -384,7 +382,7 @@ void work_judge(struct program_verdict *verdict)
     for (guint i = 0; i < verdict->jobs->len; i++) {
         const struct work_item *work = work_at(book, i);
         open_count += work_is_open(work);
-        foreseen += work->job.is_wanted && work_settled_ns(work) > book->last_want_ns;
+        foreseen += work->job.is_wanted && (work->settled_ns == 0 || work->settled_ns > book->last_want_ns);
     }
     book->finished = open_count == 0 && foreseen >= FORESEEN_COUNT;
     book->reliable = book->has_wants && (matched || open_count == 0) && !verdict->ledger.overflows;

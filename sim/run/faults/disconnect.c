@@ -8,7 +8,8 @@
 static const struct key disconnect_keys[] = {
     {IN_FAULT, "disconnect", KEY_OWN, .line = "its connections are reset"},
     {IN_FAULT, "seen-by", KEY_WORD, FAULT_FIELD(seen_by), .words = "both|program|broker", .fallback = "both",
-     .line = "the real program: the side that gets the reset; the other one learns of it when it sends",
+     .line = "the real program: the side that gets the reset; the other one learns of it when it sends, a broker after "
+             "10 s at the earliest",
      .not_drawn = "it needs a real program"},
     {.name = NULL},
 };

@@ -3,6 +3,7 @@
  *   worker       consumes the queue `orders`, which it expects to exist
  *   subscriber   binds a temporary queue to the exchange `news`, which it expects to exist
  *   sender       publishes 30 messages to the exchange `shop`, which it declares, and ends
+ *   feeder       publishes to `orders` for ever, and writes `want` after each confirm
  *   caller       sends calls to `orders`, and gives each reply 2 s. A worker answers them
  *
  * All are correct without a habit:
@@ -23,6 +24,9 @@
  *   remembers    does work once, with the ids in memory     stores    ... in files, which is correct
  *   retries      rejects each message once, into a queue that returns it after 2 s, which is correct
  *   volatile     ... and that queue is not durable
+ *   named        gives its temporary queue a name, which is correct    locked    ... and gives up if that is locked
+ *   crashes      ends with status 1 after each loss
+ *   naps         never returns from an outage that begins while it waits for a message
  *   mandatory    sends a returned message again, which is correct    ignores   ... does not */
 #include <amqp.h>
 #include <amqp_tcp_socket.h>
@@ -31,6 +35,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #define MESSAGES 30
@@ -121,6 +126,7 @@ static void consume(amqp_bytes_t queue)
 {
     amqp_frame_t frame;
     amqp_message_t message;
+    struct timespec worked = {0}, lost;
     amqp_basic_qos(connection, 1, 0, 5, 0);
     if (replied() && (logins == 1 || !has("forgets")))
         amqp_basic_consume(connection, 1, queue, amqp_empty_bytes, 0, 0, 0, amqp_empty_table);
@@ -151,13 +157,20 @@ static void consume(amqp_bytes_t queue)
         if (has("hasty"))
             work(&message);
         amqp_destroy_message(&message);
+        clock_gettime(CLOCK_MONOTONIC, &worked);
     }
+    clock_gettime(CLOCK_MONOTONIC, &lost);
+    double idle_s = (double)(lost.tv_sec - worked.tv_sec) + (double)(lost.tv_nsec - worked.tv_nsec) / 1e9;
+    if (has("naps") && idle_s > 0.02 && idle_s < 0.3)
+        pause();
 }
 
 static void subscribe(void)
 {
-    const amqp_queue_declare_ok_t *queue =
-        amqp_queue_declare(connection, 1, amqp_empty_bytes, 0, 0, 1, 0, amqp_empty_table);
+    amqp_bytes_t name = has("named") ? amqp_cstring_bytes("mine") : amqp_empty_bytes;
+    const amqp_queue_declare_ok_t *queue = amqp_queue_declare(connection, 1, name, 0, 0, 1, 0, amqp_empty_table);
+    if (has("locked") && amqp_get_rpc_reply(connection).reply_type == AMQP_RESPONSE_SERVER_EXCEPTION)
+        pause();
     if (queue != NULL && (logins == 1 || !has("unbound")))
         amqp_queue_bind(connection, 1, queue->queue, amqp_cstring_bytes("news"), amqp_cstring_bytes("sport.*"),
                         amqp_empty_table);
@@ -243,6 +256,26 @@ static void send_all(void)
     exit(0);
 }
 
+static void feed(void)
+{
+    static char id[40];
+    amqp_basic_properties_t properties = {._flags = AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG,
+                                          .delivery_mode = 2};
+    for (bool fine = amqp_confirm_select(connection, 1) != NULL; fine; usleep(500000)) {
+        snprintf(id, sizeof id, "%d/%d", getpid(), sent);
+        properties.message_id = amqp_cstring_bytes(id);
+        fine = amqp_basic_publish(connection, 1, amqp_empty_bytes, amqp_cstring_bytes("orders"), 0, 0, &properties,
+                                  properties.message_id) == 0 &&
+               confirmed();
+        FILE *ledger = fine ? fopen(getenv("CRASHQ_LEDGER"), "a") : NULL;
+        if (ledger == NULL)
+            continue;
+        fprintf(ledger, "want %s\n", id);
+        fclose(ledger);
+        sent++;
+    }
+}
+
 int main(int count, char **arguments)
 {
     habits = arguments;
@@ -262,9 +295,11 @@ int main(int count, char **arguments)
                 subscribe();
             else if (has("sender"))
                 send_all();
+            else if (has("feeder"))
+                feed();
         }
-        if (has("quits") && logins > 0)
-            return 0;
+        if ((has("quits") || has("crashes")) && logins > 0)
+            return has("crashes");
         if ((has("tires") && in_vain == 250) || (has("weary") && logins == 2))
             pause();
         fprintf(stderr, "attempt %d is over\n", attempt);

@@ -13,7 +13,14 @@ struct tale {
     uint32_t fault;
     enum worker worker;
     bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
-    bool gets_lost_one, acknowledges_early, keeps_failing, notices_late, may_lose, polls;
+    bool keeps_failing, notices_late, may_lose;
+    bool others_serve;    /* the sender goes on during the fault */
+    bool reports_late;    /* the sender writes `want` only before its next message */
+    bool skips_and_ends;  /* it writes `want` first, skips the messages of the outage, and ends after 8 s */
+    uint32_t only;        /* the fault hits only this role */
+    int64_t idle_ms;      /* the worker finishes the jobs after the fault only at this time */
+    int64_t poll_ms;      /* ... only at multiples of this time */
+    const char *settings; /* of the section `program` */
     uint32_t lost, twice; /* the number of a message */
     uint32_t more_lost;   /* so many after it */
     int64_t fault_ms;     /* its length, if it is not 500 ms. The connections then stay */
@@ -48,6 +55,7 @@ static void log_on(const struct tale *tale, int64_t ms, uint32_t process, uint32
 static void fault_tell(const struct tale *tale)
 {
     struct sighting fault = {MS(FAULT_MS), SEEN_FAULT_BEGINS, .flags = tale->fault, .value = tale->fault == CRASH};
+    fault.spared = tale->only != 0 ? ~(1U << tale->only) : 0;
     g_array_append_val(tale->sightings, fault);
     fault.kind = SEEN_FAULT_ENDS;
     fault.time_ns = MS(FAULT_MS + (tale->fault_ms != 0 ? tale->fault_ms : 500));
@@ -71,8 +79,8 @@ static void message_tell(const struct tale *tale, uint32_t number)
 {
     int64_t ms = (int64_t)number * GAP_MS;
     uint32_t offset = ms > FAULT_MS && tale->fault_ms == 0 ? 10 : 0;
-    if (ms > FAULT_MS && ms <= MAX(BACK_MS, FAULT_MS + tale->fault_ms)) {
-        if (tale->sends_blindly)
+    if (ms > FAULT_MS && !tale->others_serve && ms <= MAX(BACK_MS, FAULT_MS + tale->fault_ms)) {
+        if (tale->sends_blindly || tale->skips_and_ends)
             note(tale, ms, SENDER, SIGN_WANT, number);
         return;
     }
@@ -83,14 +91,18 @@ static void message_tell(const struct tale *tale, uint32_t number)
         return;
     if (!tale->awaits_no_answer)
         see(tale, ms + 2, SEEN_RECEIVED, SENDER, offset + SENDER);
-    note(tale, ms + (tale->polls ? 40 : 2), SENDER, SIGN_WANT, number);
-    if (number == tale->lost && tale->gets_lost_one)
-        see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
-    if (number == tale->lost && tale->acknowledges_early)
-        see(tale, ms + 4, SEEN_SENT, WORKER, offset + WORKER);
+    note(tale,
+         ms + (tale->skips_and_ends ? -1
+               : tale->reports_late ? FAULT_MS % GAP_MS - 1
+                                    : 2),
+         SENDER, SIGN_WANT, number);
     if (number > LAST && tale->keeps_failing)
         see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
     if (number - tale->lost <= tale->more_lost || (number > LAST && tale->worker != RESUMES))
+        return;
+    ms = number > LAST ? MAX(ms, tale->idle_ms) : ms;
+    ms = number > LAST && tale->poll_ms != 0 ? (ms / tale->poll_ms + 1) * tale->poll_ms : ms;
+    if (MS(ms + 4) > tale->end.time_ns)
         return;
     see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
     note(tale, ms + 4, WORKER, tale->twice != 0 ? SIGN_ONCE : SIGN_DONE, number);
@@ -109,14 +121,19 @@ static void tale_judge(struct tale *tale)
     tale->sightings = g_array_new(FALSE, FALSE, sizeof(struct sighting));
     tale->processes = served_processes_new();
     tale->work = g_ptr_array_new();
-    tale->scenario = scenario_served("{cluster: {nodes: 3}}");
+    g_autofree char *yaml = g_strdup_printf("{cluster: {nodes: 3}, program: {roles: {sender: {}, worker: {}}, %s}}",
+                                            tale->settings != NULL ? tale->settings : "");
+    tale->scenario = scenario_served(yaml);
     tale->scenario->broker.name = g_strdup(tale->broker != NULL ? tale->broker : "nats");
     if (tale->may_lose)
         tale->scenario->program.may_lose = g_strsplit("*", ",", -1);
-    tale->end = (struct guest_end){.how = GUEST_OUTLASTED, .time_ns = MS(END_MS)};
+    tale->end = (struct guest_end){.how = GUEST_OUTLASTED, .time_ns = MS(END_MS + tale->idle_ms)};
+    if (tale->skips_and_ends)
+        tale->end = (struct guest_end){.how = GUEST_EXITED, .time_ns = MS(8000)};
     for (uint32_t process = SENDER; process <= WORKER; process++) {
         struct served_process record = {.name = g_strdup(process == SENDER ? "sender" : "worker"),
-                                        .ended_ns = NS_NEVER};
+                                        .part = process,
+                                        .ended_ns = tale->skips_and_ends ? tale->end.time_ns : NS_NEVER};
         if (process == WORKER && tale->keeps_failing) {
             record.error = g_strdup("ReadOnlyError");
             record.error_ns = MS(END_MS - GAP_MS);
@@ -125,11 +142,28 @@ static void tale_judge(struct tale *tale)
         log_on(tale, 10, process, process);
     }
     fault_tell(tale);
-    for (uint32_t number = 1; number < END_MS / GAP_MS; number++)
+    for (uint32_t number = 1; number < tale->end.time_ns / MS(GAP_MS); number++)
         message_tell(tale, number);
     g_array_sort(tale->sightings, time_compare);
     tale->verdict = verdict_of_sightings(
         &(struct sighted_run){tale->scenario, tale->sightings, tale->processes, tale->work, &tale->end});
+}
+
+static void tale_clear(const struct tale *tale)
+{
+    verdict_free(tale->verdict);
+    scenario_free(tale->scenario);
+    g_array_unref(tale->sightings);
+    g_array_unref(tale->processes);
+    g_ptr_array_unref(tale->work);
+}
+
+static struct score tale_score(struct tale tale)
+{
+    tale_judge(&tale);
+    struct score score = tale.verdict->score;
+    tale_clear(&tale);
+    return score;
 }
 
 /* The first remark with this outcome has these words in its text or remedy, and none is worse. */
@@ -144,11 +178,7 @@ static void tale_ends(struct tale tale, enum outcome_kind outcome, const char *w
     }
     if (judgements_rank(tale.verdict->remarks)->outcome != outcome || strstr(all->str, words) == NULL)
         fail_msg("expected '%s', but: %s", words, all->str);
-    verdict_free(tale.verdict);
-    scenario_free(tale.scenario);
-    g_array_unref(tale.sightings);
-    g_array_unref(tale.processes);
-    g_ptr_array_unref(tale.work);
+    tale_clear(&tale);
 }
 
 static void a_program_that_resumes_holds(void **state)
@@ -164,11 +194,11 @@ static void the_connections_tell_why_a_worker_has_stopped(void **state)
     (void)state;
     for (int bare = 0; bare <= 1; bare++) {
         tale_ends((struct tale){.fault = CRASH, .worker = NEVER_DIALS, .has_no_ledger = bare}, OUTCOME_FAILED,
-                  "in 'worker'). It does not connect again");
+                  "role worker). It does not connect again");
         tale_ends((struct tale){.fault = CRASH, .worker = GIVES_UP, .has_no_ledger = bare}, OUTCOME_FAILED,
                   "3 attempts to connect in 0.3 s, only to n1");
         tale_ends((struct tale){.fault = CRASH, .worker = FORGETS, .has_no_ledger = bare}, OUTCOME_FAILED,
-                  "does not subscribe again");
+                  "needs its subscriptions again. If your client library promises this step");
         tale_ends((struct tale){.fault = CRASH, .worker = STAYS_DEAF, .has_no_ledger = bare}, OUTCOME_FAILED,
                   "Turn on heartbeats");
     }
@@ -184,7 +214,7 @@ static void a_sender_that_never_gets_its_answer_has_stalled(void **state)
 {
     (void)state;
     tale_ends((struct tale){.fault = RESET, .sender_hangs = true}, OUTCOME_FAILED,
-              "in 'sender'). It connects again, but its pub");
+              "role sender). It connects again, but its pub");
 }
 
 static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
@@ -201,10 +231,12 @@ static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
 static void the_fault_tells_who_has_lost_an_answered_message(void **state)
 {
     (void)state;
-    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED, "before the work");
-    tale_ends((struct tale){.fault = RESET, .lost = LAST}, OUTCOME_FAILED, "on its way to the consumer");
+    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED,
+              "stay with the broker until its work is done");
+    tale_ends((struct tale){.fault = RESET, .lost = LAST}, OUTCOME_FAILED,
+              "at the consumer after its connection had failed");
     tale_ends((struct tale){.fault = RESET, .lost = BACK_MS / GAP_MS + 1}, OUTCOME_FAILED,
-              "does not outlast its connection");
+              "a subscription that outlasts it");
     tale_ends((struct tale){.fault = CRASH, .lost = LAST}, OUTCOME_FAILED, "Ask the broker to keep them");
     tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml"}, OUTCOME_UNTESTED,
               "cannot tell whether the program or the broker");
@@ -215,40 +247,82 @@ static void the_fault_tells_who_has_lost_an_answered_message(void **state)
     tale_ends((struct tale){.fault = RESET, .lost = 400}, OUTCOME_FAILED, "No fault was active");
 }
 
-static void a_loss_after_the_fault_was_not_on_its_way(void **state)
+static void the_role_that_a_fault_spares_is_not_blamed(void **state)
 {
     (void)state;
-    struct tale tale = {.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
-    tale_ends(tale, OUTCOME_FAILED,
-              "in 'sender'). The broker answered, and the worker was connected. Most likely the ids");
-    tale.fault = CRASH;
-    tale_ends(tale, OUTCOME_FAILED, "it subscribes again later");
-    tale = (struct tale){.fault = RESET, .lost = (BACK_MS + 7000) / GAP_MS};
-    tale_ends(tale, OUTCOME_FAILED, "a delivery limit forbids");
-    tale = (struct tale){.fault = RESET, .fault_ms = 20000, .lost = (FAULT_MS + 20000) / GAP_MS + 1};
-    tale_ends(tale, OUTCOME_FAILED, "does not expire during an absence");
+    struct tale tale = {.fault = KILL, .lost = LAST, .reports_late = true, .broker = "kafka"};
+    tale_ends(tale, OUTCOME_FAILED, "does not show whether the sender or the worker");
+    tale.only = WORKER;
+    tale_ends(tale, OUTCOME_FAILED, "role worker); crashq waited 114 s for a redelivery. The worker went on behind");
+    tale.only = SENDER;
+    tale_ends(tale, OUTCOME_FAILED, "role sender). The message was only in its memory");
+    tale = (struct tale){.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
+    tale_ends(tale, OUTCOME_FAILED, "does not show whether the sender or the worker");
+    tale.only = SENDER;
+    tale_ends(tale, OUTCOME_FAILED, "role sender). Only the sender was restarted");
+    tale.only = WORKER;
+    tale_ends(tale, OUTCOME_FAILED, "role worker). The broker kept no job for the worker");
 }
 
-static void the_bytes_before_a_kill_order_the_causes_of_a_loss(void **state)
+static void a_broker_that_kept_the_next_job_has_not_dropped_the_subscription(void **state)
 {
     (void)state;
-    struct tale tale = {.fault = KILL, .lost = LAST, .gets_lost_one = true};
-    tale_ends(tale, OUTCOME_FAILED, "waited 114 s for a redelivery. The worker sent nothing");
-    tale_ends(tale, OUTCOME_FAILED, "--set program.patience=");
-    tale.polls = true;
-    tale_ends(tale, OUTCOME_FAILED, "The worker sent nothing");
-    tale.acknowledges_early = true;
-    tale_ends(tale, OUTCOME_FAILED, "most likely it acknowledges");
+    struct tale tale = {.fault = CRASH, .lost = BACK_MS / GAP_MS + 1, .idle_ms = 9000, .broker = "/redis.yaml"};
+    tale_ends(tale, OUTCOME_FAILED, "the fault is in its library");
 }
 
-static void a_worker_that_keeps_failing_is_not_told_to_subscribe_first(void **state)
+static void a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .skips_and_ends = true};
+    tale_ends(tale, OUTCOME_FAILED, "role sender). A call that returns");
+    assert_int_equal(tale_score(tale).lost, 5);
+    tale.broker = "/redis.yaml";
+    tale_ends(tale, OUTCOME_FAILED, "role sender). A call that returns");
+}
+
+static void a_worker_that_polls_has_returned(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .poll_ms = 31000};
+    tale_ends(tale, OUTCOME_HELD, "reconnected");
+    struct score score = tale_score(tale);
+    assert_int_equal(score.delay_ns, MS(31002));
+    assert_int_equal(score.unfinished, (END_MS - 3 * 31000) / GAP_MS);
+    assert_int_equal(score.lost, 0);
+    tale.lost = LAST;
+    tale_ends(tale, OUTCOME_FAILED, "1 message had an answer");
+}
+
+static void work_must_not_stand_still_for_minutes_while_the_other_nodes_serve(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = CRASH, .idle_ms = 170000}, OUTCOME_HELD, "reconnected");
+    tale_ends((struct tale){.fault = CRASH, .idle_ms = 233000}, OUTCOME_FAILED, "1 pause of all work lasted minutes");
+    tale_ends((struct tale){.fault = CRASH, .idle_ms = 233000, .settings = "max-delay: 4m"}, OUTCOME_HELD, "recon");
+    tale_ends((struct tale){.fault = CRASH, .fault_ms = 200000, .idle_ms = 233000}, OUTCOME_HELD, "");
+    tale_ends((struct tale){.fault = CRASH, .fault_ms = 200000, .idle_ms = 233000, .others_serve = true},
+              OUTCOME_FAILED, "jobs waited up to 227.8 s while the broker served");
+}
+
+static void a_limit_does_not_count_the_time_in_which_the_program_is_stopped(void **state)
+{
+    (void)state;
+    struct tale tale = {
+        .fault = CRASH, .fault_ms = 50000, .idle_ms = 64000, .others_serve = true, .settings = "max-delay: 30s"};
+    tale_ends(tale, OUTCOME_FAILED, "145 jobs waited longer than program.max-delay");
+    tale.fault = KILL;
+    tale.only = WORKER;
+    tale_ends(tale, OUTCOME_HELD, "");
+    assert_int_equal(tale_score(tale).delay_ns, MS(64002 - 5200));
+    assert_int_equal(tale_score(tale).wait_ns, MS(64004 - 55100));
+}
+
+static void a_worker_that_keeps_failing_gets_its_error_and_no_cause(void **state)
 {
     (void)state;
     struct tale tale = {.fault = CRASH, .worker = FORGETS, .keeps_failing = true};
-    tale_ends(tale, OUTCOME_FAILED, "from n1, which had failed; its last error was 'ReadOnlyError'");
-    tale_ends(tale, OUTCOME_FAILED, "ask for the leader again");
-    tale.fault = RESET;
-    tale_ends(tale, OUTCOME_FAILED, "from n1; its last error");
+    tale_ends(tale, OUTCOME_FAILED, "its last error was 'ReadOnlyError'. It has a connection, but still reports this");
 }
 
 static void an_absence_begins_with_the_fault_and_not_when_the_program_notices_it(void **state)
@@ -261,6 +335,7 @@ static void work_that_is_promised_once_must_not_be_done_twice(void **state)
 {
     (void)state;
     tale_ends((struct tale){.fault = KILL, .twice = LAST}, OUTCOME_FAILED, "promised once and done twice");
+    assert_int_equal(tale_score((struct tale){.fault = KILL, .twice = LAST}).duplicated, 1);
 }
 
 int main(void)
@@ -272,9 +347,13 @@ int main(void)
         cmocka_unit_test(a_sender_that_never_gets_its_answer_has_stalled),
         cmocka_unit_test(a_want_without_an_answer_is_the_loss_of_the_sender),
         cmocka_unit_test(the_fault_tells_who_has_lost_an_answered_message),
-        cmocka_unit_test(a_loss_after_the_fault_was_not_on_its_way),
-        cmocka_unit_test(the_bytes_before_a_kill_order_the_causes_of_a_loss),
-        cmocka_unit_test(a_worker_that_keeps_failing_is_not_told_to_subscribe_first),
+        cmocka_unit_test(the_role_that_a_fault_spares_is_not_blamed),
+        cmocka_unit_test(a_broker_that_kept_the_next_job_has_not_dropped_the_subscription),
+        cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
+        cmocka_unit_test(a_worker_that_polls_has_returned),
+        cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
+        cmocka_unit_test(a_limit_does_not_count_the_time_in_which_the_program_is_stopped),
+        cmocka_unit_test(a_worker_that_keeps_failing_gets_its_error_and_no_cause),
         cmocka_unit_test(an_absence_begins_with_the_fault_and_not_when_the_program_notices_it),
         cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
     };
