@@ -24,6 +24,15 @@ static void text_set(struct tree_node *map, const char *key, const char *text)
     tree_put(map, key, tree_text(text, (struct place){0}));
 }
 
+void served_commands_remove(struct tree_node *root)
+{
+    const struct tree_node *program = tree_get(root, "program");
+    const struct tree_node *roles = program != NULL && program->kind == TREE_MAP ? tree_get(program, "roles") : NULL;
+    for (guint i = 1; roles != NULL && roles->kind == TREE_MAP && i < roles->items->len; i += 2)
+        if (((struct tree_node *)roles->items->pdata[i])->kind == TREE_MAP)
+            tree_remove(roles->items->pdata[i], "command");
+}
+
 char *served_prepare(struct tree_node *root)
 {
     struct tree_node *queues = section_of(root, "queues"), *producers = section_of(root, "producers");
@@ -32,6 +41,7 @@ char *served_prepare(struct tree_node *root)
         return NULL; /* the loader reports it */
     if (tree_get(producers, SERVED_GUEST) != NULL || (consumers != NULL && tree_get(consumers, SERVED_GUEST) != NULL))
         return g_strdup("the name '" SERVED_GUEST "' stands for the real clients: give the simulated one another name");
+    served_commands_remove(root);
     if (queues->items->len == 0)
         text_set(section_of(queues, producers->items->len > 0 ? NO_QUEUE_YET : NO_QUEUE), "replication", "none");
     struct tree_node *guest = section_of(producers, SERVED_GUEST);

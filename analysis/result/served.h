@@ -83,6 +83,8 @@ static inline struct served *served_of(const struct scenario *scenario)
 
 /* Adds a stand-in for the guest to the tree of a file, so that it loads and its faults can name the guest. */
 char *served_prepare(struct tree_node *root);
+/* Removes the commands of its roles, which no result may store. served_prepare() includes this. */
+void served_commands_remove(struct tree_node *root);
 /* Gives the scenario of such a tree its guest. */
 char *served_begin(struct scenario *scenario);
 

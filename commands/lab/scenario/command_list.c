@@ -82,6 +82,7 @@ static void list_faults(struct report *report)
     entry_add(table, "producer P [I], consumer C [I]", "clients: a whole group, or number I of it (also: P.I)");
     entry_add(table, "program, node of program",
               "in 'crashq serve': the real clients, and a node that they use; also: nodes of program");
+    entry_add(table, "role R [I]", "for kill, stop and pause: one command of that program, or its copy number I");
 }
 
 static void list_distributions(struct report *report)

@@ -296,11 +296,14 @@ static void search_add(const struct subject *subject, struct json_object *search
 {
     const char *const words[] = {test_run_word(OUTCOME_FAILED), test_run_word(OUTCOME_HELD),
                                  test_run_word(OUTCOME_UNTESTED), TEST_RUN_ENDED_FIRST, TEST_RUN_UNTOUCHED};
+    bool is_accepted = result_outcome(subject->result) == OUTCOME_HELD;
     g_autoptr(GString) counts = g_string_new(NULL);
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++)
         if (field_number(search, words[i]) > 0)
             g_string_append_printf(counts, "%s %s %s", counts->len > 0 ? "," : ":", field_text(search, words[i]),
-                                   test_run_row_named(words[i])->shown);
+                                   is_accepted && test_run_row_named(words[i])->outcome > OUTCOME_HELD
+                                       ? "accepted"
+                                       : test_run_row_named(words[i])->shown);
     if (counts->len > 0)
         report_add(subject->report, BLOCK_TEXT, "The search made %s more run%s%s.", field_text(search, "runs"),
                    plural_ending(field_number(search, "runs")), counts->str);

@@ -217,20 +217,28 @@ static bool others_explain(struct rig *rig, const struct traits *traits, const s
     return true;
 }
 
-/* Beside a real broker, the end of all roles does not show which one has lost a job. So each is ended alone, and the
- * first plan that still fails replaces this one. Takes the answer. NULL: see rig_run(). */
+static bool answer_lacks_role(struct json_object *answer)
+{
+    return field_is(answer, "key", "wanted_not_done") && field(field_item(answer, "problems", 0), "role") == NULL;
+}
+
+/* Beside a real broker, the end of all roles does not show which one has lost a job. So each is ended alone, first
+ * without the other faults, and the first plan that tells more replaces this one. Takes the answer. NULL: see
+ * rig_run(). */
 static struct json_object *plan_narrow(struct rig *rig, const struct traits *traits, struct plan *plan,
                                        struct json_object *answer)
 {
-    struct plan narrow = *plan;
-    struct planned_fault *fault = narrow.faults;
-    uint32_t roles = rig->scenario->program.role_count;
-    if (rig->broker == NULL || roles < 2 || plan->count != 1 || !fault_ends_program(fault) || fault->role != 0 ||
-        !outcome_is(answer, OUTCOME_FAILED) || field(field_item(answer, "problems", 0), "role") != NULL)
+    uint32_t roles = rig->scenario->program.role_count, last = MAX(plan->count, 1) - 1;
+    if (rig->broker == NULL || roles < 2 || plan->count == 0 || !fault_ends_program(&plan->faults[last]) ||
+        plan->faults[last].role != 0 || !outcome_is(answer, OUTCOME_FAILED) || !answer_lacks_role(answer))
         return answer;
-    for (fault->role = 1; fault->role <= roles; fault->role++) {
+    for (uint32_t turn = 0; turn < (last > 0 ? 2 : 1) * roles; turn++) {
+        struct plan narrow = *plan;
+        narrow.faults[last].role = turn % roles + 1;
+        narrow.faults[0] = narrow.faults[turn < roles ? last : 0];
+        narrow.count = turn < roles ? 1 : plan->count;
         struct json_object *other = plan_run(rig, traits, &narrow);
-        if (other == NULL || outcome_is(other, OUTCOME_FAILED)) {
+        if (other == NULL || (outcome_is(other, OUTCOME_FAILED) && !answer_lacks_role(other))) {
             json_object_put(answer);
             *plan = narrow;
             return other;

@@ -176,9 +176,7 @@ bool project_load(struct rig *rig)
     if (rig->command == NULL && !command_take(rig, roles))
         return false;
     rig->project = rig->explains ? project_text(rig) : NULL;
-    for (guint i = 1; roles != NULL && i < roles->items->len; i += 2)
-        if (((struct tree_node *)roles->items->pdata[i])->kind == TREE_MAP)
-            tree_remove(roles->items->pdata[i], "command");
+    served_commands_remove(rig->tree);
     g_autoptr(GPtrArray) commands = commands_split(rig->command);
     if (commands->len > 1)
         roles_put(rig->tree, rig->command);

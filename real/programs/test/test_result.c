@@ -281,6 +281,8 @@ static char *summary_gap(const struct summary *summary)
     if (!field_is(summary->program, "publishes", "true") && !field_is(summary->program, "receives", "true"))
         return g_strdup("no message of the program reached a queue, and it received none. Start its counterpart in the "
                         "same command, or give it a scenario with its queues and producers");
+    if (field(summary->program, "max_delay") != NULL && field(summary->program, "scorecard") == NULL)
+        return g_strdup("program.max-delay was not tested, because it needs a ledger with both 'want' and 'done'");
     if (summary->touched == 0)
         return g_strdup("no fault reached the program. Let it work for some seconds");
     for (guint i = 0; i < untested->len; i++)

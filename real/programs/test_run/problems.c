@@ -61,29 +61,32 @@ const char *problems_outcome(const GArray *problems, const struct program_verdic
 struct ranked {
     const struct judgement *problem;
     struct mistake mistake;
+    bool is_named, is_accepted;
 };
 
-/* A run that is too busy has ended early, which explains all its other doubts. */
+/* A run without faults must pass, or no failure is tried. So its problems have no names for program.accept. */
+static struct ranked ranked_of(const struct judgement *problem, const struct program_verdict *verdict)
+{
+    const char *const *accepted = (const char *const *)verdict->scenario->program.accepted;
+    struct ranked it = {.problem = problem, .mistake = verdict_mistake(verdict, problem->key)};
+    g_autofree char *name = g_strjoin(" of ", problem->key, it.mistake.role, NULL);
+    it.is_named = verdict->struck && g_regex_match_simple("^[\\w.]+$", problem->key, G_REGEX_RAW, 0);
+    it.is_accepted =
+        it.is_named && accepted != NULL && (g_strv_contains(accepted, name) || g_strv_contains(accepted, problem->key));
+    return it;
+}
+
+/* A run that is too busy has ended early, which explains all its other doubts. Only the first doubt of a run is told, so
+ * an accepted one must not hide another. */
 static gint ranked_compare(gconstpointer one, gconstpointer other)
 {
     const struct ranked *a = one, *b = other;
     if (a->problem->outcome != b->problem->outcome)
         return (int)b->problem->outcome - (int)a->problem->outcome;
+    if (a->problem->outcome == OUTCOME_UNTESTED && a->is_accepted != b->is_accepted)
+        return a->is_accepted - b->is_accepted;
     int busy = g_str_equal(b->problem->key, TEST_RUN_TOO_BUSY) - g_str_equal(a->problem->key, TEST_RUN_TOO_BUSY);
     return busy != 0 ? busy : (int)a->mistake.rank - (int)b->mistake.rank;
-}
-
-/* A run without faults must pass, or no failure is tried. */
-static void name_json(struct json *json, const struct ranked *it, const struct program_verdict *verdict)
-{
-    const char *const *accepted = (const char *const *)verdict->scenario->program.accepted;
-    g_autofree char *name = g_strjoin(" of ", it->problem->key, it->mistake.role, NULL);
-    json_string(json, "role", it->mistake.role);
-    if (!g_regex_match_simple("^[\\w.]+$", it->problem->key, G_REGEX_RAW, 0) || !verdict->struck)
-        return;
-    json_string(json, "name", name);
-    json_bool(json, "accepted",
-              accepted != NULL && (g_strv_contains(accepted, name) || g_strv_contains(accepted, it->problem->key)));
 }
 
 static void score_json(struct json *json, const struct score *score)
@@ -103,7 +106,7 @@ void problems_json(struct json *json, const GArray *problems, const struct progr
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct ranked));
     for (guint i = 0; i < problems->len; i++) {
         const struct judgement *problem = &g_array_index(problems, struct judgement, i);
-        g_array_append_vals(all, &(struct ranked){problem, verdict_mistake(verdict, problem->key)}, 1);
+        g_array_append_vals(all, (struct ranked[]){ranked_of(problem, verdict)}, 1);
     }
     g_array_sort(all, ranked_compare); /* it is stable */
     json_string(json, "key", g_array_index(all, struct ranked, 0).problem->key);
@@ -116,7 +119,10 @@ void problems_json(struct json *json, const GArray *problems, const struct progr
         json_string(json, "text", it->problem->text);
         json_string(json, "remedy", it->problem->remedy);
         json_string(json, "mistake", it->mistake.name);
-        name_json(json, it, verdict);
+        g_autofree char *name = g_strjoin(" of ", it->problem->key, it->mistake.role, NULL);
+        json_string(json, "role", it->mistake.role);
+        json_string(json, "name", it->is_named ? name : NULL);
+        json_bool(json, "accepted", it->is_accepted);
         json_unsigned(json, "rank", it->mistake.rank);
         json_bool(json, "follows", i > 0 && it->mistake.follows);
         json_close(json, '}');

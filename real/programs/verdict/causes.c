@@ -133,9 +133,8 @@ const struct cause_row cause_rows[CAUSES] = {
                                  "acknowledges, wait for that answer, and send the message again after an error.",
                                  UNANSWERED_ONE,
                                  UNANSWERED_MANY},
-    [CAUSE_ERROR_IGNORED] = {.remedy =
-                                 "It usually waits for the answer, but goes on after an error or a timeout. Send the "
-                                 "message again until the broker acknowledges it.",
+    [CAUSE_ERROR_IGNORED] = {.mistake = AWAITS_NO_ANSWER,
+                             "Send each message again until the broker acknowledges it.",
                              UNANSWERED_ONE,
                              UNANSWERED_MANY},
     [CAUSE_KEPT_IN_MEMORY] = {.mistake = AWAITS_NO_ANSWER,
@@ -154,9 +153,7 @@ const struct cause_row cause_rows[CAUSES] = {
                                "count as duplicates: make their ids unique across starts.",
                                "message was sent after a restart of its sender, and was never done",
                                "messages were sent after a restart of their sender, and were never done"},
-    [CAUSE_RESTARTED] = {.remedy = "The run does not show whether the sender or the worker lost it.",
-                         KILLED_ONE,
-                         KILLED_MANY},
+    [CAUSE_RESTARTED] = {.remedy = "The run does not show which role lost it.", KILLED_ONE, KILLED_MANY},
     [CAUSE_ON_ITS_WAY] = {.mistake = NOT_DELIVERED_AGAIN,
                           "The broker had answered the sender." REDELIVERY_TIMER,
                           TAKEN_ONE,

@@ -12,9 +12,8 @@ struct sender {
 
 struct reading {
     struct sight *sight;
-    GHashTable *places; /* connection -> 1 + its place in `calls` */
-    GArray *senders;    /* by process */
-    uint32_t active;
+    GHashTable *places;               /* connection -> 1 + its place in `calls` */
+    GArray *senders;                  /* by process */
     uint64_t wants, prompt, answered; /* before the first fault: all, those just after an answer, and after any */
 };
 
@@ -25,9 +24,8 @@ static struct sender *sender_of(const struct reading *reading, uint32_t process)
     return &g_array_index(reading->senders, struct sender, process);
 }
 
-static void fault_read(struct reading *reading, const struct sighting *seen)
+static void fault_read(struct sight *sight, const struct sighting *seen)
 {
-    struct sight *sight = reading->sight;
     sight->verdict->struck = true;
     if ((seen->flags & STRIKES_SLOW) != 0)
         return;
@@ -38,9 +36,6 @@ static void fault_read(struct reading *reading, const struct sighting *seen)
                 begins);
     sight->struck_ns = MIN(sight->struck_ns, seen->time_ns);
     sight->last_struck_ns = begins ? seen->time_ns : sight->last_struck_ns;
-    reading->active = 0;
-    for (guint i = 0; i < sight->verdict->outages->len; i++)
-        reading->active += outage_at(sight->verdict, i)->ended_ns == NS_NEVER;
 }
 
 static struct call *call_of(const struct reading *reading, const struct sighting *seen)
@@ -68,13 +63,15 @@ static void call_read(const struct reading *reading, const struct sighting *seen
     } else if (seen->kind == SEEN_RECEIVED) {
         if (call->sent_ns != 0 && call->sent_ns >= call->received_ns)
             sender_of(reading, call->process)->answered_ns = seen->time_ns;
+        if (sender_of(reading, call->process)->wanted_ns != 0)
+            reading->sight->answered_ns = seen->time_ns;
         call->received_ns = MAX(seen->time_ns, 1);
         call->greeted_ns = call->greeted_ns != 0 ? call->greeted_ns : call->received_ns;
         sight->verdict->deliveries++;
     } else if (seen->kind != SEEN_DIALLED && call->ended_ns == NS_NEVER) {
         bool disturbed =
-            reading->active > 0 || (sight->struck_ns != NS_NEVER && call->received_ns <= sight->disturbed_ns &&
-                                    call->dialled_ns <= sight->disturbed_ns);
+            sight->verdict->active > 0 || (sight->struck_ns != NS_NEVER && call->received_ns <= sight->disturbed_ns &&
+                                           call->dialled_ns <= sight->disturbed_ns);
         call->ended_ns = seen->time_ns;
         call->lost =
             call->opened_ns != NS_NEVER && sight->struck_ns != NS_NEVER && (seen->kind == SEEN_BROKEN || disturbed);
@@ -106,8 +103,8 @@ static void line_read(struct reading *reading, guint index)
     if (!ledger_count(&sight->verdict->ledger, line->flags, line->value))
         return;
     struct job *job = job_line(sight->verdict, line->flags, line->value, line->time_ns, line->process);
-    uint32_t part = 1U << process_record(sight->verdict, line->process)->part;
-    *(line->flags >= SIGN_DONE ? &sight->verdict->workers : &sight->verdict->senders) |= part;
+    *(line->flags >= SIGN_DONE ? &sight->verdict->workers : &sight->verdict->senders) |=
+        process_part(sight->verdict, line->process);
     if (line->flags == SIGN_WANT)
         want_read(reading, (struct errand *)job, index);
     if (line->flags < SIGN_DONE)
@@ -127,7 +124,7 @@ static void sight_read(struct sight *sight)
     for (guint i = 0; i < sight->sightings->len; i++) {
         const struct sighting *seen = sighting_at(sight, i);
         if (seen->kind == SEEN_FAULT_BEGINS || seen->kind == SEEN_FAULT_ENDS)
-            fault_read(&reading, seen);
+            fault_read(sight, seen);
         else if (seen->kind == SEEN_SERVES)
             outage_node_serves(sight->verdict, seen->node, seen->time_ns);
         else if (seen->kind == SEEN_LINE)
@@ -135,15 +132,13 @@ static void sight_read(struct sight *sight)
         else
             call_read(&reading, seen);
     }
-    for (guint i = 0; i < senders->len; i++)
-        if (sender_of(&reading, i)->wanted_ns != 0)
-            sight->answered_ns = MAX(sight->answered_ns, sender_of(&reading, i)->answered_ns);
     sight->habit = reading.wants == 0                                        ? BEFORE_ANSWER
                    : 100 * reading.prompt >= HABIT_PERCENT * reading.wants   ? AFTER_ANSWER
                    : 100 * reading.answered >= HABIT_PERCENT * reading.wants ? BEFORE_ANSWER
                                                                              : WITHOUT_ANSWER;
     int64_t outage_ns = sight->struck_ns != NS_NEVER ? MIN(sight->disturbed_ns - sight->struck_ns, BACKOFF_MAX_NS) : 0;
-    sight->due_ns = reading.active > 0 ? NS_NEVER : sight->disturbed_ns + MAX(patience_ns(sight->verdict), outage_ns);
+    sight->due_ns =
+        sight->verdict->active > 0 ? NS_NEVER : sight->disturbed_ns + MAX(patience_ns(sight->verdict), outage_ns);
 }
 
 /* When a lost connection stopped working. The program notices a silent loss much later. */

@@ -38,15 +38,15 @@ static bool message_has_arrived(const struct sight *sight, const struct errand *
 
 /* The faults that can have met a job. */
 struct exposure {
-    bool of_nodes, kills;
-    bool nodes_serve; /* all faults of nodes had ended when it was wanted */
-    uint32_t spared;  /* parts that no fault has hit */
+    bool of_nodes;
+    bool nodes_serve;     /* all faults of nodes had ended when it was wanted */
+    uint32_t hit, killed; /* parts of the program. A fault of a node hits all */
     int64_t began_ns, ended_ns;
 };
 
 static struct exposure exposure_of(const struct program_verdict *verdict, int64_t wanted_ns)
 {
-    struct exposure met = {.nodes_serve = true, .spared = UINT32_MAX, .began_ns = NS_NEVER};
+    struct exposure met = {.nodes_serve = true, .began_ns = NS_NEVER};
     for (guint i = 0; i < verdict->outages->len; i++) {
         const struct seen_fault *outage = outage_at(verdict, i);
         bool of_nodes = (outage->flags & STRIKES_PROGRAM) == 0;
@@ -54,26 +54,28 @@ static struct exposure exposure_of(const struct program_verdict *verdict, int64_
             continue;
         met.of_nodes |= of_nodes;
         met.nodes_serve &= !of_nodes || outage->ended_ns <= wanted_ns;
-        met.kills |= !of_nodes && (outage->flags & STRIKES_DEAD) != 0;
-        met.spared &= outage->spared;
+        met.killed |= !of_nodes && (outage->flags & STRIKES_DEAD) != 0 ? ~outage->spared : 0;
+        met.hit |= ~outage->spared;
         met.began_ns = MIN(met.began_ns, outage->began_ns);
         met.ended_ns = MAX(met.ended_ns, outage->ended_ns);
     }
     return met;
 }
 
-static bool process_is_spared(const struct sight *sight, const struct exposure *met, uint32_t process)
-{
-    return (met->spared >> process_record(sight->verdict, process)->part & 1) != 0;
-}
-
 /* The worker, or else a process that the faults have hit in its place, such as another copy or a relay. */
-static uint32_t receiver_find(const struct sight *sight, const struct exposure *met)
+static uint32_t receiver_find(const struct sight *sight, uint32_t hit)
 {
-    for (guint i = 0; i < sight->calls->len && process_is_spared(sight, met, sight->worker); i++)
-        if (!process_is_spared(sight, met, call_at(sight, i)->process))
+    for (guint i = 0; i < sight->calls->len && (process_part(sight->verdict, sight->worker) & hit) == 0; i++)
+        if ((process_part(sight->verdict, call_at(sight, i)->process) & hit) != 0)
             return call_at(sight, i)->process;
     return sight->worker;
+}
+
+static struct blame sender_blame(const struct sight *sight, const struct errand *errand)
+{
+    return (struct blame){sight->habit == AFTER_ANSWER ? SYMPTOM_UNANSWERED : SYMPTOM_NO_CONFIRM,
+                          sight->habit == WITHOUT_ANSWER ? CAUSE_NO_ANSWER_AWAITED : CAUSE_ERROR_IGNORED,
+                          errand->sender};
 }
 
 /* NATS, Kafka and RabbitMQ keep each message that the program asks them to keep. The broker of a recipe may not. */
@@ -82,32 +84,32 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     const char *broker = sight->verdict->scenario->broker.name;
     struct exposure met = exposure_of(sight->verdict, errand->job.wanted_ns);
     bool arrived = message_has_arrived(sight, errand), is_safe = broker != NULL && broker_is_built_in(broker);
-    bool sender_spared = process_is_spared(sight, &met, errand->sender);
-    bool only_sender = !sender_spared && process_is_spared(sight, &met, sight->worker);
-    bool is_later = errand->job.wanted_ns > met.ended_ns;
+    uint32_t sender = process_part(sight->verdict, errand->sender),
+             worker = process_part(sight->verdict, sight->worker);
+    bool is_later = errand->job.wanted_ns > met.ended_ns, is_unsent = (met.hit & sender) != 0 && !arrived;
     if (met.began_ns == NS_NEVER)
         return (struct blame){SYMPTOM_WANTED, CAUSE_DROPPED, 0};
-    if (!sender_spared && !arrived && sight->habit == AFTER_ANSWER)
-        return (struct blame){SYMPTOM_UNANSWERED, CAUSE_ERROR_IGNORED, errand->sender};
-    if (only_sender && met.kills)
+    if (is_unsent && sight->habit == AFTER_ANSWER)
+        return sender_blame(sight, errand);
+    if ((met.killed & sender) != 0 && (met.killed & worker) == 0 && (!arrived || !met.of_nodes))
         return arrived && is_later ? (struct blame){SYMPTOM_WANTED, CAUSE_IDS_BEGIN_AGAIN, errand->sender}
                                    : (struct blame){SYMPTOM_NO_CONFIRM, CAUSE_KEPT_IN_MEMORY, errand->sender};
-    if (!sender_spared && met.kills && !met.of_nodes && (!arrived || is_later))
-        return (struct blame){SYMPTOM_WANTED, CAUSE_RESTARTED, 0};
     if (!met.nodes_serve && sight->habit != WITHOUT_ANSWER && !is_safe)
         return (struct blame){SYMPTOM_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER, 0};
-    if (only_sender || (!sender_spared && !arrived) || (met.of_nodes && sight->habit == WITHOUT_ANSWER))
-        return (struct blame){SYMPTOM_NO_CONFIRM, CAUSE_NO_ANSWER_AWAITED, errand->sender};
+    if ((met.killed & worker) != 0 && (met.of_nodes || is_unsent || (is_later && (met.killed & sender) != 0)))
+        return (struct blame){SYMPTOM_WANTED, CAUSE_RESTARTED, 0};
+    if (is_unsent || ((met.hit & sender) != 0 && (met.hit & worker) == 0) ||
+        (met.of_nodes && sight->habit == WITHOUT_ANSWER))
+        return sender_blame(sight, errand);
     if (!met.nodes_serve)
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED, 0};
+    uint32_t receiver = receiver_find(sight, met.hit);
     if (errand->job.wanted_ns > met.began_ns && !next_was_kept)
-        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver_find(sight, &met)};
-    if (!met.kills)
-        return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY,
-                              receiver_find(sight, &met)};
-    return (struct blame){SYMPTOM_ACKNOWLEDGED,
-                          g_strcmp0(broker, "kafka") == 0 ? CAUSE_EARLY_COMMIT : CAUSE_KILLED_AT_WORK,
-                          receiver_find(sight, &met)};
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
+    if (met.killed == 0)
+        return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY, receiver};
+    bool commits = g_strcmp0(broker, "kafka") == 0;
+    return (struct blame){SYMPTOM_ACKNOWLEDGED, commits ? CAUSE_EARLY_COMMIT : CAUSE_KILLED_AT_WORK, receiver};
 }
 
 /* A broker may still deliver a message again. But nothing can send one whose sender has ended for good. */
@@ -117,16 +119,14 @@ static void loss_add(const struct sight *sight, guint number, bool is_passed, bo
     struct errand *errand = errand_at(sight, number);
     struct blame blame = blame_find(sight, errand, next_was_kept);
     const struct served_process *sender = process_record(verdict, errand->sender);
+    bool is_abandoned = !message_has_arrived(sight, errand) && sender->ended_ns != NS_NEVER && sender->status == 0 &&
+                        !sender->dismissed && (is_passed || errand->job.wanted_ns > sight->answered_ns);
+    blame = is_abandoned && blame.symptom == SYMPTOM_BROKER ? sender_blame(sight, errand) : blame;
     bool of_sender = blame.symptom == SYMPTOM_NO_CONFIRM || blame.symptom == SYMPTOM_UNANSWERED;
-    bool is_abandoned = !message_has_arrived(sight, errand) &&
-                        (is_passed || errand->job.wanted_ns > sight->answered_ns) && sender->ended_ns != NS_NEVER &&
-                        sender->status == 0 && !sender->dismissed;
     int64_t waited_ns = verdict->end->time_ns - sight->disturbed_ns;
-    bool is_final = verdict->outages->len == 0 || is_abandoned ||
+    bool is_final = verdict->outages->len == 0 || (is_abandoned && of_sender) ||
                     (sight->due_ns <= verdict->end->time_ns && waited_ns >= REDELIVERY_NS);
-    if (is_abandoned && blame.symptom == SYMPTOM_BROKER)
-        blame = (struct blame){SYMPTOM_NO_CONFIRM, CAUSE_NO_ANSWER_AWAITED, errand->sender};
-    else if (!is_passed && !of_sender)
+    if (!is_passed && !of_sender)
         return;
     const char *const *may_lose = (const char *const *)verdict->scenario->program.may_lose;
     bool is_permitted = blame.symptom == SYMPTOM_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");

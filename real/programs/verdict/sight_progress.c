@@ -257,7 +257,7 @@ static void process_judge(const struct sight *sight, uint32_t process)
     struct transfers traffic = traffic_of(sight, process, listens ? SEEN_RECEIVED : SEEN_SENT, standing.back_ns);
     bool is_away = !standing.is_connected && (standing.lost != NULL || standing.is_deaf);
     bool is_silent = !has_jobs && !is_away && traffic_has_collapsed(sight, &traffic);
-    bool was_busy = has_jobs ? (verdict->workers >> process_record(verdict, process)->part & 1) != 0 && listens
+    bool was_busy = has_jobs ? (verdict->workers & process_part(verdict, process)) != 0 && listens
                              : listens || rhythm_reaches(&traffic.before, sight->struck_ns);
     if ((is_away && was_busy) || (is_silent && listens && another_sends(sight, process)))
         halt_add(sight, process, listens, weight, sight->last_struck_ns);
@@ -299,7 +299,7 @@ void progress_judge(const struct sight *sight)
     struct program_verdict *verdict = sight->verdict;
     for (uint32_t process = 1; process <= verdict->roster->len; process++) {
         if (sight->worker == 0 && process_listens(sight, process))
-            verdict->workers |= 1U << process_record(verdict, process)->part;
+            verdict->workers |= process_part(verdict, process);
         if (verdict->outages->len > 0 && process_record(verdict, process)->ended_ns == NS_NEVER)
             process_judge(sight, process);
     }

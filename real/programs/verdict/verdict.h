@@ -119,6 +119,7 @@ struct program_verdict {
     struct absence connection, consumer;
     struct ledger_summary ledger;
     GArray *jobs, *outages; /* see verdict_state.h */
+    uint32_t active;        /* outages that have not ended */
     struct score score;
     uint32_t workers, senders; /* the parts of the program that finish work, and those that send it */
     bool struck;               /* a fault has begun */

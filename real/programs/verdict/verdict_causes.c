@@ -60,28 +60,16 @@ static enum symptom_cause halt_cause(const struct program_verdict *verdict, cons
     return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
 }
 
-/* On the first connection of a process, no bytes of an earlier one can be to blame. */
-static enum symptom_cause disorder_cause(const struct follow *follow, const struct instance *disorder)
-{
-    for (guint i = 0; i < follow->sessions->len; i++) {
-        const struct session *session = follow->sessions->pdata[i];
-        if (session->process == disorder->process && session->lost_ns < disorder->time_ns &&
-            session->ended_ns < disorder->time_ns)
-            return CAUSE_UNKNOWN;
-    }
-    return CAUSE_SHARED_CHANNEL;
-}
-
-/* pika's BlockingConnection permits one thread, and the other adapters write from one. */
+/* pika's BlockingConnection permits one thread, and the other adapters write from one. Other libraries permit several. */
 static bool threads_collide(const struct program_verdict *verdict, enum symptom symptom)
 {
     uint32_t process = verdict->symptoms[symptom].first.process;
     const struct served_process *record = process_record(verdict, verdict->processes == 1 ? 1 : process);
     bool can_follow = symptom == SYMPTOM_UNANSWERED || symptom == SYMPTOM_NACKED ||
                       symptom == SYMPTOM_PUBLISHER_STALLED || symptom == SYMPTOM_CLOSED_CHANNEL ||
-                      symptom == SYMPTOM_FRAME_ORDER || symptom == SYMPTOM_UNFINISHED || symptom == SYMPTOM_WANTED ||
-                      symptom == SYMPTOM_ARRIVED;
-    return can_follow && record->shares && record->client != NULL && g_str_has_prefix(record->client, "Pika ");
+                      symptom == SYMPTOM_UNFINISHED || symptom == SYMPTOM_WANTED || symptom == SYMPTOM_ARRIVED;
+    bool is_pika = record->client != NULL && g_str_has_prefix(record->client, "Pika ");
+    return record->shares && (symptom == SYMPTOM_FRAME_ORDER || (can_follow && is_pika));
 }
 
 /* A loss for lack of a setting is the same mistake as dropping that setting. */
@@ -111,8 +99,6 @@ void causes_find(struct program_verdict *verdict)
             first->cause = halt_cause(verdict, first, symptom == SYMPTOM_CONSUMER_AWAY);
         else if (first->error == CODE_NOT_FOUND)
             first->cause = CAUSE_NOT_FOUND;
-        else if (symptom == SYMPTOM_FRAME_ORDER)
-            first->cause = disorder_cause(follow, first);
         else if (symptom == SYMPTOM_UNANSWERED && verdict->sent_again > 0)
             first->cause = CAUSE_RESENDS_SOME;
         else if (symptom == SYMPTOM_ACKNOWLEDGED)

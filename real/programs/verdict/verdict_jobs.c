@@ -34,12 +34,14 @@ struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t nu
 void outage_note(struct program_verdict *verdict, struct seen_fault fault, bool begins)
 {
     uint64_t down = fault.nodes;
+    verdict->active = begins;
     for (guint i = 0; i < verdict->outages->len; i++) {
         struct seen_fault *other = &g_array_index(verdict->outages, struct seen_fault, i);
         down |= other->ended_ns == NS_NEVER ? other->nodes : 0;
         if (!begins && other->ended_ns == NS_NEVER && other->flags == fault.flags && other->spared == fault.spared &&
             (other->nodes == fault.nodes || (other->nodes & fault.nodes) != 0))
             other->ended_ns = other->served_ns = fault.began_ns;
+        verdict->active += other->ended_ns == NS_NEVER;
     }
     fault.ended_ns = fault.served_ns = NS_NEVER;
     fault.booting = (fault.flags & STRIKES_DEAD) != 0 ? fault.nodes : 0;

@@ -226,7 +226,7 @@ static void program_strike(struct program_verdict *verdict, bool ends, uint32_t 
     follow->touched |= verdict->connections > 0;
     for (uint32_t wire = 0; wire < GUEST_WIRES && ends; wire++) {
         struct session *session = session_open(follow, wire);
-        if (session == NULL || (parts >> process_record(verdict, session->process)->part & 1) == 0)
+        if (session == NULL || (parts & process_part(verdict, session->process)) == 0)
             continue;
         session->killed = true;
         session_lose(verdict, session, now_ns);
@@ -332,7 +332,7 @@ void presence_input(struct program_verdict *verdict, int64_t now_ns)
         subscription_add(session, frame, now_ns);
     } else if (input->kind == GUEST_PUBLISH) {
         session->publishes = true;
-        verdict->senders |= 1U << process_record(verdict, session->process)->part;
+        verdict->senders |= process_part(verdict, session->process);
     } else if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR) {
         error_note(verdict, session, now_ns);
     } else if ((input->kind == GUEST_CANCEL || input->kind == GUEST_CLOSE) && session->silent_ns == NS_NEVER &&
@@ -393,7 +393,7 @@ static void session_observed(struct program_verdict *verdict, struct session *se
         follow->touched |= verdict->struck;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         struct process *process = process_of(follow, session);
-        verdict->workers |= 1U << process_record(verdict, session->process)->part;
+        verdict->workers |= process_part(verdict, session->process);
         process->received_ns = MIN(process->received_ns, event->time_ns);
         follow->queues[seen->queue].fed_ns = process->last_received_ns = event->time_ns;
     }

@@ -10,6 +10,11 @@ const struct served_process *process_record(const struct program_verdict *verdic
     return known ? &g_array_index(verdict->roster, struct served_process, process - 1) : &unknown;
 }
 
+uint32_t process_part(const struct program_verdict *verdict, uint32_t process)
+{
+    return 1U << process_record(verdict, process)->part;
+}
+
 const char *process_role(const struct program_verdict *verdict, uint32_t process)
 {
     const struct scenario_program *program = &verdict->scenario->program;

@@ -176,6 +176,7 @@ void jobs_judge(struct program_verdict *verdict);
 /* An unknown process has a record without texts, and has not ended. */
 const struct served_process *process_record(const struct program_verdict *verdict, uint32_t process);
 const char *process_role(const struct program_verdict *verdict, uint32_t process); /* see struct mistake */
+uint32_t process_part(const struct program_verdict *verdict, uint32_t process);    /* as a bit */
 void processes_judge(struct program_verdict *verdict);
 
 /* verdict_causes.c */

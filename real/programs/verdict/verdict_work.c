@@ -36,8 +36,8 @@ struct fate {
     struct message message;                /* `route`: the queue in which it was acknowledged, or its first one */
     int64_t published_ns, acknowledged_ns; /* by the program; NS_NEVER: never */
     int64_t confirmed_ns;                  /* 0: never */
-    uint32_t work, flags;
-    const struct session *receiver; /* of its last redelivery; NULL: it had none */
+    uint32_t work, flags, process;         /* that has last published or acknowledged it */
+    const struct session *receiver;        /* of its last redelivery; NULL: it had none */
 };
 
 struct work_book {
@@ -141,6 +141,7 @@ static void guest_observed(const struct follow *follow, const struct history_eve
         struct fate *fate = fate_of(book, &seen->message);
         *(seen->kind == OBSERVE_ATTEMPTED ? &fate->published_ns : &fate->acknowledged_ns) = event->time_ns;
         fate->message.route = seen->queue;
+        fate->process = follow->session != NULL ? follow->session->process : 0;
         fate->flags |= seen->kind == OBSERVE_COMPLETED && !struck ? FATE_EARLY : 0U;
     }
 }
@@ -339,6 +340,7 @@ static void acknowledged_judge(struct program_verdict *verdict, const enum cover
         work->reported = fate->work != 0;
         struct instance open = {
             .time_ns = fate->acknowledged_ns, .message = fate->message, .work = work->listed ? fate->work : 0};
+        open.process = fate->process;
         open.cause = result != NULL                   ? CAUSE_ACK_BEFORE_OUTPUT
                      : fate_is_skipped(verdict, fate) ? CAUSE_SKIPS_REDELIVERY
                                                       : CAUSE_UNKNOWN;

@@ -88,6 +88,7 @@ static void a_wrong_value_is_refused_in_its_line(G_GNUC_UNUSED void **state)
 {
     assert_refused("version: v\nstart: s\nports:\n- 1\n- 65536", 5, "1 to 65535");
     assert_refused("version: v\nstart: s\nports: [1, 1]", 3, "twice");
+    assert_refused(SMALLEST "stop-signal: SIGKILL", 4, "takes SIGTERM, SIGINT");
     assert_refused("version: v\nports: 1\nstart:", 3, "no value");
     assert_refused("version: v\nports: 1\nstart: [{a: b}]", 3, "in quotes");
     assert_refused("version: v\nports: 1\nstart: [nsqd, --verbose]", 3, "one text");

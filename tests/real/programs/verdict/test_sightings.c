@@ -220,8 +220,7 @@ static void a_sender_that_never_gets_its_answer_has_stalled(void **state)
 static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
 {
     (void)state;
-    tale_ends((struct tale){.fault = CRASH, .sends_blindly = true}, OUTCOME_FAILED,
-              "goes on after an error or a timeout");
+    tale_ends((struct tale){.fault = CRASH, .sends_blindly = true}, OUTCOME_FAILED, "Send each message again");
     tale_ends((struct tale){.fault = CRASH, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
               "5 messages were reported as sent without an answer");
     tale_ends((struct tale){.fault = RESET, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
@@ -251,13 +250,13 @@ static void the_role_that_a_fault_spares_is_not_blamed(void **state)
 {
     (void)state;
     struct tale tale = {.fault = KILL, .lost = LAST, .reports_late = true, .broker = "kafka"};
-    tale_ends(tale, OUTCOME_FAILED, "does not show whether the sender or the worker");
+    tale_ends(tale, OUTCOME_FAILED, "does not show which role");
     tale.only = WORKER;
     tale_ends(tale, OUTCOME_FAILED, "role worker); crashq waited 114 s for a redelivery. The worker went on behind");
     tale.only = SENDER;
     tale_ends(tale, OUTCOME_FAILED, "role sender). The message was only in its memory");
     tale = (struct tale){.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
-    tale_ends(tale, OUTCOME_FAILED, "does not show whether the sender or the worker");
+    tale_ends(tale, OUTCOME_FAILED, "does not show which role");
     tale.only = SENDER;
     tale_ends(tale, OUTCOME_FAILED, "role sender). Only the sender was restarted");
     tale.only = WORKER;
@@ -275,10 +274,10 @@ static void a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer(void
 {
     (void)state;
     struct tale tale = {.fault = CRASH, .skips_and_ends = true};
-    tale_ends(tale, OUTCOME_FAILED, "role sender). A call that returns");
+    tale_ends(tale, OUTCOME_FAILED, "role sender). Send each message again");
     assert_int_equal(tale_score(tale).lost, 5);
     tale.broker = "/redis.yaml";
-    tale_ends(tale, OUTCOME_FAILED, "role sender). A call that returns");
+    tale_ends(tale, OUTCOME_FAILED, "role sender). Send each message again");
 }
 
 static void a_worker_that_polls_has_returned(void **state)
