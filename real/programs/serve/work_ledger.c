@@ -31,6 +31,7 @@ struct work_ledger {
     GHashTable *numbers; /* digest of an id -> its work */
     uint64_t lines, matches;
     bool has_bad_line, overflows;
+    enum { NO_WANT, WANT_IN_WORD, WANT_AT_WORD } first_want; /* where the first match of `want` began */
     size_t length; /* of the line so far; beyond the room, its bytes are dropped */
     char line[WORK_LEDGER_LINE_BYTES_MAX + 1];
 };
@@ -155,11 +156,15 @@ static bool line_add(const struct work_ledger *ledger, const char *line)
 }
 
 /* The first group that has matched; a pattern can have alternatives. The caller frees it. NULL: there is none. */
-static char *id_find(const GRegex *pattern, const char *line)
+static char *id_find(const GRegex *pattern, const char *line, bool *ret_in_word)
 {
     g_autoptr(GMatchInfo) match = NULL;
     if (pattern == NULL || !g_regex_match(pattern, line, 0, &match))
         return NULL;
+    int start = 0;
+    g_match_info_fetch_pos(match, 0, &start, NULL);
+    *ret_in_word =
+        start > 1 && g_ascii_isalpha(line[start]) && g_ascii_isalpha(line[start - 1 - (line[start - 1] == '-')]);
     for (int group = 1; group < g_match_info_get_match_count(match); group++) {
         g_autofree char *id = g_strstrip(g_match_info_fetch(match, group));
         if (*id != '\0')
@@ -168,14 +173,18 @@ static char *id_find(const GRegex *pattern, const char *line)
     return NULL;
 }
 
-/* A line has one meaning. "not sent 7" also matches "sent (\S+)", so a refusal is tried first. */
+/* A line has one meaning. "not sent 7" also matches "sent (\S+)", so a refusal is tried first. librdkafka's
+ * "1 partially-sent requests" matches it too, and would be a job that is never done. */
 bool work_ledger_match(struct work_ledger *ledger, int32_t process, const char *line)
 {
     static const enum guest_sign order[] = {SIGN_REFUSED, SIGN_ONCE, SIGN_DONE, SIGN_WANT};
     for (size_t i = 0; i < G_N_ELEMENTS(order); i++) {
-        g_autofree char *id = id_find(ledger->patterns[order[i]], line);
-        if (id == NULL)
+        bool in_word = false, wants = order[i] == SIGN_WANT;
+        g_autofree char *id = id_find(ledger->patterns[order[i]], line, &in_word);
+        if (id == NULL || (wants && in_word && ledger->first_want == WANT_AT_WORD))
             continue;
+        if (wants && ledger->first_want == NO_WANT)
+            ledger->first_want = in_word ? WANT_IN_WORD : WANT_AT_WORD;
         ledger->overflows |= ++ledger->matches > WORK_LEDGER_LINES_MAX;
         if (!ledger->overflows)
             work_add(ledger, order[i], id, process);

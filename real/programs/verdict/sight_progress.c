@@ -304,8 +304,7 @@ void progress_judge(const struct sight *sight)
             process_judge(sight, process);
     }
     lines_pace_judge(sight);
-    if (verdict->symptoms[SYMPTOM_DIED].count > 0)
-        end_explain(sight, &verdict->symptoms[SYMPTOM_DIED].first, verdict->symptoms[SYMPTOM_DIED].first.process);
-    if (verdict->symptoms[SYMPTOM_QUIT].count > 0 && sight->calls->len > 0)
+    end_explain(sight, &verdict->symptoms[SYMPTOM_DIED].first, verdict->symptoms[SYMPTOM_DIED].first.process);
+    if (sight->calls->len > 0)
         end_explain(sight, &verdict->symptoms[SYMPTOM_QUIT].first, call_at(sight, sight->calls->len - 1)->process);
 }

@@ -86,12 +86,21 @@ static gint wait_compare(gconstpointer one, gconstpointer other)
     return (a->until_ns > b->until_ns) - (a->until_ns < b->until_ns);
 }
 
-/* In the order of their ends. The start-up of the program, up to its first finished job, is no wait. */
+static bool gap_meets_fault(const struct program_verdict *verdict, const struct job_wait *wait)
+{
+    for (guint i = 0; i < verdict->outages->len && outage_at(verdict, i)->began_ns < wait->until_ns; i++)
+        if (outage_at(verdict, i)->began_ns >= wait[-1].until_ns - UNDER_WAY_NS)
+            return true;
+    return false;
+}
+
+/* In the order of their ends. The start-up of the program, up to its first finished job, is no wait. A blocked sender
+ * writes no line, so the first job after a fault has waited since it was due by the rhythm of the work. */
 static GArray *waits_list(const struct program_verdict *verdict)
 {
     GArray *list = g_array_new(FALSE, FALSE, sizeof(struct job_wait));
     int64_t begun_ns = verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER;
-    int64_t oldest_ns = NS_NEVER, proven_ns = NS_NEVER;
+    int64_t oldest_ns = NS_NEVER, proven_ns = NS_NEVER, rhythm_ns = 0;
     for (guint number = 1; number < verdict->jobs->len; number++) {
         const struct job *job = job_at(verdict, number);
         struct job_wait wait = {job->wanted_ns, job->done > 0 ? job->done_ns : verdict->end->time_ns, .job = number};
@@ -100,8 +109,14 @@ static GArray *waits_list(const struct program_verdict *verdict)
             g_array_append_val(list, wait);
     }
     g_array_sort(list, wait_compare);
+    struct job_wait *first = (struct job_wait *)(void *)list->data;
+    for (guint i = 1; i < list->len; i++)
+        rhythm_ns =
+            gap_meets_fault(verdict, first + i) ? rhythm_ns : MAX(rhythm_ns, first[i].until_ns - first[i - 1].until_ns);
     for (guint i = list->len; i-- > 0;) {
-        struct job_wait *wait = &g_array_index(list, struct job_wait, i);
+        struct job_wait *wait = first + i;
+        if (i > 0 && rhythm_ns > 0 && gap_meets_fault(verdict, wait))
+            wait->from_ns = MIN(wait->from_ns, wait[-1].until_ns + rhythm_ns);
         wait->from_ns = MIN(MAX(wait->from_ns, begun_ns), wait->until_ns);
         oldest_ns = MIN(oldest_ns, wait->from_ns);
         int64_t accepted_ns = job_at(verdict, wait->job)->accepted_ns, early_ns = accepted_ns - MOMENT_NS;
@@ -119,10 +134,9 @@ int64_t jobs_usual_pause_ns(const struct program_verdict *verdict)
     g_autoptr(GArray) waits = waits_list(verdict);
     int64_t longest_ns = 0, second_ns = 0;
     for (guint i = 0; i < waits->len; i++) {
-        int64_t pause_ns =
-            g_array_index(waits, struct job_wait, i).until_ns - g_array_index(waits, struct job_wait, i).still_ns;
-        second_ns = CLAMP(pause_ns, second_ns, longest_ns);
-        longest_ns = MAX(longest_ns, pause_ns);
+        const struct job_wait *wait = &g_array_index(waits, struct job_wait, i);
+        second_ns = CLAMP(wait->until_ns - wait->still_ns, second_ns, longest_ns);
+        longest_ns = MAX(longest_ns, wait->until_ns - wait->still_ns);
     }
     return second_ns;
 }

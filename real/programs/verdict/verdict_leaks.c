@@ -56,12 +56,9 @@ static bool growth_judge(struct program_verdict *verdict, const GArray *holdings
     if (growths < GROWTHS_MIN || census.count < most || end_ns - grown_ns < patience_short_ns(verdict))
         return false;
     char *detail = g_strdup_printf("its %s grew from %u to %u in %u recoveries", noun, first, most, growths);
-    symptom_add(verdict, SYMPTOM_LEAKS,
-                (struct instance){.weight = OUTCOME_FAILED,
-                                  .time_ns = grown_ns,
-                                  .message.route = UINT16_MAX,
-                                  .process = process,
-                                  .detail = verdict_keep(verdict, detail)});
+    struct instance leak = instance_of(OUTCOME_FAILED, grown_ns, 0, process);
+    leak.detail = verdict_keep(verdict, detail);
+    symptom_add(verdict, SYMPTOM_LEAKS, leak);
     return true;
 }
 

@@ -207,10 +207,7 @@ static void wait_judge(struct program_verdict *verdict, const struct publish *pu
         event->time_ns - publish->time_ns < ENDLESS_NS ||
         process_of(verdict->follow, session)->last_published_ns != publish->time_ns)
         return;
-    struct instance wait = {.weight = OUTCOME_HELD,
-                            .time_ns = publish->time_ns,
-                            .message = event->observation->message,
-                            .process = session->process};
+    struct instance wait = {OUTCOME_HELD, publish->time_ns, event->observation->message, .process = session->process};
     wait.message.route = publish->queue;
     symptom_add(verdict, SYMPTOM_ENDLESS_WAIT, wait);
 }

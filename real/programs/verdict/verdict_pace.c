@@ -119,7 +119,6 @@ void pace_judge(struct program_verdict *verdict, const GArray *finished_ns, int6
     double slowdown = pace_slowdown(finished_ns, slow.time_ns, from_ns, verdict->end->time_ns);
     if (slowdown == 0 || verdict->symptoms[SYMPTOM_CONSUMER_STALLED].count > 0 || faults_delay(verdict->scenario))
         return;
-    slow.weight = OUTCOME_FAILED;
     slow.detail =
         verdict_keep(verdict, g_strdup_printf("its work is %.1f times slower, although messages wait", slowdown));
     symptom_add(verdict, SYMPTOM_SLOWED, slow);
@@ -134,8 +133,6 @@ void paces_end(struct program_verdict *verdict)
             continue;
         int64_t from_ns = MAX(pace->backlog_ns, follow->disturbed_ns + patience_short_ns(verdict));
         pace_judge(verdict, pace->finished_ns, from_ns,
-                   (struct instance){.time_ns = follow->paces->struck_ns,
-                                     .message.route = (uint16_t)queue,
-                                     .process = pace->process});
+                   instance_in(OUTCOME_FAILED, follow->paces->struck_ns, queue, pace->process));
     }
 }

@@ -547,24 +547,20 @@ static enum outcome_kind connection_weight(const struct program_verdict *verdict
     return overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED;
 }
 
-static struct instance absence_of(const struct change *loss, enum outcome_kind weight)
-{
-    return (struct instance){
-        .weight = weight, .time_ns = loss->time_ns, .message.route = loss->queue, .process = loss->session->process};
-}
-
 void presence_end(struct program_verdict *verdict, bool publishers_idle)
 {
     struct follow *follow = verdict->follow;
     const struct presence *presence = follow->presence;
     for (guint i = 0; i < presence->consumers->len; i++) {
         const struct change *loss = &g_array_index(presence->consumers, struct change, i);
-        symptom_add(verdict, SYMPTOM_CONSUMER_AWAY, absence_of(loss, consumer_weight(verdict, loss)));
+        symptom_add(verdict, SYMPTOM_CONSUMER_AWAY,
+                    instance_in(consumer_weight(verdict, loss), loss->time_ns, loss->queue, loss->session->process));
     }
     for (guint i = 0; i < presence->connections->len; i++) {
         const struct change *loss = &g_array_index(presence->connections, struct change, i);
-        symptom_add(verdict, SYMPTOM_CONNECTION_AWAY,
-                    absence_of(loss, connection_weight(verdict, loss, publishers_idle)));
+        symptom_add(
+            verdict, SYMPTOM_CONNECTION_AWAY,
+            instance_of(connection_weight(verdict, loss, publishers_idle), loss->time_ns, 0, loss->session->process));
     }
     for (uint32_t node = 0; node < verdict->shape->node_count; node++)
         follow->touched |= presence->nodes[node].interrupted;

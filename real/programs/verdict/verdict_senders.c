@@ -361,10 +361,8 @@ bool senders_end(struct program_verdict *verdict)
         hit_find(follow, &habit, &idle);
         if (habit.hit == NULL || (!habit.steady && queue_is_gone(follow, habit.hit->queue)))
             continue;
-        struct instance stall = {.weight = habit_weight(verdict, &habit),
-                                 .time_ns = habit.hit_ns,
-                                 .message.route = habit.hit->queue,
-                                 .process = habit.hit->session->process};
+        struct instance stall =
+            instance_in(habit_weight(verdict, &habit), habit.hit_ns, habit.hit->queue, habit.hit->session->process);
         if (stall.weight != OUTCOME_HELD)
             symptom_add(verdict, habit.hit->polls ? SYMPTOM_POLLER_STALLED : SYMPTOM_PUBLISHER_STALLED, stall);
         else

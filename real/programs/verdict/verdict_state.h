@@ -157,6 +157,11 @@ static inline struct instance instance_of(enum outcome_kind weight, int64_t time
     return (struct instance){weight, time_ns, .message.route = UINT16_MAX, .work = (uint32_t)job, .process = process};
 }
 
+static inline struct instance instance_in(enum outcome_kind weight, int64_t time_ns, uint32_t queue, uint32_t process)
+{
+    return (struct instance){weight, time_ns, .message.route = (uint16_t)queue, .process = process};
+}
+
 static inline const struct seen_fault *outage_at(const struct program_verdict *verdict, guint index)
 {
     return &g_array_index(verdict->outages, struct seen_fault, index);

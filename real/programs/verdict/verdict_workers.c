@@ -299,12 +299,9 @@ static void stall_add(struct program_verdict *verdict, const struct session *ses
     struct worker *worker = &follow->workers->queues[queue];
     bool requeues = worker->requeued_ns > MAX(worker->acknowledged_ns, follow->disturbed_ns);
     worker->stalled = true;
-    symptom_add(verdict, SYMPTOM_CONSUMER_STALLED,
-                (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                                  .time_ns = since_ns,
-                                  .message.route = queue,
-                                  .process = session->process,
-                                  .cause = requeues ? CAUSE_REQUEUES : CAUSE_UNKNOWN});
+    struct instance stall = instance_in(overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED, since_ns, queue, session->process);
+    stall.cause = requeues ? CAUSE_REQUEUES : CAUSE_UNKNOWN;
+    symptom_add(verdict, SYMPTOM_CONSUMER_STALLED, stall);
 }
 
 /* Since the fault, its consumers have rejected each message, or have lost their channel with it. */
@@ -436,10 +433,8 @@ static void search_judge(struct program_verdict *verdict)
         return;
     bool overdue = goes_on && patience_due_ns(verdict, search->session, missed->deleted_ns) <= search->last_ns;
     symptom_add(verdict, SYMPTOM_QUEUE_MISSING,
-                (struct instance){.weight = overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                                  .time_ns = missed->deleted_ns,
-                                  .message.route = (uint16_t)(missed - follow->queues),
-                                  .process = search->session->process});
+                instance_in(overdue ? OUTCOME_FAILED : OUTCOME_UNTESTED, missed->deleted_ns,
+                            (uint32_t)(missed - follow->queues), search->session->process));
 }
 
 void workers_end(struct program_verdict *verdict)

@@ -317,6 +317,16 @@ static void a_limit_does_not_count_the_time_in_which_the_program_is_stopped(void
     assert_int_equal(tale_score(tale).wait_ns, MS(64004 - 55100));
 }
 
+static void a_sender_that_is_blocked_delays_the_work(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .fault_ms = 64000};
+    assert_int_equal(tale_score(tale).wait_ns, MS(64000));
+    tale_ends(tale, OUTCOME_HELD, "");
+    tale.settings = "max-delay: 1m";
+    tale_ends(tale, OUTCOME_FAILED, "1 job waited longer than program.max-delay");
+}
+
 static void a_worker_that_keeps_failing_gets_its_error_and_no_cause(void **state)
 {
     (void)state;
@@ -352,6 +362,7 @@ int main(void)
         cmocka_unit_test(a_worker_that_polls_has_returned),
         cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
         cmocka_unit_test(a_limit_does_not_count_the_time_in_which_the_program_is_stopped),
+        cmocka_unit_test(a_sender_that_is_blocked_delays_the_work),
         cmocka_unit_test(a_worker_that_keeps_failing_gets_its_error_and_no_cause),
         cmocka_unit_test(an_absence_begins_with_the_fault_and_not_when_the_program_notices_it),
         cmocka_unit_test(work_that_is_promised_once_must_not_be_done_twice),
