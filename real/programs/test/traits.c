@@ -94,8 +94,8 @@ static void ends_add(struct traits *traits, struct json_object *times, int64_t f
     }
 }
 
-/* The program is idle from the end of a piece of work until the next message, if that comes later. Beside a real broker,
- * any bytes can be a message, so a third of the time to the next end must do. */
+/* The program is idle from the end of a piece of work until the next message, if that comes later. Beside a real
+ * broker, any bytes can be a message, so a third of the time to the next end must do. */
 static void idle_find(struct traits *traits, struct json_object *times, bool is_real)
 {
     struct moment idle = traits->acknowledged;

@@ -76,8 +76,8 @@ static struct ranked ranked_of(const struct judgement *problem, const struct pro
     return it;
 }
 
-/* A run that is too busy has ended early, which explains all its other doubts. Only the first doubt of a run is told, so
- * an accepted one must not hide another. */
+/* A run that is too busy has ended early, which explains all its other doubts. Only the first doubt of a run is told,
+ * so an accepted one must not hide another. */
 static gint ranked_compare(gconstpointer one, gconstpointer other)
 {
     const struct ranked *a = one, *b = other;

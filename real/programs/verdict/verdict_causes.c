@@ -60,7 +60,7 @@ static enum symptom_cause halt_cause(const struct program_verdict *verdict, cons
     return !consumes ? CAUSE_WAITS_ON_OLD : has_resubscribed ? CAUSE_SECOND_LOSS : CAUSE_NOT_SUBSCRIBED;
 }
 
-/* pika's BlockingConnection permits one thread, and the other adapters write from one. Other libraries permit several. */
+/* pika's BlockingConnection permits one thread, and the other adapters write from one. */
 static bool threads_collide(const struct program_verdict *verdict, enum symptom symptom)
 {
     uint32_t process = verdict->symptoms[symptom].first.process;
