@@ -19,7 +19,7 @@ FINDINGS = {
     "stale_tag": ("unknown_delivery_tags", "had an unknown delivery tag"),
     "dead_sender": ("stalled_publishers", "queue statistics, process 2 of 2"),
     "web_handler": ("wanted_not_done", "(id '2'"),
-    "ack_first": ("acknowledged_not_done", "never done (web.1/3, queue jobs)"),
+    "ack_first": ("acknowledged_not_done", "never done (web.1/3, queue jobs"),
 }
 
 
