@@ -220,18 +220,21 @@ void wires_arrive(struct simulator *sim, const struct due *due)
     }
 }
 
-bool wires_break(struct simulator *sim, uint32_t actor)
+bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by seen_by)
 {
     bool hit = false;
     for (struct wire *wire = sim->wires->wire; wire < sim->wires->wire + GUEST_WIRES; wire++) {
         if (wire->node_end == NODE_END_GONE || wire->ending || (actor != wire->node && actor != sim->shape->guest))
             continue;
         way_drop(sim->wires, &wire->way[TO_CLIENT]);
-        client_notify(sim, wire, WIRE_RESET);
-        if (wire->node_end == NODE_END_OPEN)
-            wire_task(sim, wire, TASK_LOSS);
-        else
+        wire->seen_by = (uint8_t)(wire->node_end == NODE_END_OPEN ? seen_by : SEEN_BY_BOTH);
+        wire->reset_ns = sim->now_ns;
+        if (wire->seen_by != SEEN_BY_BROKER)
+            client_notify(sim, wire, WIRE_RESET);
+        if (wire->node_end != NODE_END_OPEN)
             node_end_goes(sim, wire);
+        else if (wire->seen_by != SEEN_BY_PROGRAM)
+            wire_task(sim, wire, TASK_LOSS);
         hit = true;
     }
     return hit;
@@ -273,7 +276,8 @@ static void node_tell(struct simulator *sim, const struct wire *wire, enum part_
 static void node_lose(struct simulator *sim, struct wire *wire)
 {
     node_tell(sim, wire, PART_ACTOR_LOST);
-    client_notify(sim, wire, WIRE_RESET);
+    if (wire->seen_by != SEEN_BY_BROKER)
+        client_notify(sim, wire, WIRE_RESET);
     node_end_goes(sim, wire);
 }
 
@@ -331,6 +335,13 @@ static void node_output(struct simulator *sim, const struct pending *pending)
     if (pending->frame == NULL) {
         client_notify(sim, wire, WIRE_SENT_AWAY);
         node_end_goes(sim, wire);
+        return;
+    }
+    if (wire->seen_by == SEEN_BY_PROGRAM) { /* a later retransmission of this frame meets a reset */
+        struct due loss = task_token(sim, wire, TASK_LOSS);
+        int64_t heard_ns = wire->reset_ns + SEEN_BY_PROGRAM_NS;
+        loss.kind = DUE_APPLY;
+        event_queue_push(&sim->queue, heard_ns > sim->now_ns ? heard_ns : sim->now_ns, &loss);
         return;
     }
     wire_send(sim, wire, TO_CLIENT, &(struct wire_packet){.kind = PACKET_FRAME, .frame = *pending->frame});
@@ -404,8 +415,8 @@ struct wire_view paced_wire(const struct simulator *sim, uint32_t wire)
     return (struct wire_view){
         .used = it->client || !gone,
         .silent = gone || it->way[TO_CLIENT].retries > 0 || paced_reach(sim, it->node) != REACH_SERVES,
-        .unheard =
-            it->node_end == NODE_END_OPEN && (it->way[TO_NODE].retries > 0 || way_is_cut(sim, it->node, TO_NODE)),
+        .unheard = it->node_end == NODE_END_OPEN && (it->way[TO_NODE].retries > 0 || it->seen_by == SEEN_BY_PROGRAM ||
+                                                     way_is_cut(sim, it->node, TO_NODE)),
         .forgotten = gone && !it->ending,
         .sending = it->way[TO_NODE].count + it->serving_count,
     };

@@ -10,9 +10,24 @@ const struct served_process *process_record(const struct program_verdict *verdic
     return known ? &g_array_index(verdict->roster, struct served_process, process - 1) : &unknown;
 }
 
-/* A loop that has restarted such a process before may only be pausing. */
+uint32_t process_part(const struct program_verdict *verdict, uint32_t process)
+{
+    return 1U << process_record(verdict, process)->part;
+}
+
+const char *process_role(const struct program_verdict *verdict, uint32_t process)
+{
+    const struct scenario_program *program = &verdict->scenario->program;
+    const struct scenario_role *role = scenario_part_role(program, process_record(verdict, process)->part);
+    return role != NULL && program->role_count > 1 ? role->name : NULL;
+}
+
+/* A manager, or a loop that has restarted such a process before, may only be pausing. */
 static bool process_is_supervised(const struct program_verdict *verdict, const struct served_process *dead)
 {
+    const struct scenario_role *role = scenario_part_role(&verdict->scenario->program, dead->part);
+    if (role != NULL && role->restart != RESTART_NEVER && role->manager != MANAGER_SYSTEMD)
+        return true;
     for (uint32_t process = 1; process <= verdict->roster->len; process++) {
         const struct served_process *other = process_record(verdict, process);
         if (g_strcmp0(other->name, dead->name) == 0 && other->restarted && verdict->end->how != GUEST_EXITED &&
@@ -32,11 +47,8 @@ void processes_judge(struct program_verdict *verdict)
             continue;
         bool is_final =
             verdict->end->how == GUEST_EXITED || verdict->end->time_ns - record->ended_ns >= patience_ns(verdict);
-        symptom_add(verdict, SYMPTOM_DIED,
-                    (struct instance){.weight = is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED,
-                                      .time_ns = record->ended_ns,
-                                      .message.route = UINT16_MAX,
-                                      .process = process,
-                                      .cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN});
+        struct instance death = instance_of(is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED, record->ended_ns, 0, process);
+        death.cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN;
+        symptom_add(verdict, SYMPTOM_DIED, death);
     }
 }

@@ -49,8 +49,7 @@ static const struct symptom_row {
                            "calls or replies were lost, and their callers went on",
                            "To test that the caller learns of it, write 'want ID' and 'refused ID' to the ledger."},
     [SYMPTOM_SLOWED] = {"slower_after_fault", "consumer stays slower after the fault",
-                        "consumers stay slower after the fault",
-                        "After a reconnection, restore the prefetch count and all workers, and reset each back-off."},
+                        "consumers stay slower after the fault", NULL},
     [SYMPTOM_ENDLESS_WAIT] =
         {"endless_waits", "publisher waited for a confirm for minutes, without heartbeats",
          "publishers waited for a confirm for minutes, without heartbeats",
@@ -68,20 +67,15 @@ static const struct symptom_row {
          "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
          "the message is invalid, write 'refused ID' to the ledger."},
     [SYMPTOM_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
-                               "consumers were cut off and never returned",
-                               "Subscribe again after a lost connection, a closed channel and a basic.cancel."},
+                               "consumers were cut off and never returned", NULL},
     [SYMPTOM_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
-                                 "connections were lost and never replaced",
-                                 "Reconnect in a loop over AMQP_URLS. Only heartbeats reveal a silent node."},
+                                 "connections were lost and never replaced", NULL},
     [SYMPTOM_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
                            "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
-    [SYMPTOM_CONSUMER_STALLED] =
-        {"stalled_consumers", "consumer has stopped acknowledging", "consumers have stopped acknowledging",
-         "Acknowledge each delivery on the channel that it came from. Do not swallow errors, or requeue for ever."},
-    [SYMPTOM_PUBLISHER_STALLED] =
-        {"stalled_publishers", "publisher stopped with a fault and did not go on",
-         "publishers stopped with a fault and did not go on",
-         "Replace a closed channel, and put a timeout on each wait for a confirm or a reply."},
+    [SYMPTOM_CONSUMER_STALLED] = {"stalled_consumers", "consumer has stopped acknowledging",
+                                  "consumers have stopped acknowledging", NULL},
+    [SYMPTOM_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
+                                   "publishers stopped with a fault and did not go on", NULL},
     [SYMPTOM_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
                                 "loops of basic.get stopped with a fault and did not go on",
                                 "Open a new connection and channel after an error, and poll again."},
@@ -103,8 +97,7 @@ static const struct symptom_row {
                              "acknowledgements had unknown delivery tags",
                              "A tag is valid once, and only on its channel. Drop the deliveries of a closed channel."},
     [SYMPTOM_FRAME_ORDER] = {"frames_out_of_order", "frame was malformed or out of order",
-                             "frames were malformed or out of order",
-                             "Give each thread its own channel, and carry no buffered bytes over to a new connection."},
+                             "frames were malformed or out of order", NULL},
     [SYMPTOM_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
                                 "commands went to channels in the wrong state",
                                 "A closed channel stays closed. Open a new one, and wait until it is open."},
@@ -112,8 +105,9 @@ static const struct symptom_row {
                         "pieces of wanted work are neither done nor in a queue",
                         "Accept work only after its confirm, or store it and send it until it is confirmed."},
     [SYMPTOM_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
-                              "messages were acknowledged, but their work was never done",
-                              "Acknowledge a message after its work, and turn automatic acknowledgements off."},
+                              "messages were acknowledged, but their work was never done", NULL},
+    [SYMPTOM_LATE] = {"late_jobs", "job waited longer than program.max-delay",
+                      "jobs waited longer than program.max-delay", NULL},
     [SYMPTOM_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                             "pieces of work were promised once and done twice",
                             "Store the id of each message together with its effect, and skip known ids."},
@@ -127,11 +121,9 @@ static const struct symptom_row {
                       "Go on after an error: connect again in a loop."},
     [SYMPTOM_UNFINISHED] = {"never_ended", "command has still not ended", NULL,
                             "Put a timeout on each wait for a confirm, a reply or a connection, and then try again."},
-    [SYMPTOM_LEAKS] =
-        {"leaking_processes", "process leaks connections or subscriptions with each fault",
-         "processes leak connections or subscriptions with each fault",
-         "This ends at a limit of the broker. Start only one recovery for each loss, even if both an error and a close "
-         "report it, or if the client library recovers too. Close or cancel the old one before you replace it."},
+    [SYMPTOM_LEAKS] = {"leaking_processes", "process leaks connections or subscriptions with each fault",
+                       "processes leak connections or subscriptions with each fault",
+                       "Start only one recovery for each loss, and close or cancel the old one before you replace it."},
     [SYMPTOM_SETTING_DROPPED] = {"dropped_settings", "setting was not restored after a fault",
                                  "settings were not restored after a fault", NULL},
     [SYMPTOM_UNTOUCHED] =
@@ -210,7 +202,9 @@ static void instance_describe(const struct program_verdict *verdict, const struc
     if (message->route < scenario->queue_count)
         g_string_append_printf(text, ", queue %s", scenario->queues[message->route].name);
     const char *process = process_record(verdict, instance->process)->name;
-    if (process != NULL && names_differ(verdict))
+    if (process_role(verdict, instance->process) != NULL)
+        g_string_append_printf(text, ", role %s", process_role(verdict, instance->process));
+    else if (process != NULL && names_differ(verdict))
         g_string_append_printf(text, ", in '%s'", process);
     else if (process == NULL && instance->process != 0 && verdict->processes > 1)
         g_string_append_printf(text, ", process %u of %" G_GUINT64_FORMAT, instance->process, verdict->processes);
@@ -225,6 +219,8 @@ static void death_describe(const struct program_verdict *verdict, const struct s
         g_string_append_printf(text, "the command ended with status %u: ", verdict->end->status);
     g_string_append_printf(text, "'%s' died at " MOMENT, record->name != NULL ? record->name : "a process",
                            in_seconds(record->ended_ns));
+    if (process_role(verdict, count->first.process) != NULL)
+        g_string_append_printf(text, " in the role %s", process_role(verdict, count->first.process));
     if (record->status != verdict->end->status)
         g_string_append_printf(text, " with status %u", record->status);
     if (record->error != NULL)
@@ -463,9 +459,7 @@ void verdict_judge(struct program_verdict *verdict)
         (verdict->symptoms[SYMPTOM_DIED].count == 0 || symptom_weight(verdict, SYMPTOM_DIED) != OUTCOME_FAILED))
         judgement_add(verdict->remarks, OUTCOME_FAILED, REMARK_OF_STATUS,
                       g_strdup_printf("the command ended with status %u", verdict->end->status))
-            ->remedy = verdict->struck ? "Catch the error, and connect again. If a supervisor restarts your program, "
-                                         "put that loop into the command."
-                                       : NULL;
+            ->remedy = verdict->struck ? cause_rows[CAUSE_UNCAUGHT].remedy : NULL;
     for (const enum symptom *symptom = order; symptom < order + SYMPTOMS; symptom++)
         if (verdict->symptoms[*symptom].count > 0 && (*symptom != SYMPTOM_UNNAMED || verdict->connection.losses > 0))
             symptom_tell(verdict, *symptom);
