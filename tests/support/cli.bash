@@ -10,7 +10,7 @@ said=
 
 # A file has the failures, so that those in a pipeline or a subshell count, however the script ends.
 fail() { printf 'after: %s\n  %s\n' "$said" "$1" | tee -a "$aside/failures"; failures=$((failures + 1)); }
-command_not_found_handle() { fail "there is no command $1" >&2; return 127; }
+command_not_found_handle() { PATH=/usr/bin:/bin fail "there is no command $1" >&2; return 127; }
 finish() { [ ! -s "$aside/failures" ] || exit 1; }
 leave() { # [process to kill]
   local status=$?
