@@ -255,8 +255,8 @@ static void wire_seen(struct judgement *judgement)
     case WIRE_POSITION:
         contents_compare(judgement);
         break;
-    case WIRE_BACKLOG: /* liveness.c */
-    case WIRE_ALARM:   /* alarms.c */
+    case WIRE_BACKLOG:    /* liveness.c */
+    case WIRE_ALARM:      /* alarms.c */
     case WIRE_NEW_MEMBER: /* departures.c */
     case WIRE_ACKNOWLEDGED:
     case WIRE_JOINED:
