@@ -83,13 +83,15 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     double standard = 0;
     for (guint i = 0; i < field_count(test, "failures"); i++) {
         struct json_object *row = field_item(test, "failures", i);
-        standard += test_run_row_of(row)->outcome == OUTCOME_HELD && !field_is(row, "name", "none");
+        bool passed = test_run_row_of(row)->outcome == OUTCOME_HELD || field_is(row, "accepted", "true");
+        standard += passed && !field_is(row, "name", "none");
     }
     double searched = field_number(test, "search.held");
     g_autofree char *search =
         searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched) : g_strdup(". There was no search");
     report_labelled(subject->report, BLOCK_TEXT, "verdict",
-                    "the program coped with the faults in %.0f run%s of the standard failures%s", standard,
+                    "%sthe program coped with the faults in %.0f run%s of the standard failures%s",
+                    field_count(test, "accepted") > 0 ? "apart from accepted findings, " : "", standard,
                     plural_ending(standard), search);
 }
 
