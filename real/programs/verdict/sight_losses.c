@@ -104,8 +104,9 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     if (!met.nodes_serve)
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED, 0};
     uint32_t receiver = receiver_find(sight, met.hit);
-    if (errand->job.wanted_ns > met.began_ns && !next_was_kept)
-        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
+    if (errand->job.wanted_ns > met.began_ns && !next_was_kept) /* a broker need not keep what it does not answer */
+        return sight->habit == WITHOUT_ANSWER ? (struct blame){SYMPTOM_TRANSIENT, CAUSE_AWAY_OR_UNANSWERED, 0}
+                                              : (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
     if (met.killed == 0)
         return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY, receiver};
     bool commits = g_strcmp0(broker, "kafka") == 0;

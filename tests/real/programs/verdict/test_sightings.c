@@ -230,8 +230,7 @@ static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
 static void the_fault_tells_who_has_lost_an_answered_message(void **state)
 {
     (void)state;
-    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED,
-              "stay with the broker until its work is done");
+    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED, "remove a job only after its work");
     tale_ends((struct tale){.fault = RESET, .lost = LAST}, OUTCOME_FAILED,
               "at the consumer after its connection had failed");
     tale_ends((struct tale){.fault = RESET, .lost = BACK_MS / GAP_MS + 1}, OUTCOME_FAILED,
@@ -261,6 +260,8 @@ static void the_role_that_a_fault_spares_is_not_blamed(void **state)
     tale_ends(tale, OUTCOME_FAILED, "role sender). Only the sender was restarted");
     tale.only = WORKER;
     tale_ends(tale, OUTCOME_FAILED, "role worker). The broker kept no job for the worker");
+    tale.awaits_no_answer = tale.others_serve = true;
+    tale_ends(tale, OUTCOME_FAILED, "does not show which role");
 }
 
 static void a_broker_that_kept_the_next_job_has_not_dropped_the_subscription(void **state)
