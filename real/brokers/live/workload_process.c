@@ -21,9 +21,10 @@ static char *plan_read(const struct live_plan *live, struct workload_plan *plan,
         (struct workload_plan){.seed = live->seed,
                                .duration_ns = scenario->duration_ns,
                                .replicas = scenario->queue_count > 0 ? bits_count(scenario->queues[0].replicas) : 1};
-    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
-         fault++)
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
         plan->keeps_replicas |= fault->kind == &fault_corrupt || fault->wipe || fault->wipe_ppm > 0;
+    }
     return workload_plan_read(plan, workload_value(scenario), ret_at);
 }
 
