@@ -1,5 +1,5 @@
 /* Writes the text for a broker's maintainers about a run that has broken a promise: the version, the configuration, the
- * steps, what was expected and seen, and the lines of the nodes. crashq only stores it in the result. */
+ * steps, the expected and the actual result, and log lines of the nodes. crashq only stores it in the result. */
 #include "analysis/story/story.h"
 #include "models/base/bits.h"
 #include "real/brokers/live/internal.h"

@@ -13,7 +13,7 @@ enum { OPEN_MAX = 6, OPEN_CROWDED = 4, STATES_MAX = 2000, SEQUENCE_MAX = 2 * WOR
 
 struct fate { /* of a sequence */
     uint32_t id;
-    const char *removal; /* what has removed it, or NULL */
+    const char *removal; /* the cause of its removal, or NULL */
 };
 
 struct checker {
