@@ -219,8 +219,8 @@ static void head_write(const struct subject *subject, const struct report_kind *
     if (runs < asked || field_is(result, "unfinished", "true")) {
         g_autofree char *of = runs < asked ? g_strdup_printf(" of %.0f", asked) : g_strdup("");
         const struct page_block *early =
-            report_add(report, BLOCK_ANSWER, "crashq ended %safter %.0f%s runs. The result covers only these.",
-                       runs < asked ? "" : "early, ", runs, of);
+            report_add(report, BLOCK_ANSWER, "crashq ended %safter %.0f%s %s.", runs < asked ? "" : "early, ", runs, of,
+                       fmax(runs, asked) == 1 ? "run" : "runs. The result covers only these");
         report_case(report, OUTCOME_UNTESTED, early->text, "all runs finished");
     }
     if (field(result, "evidence") != NULL && result_kind(result) != RESULT_LIVE)

@@ -32,10 +32,14 @@ static bool test_halted(struct json_object *test)
 
 /* ---- the conclusion ---- */
 
+static char *sentence_with_remedy(const char *text, struct json_object *problem)
+{
+    return g_strconcat(text, ".", field(problem, "remedy") != NULL ? " " : NULL, field_text(problem, "remedy"), NULL);
+}
+
 static char *problem_sentence(struct json_object *problem)
 {
-    return g_strconcat(field_text(problem, "text"), ".", field(problem, "remedy") != NULL ? " " : NULL,
-                       field_text(problem, "remedy"), NULL);
+    return sentence_with_remedy(field_text(problem, "text"), problem);
 }
 
 /* crashq has guessed the type of the queues that it has created. */
@@ -53,16 +57,31 @@ static void guess_answer(const struct subject *subject, struct json_object *test
                plural_ending(numbers->len), list);
 }
 
+/* The first standard failure with this finding, so that the answer has the numbers of the table. NULL: there is none.
+ * The text of a row is that of its gravest problem, which can be an accepted one. */
+static struct json_object *finding_row(struct json_object *test, guint number)
+{
+    struct json_object *row;
+    for (guint i = 0; field_count(test, "accepted") == 0 && (row = field_item(test, "failures", i)) != NULL; i++)
+        if (test_run_row_of(row)->outcome == OUTCOME_FAILED && field_number(row, "finding") == number)
+            return field(row, "problem") != NULL ? row : NULL;
+    return NULL;
+}
+
 static void findings_answer(const struct subject *subject, struct json_object *test)
 {
     struct json_object *finding;
     guint count = field_count(test, "findings");
     for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++) {
-        g_autofree char *sentence = problem_sentence(field_item(finding, "problems", 0));
+        struct json_object *problem = field_item(finding, "problems", 0), *row = finding_row(test, i + 1);
+        g_autofree char *sentence =
+            sentence_with_remedy(row != NULL ? field_text(row, "problem") : field_text(problem, "text"), problem);
         g_autofree char *number = count > 1 ? g_strdup_printf("finding %u: ", i + 1) : g_strdup("");
         bool faultless = field(finding, "faults") != NULL && field_count(finding, "faults") == 0;
-        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s%s%s", number,
-                        faultless ? "without any fault, " : "", sentence);
+        g_autofree char *where = faultless     ? g_strdup("without any fault, ")
+                                 : row != NULL ? g_strdup_printf("in %s, ", field_text(row, "name"))
+                                               : g_strdup("");
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s%s%s", number, where, sentence);
         report_case(subject->report, OUTCOME_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
     }
     for (guint i = 0; (finding = field_item(test, "others", i)) != NULL; i++) {
@@ -95,6 +114,16 @@ static void findings_answer(const struct subject *subject, struct json_object *t
                     plural_ending(standard), search);
 }
 
+/* The largest value of this field in the standard runs that have passed. */
+static double passed_maximum(struct json_object *test, const char *path)
+{
+    struct json_object *row;
+    double maximum = 0;
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++)
+        maximum = test_run_row_of(row)->outcome == OUTCOME_HELD ? fmax(maximum, field_number(row, path)) : maximum;
+    return maximum;
+}
+
 /* Beside a finding, harm that the program cannot prevent must not take the first line. */
 static void harm_answer(const struct subject *subject, struct json_object *test)
 {
@@ -114,7 +143,13 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
             "quorum queue prevents that, and --set expect.lost=0 --set expect.messages.unprocessed=0 makes it a "
             "finding.",
             lost, plural_ending(lost));
-    if (permitted > 0)
+    double early = passed_maximum(test, "scorecard.before_start");
+    if (early > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Not judged: up to %.0f job%s in a run that came before the first finished job, and %s never done. "
+                   "The broker may drop jobs until the worker has subscribed.",
+                   early, plural_ending(early), early == 1 ? "was" : "were");
+    if (permitted > 0 && (field(test, "scorecard") == NULL || passed_maximum(test, "scorecard.lost") > 0))
         report_add(subject->report, BLOCK_ANSWER,
                    "In %.0f run%s, messages were lost without harm: their work was done or never wanted, or may-lose "
                    "permits the loss.",
@@ -401,8 +436,8 @@ static void finding_add(const struct subject *subject, struct json_object *findi
     const char *title = fails ? "Finding" : "Open question";
     double runs = field_number(finding, "runs");
     report_add(report, BLOCK_SECTION, "%s %u", title, number)->detail = number > FINDINGS_TOLD;
-    report_add(report, BLOCK_TEXT, "%s %u, in %.0f run%s: %s.", title, number, runs, plural_ending(runs),
-               field_text(field_item(finding, "problems", 0), "text"));
+    report_add(report, BLOCK_TEXT, "%s %u occurred in %.0f run%s. In the run below, %s.", title, number, runs,
+               plural_ending(runs), field_text(field_item(finding, "problems", 0), "text"));
     for (guint i = 1; (item = field_item(finding, "problems", i)) != NULL; i++) {
         g_autofree char *sentence = problem_sentence(item);
         bool has_failed = test_run_row_of(item)->outcome == OUTCOME_FAILED;

@@ -127,7 +127,7 @@ static int campaign_finish(struct campaign *campaign, const char *directory)
     int status = runner_open(runner, directory, campaign->study.identity, &request->output);
     if (status == EXIT_HELD)
         status = runner_gather(runner, &campaign->study, directory);
-    runner->expected = runner->deadline_us != 0 ? RUNNER_ENDLESS : 0;
+    runner->expected = RUNNER_ENDLESS; /* a run with a finding takes many times longer, so no estimate would hold */
     struct work work = campaign_work(campaign);
     if (status == EXIT_HELD)
         runner_run(runner, &work);

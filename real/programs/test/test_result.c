@@ -283,6 +283,8 @@ static char *summary_gap(const struct summary *summary)
                         "same command, or give it a scenario with its queues and producers");
     if (field(summary->program, "max_delay") != NULL && field(summary->program, "scorecard") == NULL)
         return g_strdup("program.max-delay was not tested, because it needs a ledger with both 'want' and 'done'");
+    if (field_count(summary->program, "only") == 1 && field_is(field_item(summary->program, "only", 0), "", "none"))
+        return g_strdup("--only none tries no fault");
     if (summary->touched == 0)
         return g_strdup("no fault reached the program. Let it work for some seconds");
     for (guint i = 0; i < untested->len; i++)

@@ -225,6 +225,7 @@ static char *turn_answer(const struct run *run, const struct live_log *log, char
         problems_json(&json, problems, verdict);
     if (run->learns)
         work_json(&json, run, &sights, &activity);
+    run_story_judged(sights.story, verdict);
     if (!run->shares && (problems->len > 0 || run->learns))
         evidence_json(&json, run, &sights, logs);
     json_close(&json, '}');

@@ -95,6 +95,7 @@ static void score_json(struct json *json, const struct score *score)
     json_unsigned(json, "lost", score->lost);
     json_unsigned(json, "duplicated", score->duplicated);
     json_unsigned(json, "unfinished", score->unfinished);
+    json_unsigned(json, "before_start", score->before_start);
     json_decimal(json, "longest_delay", score->delay_ns, 9);
     json_decimal(json, "longest_wait", score->wait_ns, 9);
     json_close(json, '}');

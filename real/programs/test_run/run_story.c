@@ -3,7 +3,7 @@
  *
  * Messages are only counted, and stack frames and debug lines are left out. A line that repeats an earlier one, apart
  * from its numbers, is counted there until the next fault. The member `story` of the JSON is a list of {time, source,
- * text}; the sources are fault, broker, output and end. */
+ * text}; the sources are fault, broker, ledger, output and end. */
 #include "real/programs/test_run/internal.h"
 
 #include <fcntl.h>
@@ -21,18 +21,19 @@
 #define SHOWN_LETTERS_MAX 140
 #define LEVEL_BYTES 60 /* of a line of a log, in which its level stands */
 #define OUTPUT_BYTES_MAX (256U << 10)
+#define HEX_ID_BYTES 8 /* a word of so many hexadecimal letters is an id */
 #define ENTRIES_MAX 5000
 #define WRITERS_MAX 64   /* with an incomplete line */
 #define BROKER_REPEATS 2 /* such a line is shown so often; the second one may be the recovery */
 
-enum source { OF_FAULT, OF_BROKER, OF_OUTPUT, SOURCES };
+enum source { OF_FAULT, OF_BROKER, OF_LEDGER, OF_OUTPUT, SOURCES };
 enum count { SENT, CONFIRMS, NACKS, RETURNED, RECEIVED, ACKNOWLEDGED, REJECTED, WANTED, DONE, COUNTS };
 
 /* How many lines of a source are shown: before the first fault, after it, and at the end. */
 static const struct {
     const char *name;
     guint before, after, last;
-} sources[SOURCES] = {{"fault", 0, 8, 4}, {"broker", 3, 9, 4}, {"output", 2, 4, 7}};
+} sources[SOURCES] = {{"fault", 0, 8, 4}, {"broker", 3, 9, 4}, {"ledger", 2, 6, 2}, {"output", 2, 4, 7}};
 
 struct entry {
     int64_t time_ns, until_ns;
@@ -115,7 +116,9 @@ static char *shape_of(const char *text, enum source source)
     for (const char *at = text; *at != '\0';) {
         bool invented = g_str_has_prefix(at, "amq.gen-");
         size_t length = invented ? strcspn(at, " '") : MAX(strspn(at, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS), 1);
-        bool varies = source == OF_OUTPUT ? strcspn(at, G_CSET_DIGITS) < length : g_ascii_isdigit(*at);
+        bool varies = source == OF_OUTPUT
+                          ? strcspn(at, G_CSET_DIGITS) < length || strspn(at, "abcdef") >= MAX(length, HEX_ID_BYTES)
+                          : g_ascii_isdigit(*at);
         if (!varies && !invented)
             g_string_append_len(shape, at, (gssize)length);
         at += length;
@@ -142,7 +145,8 @@ static void entry_add(struct run_story *story, int64_t time_ns, enum source sour
     g_hash_table_insert(story->shapes, shape, GUINT_TO_POINTER((shown + 1) << 16 | story->entries->len));
     g_array_append_vals(story->entries, &(struct entry){.time_ns = time_ns, .source = source, .text = g_strdup(text)},
                         1);
-    story->counting = source == OF_OUTPUT ? story->counting : 0;
+    if (story->counting != 0 && source != OF_OUTPUT && entry_at(story, story->counting - 1)->source == OF_BROKER)
+        story->counting = 0;
 }
 
 /* ---- the broker ---- */
@@ -190,7 +194,8 @@ static void traffic_count(struct run_story *story, int64_t time_ns, enum count k
     if (kind == COUNTS)
         return;
     if (story->counting == 0) {
-        g_array_append_vals(story->entries, &(struct entry){.time_ns = time_ns, .source = OF_BROKER}, 1);
+        struct entry counts = {.time_ns = time_ns, .source = kind >= WANTED ? OF_LEDGER : OF_BROKER};
+        g_array_append_val(story->entries, counts);
         story->counting = story->entries->len;
     }
     entry_at(story, story->counting - 1)->traffic[kind]++;
@@ -265,6 +270,12 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
 void run_story_judged(struct run_story *story, const struct program_verdict *verdict)
 {
     const struct instance *first = &verdict->symptoms[SYMPTOM_ACKNOWLEDGED].first;
+    const struct score *score = &verdict->score;
+    if (score->is_known && score->first_lost != 0 && score->first_lost <= verdict->work->len) {
+        g_autofree char *text = g_strdup_printf("the %slost job is wanted: '%s'", score->lost > 1 ? "first " : "",
+                                                (const char *)verdict->work->pdata[score->first_lost - 1]);
+        entry_add(story, score->first_lost_ns, OF_LEDGER, text);
+    }
     if (first->cause != CAUSE_SKIPS_REDELIVERY)
         return;
     g_autofree char *name = message_name(verdict->shape, &first->message);
@@ -404,8 +415,8 @@ static char *entry_words(const struct entry *entry)
                                                  {"receives ", " message", " messages"},
                                                  {"acknowledges ", "", ""},
                                                  {"rejects ", "", ""},
-                                                 {"wants ", " job", " jobs"},
-                                                 {"finishes ", " job", " jobs"}};
+                                                 {"", " job is wanted", " jobs are wanted"},
+                                                 {"", " job is done", " jobs are done"}};
     GString *text = g_string_new(entry->text);
     g_autoptr(GPtrArray) parts = g_ptr_array_new_with_free_func(g_free);
     for (enum count kind = 0; kind < COUNTS; kind++)
@@ -414,7 +425,7 @@ static char *entry_words(const struct entry *entry)
                                                    words[kind][entry->traffic[kind] == 1 ? 1 : 2]));
     g_autofree char *list = list_words(parts);
     if (entry->text == NULL)
-        g_string_printf(text, "it %s", list);
+        g_string_printf(text, "%s%s", entry->source == OF_BROKER ? "it " : "", list);
     if (entry->repeats > 0)
         g_string_append_printf(text, " (and %" G_GUINT64_FORMAT " like it until " MOMENT ")", entry->repeats,
                                (double)entry->until_ns / NS_PER_S);

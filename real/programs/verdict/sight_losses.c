@@ -190,6 +190,7 @@ void losses_judge(const struct sight *sight)
         if (job->is_wanted && job->done > 0)
             next_was_kept = job->done_ns - job->wanted_ns > frontier.calm_ns + MOMENT_NS / 3;
         job->waits = job->is_wanted && job->done == 0 && job->wanted_ns >= frontier.first_ns;
+        verdict->score.before_start += job->is_wanted && job->done == 0 && !job->waits;
         if (!job->waits || (!exited && job->wanted_ns > end_ns - UNDER_WAY_NS))
             continue;
         if (is_in_turn && is_passed && job->wanted_ns <= sight->disturbed_ns)

@@ -101,6 +101,9 @@ struct ledger_summary {
 struct score { /* of the jobs in the ledger */
     bool is_known;
     uint64_t lost, duplicated, unfinished;
+    uint64_t before_start; /* never done, but wanted before the first finished job, and perhaps before a subscription */
+    uint32_t first_lost;   /* its number; 0: none */
+    int64_t first_lost_ns; /* when it was wanted */
     int64_t delay_ns, wait_ns; /* the longest time from `want` to `done`; its longest part while the broker serves */
     int64_t pause_ns;          /* the longest time in which jobs wait and none is done */
 };

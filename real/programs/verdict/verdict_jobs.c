@@ -166,7 +166,10 @@ void jobs_judge(struct program_verdict *verdict)
         const struct job *job = job_at(verdict, number);
         score->duplicated += job->done > 1;
         score->unfinished += job->waits;
-        score->lost += job->is_lost;
+        if (job->is_lost && score->lost++ == 0) {
+            score->first_lost = number;
+            score->first_lost_ns = job->wanted_ns;
+        }
     }
     score->is_known = verdict->ledger.wanted > 0 && verdict->ledger.done > 0 && ledger_is_sound(&verdict->ledger) &&
                       !verdict->ledger.unmatched;

@@ -151,7 +151,7 @@ static void lines_that_differ_only_in_numbers_are_counted(void **state)
     struct run_story *story = run_story_new(-1);
     hear(story, 1, "job 7f3a do");
     hear(story, 2, "ne\r\njob 11 done\n  File x\n^^^^\n12:00 DEBUG y\n\033[1;31mlost\033[0m\t\xff\n");
-    hear(story, 3, "job 12 done\nbye");
+    hear(story, 3, "job abfbdcffae done\nbye");
     assert_non_null(strstr(run_story_output(story), "     2.000  job 11 done\n"));
     g_autofree char *lines = told(story);
     assert_string_equal(lines, "job 7f3a done (and 2 like it until 3.000 s)|lost \\xFF|bye|");

@@ -271,6 +271,17 @@ static void a_broker_that_kept_the_next_job_has_not_dropped_the_subscription(voi
     tale_ends(tale, OUTCOME_FAILED, "the fault is in its library");
 }
 
+static void a_job_before_the_first_finished_one_is_counted_apart(void **state)
+{
+    (void)state;
+    struct score early = tale_score((struct tale){.fault = RESET, .lost = 1, .more_lost = 1});
+    assert_int_equal(early.before_start, 2);
+    assert_int_equal(early.lost, 0);
+    struct score later = tale_score((struct tale){.fault = KILL, .lost = LAST - 1, .more_lost = 1});
+    assert_int_equal(later.before_start, 0);
+    assert_int_equal(later.first_lost, LAST - 1);
+}
+
 static void a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer(void **state)
 {
     (void)state;
@@ -359,6 +370,7 @@ int main(void)
         cmocka_unit_test(the_fault_tells_who_has_lost_an_answered_message),
         cmocka_unit_test(the_role_that_a_fault_spares_is_not_blamed),
         cmocka_unit_test(a_broker_that_kept_the_next_job_has_not_dropped_the_subscription),
+        cmocka_unit_test(a_job_before_the_first_finished_one_is_counted_apart),
         cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
         cmocka_unit_test(a_worker_that_polls_has_returned),
         cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
