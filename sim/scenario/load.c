@@ -229,9 +229,8 @@ static bool variant_read(struct loading *loading, const struct tree_node *root, 
     return !own && !vary;
 }
 
-/* The tree of a variant. Returns NULL after a problem. */
-static struct tree_node *variant_merge(struct loading *loading, const struct tree_node *root,
-                                       const struct tree_node *name, struct tree_node *overlay, const char *const *sets)
+struct tree_node *variant_merge(struct loading *loading, const struct tree_node *root, const struct tree_node *name,
+                                struct tree_node *overlay, const char *const *sets)
 {
     if (!variant_read(loading, root, name, overlay))
         return NULL;
@@ -342,8 +341,7 @@ static GPtrArray *scenarios_load(const char *file, const char *bytes, gsize leng
     problems_init(&loading.problems, file);
     loading.problems.sets = sets;
     if (repaired)
-        problem_note(&loading.problems, repaired->first, true, "the file has %s: they are read as plain ones",
-                     repaired->what);
+        problem_note(&loading.problems, repaired->first, true, TYPED_NOTE, repaired->what);
     struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
     struct tree_node *vary = root && root->kind == TREE_MAP ? tree_take(root, "vary") : NULL;
     struct dimensions *dimensions = vary_read(&loading, root, vary);
@@ -487,72 +485,6 @@ struct scenario *scenario_load(const char *file, const char *const *sets, GPtrAr
 }
 
 /* ---- trees ---- */
-
-/* Replaces `root` by the tree of one variant. Returns NULL after a problem. */
-static struct tree_node *variant_choose(struct loading *loading, struct tree_node *root, const char *variant)
-{
-    struct tree_node *variants = tree_take(root, "variants"), *merged = NULL;
-    struct tree_node *overlay = variants && variant ? tree_get(variants, variant) : NULL;
-    tree_remove(root, "vary");
-    if (!variant || g_str_equal(variant, SCENARIO_BASE))
-        merged = g_steal_pointer(&root);
-    else if (overlay)
-        merged = variant_merge(loading, root, tree_key(variants, variant), overlay, loading->problems.sets);
-    else
-        problem_add(&loading->problems, (struct place){0}, "there is no variant '%s'", variant);
-    tree_free(variants);
-    tree_free(root);
-    return merged;
-}
-
-struct tree_node *scenario_read_tree(const char *file, const char *variant, const char *const *sets,
-                                     GPtrArray **ret_problems, bool *ret_io_error)
-{
-    gsize length = strlen("{}");
-    g_autoptr(GError) error = NULL;
-    g_autofree char *bytes = file ? text_file_read(file, &length, &error) : g_strdup("{}");
-    *ret_io_error = g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE);
-    struct loading loading = {0};
-    problems_init(&loading.problems, !file ? "crashq" : g_str_equal(file, "-") ? "stdin" : file);
-    loading.problems.sets = sets;
-    if (error)
-        problem_add(&loading.problems, (struct place){0}, "%s", error->message);
-    struct tree_node *root = bytes ? source_read(bytes, length, sets, &loading.problems) : NULL;
-    if (root && bind_is_map(&loading, root, "scenario"))
-        root = variant_choose(&loading, root, variant);
-    if (problems_any(&loading.problems))
-        g_clear_pointer(&root, tree_free);
-    *ret_problems = problems_list(&loading.problems);
-    problems_clear(&loading.problems);
-    return root;
-}
-
-static void tree_release(void *root)
-{
-    tree_free(root);
-}
-
-GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *const *sets)
-{
-    GPtrArray *trees = g_ptr_array_new_with_free_func(tree_release);
-    struct loading loading = {0};
-    problems_init(&loading.problems, "");
-    loading.problems.sets = sets;
-    struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
-    if (root && bind_is_map(&loading, root, "scenario")) {
-        const struct tree_node *variants = tree_get(root, "variants");
-        g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), NULL));
-        for (guint i = 0; variants && bind_is_map(&loading, variants, "variants") && i < variants->items->len; i += 2) {
-            const struct tree_node *name = variants->items->pdata[i];
-            g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), name->text));
-        }
-    }
-    if (problems_any(&loading.problems) || trees->len == 0 || g_ptr_array_find(trees, NULL, NULL))
-        g_clear_pointer(&trees, g_ptr_array_unref);
-    tree_free(root);
-    problems_clear(&loading.problems);
-    return trees;
-}
 
 static struct scenario *tree_load(const char *file, const struct tree_node *root, const char *const *sets,
                                   struct loading loading, GPtrArray **ret_problems)

@@ -27,6 +27,12 @@ struct loading {
     bool filled;                    /* ... but with its `tree` */
 };
 
+/* ---- load.c ---- */
+
+/* The tree of a variant. Returns NULL after a problem. */
+struct tree_node *variant_merge(struct loading *loading, const struct tree_node *root, const struct tree_node *name,
+                                struct tree_node *overlay, const char *const *sets);
+
 /* ---- bind.c ---- */
 
 /* Reads the fields of `place` from `map` into the struct `into`. Missing keys get their defaults; `map` can be NULL.

@@ -5,6 +5,8 @@
 
 #include "sim/scenario/tree.h"
 
+#define TYPED_NOTE "the file has %s: they are read as plain ones"
+
 /* As tree_read() for a whole file, whose text ends with a zero. Comments can have any encoding that extends ASCII. */
 struct tree_node *typed_read(const char *text, gsize length, struct problems *problems);
 

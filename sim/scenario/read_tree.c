@@ -1,0 +1,103 @@
+/* Reads a file into a tree without checking its values. Commands such as `crashq test` complete that tree, and then
+ * load it as a scenario. */
+#include "sim/scenario/load.h"
+
+#include <string.h>
+
+#include "sim/scenario/loading.h"
+#include "sim/scenario/source.h"
+#include "sim/scenario/text_file.h"
+#include "sim/scenario/typed.h"
+
+/* Replaces `root` by the tree of one variant. Returns NULL after a problem. */
+static struct tree_node *variant_choose(struct loading *loading, struct tree_node *root, const char *variant)
+{
+    struct tree_node *variants = tree_take(root, "variants"), *merged = NULL;
+    struct tree_node *overlay = variants && variant ? tree_get(variants, variant) : NULL;
+    tree_remove(root, "vary");
+    if (!variant || g_str_equal(variant, SCENARIO_BASE))
+        merged = g_steal_pointer(&root);
+    else if (overlay)
+        merged = variant_merge(loading, root, tree_key(variants, variant), overlay, loading->problems.sets);
+    else
+        problem_add(&loading->problems, (struct place){0}, "there is no variant '%s'", variant);
+    tree_free(variants);
+    tree_free(root);
+    return merged;
+}
+
+static guint errors_count(const char *file, const char *text)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *scenario = scenario_load_served_bytes(file, text, &problems);
+    guint count = scenario ? 0 : problems->len;
+    g_clear_pointer(&scenario, scenario_free);
+    return count;
+}
+
+/* A part of a scenario can be invalid on its own, so its characters are repaired if that removes an error. */
+static void bytes_repair(const char *file, char **bytes, gsize *length, struct problems *problems)
+{
+    struct place first;
+    const char *what;
+    gsize size;
+    g_autofree char *text = text_decode(*bytes, *length, &size, NULL);
+    g_autofree char *repaired = text ? typed_repaired(text, size, &first, &what) : NULL;
+    if (!repaired || errors_count(file, repaired) >= errors_count(file, text))
+        return;
+    problem_note(problems, first, true, TYPED_NOTE, what);
+    *length = strlen(repaired);
+    g_free(*bytes);
+    *bytes = g_steal_pointer(&repaired);
+}
+
+struct tree_node *scenario_read_tree(const char *file, const char *variant, const char *const *sets,
+                                     GPtrArray **ret_problems, bool *ret_io_error)
+{
+    gsize length = strlen("{}");
+    g_autoptr(GError) error = NULL;
+    g_autofree char *bytes = file ? text_file_read(file, &length, &error) : g_strdup("{}");
+    *ret_io_error = g_error_matches(error, TEXT_FILE_ERROR, TEXT_FILE_UNREADABLE);
+    struct loading loading = {0};
+    problems_init(&loading.problems, !file ? "crashq" : g_str_equal(file, "-") ? "stdin" : file);
+    loading.problems.sets = sets;
+    if (error)
+        problem_add(&loading.problems, (struct place){0}, "%s", error->message);
+    else if (file)
+        bytes_repair(file, &bytes, &length, &loading.problems);
+    struct tree_node *root = bytes ? source_read(bytes, length, sets, &loading.problems) : NULL;
+    if (root && bind_is_map(&loading, root, "scenario"))
+        root = variant_choose(&loading, root, variant);
+    if (problems_any(&loading.problems))
+        g_clear_pointer(&root, tree_free);
+    *ret_problems = root ? problems_notes(&loading.problems) : problems_list(&loading.problems);
+    problems_clear(&loading.problems);
+    return root;
+}
+
+static void tree_release(void *root)
+{
+    tree_free(root);
+}
+
+GPtrArray *scenario_read_trees(const char *bytes, gsize length, const char *const *sets)
+{
+    GPtrArray *trees = g_ptr_array_new_with_free_func(tree_release);
+    struct loading loading = {0};
+    problems_init(&loading.problems, "");
+    loading.problems.sets = sets;
+    struct tree_node *root = source_read(bytes, length, sets, &loading.problems);
+    if (root && bind_is_map(&loading, root, "scenario")) {
+        const struct tree_node *variants = tree_get(root, "variants");
+        g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), NULL));
+        for (guint i = 0; variants && bind_is_map(&loading, variants, "variants") && i < variants->items->len; i += 2) {
+            const struct tree_node *name = variants->items->pdata[i];
+            g_ptr_array_add(trees, variant_choose(&loading, tree_copy(root), name->text));
+        }
+    }
+    if (problems_any(&loading.problems) || trees->len == 0 || g_ptr_array_find(trees, NULL, NULL))
+        g_clear_pointer(&trees, g_ptr_array_unref);
+    tree_free(root);
+    problems_clear(&loading.problems);
+    return trees;
+}
