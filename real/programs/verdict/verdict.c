@@ -14,10 +14,25 @@
 #define METHOD_BASIC_REJECT 0x003C005A
 #define METHOD_BASIC_NACK 0x003C0078
 
-static void session_free(gpointer session)
+struct owned {
+    void *thing;
+    GDestroyNotify release;
+};
+
+void *follow_own(const struct follow *follow, void *thing, GDestroyNotify release)
 {
-    g_clear_pointer(&((struct session *)session)->subscriptions, g_array_unref);
-    g_free(session);
+    g_array_append_vals(follow->owned, &(struct owned){thing, release}, 1);
+    return thing;
+}
+
+GArray *follow_array(const struct follow *follow, guint element_bytes)
+{
+    return follow_own(follow, g_array_new(FALSE, TRUE, element_bytes), (GDestroyNotify)g_array_unref);
+}
+
+GHashTable *follow_table(const struct follow *follow)
+{
+    return follow_own(follow, g_hash_table_new(NULL, NULL), (GDestroyNotify)g_hash_table_unref);
 }
 
 struct program_verdict *verdict_begin(const struct sighted_run *run)
@@ -40,35 +55,27 @@ struct program_verdict *verdict_new(const struct world_shape *shape, struct reco
     follow->recorder = recorder;
     follow->end = &scenario->guest->end;
     recorder_waits_end_at(recorder, follow->end->time_ns);
-    follow->sessions = g_ptr_array_new_with_free_func(session_free);
-    follow->processes = g_array_new(FALSE, FALSE, sizeof(struct process));
-    follow->queues = g_new0(struct queue_seen, scenario_queue_room(scenario));
+    follow->owned = g_array_new(FALSE, FALSE, sizeof(struct owned));
+    follow->sessions = follow_own(follow, g_ptr_array_new_with_free_func(g_free), (GDestroyNotify)g_ptr_array_unref);
+    follow->processes = follow_array(follow, sizeof(struct process));
+    follow->queues = follow_new(follow, struct queue_seen, scenario_queue_room(scenario));
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         follow->queues[queue].leader = scenario->queues[queue].first;
-    follow->messages = messages_new();
-    follow->letters = letters_seen_new();
-    follow->paces = paces_new(scenario_queue_room(scenario));
-    follow->habits = habits_new();
-    follow->presence = presence_new();
-    follow->senders = senders_new();
-    follow->workers = workers_new(scenario_queue_room(scenario));
-    follow->book = work_new(verdict);
+    messages_begin(follow);
+    letters_begin(follow);
+    habits_begin(follow);
+    presence_begin(follow);
+    senders_begin(follow);
+    workers_begin(verdict);
+    work_book_begin(verdict);
     return verdict;
 }
 
 static void follow_free(struct follow *follow)
 {
-    messages_free(follow->messages);
-    letters_seen_free(follow->letters);
-    paces_free(follow->paces);
-    habits_free(follow->habits);
-    presence_free(follow->presence);
-    senders_free(follow->senders);
-    workers_free(follow->workers);
-    work_free(follow->book);
-    g_ptr_array_unref(follow->sessions);
-    g_array_unref(follow->processes);
-    g_free(follow->queues);
+    for (guint i = 0; i < follow->owned->len; i++)
+        g_array_index(follow->owned, struct owned, i).release(g_array_index(follow->owned, struct owned, i).thing);
+    g_array_unref(follow->owned);
     g_free(follow);
 }
 
@@ -180,7 +187,7 @@ void verdict_recorded(struct program_verdict *verdict, const struct history_even
             follow->session->told_ns = event->time_ns;
     } else if (event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS) {
         presence_fault(verdict, event);
-        paces_fault(follow->paces, event->time_ns);
+        follow->first_ns = follow->first_ns != 0 ? follow->first_ns : MAX(event->time_ns, 1);
     } else if (event->kind == HISTORY_OBSERVED) {
         messages_observed(verdict, event);
         presence_observed(verdict, event);

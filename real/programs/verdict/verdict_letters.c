@@ -20,19 +20,12 @@ struct letters_seen {
     GHashTable *routed; /* 1 + each queue whose letters have had a route */
 };
 
-struct letters_seen *letters_seen_new(void)
+void letters_begin(struct follow *follow)
 {
-    struct letters_seen *letters = g_new(struct letters_seen, 1);
-    letters->steps = g_hash_table_new_full(NULL, NULL, NULL, g_free);
-    letters->routed = g_hash_table_new(NULL, NULL);
-    return letters;
-}
-
-void letters_seen_free(struct letters_seen *letters)
-{
-    g_hash_table_unref(letters->steps);
-    g_hash_table_unref(letters->routed);
-    g_free(letters);
+    struct letters_seen *letters = follow->letters = follow_new(follow, struct letters_seen, 1);
+    letters->steps =
+        follow_own(follow, g_hash_table_new_full(NULL, NULL, NULL, g_free), (GDestroyNotify)g_hash_table_unref);
+    letters->routed = follow_table(follow);
 }
 
 void letters_input(struct program_verdict *verdict, int64_t now_ns)

@@ -71,25 +71,14 @@ struct messages_seen {
     bool repeats;      /* confirmed messages, even without a fault */
 };
 
-struct messages_seen *messages_new(void)
+void messages_begin(struct follow *follow)
 {
-    struct messages_seen *messages = g_new0(struct messages_seen, 1);
-    messages->publishes = g_array_set_size(g_array_new(FALSE, TRUE, sizeof(struct publish)), 1);
-    messages->discards = g_array_new(FALSE, FALSE, sizeof(struct discard));
-    messages->copies = g_hash_table_new(NULL, NULL);
-    messages->holders = g_hash_table_new(NULL, NULL);
-    messages->routed = g_hash_table_new(NULL, NULL);
-    return messages;
-}
-
-void messages_free(struct messages_seen *messages)
-{
-    g_array_unref(messages->publishes);
-    g_array_unref(messages->discards);
-    g_hash_table_unref(messages->copies);
-    g_hash_table_unref(messages->holders);
-    g_hash_table_unref(messages->routed);
-    g_free(messages);
+    struct messages_seen *messages = follow->messages = follow_new(follow, struct messages_seen, 1);
+    messages->publishes = g_array_set_size(follow_array(follow, sizeof(struct publish)), 1);
+    messages->discards = follow_array(follow, sizeof(struct discard));
+    messages->copies = follow_table(follow);
+    messages->holders = follow_table(follow);
+    messages->routed = follow_table(follow);
 }
 
 static void note_add(struct program_verdict *verdict, enum symptom symptom, const struct history_event *event)

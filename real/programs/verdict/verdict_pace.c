@@ -12,38 +12,6 @@
 #define AFTER_MIN_NS (20 * NS_PER_S)
 #define SLOWER 2
 
-struct pace {
-    GArray *finished_ns; /* NULL: nothing yet */
-    uint64_t calm_depth; /* the most messages that the queue had before the first fault */
-    int64_t backlog_ns;  /* since when messages have waited; 0: none wait */
-    uint32_t process;    /* of the last acknowledgement */
-};
-
-struct paces {
-    int64_t struck_ns; /* the first fault; 0: none yet */
-    uint32_t count;
-    struct pace queues[];
-};
-
-struct paces *paces_new(uint32_t queues)
-{
-    struct paces *paces = g_malloc0(sizeof *paces + queues * sizeof *paces->queues);
-    paces->count = queues;
-    return paces;
-}
-
-void paces_free(struct paces *paces)
-{
-    for (uint32_t queue = 0; queue < paces->count; queue++)
-        g_clear_pointer(&paces->queues[queue].finished_ns, g_array_unref);
-    g_free(paces);
-}
-
-void paces_fault(struct paces *paces, int64_t now_ns)
-{
-    paces->struck_ns = paces->struck_ns != 0 ? paces->struck_ns : MAX(now_ns, 1);
-}
-
 void paces_observed(struct program_verdict *verdict, const struct history_event *event)
 {
     const struct follow *follow = verdict->follow;
@@ -51,15 +19,15 @@ void paces_observed(struct program_verdict *verdict, const struct history_event 
     if (event->time_ns >= follow->end->time_ns)
         return;
     if (seen->kind == OBSERVE_QUEUE && seen->actor == follow->queues[seen->queue].leader) {
-        struct pace *pace = &follow->paces->queues[seen->queue];
+        struct pace *pace = &follow->queues[seen->queue].pace;
         uint64_t depth = seen->value + seen->tag; /* without a prefetch, the backlog is at the consumer */
         pace->calm_depth = verdict->struck ? pace->calm_depth : MAX(pace->calm_depth, depth);
         bool waits = seen->value > 0 || depth > pace->calm_depth;
         pace->backlog_ns = !waits ? 0 : pace->backlog_ns != 0 ? pace->backlog_ns : MAX(event->time_ns, 1);
     } else if (seen->kind == OBSERVE_COMPLETED && seen->actor == verdict->shape->guest && follow->session != NULL) {
-        struct pace *pace = &follow->paces->queues[seen->queue];
+        struct pace *pace = &follow->queues[seen->queue].pace;
         if (pace->finished_ns == NULL)
-            pace->finished_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
+            pace->finished_ns = follow_array(follow, sizeof(int64_t));
         g_array_append_val(pace->finished_ns, event->time_ns);
         pace->process = follow->session->process;
     }
@@ -128,11 +96,11 @@ void paces_end(struct program_verdict *verdict)
 {
     const struct follow *follow = verdict->follow;
     for (uint32_t queue = 0; queue < verdict->scenario->queue_count && follow->active == 0; queue++) {
-        const struct pace *pace = &follow->paces->queues[queue];
+        const struct pace *pace = &follow->queues[queue].pace;
         if (pace->finished_ns == NULL || pace->backlog_ns == 0 || follow->queues[queue].away)
             continue;
         int64_t from_ns = MAX(pace->backlog_ns, follow->disturbed_ns + patience_short_ns(verdict));
         pace_judge(verdict, pace->finished_ns, from_ns,
-                   instance_in(OUTCOME_FAILED, follow->paces->struck_ns, queue, pace->process));
+                   instance_in(OUTCOME_FAILED, follow->first_ns, queue, pace->process));
     }
 }

@@ -45,23 +45,13 @@ struct presence {
     int64_t crashed_ns, lost_ns;   /* the last crash of a node, and the last end of a lost connection; 0: none */
 };
 
-struct presence *presence_new(void)
+void presence_begin(struct follow *follow)
 {
-    struct presence *presence = g_new0(struct presence, 1);
-    presence->connections = g_array_new(FALSE, FALSE, sizeof(struct change));
-    presence->consumers = g_array_new(FALSE, FALSE, sizeof(struct change));
-    presence->bars = g_array_new(FALSE, FALSE, sizeof(struct bar));
-    presence->holdings = g_array_new(FALSE, FALSE, sizeof(struct holding));
-    return presence;
-}
-
-void presence_free(struct presence *presence)
-{
-    g_array_unref(presence->connections);
-    g_array_unref(presence->consumers);
-    g_array_unref(presence->bars);
-    g_array_unref(presence->holdings);
-    g_free(presence);
+    struct presence *presence = follow->presence = follow_new(follow, struct presence, 1);
+    presence->connections = follow_array(follow, sizeof(struct change));
+    presence->consumers = follow_array(follow, sizeof(struct change));
+    presence->bars = follow_array(follow, sizeof(struct bar));
+    presence->holdings = follow_array(follow, sizeof(struct holding));
 }
 
 /* ---- subscriptions ---- */
@@ -109,10 +99,11 @@ static void subscriptions_end(struct program_verdict *verdict, struct session *s
     }
 }
 
-static void subscription_add(struct session *session, const struct frame *frame, int64_t now_ns)
+static void subscription_add(const struct follow *follow, struct session *session, const struct frame *frame,
+                             int64_t now_ns)
 {
     if (session->subscriptions == NULL)
-        session->subscriptions = g_array_new(FALSE, FALSE, sizeof(struct subscription));
+        session->subscriptions = follow_array(follow, sizeof(struct subscription));
     struct subscription subscription = {frame->channel, frame->consumer, frame->queue, now_ns};
     g_array_append_val(session->subscriptions, subscription);
 }
@@ -329,7 +320,7 @@ void presence_input(struct program_verdict *verdict, int64_t now_ns)
     } else if (input->kind == GUEST_BLOCK) {
         follow->touched |= input->value == GUEST_BLOCKED_BY_ALARM;
     } else if (input->kind == GUEST_CONSUME && !session->killed) {
-        subscription_add(session, frame, now_ns);
+        subscription_add(follow, session, frame, now_ns);
     } else if (input->kind == GUEST_PUBLISH) {
         session->publishes = true;
         verdict->senders |= process_part(verdict, session->process);
@@ -468,10 +459,10 @@ static void queue_doom(struct queue_seen *queue, const struct change *loss)
 }
 
 /* Each opening answers the oldest loss. A program can return before it closes a silent connection, and only then is
- * that known to be lost. So they are matched at the end. Takes `changes`, and returns the losses that are left. */
+ * that known to be lost. So they are matched at the end. Returns the losses that are left. */
 static GArray *absences_match(struct follow *follow, GArray *changes, struct absence *absence)
 {
-    GArray *away = g_array_new(FALSE, FALSE, sizeof(struct change));
+    GArray *away = follow_array(follow, sizeof(struct change));
     g_array_sort(changes, change_compare);
     for (guint i = 0; i < changes->len; i++) {
         const struct change *change = &g_array_index(changes, struct change, i);
@@ -490,7 +481,6 @@ static GArray *absences_match(struct follow *follow, GArray *changes, struct abs
         }
         g_array_remove_index(away, index);
     }
-    g_array_unref(changes);
     return away;
 }
 

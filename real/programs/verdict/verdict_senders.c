@@ -46,21 +46,12 @@ struct habit {
     bool steady;
 };
 
-struct senders *senders_new(void)
+void senders_begin(struct follow *follow)
 {
-    struct senders *senders = g_new(struct senders, 1);
-    senders->stretches = g_ptr_array_new_with_free_func(g_free);
-    senders->by_key = g_hash_table_new(NULL, NULL);
-    senders->latest = g_hash_table_new(NULL, NULL);
-    return senders;
-}
-
-void senders_free(struct senders *senders)
-{
-    g_ptr_array_unref(senders->stretches);
-    g_hash_table_unref(senders->by_key);
-    g_hash_table_unref(senders->latest);
-    g_free(senders);
+    struct senders *senders = follow->senders = follow_new(follow, struct senders, 1);
+    senders->stretches = follow_own(follow, g_ptr_array_new_with_free_func(g_free), (GDestroyNotify)g_ptr_array_unref);
+    senders->by_key = follow_table(follow);
+    senders->latest = follow_table(follow);
 }
 
 /* ---- the history ---- */

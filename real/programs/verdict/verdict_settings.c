@@ -26,19 +26,11 @@ struct habits {
     GHashTable *index; /* process, cause and place -> 1 + its place in `all` */
 };
 
-struct habits *habits_new(void)
+void habits_begin(struct follow *follow)
 {
-    struct habits *habits = g_new0(struct habits, 1);
-    habits->all = g_array_new(FALSE, FALSE, sizeof(struct habit));
-    habits->index = g_hash_table_new(NULL, NULL);
-    return habits;
-}
-
-void habits_free(struct habits *habits)
-{
-    g_array_unref(habits->all);
-    g_hash_table_unref(habits->index);
-    g_free(habits);
+    struct habits *habits = follow->habits = follow_new(follow, struct habits, 1);
+    habits->all = follow_array(follow, sizeof(struct habit));
+    habits->index = follow_table(follow);
 }
 
 static struct habit *habit_of(const struct follow *follow, enum symptom_cause cause, uint32_t place, uint16_t queue)

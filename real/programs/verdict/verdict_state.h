@@ -85,9 +85,16 @@ struct queue_seen {
     int64_t lost_ns;    /* at the end: it lost a consumer that has not returned to it; 0: none */
     int64_t resumed_ns; /* at the end: a consumer of it has returned; 0: none has */
     uint16_t successor; /* ... to this queue */
+    struct pace {
+        GArray *finished_ns; /* NULL: nothing yet */
+        uint64_t calm_depth; /* the most messages that the queue had before the first fault */
+        int64_t backlog_ns;  /* since when messages have waited; 0: none wait */
+        uint32_t process;    /* of the last acknowledgement */
+    } pace;
 };
 
 struct follow {
+    GArray *owned; /* see follow_own() */
     struct recorder *recorder;
     const struct guest_end *end;
     GPtrArray *sessions;
@@ -100,6 +107,7 @@ struct follow {
 
     /* Faults up to the end of the guest, except those that only slow something */
     uint32_t active;
+    int64_t first_ns;                /* of any fault; 0: none yet */
     int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;
     bool acknowledges; /* the program has sent an acknowledgement */
@@ -109,7 +117,6 @@ struct follow {
     struct messages_seen *messages;
     struct letters_seen *letters;
     struct habits *habits;
-    struct paces *paces;
     struct presence *presence;
     struct senders *senders;
     struct workers *workers;
@@ -136,6 +143,12 @@ static inline gpointer key_of(uint64_t one, uint64_t other)
 {
     return GSIZE_TO_POINTER(digest_u64(one, other));
 }
+
+/* All state of the checks lives as long as `follow`. Blocks and the elements of arrays begin as zeros. */
+void *follow_own(const struct follow *follow, void *thing, GDestroyNotify release);
+GArray *follow_array(const struct follow *follow, guint element_bytes);
+GHashTable *follow_table(const struct follow *follow);
+#define follow_new(follow, type, count) ((type *)follow_own(follow, g_new0(type, count), g_free))
 
 struct program_verdict *verdict_begin(const struct sighted_run *run); /* without its jobs */
 void symptom_add(struct program_verdict *verdict, enum symptom symptom, struct instance instance);
@@ -194,8 +207,7 @@ void symptoms_order(enum symptom ret_symptoms[SYMPTOMS]);
 const char *symptom_key(enum symptom symptom);
 
 /* verdict_messages.c */
-struct messages_seen *messages_new(void);
-void messages_free(struct messages_seen *messages);
+void messages_begin(struct follow *follow);
 void messages_observed(struct program_verdict *verdict, const struct history_event *event);
 /* Why a message that is gone was lost; SYMPTOMS: a simulated one, which the program has not lost. */
 enum symptom messages_loss_cause(const struct program_verdict *verdict, const struct message *message);
@@ -204,8 +216,7 @@ bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct program_verdict *verdict);
 
 /* verdict_letters.c */
-struct letters_seen *letters_seen_new(void);
-void letters_seen_free(struct letters_seen *letters);
+void letters_begin(struct follow *follow);
 void letters_input(struct program_verdict *verdict, int64_t now_ns);
 void letters_end(struct program_verdict *verdict);
 
@@ -219,15 +230,11 @@ struct holding { /* a connection or a subscription */
 void leaks_judge(struct program_verdict *verdict, const GArray *holdings);
 
 /* verdict_settings.c */
-struct habits *habits_new(void);
-void habits_free(struct habits *habits);
+void habits_begin(struct follow *follow);
 void habits_input(struct program_verdict *verdict, int64_t now_ns);
 void habits_end(struct program_verdict *verdict);
 
 /* verdict_pace.c */
-struct paces *paces_new(uint32_t queues);
-void paces_free(struct paces *paces);
-void paces_fault(struct paces *paces, int64_t now_ns);
 void paces_observed(struct program_verdict *verdict, const struct history_event *event);
 void paces_end(struct program_verdict *verdict);
 /* Adds `slow`, whose time is that of the first fault, if work was finished much more slowly from `from_ns` on than
@@ -235,8 +242,7 @@ void paces_end(struct program_verdict *verdict);
 void pace_judge(struct program_verdict *verdict, const GArray *finished_ns, int64_t from_ns, struct instance slow);
 
 /* verdict_presence.c */
-struct presence *presence_new(void);
-void presence_free(struct presence *presence);
+void presence_begin(struct follow *follow);
 void presence_fault(struct program_verdict *verdict, const struct history_event *event);
 void presence_input(struct program_verdict *verdict, int64_t now_ns);
 void presence_observed(struct program_verdict *verdict, const struct history_event *event);
@@ -257,24 +263,21 @@ int64_t patience_due_ns(const struct program_verdict *verdict, const struct sess
 bool patience_gave_up(const struct follow *follow, const struct session *session);
 
 /* verdict_senders.c */
-struct senders *senders_new(void);
-void senders_free(struct senders *senders);
+void senders_begin(struct follow *follow);
 void senders_input(struct program_verdict *verdict, int64_t now_ns);
 void senders_observed(struct program_verdict *verdict, const struct history_event *event);
 /* Returns whether a publisher was idle when it lost its connection. */
 bool senders_end(struct program_verdict *verdict);
 
 /* verdict_workers.c */
-struct workers *workers_new(uint32_t queues);
-void workers_free(struct workers *workers);
+void workers_begin(struct program_verdict *verdict);
 void workers_input(struct program_verdict *verdict, int64_t now_ns);
 void workers_declared(struct workers *workers); /* a new queue */
 void workers_observed(struct program_verdict *verdict, const struct history_event *event);
 void workers_end(struct program_verdict *verdict);
 
 /* verdict_work.c */
-struct work_book *work_new(struct program_verdict *verdict); /* also makes its jobs */
-void work_free(struct work_book *book);
+void work_book_begin(struct program_verdict *verdict); /* also makes its jobs */
 void work_input(struct program_verdict *verdict, int64_t now_ns);
 void work_observed(struct program_verdict *verdict, const struct history_event *event);
 void work_judge(struct program_verdict *verdict);

@@ -52,22 +52,13 @@ struct work_book {
     bool finished; /* ... all work was known in advance, and is safe */
 };
 
-struct work_book *work_new(struct program_verdict *verdict)
+void work_book_begin(struct program_verdict *verdict)
 {
-    struct work_book *book = g_new0(struct work_book, 1);
+    struct work_book *book = verdict->follow->book = follow_new(verdict->follow, struct work_book, 1);
     book->verdict = verdict;
     verdict->jobs = g_array_new(FALSE, TRUE, sizeof(struct work_item));
-    book->fates = g_array_new(FALSE, FALSE, sizeof(struct fate));
-    book->index = g_hash_table_new(NULL, NULL);
-    return book;
-}
-
-void work_free(struct work_book *book)
-{
-    g_array_unref(book->fates);
-    g_hash_table_unref(book->index);
-    g_free(book->coverage);
-    g_free(book);
+    book->fates = follow_array(verdict->follow, sizeof(struct fate));
+    book->index = follow_table(verdict->follow);
 }
 
 static struct work_item *work_at(const struct work_book *book, uint64_t number)
@@ -179,7 +170,7 @@ static void message_is_gone(void *context, const struct message *message)
 }
 
 /* By queue. The ledger covers all its work if at least half of its acknowledged messages are done, or of those before
- * the first fault. Fewer lines may come from equal ids in different queues. The caller frees the result. */
+ * the first fault. Fewer lines may come from equal ids in different queues. */
 static enum coverage *queues_coverage(const struct program_verdict *verdict)
 {
     const struct work_book *book = verdict->follow->book;
@@ -188,7 +179,7 @@ static enum coverage *queues_coverage(const struct program_verdict *verdict)
         uint64_t acknowledged[2], done[2]; /* in the whole run, and before the first fault */
     };
     g_autofree struct tally *tallies = g_new0(struct tally, count + 1);
-    enum coverage *coverage = g_new0(enum coverage, count + 1);
+    enum coverage *coverage = follow_new(verdict->follow, enum coverage, count + 1);
     for (guint i = 0; i < book->fates->len; i++) {
         const struct fate *fate = &g_array_index(book->fates, struct fate, i);
         for (int early = 0; fate->acknowledged_ns != NS_NEVER && early <= ((fate->flags & FATE_EARLY) != 0); early++) {

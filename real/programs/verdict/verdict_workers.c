@@ -81,31 +81,21 @@ static void source_free(gpointer source)
     g_free(source);
 }
 
-struct workers *workers_new(uint32_t queues)
+void workers_begin(struct program_verdict *verdict)
 {
-    struct workers *workers = g_new(struct workers, 1);
-    *workers = (struct workers){.holders = g_ptr_array_new_with_free_func(holder_free),
-                                .sources = g_ptr_array_new_with_free_func(source_free),
-                                .by_channel = g_hash_table_new(NULL, NULL),
-                                .by_source = g_hash_table_new(NULL, NULL),
-                                .reached = g_hash_table_new(NULL, NULL),
-                                .removals = g_array_new(FALSE, FALSE, sizeof(struct instance)),
-                                .queues = g_new0(struct worker, queues),
-                                .first_fed_ns = g_new0(int64_t, queues)};
-    return workers;
-}
-
-void workers_free(struct workers *workers)
-{
-    g_ptr_array_unref(workers->holders);
-    g_ptr_array_unref(workers->sources);
-    g_hash_table_unref(workers->by_channel);
-    g_hash_table_unref(workers->by_source);
-    g_hash_table_unref(workers->reached);
-    g_array_unref(workers->removals);
-    g_free(workers->queues);
-    g_free(workers->first_fed_ns);
-    g_free(workers);
+    struct follow *follow = verdict->follow;
+    struct workers *workers = follow->workers = follow_new(follow, struct workers, 1);
+    uint32_t queues = scenario_queue_room(verdict->scenario);
+    workers->holders =
+        follow_own(follow, g_ptr_array_new_with_free_func(holder_free), (GDestroyNotify)g_ptr_array_unref);
+    workers->sources =
+        follow_own(follow, g_ptr_array_new_with_free_func(source_free), (GDestroyNotify)g_ptr_array_unref);
+    workers->by_channel = follow_table(follow);
+    workers->by_source = follow_table(follow);
+    workers->reached = follow_table(follow);
+    workers->removals = follow_array(follow, sizeof(struct instance));
+    workers->queues = follow_new(follow, struct worker, queues);
+    workers->first_fed_ns = follow_new(follow, int64_t, queues);
 }
 
 /* ---- deliveries ---- */
