@@ -360,8 +360,9 @@ static void failures_add(const struct subject *subject, struct json_object *test
     report_add(subject->report, BLOCK_SECTION, "Failures");
     const char *broker = field_text(test, field(test, "broker") != NULL ? "broker" : "profile");
     g_autofree char *caption =
-        g_strdup_printf("On %s node%s%s%s; a fault of one node hits that of the program:", field_text(test, "nodes"),
-                        plural_ending(field_number(test, "nodes")), *broker != '\0' ? " of " : "", broker);
+        g_strdup_printf("On %s node%s%s%s%s:", field_text(test, "nodes"), plural_ending(field_number(test, "nodes")),
+                        *broker != '\0' ? " of " : "", broker,
+                        field_number(test, "nodes") > 1 ? "; a fault of one node hits that of the program" : "");
     if (has_scores)
         scores_add(
             report_table(subject->report, caption,
@@ -448,7 +449,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
     }
     g_autofree char *names = list_text(finding, "names");
     if (*names != '\0')
-        report_add(report, BLOCK_TEXT, "To accept it as known, list %s in program.accept.", names);
+        report_add(report, BLOCK_TEXT, "To accept it as known, add to program.accept: %s", names);
     faults_add(report, finding, fails);
     struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");
     for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
