@@ -4,7 +4,9 @@
 #include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <linux/sockios.h>
 #include <stddef.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
@@ -114,6 +116,8 @@ static const struct {
     {SYS_getpeername, call_getpeername},
     {SYS_getsockopt, call_getsockopt},
     {SYS_setsockopt, call_setsockopt},
+    {SYS_ioctl, call_ioctl},
+    {SYS_close, call_close},
     {SYS_sched_yield, call_sched_yield},
     {SYS_sched_getaffinity, call_getaffinity},
     {SYS_sched_setaffinity, call_setaffinity},
@@ -166,10 +170,10 @@ static const struct {
 /* The tracer cannot see the operations of io_uring, and rseq() would show the real core. Runtimes fall back to epoll
  * and getcpu() if the kernel lacks them. An fcntl() stops only if it can wait. In a tree that is alone, so does an
  * epoll_wait(): the event loop of a server also reads the clock, and that ends its turn. A shortcut passes there,
- * too. */
+ * too. An ioctl() stops only if it counts unsent bytes, and a close() only by the filter of unsent.c. */
 bool calls_trap(bool alone)
 {
-    enum { HEAD = 15, COUNT = G_N_ELEMENTS(calls), ALLOW = HEAD + COUNT, STOP, LAST = STOP + 4 };
+    enum { HEAD = 20, COUNT = G_N_ELEMENTS(calls), ALLOW = HEAD + COUNT, STOP, LAST = STOP + 4 };
     struct sock_filter code[LAST + 1] = {
         LOAD(arch),
         BRANCH(1, MACHINE_ARCHITECTURE, 2, ALLOW),
@@ -181,11 +185,16 @@ bool calls_trap(bool alone)
         LOAD(args[1]),
         BRANCH(8, F_SETLKW, STOP, 9),
         BRANCH(9, F_OFD_SETLKW, STOP, ALLOW),
-        BPF_STMT(BPF_JMP | BPF_JA, alone ? 0 : HEAD - 11),
-        BRANCH(11, SYS_epoll_pwait, 13, 12),
-        BRANCH(12, EPOLL_WAIT, 13, HEAD),
+        BRANCH(10, SYS_ioctl, 11, 14),
+        LOAD(args[1]),
+        BRANCH(12, SIOCOUTQ, STOP, 13),
+        BRANCH(13, SIOCOUTQNSD, STOP, ALLOW),
+        BRANCH(14, SYS_close, ALLOW, 15),
+        BPF_STMT(BPF_JMP | BPF_JA, alone ? 0 : HEAD - 16),
+        BRANCH(16, SYS_epoll_pwait, 18, 17),
+        BRANCH(17, EPOLL_WAIT, 18, HEAD),
         LOAD(args[3]),
-        BRANCH(14, 0, ALLOW, STOP),
+        BRANCH(19, 0, ALLOW, STOP),
         [ALLOW] = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
         [STOP] = BPF_STMT(BPF_JMP | BPF_JA, alone ? 0 : LAST - STOP - 1),
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args) + sizeof(uint32_t)),

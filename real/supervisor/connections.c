@@ -467,6 +467,8 @@ enum step call_getsockopt(struct tree *tree, struct thread *thread)
 enum step call_setsockopt(struct tree *tree, struct thread *thread)
 {
     int level = (int)thread->call.argument[1], name = (int)thread->call.argument[2];
+    if (level == SOL_SOCKET && name == SO_LINGER)
+        return call_set_linger(tree, thread);
     bool times = level == IPPROTO_TCP || (level == SOL_SOCKET && name == SO_KEEPALIVE);
     int copy = times && tree->links != NULL ? descriptor_copy(thread->process, thread->call.argument[0], NULL) : -1;
     if (copy >= 0 && socket_peer(copy).any.sa_family != AF_UNSPEC)

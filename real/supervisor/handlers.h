@@ -157,7 +157,6 @@ obeyer order_lane_set, order_reset;
 /* ---- traffic.c ---- */
 
 struct wire;
-struct wire_end;
 
 obeyer order_watch, order_forward, order_tell;
 
@@ -170,6 +169,15 @@ void traffic_answered(struct tree *tree, const struct wire_end *ends, bool opene
 void traffic_follow(struct tree *tree, struct wire *wire);
 /* Before a write to a regular file or a pipe. */
 void traffic_wrote(struct tree *tree, const struct thread *thread, bool to_file);
+
+/* ---- unsent.c ---- */
+
+handler call_ioctl, call_close;
+/* For a setsockopt() of SO_LINGER. */
+handler call_set_linger;
+
+/* After each advance of its wire: ends the wait of a close(). */
+void lingering_follow(const struct tree *tree, struct wire_end *end);
 
 /* ---- connections.c ---- */
 

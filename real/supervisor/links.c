@@ -234,6 +234,8 @@ int64_t links_advance(struct tree *tree)
         next_ns = MIN(next_ns, due_ns);
         tree->changes += due_ns <= tree->now_ns || wire_is_over(wire);
         traffic_follow(tree, wire);
+        lingering_follow(tree, &wire->ends[0]);
+        lingering_follow(tree, &wire->ends[1]);
         if (wire_is_over(wire))
             wire_free(g_ptr_array_steal_index(links->wires, i));
         else

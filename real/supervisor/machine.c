@@ -90,6 +90,13 @@ void machine_argument_set(pid_t thread, int index, uint64_t value)
     ptrace(PTRACE_POKEUSER, thread, places[index], value);
 }
 
+void machine_call_replace(pid_t thread, long number, const uint64_t *arguments)
+{
+    for (int i = 0; i < 3; i++)
+        machine_argument_set(thread, i, arguments[i]);
+    ptrace(PTRACE_POKEUSER, thread, REGISTER(orig_rax), number);
+}
+
 void machine_jump(pid_t thread, uint64_t address, const uint64_t *arguments)
 {
     for (int i = 0; i < 3; i++)
@@ -135,6 +142,11 @@ void machine_call_repeat(pid_t thread)
 void machine_argument_set(pid_t thread, int index, uint64_t value)
 {
     (void)thread, (void)index, (void)value;
+}
+
+void machine_call_replace(pid_t thread, long number, const uint64_t *arguments)
+{
+    (void)thread, (void)number, (void)arguments;
 }
 
 void machine_jump(pid_t thread, uint64_t address, const uint64_t *arguments)

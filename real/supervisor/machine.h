@@ -31,6 +31,8 @@ bool machine_call_enter(pid_t thread, struct call *ret_call);
 void machine_call_answer(pid_t thread, long result);
 /* The thread skips the call before which it has stopped, handles its signals, and then makes the call again. */
 void machine_call_repeat(pid_t thread);
+/* The thread makes this call, with three arguments, in place of the one before which it has stopped. */
+void machine_call_replace(pid_t thread, long number, const uint64_t *arguments);
 void machine_argument_set(pid_t thread, int index, uint64_t value);
 /* The thread continues at `address`, with the first three arguments of a call. */
 void machine_jump(pid_t thread, uint64_t address, const uint64_t *arguments);

@@ -48,7 +48,8 @@ static void call_end(struct tree *tree, struct thread *thread)
     struct call ended;
     if (thread->wait.returned != NULL && machine_call_read(thread->id, &ended))
         thread->wait.returned(tree, thread, ended.result);
-    wait_clear(&thread->wait);
+    if (thread->state != THREAD_PARKED)
+        wait_clear(&thread->wait);
 }
 
 /* Returns whether the turn of the thread goes on. */

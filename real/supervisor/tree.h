@@ -32,6 +32,7 @@
 
 struct tree;
 struct thread;
+struct wire_end;
 
 enum thread_state {
     THREAD_READY, /* stopped */
@@ -65,7 +66,10 @@ struct wait {
     uint64_t mask, accepted; /* `accepted` signals end the call even if they are blocked */
     bool for_child;          /* only a signal or the end of a process can end its sleep */
     bool may_print;          /* the call writes to a pipe, which can be the output of the command */
-    /* One of these is called before the thread continues. Unless `release` answers, the kernel performs the call. */
+    /* It is `woken` when this end is flushed (unsent.c); or NULL. */
+    const struct wire_end *lingers_at;
+    /* One of these is called before the thread continues. Unless `release` answers, the kernel performs the call.
+     * `returned` can park the thread after its call. */
     void (*release)(struct tree *tree, struct thread *thread, enum wake wake);
     void (*returned)(struct tree *tree, struct thread *thread, long result);
     /* Called when the thread has fallen asleep. True: the clock must have the real pace. */
@@ -81,6 +85,7 @@ struct process {
     uint32_t part; /* of a crew; 0: none */
     bool is_main;  /* ... its first process */
     bool paused;
+    bool traps_close;         /* it has installed the filter of unsent.c */
     pid_t writer;             /* the last thread that wrote to a socket */
     int64_t stalled_until_ns; /* one of its threads waits for a disk */
     uint64_t read_signals;    /* through a signalfd */

@@ -110,10 +110,22 @@ enum tcp_peer wire_end_peer(const struct wire_end *end)
     return end->peer->socket < 0 ? PEER_RESETS : PEER_ANSWERS;
 }
 
+size_t wire_end_unacknowledged(const struct wire_end *end)
+{
+    size_t count = 0;
+    for (uint64_t number = end->acknowledged; number < segments_end(end); number++)
+        count += MAX(segment_at(end, number)->count, 1);
+    return count;
+}
+
+bool wire_end_is_flushed(const struct wire_end *end)
+{
+    return end->socket < 0 || (end->finished && end->acknowledged == segments_end(end));
+}
+
 /* ---- timers ---- */
 
-/* The kernel rounds a timer up to a step that grows with its length (kernel/time/timer.c). */
-static int64_t timer_end_ns(int64_t from_ns, int64_t length_ns)
+int64_t wire_timer_end_ns(int64_t from_ns, int64_t length_ns)
 {
     int64_t step_ns = JIFFY_NS;
     while (length_ns >= WHEEL_SLOTS * step_ns)
@@ -124,8 +136,8 @@ static int64_t timer_end_ns(int64_t from_ns, int64_t length_ns)
 static int64_t timeout_end_ns(const struct wire_end *end)
 {
     int64_t first_ns = MIN(end->round_trip_ns, TIMEOUT_MAX_NS) + TIMEOUT_MIN_NS + JIFFY_NS;
-    return timer_end_ns(segment_at(end, end->acknowledged)->sent_ns,
-                        MIN(first_ns << MIN(end->timeouts, 16), TIMEOUT_MAX_NS));
+    return wire_timer_end_ns(segment_at(end, end->acknowledged)->sent_ns,
+                             MIN(first_ns << MIN(end->timeouts, 16), TIMEOUT_MAX_NS));
 }
 
 /* The probe for a single segment waits longer, because Linux may delay the ACK of that one. */
@@ -134,8 +146,8 @@ static void timer_set(struct wire_end *end, int64_t now_ns)
     uint64_t open = segments_end(end) - end->acknowledged;
     end->timer_ns = open == 0 ? NS_NEVER : timeout_end_ns(end);
     if (open > 0 && !end->probed)
-        end->timer_ns =
-            MIN(end->timer_ns, timer_end_ns(now_ns, 2 * end->round_trip_ns + (open == 1 ? TIMEOUT_MIN_NS : JIFFY_NS)));
+        end->timer_ns = MIN(
+            end->timer_ns, wire_timer_end_ns(now_ns, 2 * end->round_trip_ns + (open == 1 ? TIMEOUT_MIN_NS : JIFFY_NS)));
 }
 
 static void timer_fire(struct wire_end *end, int64_t now_ns)

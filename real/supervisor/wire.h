@@ -33,6 +33,7 @@ struct wire_end {
     uint32_t events;       /* that epoll has reported for it, and that still hold */
     bool held;             /* a program has its socket open, so connections.c ends it after a long silence */
     bool finished;         /* its last segment is a FIN */
+    bool lingers;          /* a close() may wait until it is flushed */
 
     /* The bytes to the peer. Segments have consecutive numbers, and stay until they are acknowledged and delivered. */
     GPtrArray *segments;
@@ -75,5 +76,12 @@ void wire_end_forget(struct wire_end *end, bool tells, int64_t now_ns);
 int64_t wire_end_waits_since_ns(const struct wire_end *end);
 /* The fate of a packet of this end, apart from chance. */
 enum tcp_peer wire_end_peer(const struct wire_end *end);
+/* The bytes that it has sent and that the peer has not acknowledged. A FIN counts as one, as in TCP. */
+size_t wire_end_unacknowledged(const struct wire_end *end);
+/* Whether the peer has acknowledged its FIN, or its host has forgotten the connection. */
+bool wire_end_is_flushed(const struct wire_end *end);
+
+/* The kernel rounds a timer up to a step that grows with its length (kernel/time/timer.c). */
+int64_t wire_timer_end_ns(int64_t from_ns, int64_t length_ns);
 
 #endif

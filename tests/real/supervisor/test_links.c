@@ -8,6 +8,7 @@
 
 #include <arpa/inet.h>
 #include <cmocka.h>
+#include <linux/sockios.h>
 #include <sys/ioctl.h>
 
 #include "models/base/units.h"
@@ -415,6 +416,79 @@ static void a_peer_that_does_not_read_ends_a_connection_only_with_a_user_timeout
     MUST(!hears(usual.client, 2000));
 }
 
+/* ---- bytes that the peer has not acknowledged ---- */
+
+static int counted(int socket, unsigned long request)
+{
+    int count = -1;
+    MUST(ioctl(socket, request, &count) == 0);
+    return count;
+}
+
+static int lingering(int socket, int seconds)
+{
+    MUST(setsockopt(socket, SOL_SOCKET, SO_LINGER, &(struct linger){1, seconds}, sizeof(struct linger)) == 0);
+    return socket;
+}
+
+static void bytes_behind_a_cut_count_until_they_are_acknowledged(void)
+{
+    struct pair pair = pair_open();
+    link_set(CUT, 0);
+    MUST(write(pair.client, bytes, 1000) == 1000 && counted(pair.client, SIOCOUTQ) == 1000);
+    sleep(1);
+    MUST(counted(pair.client, SIOCOUTQ) == 1000 && counted(pair.client, SIOCOUTQNSD) == 0);
+    int more = (int)buffers_fill(pair.client);
+    MUST(counted(pair.client, SIOCOUTQ) == 1000 + more && counted(pair.client, SIOCOUTQNSD) == more);
+    MUST(counted(pair.server, SIOCOUTQ) == 0);
+    link_set(0, 0);
+    while (counted(pair.client, SIOCOUTQ) > 0)
+        usleep(100000);
+    MUST(counted(pair.server, SIOCINQ) > 1000);
+}
+
+/* Linux returned after 3.1 s. Its timer of this length has steps of 256 ms. */
+static void a_lingering_close_behind_a_cut_takes_its_time(void)
+{
+    struct pair one = pair_open(), full = pair_open();
+    link_set(CUT, 0);
+    put(one.client);
+    MUST(close(lingering(one.client, 3)) == 0);
+    TOOK_BETWEEN(3, 3.26);
+    buffers_fill(full.server);
+    mark_s = clock_s(CLOCK_MONOTONIC);
+    MUST(close(lingering(full.server, 3)) == 0);
+    TOOK_BETWEEN(3, 3.26);
+    link_set(0, 0);
+    MUST(get(one.server) == 1);
+    MUST(get(one.server) == 0);
+}
+
+static void a_lingering_close_ends_with_the_acknowledgement_of_its_fin(void)
+{
+    link_set(0, 50 * NS_PER_MS);
+    MUST(close(lingering(pair_open().client, 60)) == 0);
+    TOOK_BETWEEN(0.1, 0.101);
+}
+
+static void signal_ignore(int number)
+{
+    (void)number;
+}
+
+static void only_the_last_close_lingers_and_a_signal_or_a_reset_ends_it(void)
+{
+    struct pair pair = pair_open(), unread = pair_open();
+    put(unread.server);
+    MUST(hears(unread.client, 1));
+    link_set(CUT, 0);
+    int second = dup(lingering(pair.client, 60));
+    MUST(close(pair.client) == 0 && close(lingering(unread.client, 60)) == 0);
+    TOOK_BETWEEN(0, 0.01);
+    MUST(signal(SIGALRM, signal_ignore) != SIG_ERR && alarm(2) == 0 && close(second) == 0);
+    TOOK_BETWEEN(2, 2.01);
+}
+
 /* ---- resets and power ---- */
 
 static void a_reset_ends_the_connections_at_a_port(void)
@@ -515,6 +589,10 @@ static const struct driver drivers[] = {
     DRIVER(keepalive_notices_a_cut_at_both_ends),
     DRIVER(unacknowledged_bytes_end_a_connection),
     DRIVER(a_peer_that_does_not_read_ends_a_connection_only_with_a_user_timeout),
+    DRIVER(bytes_behind_a_cut_count_until_they_are_acknowledged),
+    DRIVER(a_lingering_close_behind_a_cut_takes_its_time),
+    DRIVER(a_lingering_close_ends_with_the_acknowledgement_of_its_fin),
+    DRIVER(only_the_last_close_lingers_and_a_signal_or_a_reset_ends_it),
     DRIVER(a_reset_ends_the_connections_at_a_port),
     DRIVER(a_host_without_power_sends_no_fin_and_resets_the_next_packet_when_it_is_back),
     DRIVER(keepalive_gets_a_reset_from_a_host_that_is_back),
