@@ -42,6 +42,8 @@ void real_history_free(struct real_history *history)
 
 char *real_log_name(const struct world_shape *shape, uint32_t actor)
 {
+    if (actor == shape->actor_count) /* a command that is the workload */
+        return g_strdup("output.txt");
     g_autofree char *name = g_uri_escape_string(shape->actors[actor].name, NULL, TRUE);
     return g_strdup_printf("logs/%s.log", name);
 }

@@ -129,6 +129,16 @@ bool option_broker_dir(const char *name, const char *text, void *member)
     return path_append(name, SET_BROKER_DIR, text, member);
 }
 
+bool option_workload(const char *name, const char *text, void *member)
+{
+    if (!g_utf8_validate(text, -1, NULL)) {
+        cli_say(stderr, "crashq: --%s takes a command in UTF-8: put it into a script\n", name);
+        return false;
+    }
+    g_autofree char *quoted = scenario_quoted(text), *set = g_strconcat(SET_WORKLOAD, quoted, "}", NULL);
+    return option_append(name, set, member);
+}
+
 /* A commit hash counts with its first 7 digits, so that a short one is the same seed. Decimal digits are a number. */
 bool option_seed(const char *name, const char *text, void *member)
 {

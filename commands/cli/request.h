@@ -10,9 +10,10 @@
 #define RUNS_MAX 1000000u
 #define SHARDS_MAX 10000u
 
-/* --broker and --broker-dir are these values of --set. */
+/* --broker, --broker-dir and --workload are these values of --set. */
 #define SET_BROKER "broker.name="
 #define SET_BROKER_DIR "broker.dir="
+#define SET_WORKLOAD "broker.workload={command: "
 
 struct input_options {
     GPtrArray *files;  /* char* */
@@ -77,6 +78,9 @@ char *request_point_line(const struct request *request, const char *file);
      REPEATED(option_broker, sets)}, \
     {"broker-dir", "DIR", "the real broker is installed below DIR (default: on PATH)", \
      REPEATED(option_broker_dir, sets)}
+#define OPTION_WORKLOAD(sets) \
+    {"workload", "COMMAND", "run this line for the shell beside the real broker; it must end with status 0", \
+     REPEATED(option_workload, sets)}
 #define OPTIONS_NO_BROKER(sets) \
     {"broker", "NAME", "only none, because this command has only the simulator", REPEATED(option_broker, sets)}
 #define OPTION_VARY(input, verb) \
@@ -118,7 +122,7 @@ char *request_point_line(const struct request *request, const char *file);
 // clang-format on
 
 option_parser option_vary, option_seed, option_runs, option_precision, option_jobs, option_shard, option_scheduler,
-    option_tasks, option_broker, option_broker_dir;
+    option_tasks, option_broker, option_broker_dir, option_workload;
 /* Sets the default of --runs, unless the command has its own, and checks that the last seed exists. */
 bool seed_options_finish(void *member);
 

@@ -9,7 +9,7 @@ static int merge_shards(const struct request *given, const GPtrArray *shards)
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(files, g_build_filename(first->directory, "scenario.yaml", NULL));
     struct request request = {
-        .input = {.files = files, .sets = (const char *[]){NULL}, .only = first->only},
+        .input = {.files = files, .sets = given->input.sets, .only = first->only},
         .seeds = {.seed = first->seed, .runs = first->runs, .seed_given = true, .runs_given = true},
         .jobs = given->jobs,
         .shards = {.merged = shards, .merged_digest = first->digest},
@@ -51,6 +51,7 @@ static const char about[] =
 #define OPTIONS struct request
 static const struct option_row rows[] = {
     {ARGUMENTS("DIR...", input.files)},
+    OPTION_WORKLOAD(input.sets),
     OPTION_JOBS(jobs),
     {"resume", NULL, "continue an interrupted merge", FLAG(output.resume)},
     OPTIONS_OUTPUT(output),

@@ -81,6 +81,7 @@ static const char about[] =
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT...", files)},
     OPTIONS_BROKER(sets),
+    OPTION_WORKLOAD(sets),
     {"json", NULL, "print both outcomes as JSON", FLAG(json)},
     {"quiet", NULL, "print no progress", FLAG(quiet)},
     OPTION_VERBOSE(verbose),

@@ -323,6 +323,7 @@ static const struct option_row rows[] = {
     OPTION_PRECISION(seeds),
     OPTION_SET(input),
     OPTIONS_BROKER(input.sets),
+    OPTION_WORKLOAD(input.sets),
     {"only", "NAME,NAME,...", "compare these variants, in this order; 'base' is the scenario without a variant",
      STRING(input.only)},
     OPTION_VARY(input, "run with"),

@@ -239,6 +239,7 @@ static const struct option_row rows[] = {
     OPTION_PRECISION(request.seeds),
     OPTIONS_INPUT(request.input),
     OPTIONS_BROKER(request.input.sets),
+    OPTION_WORKLOAD(request.input.sets),
     OPTION_VARY(request.input, "run with"),
     OPTION_JOBS(request.jobs),
     OPTIONS_SHARDS(request.shards),

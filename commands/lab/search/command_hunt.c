@@ -460,6 +460,7 @@ static const struct option_row rows[] = {
      PARSED(every_parse, guint64, check_every)},
     OPTIONS_INPUT(request.input),
     OPTIONS_BROKER(request.input.sets),
+    OPTION_WORKLOAD(request.input.sets),
     {"rounds", "N", "with --broker: each cluster meets N rounds of drawn faults (default: 10)",
      PARSED(rounds_parse, guint64, rounds)},
     OPTION_JOBS(request.jobs),

@@ -115,6 +115,7 @@ static const char about[] =
 static const struct option_row rows[] = {
     {ARGUMENTS("RESULT", input.files)},
     OPTIONS_BROKER(input.sets),
+    OPTION_WORKLOAD(input.sets),
     OPTION_JOBS(jobs),
     OPTIONS_FOLDER(output),
     {"quiet", NULL, "print only the short scenario", FLAG(output.quiet)},

@@ -62,7 +62,7 @@ static struct outcome outcome_of_real_run(const struct world_shape *shape, guint
                               .named = failure_find(shape, result, FALSE, &failure)};
     outcome.counts = outcome.tests && strchr(outcome.struck, '0') == NULL;
     bool open = result->failure != NULL || properties_any(result->totals.pending);
-    bool has_workload = result->history->operations != NULL;
+    bool has_workload = result->history->operations != NULL || real_workload_command(shape->scenario) != NULL;
     bool mixes_faults = drawn && (shape->node_count > 1 || !has_workload);
     if (has_workload && result->history->finding.violated) /* the run ended at once, with its load unfinished */
         outcome.risk[0] = '\0';

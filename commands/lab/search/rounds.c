@@ -383,9 +383,10 @@ static struct scenario *scenario_vary(struct scenario *scenario, void (*change)(
 struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64 seed)
 {
     const struct tree_node *workload = tree_get(tree_get(base->tree, "broker"), "workload");
-    if (workload == NULL || g_strcmp0(workload->text, "none") == 0)
+    bool is_command = real_workload_command(base) != NULL;
+    if (workload == NULL || g_strcmp0(workload->text, "none") == 0 || g_strcmp0(base->broker.name, "nats") != 0)
         return faults_draw(base, count, seed, false);
-    if (g_strcmp0(workload->text, "any") != 0)
+    if (g_strcmp0(workload->text, "any") != 0 && !is_command)
         return faults_draw(base, count, seed, true);
     struct tree_node *tree = tree_of_base(base);
     tree_remove(tree, "variants");
@@ -395,7 +396,7 @@ struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64
     if (own == NULL)
         return NULL;
     own = scenario_vary(own, fsyncs_add);
-    if (seed % CLUSTER_ONE_IN != 1)
+    if (seed % CLUSTER_ONE_IN != 1 && !is_command) /* a command may need its replicas */
         own = scenario_vary(own, cluster_shrink);
     struct scenario *drawn = faults_draw(own, count, seed, true);
     scenario_free(own);

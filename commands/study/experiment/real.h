@@ -65,6 +65,11 @@ int real_readmit(struct scenario **scenario, bool quiet);
  * was printed. `is_stored`: it is from a reproducer. The functions above include this check. */
 bool real_directory_is_trusted(const struct scenario *scenario, bool is_stored);
 bool file_is_of_result(const char *file);
+/* The line for the shell in broker.workload, or NULL. */
+const char *real_workload_command(const struct scenario *scenario);
+/* False: that command comes from a result, or its program is missing; an error was printed. The functions above
+ * include this check. */
+bool real_command_is_admitted(const struct scenario *scenario, bool is_stored);
 /* Whether these functions would refuse a key or a fault. It prints nothing. */
 bool real_refuses(const struct world_shape *shape);
 /* Writes the member `ask`, with which a report words the command that runs this simulated scenario on the broker of

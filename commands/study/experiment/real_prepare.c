@@ -121,7 +121,8 @@ static int brokers_find(const struct scenario *scenario, bool is_stored, const G
                     part->broker.name);
             return EXIT_USAGE;
         }
-        if (scenario_is_real(part) && !directory_is_trusted(part, is_stored, shards))
+        if (scenario_is_real(part) &&
+            (!directory_is_trusted(part, is_stored, shards) || !real_command_is_admitted(part, is_stored)))
             return EXIT_USAGE;
         if (scenario_is_real(part) && &real_engine == NULL)
             cli_say(stderr, "crashq: this build has no real brokers\n");
@@ -320,10 +321,11 @@ int real_readmit(struct scenario **scenario, bool quiet)
     return real_admit(*scenario, quiet);
 }
 
-static bool directory_is_idle(const struct scenario *scenario, const struct input_options *input)
+/* Whether the simulator would ignore a value of --set with this beginning. */
+static bool option_is_idle(const struct scenario *scenario, const struct input_options *input, const char *beginning)
 {
     for (const char **set = input->sets; *set != NULL; set++)
-        if (g_str_has_prefix(*set, SET_BROKER_DIR) && tree_get(tree_get(scenario->tree, "broker"), "name") == NULL &&
+        if (g_str_has_prefix(*set, beginning) && tree_get(tree_get(scenario->tree, "broker"), "name") == NULL &&
             !scenario_is_real(part_at(scenario, 0)))
             return true;
     return false;
@@ -332,8 +334,11 @@ static bool directory_is_idle(const struct scenario *scenario, const struct inpu
 int real_prepare(const struct scenario *scenario, const struct tree_node *source, const struct request *request,
                  struct scenario **ret_changed)
 {
-    if (directory_is_idle(scenario, &request->input)) {
-        cli_say(stderr, "crashq: --broker-dir needs --broker nats, kafka or rabbitmq\n");
+    const char *idle = option_is_idle(scenario, &request->input, SET_BROKER_DIR) ? "broker-dir"
+                       : option_is_idle(scenario, &request->input, SET_WORKLOAD) ? "workload"
+                                                                                 : NULL;
+    if (idle != NULL) {
+        cli_say(stderr, "crashq: --%s needs --broker nats, kafka or rabbitmq\n", idle);
         return EXIT_USAGE;
     }
     int status = brokers_find(scenario, false, request->shards.merged);

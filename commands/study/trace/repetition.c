@@ -43,7 +43,8 @@ int stored_run_change(struct stored_run *run, const char *path, const char *cons
     if (run->scenario == NULL)
         return EXIT_USAGE;
     if (changes && tree_get(tree_get(run->scenario->tree, "broker"), "name") == NULL) {
-        cli_say(stderr, "crashq: this result is simulated, so --broker-dir needs --broker nats, kafka or rabbitmq\n");
+        cli_say(stderr, "crashq: this result is simulated, so --%s needs --broker nats, kafka or rabbitmq\n",
+                g_str_has_prefix(*sets, SET_WORKLOAD) ? "workload" : "broker-dir");
         return EXIT_USAGE;
     }
     return EXIT_HELD;

@@ -94,8 +94,10 @@ char **beside_variables(const struct cluster *cluster, const char *one, const ch
     g_autoptr(GStrvBuilder) variables = g_strv_builder_new();
     g_autoptr(GString) list = g_string_new(NULL);
     for (uint32_t node = 0; node < scenario_brokers(cluster->scenario); node++) {
-        g_string_append_printf(list, "%s%slocalhost:%u%s", node > 0 ? "," : "", scheme,
-                               cluster->plan->broker->port + node, path);
+        bool forwards = cluster->plan->program != NULL;
+        g_string_append_printf(list, "%s%s%s:%u%s", node > 0 ? "," : "", scheme,
+                               forwards ? "localhost" : cluster->lan.address[node],
+                               cluster->plan->broker->port + (forwards ? node : 0), path);
         g_autofree char *first = node == 0 && one != NULL ? g_strconcat(one, "=", list->str, NULL) : NULL;
         if (first != NULL)
             g_strv_builder_add(variables, first);

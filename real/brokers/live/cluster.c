@@ -251,10 +251,13 @@ void cluster_tend(struct cluster *cluster)
     uint32_t actors = cluster->plan->shape->actor_count;
     struct rusage used;
     int status;
-    for (pid_t pid; (pid = wait4(-1, &status, WNOHANG, &used)) > 0;)
+    for (pid_t pid; (pid = wait4(-1, &status, WNOHANG, &used)) > 0;) {
+        if (pid == cluster->workload && cluster->log->errand.has_command)
+            workload_command_ended(cluster, status);
         for (uint32_t actor = 0; actor < actors; actor++)
             if (cluster->members[actor].pid == pid)
                 member_ended(cluster, actor, status, &used);
+    }
     int64_t now_ns = live_clock_ns();
     for (uint32_t actor = 0; actor < actors; actor++) {
         const struct member *member = &cluster->members[actor];

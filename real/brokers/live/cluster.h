@@ -36,6 +36,7 @@ struct cluster {
     struct lan lan;
     struct beside *beside;           /* from the first start of a real program on; otherwise NULL */
     pid_t workload;                  /* its process; 0: there is none */
+    int workload_input;              /* of a command: the socket behind its standard input */
     struct stream boots;             /* their lengths */
     int64_t boot_work_ns[NODES_MAX]; /* the virtual time that each node has computed in its last boot */
     uint32_t wiped;                  /* bit per node that has lost its data */

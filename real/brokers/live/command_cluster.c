@@ -99,9 +99,9 @@ static bool home_create(struct live_log *log)
     const struct live_broker *built_in = live_broker_named(log->errand.broker);
     int server = built_in != NULL && built_in->movable ? open(log->errand.server, O_PATH | O_CLOEXEC) : -1;
     return mount("tmpfs", SANDBOX_HOME, "tmpfs", MS_NOSUID | MS_NODEV, "size=" G_STRINGIFY(LIVE_DISK_GIB) "g") == 0 &&
-           (log->errand.has_program || chdir(SANDBOX_HOME) == 0) && mkdir(KEEPER_FILES, 0700) == 0 &&
-           mount("/proc/self/fd", KEEPER_FILES, NULL, MS_BIND, NULL) == 0 && (server < 0 || server_place(server)) &&
-           sethostname("localhost", strlen("localhost")) == 0;
+           (log->errand.has_program || log->errand.has_command || chdir(SANDBOX_HOME) == 0) &&
+           mkdir(KEEPER_FILES, 0700) == 0 && mount("/proc/self/fd", KEEPER_FILES, NULL, MS_BIND, NULL) == 0 &&
+           (server < 0 || server_place(server)) && sethostname("localhost", strlen("localhost")) == 0;
 }
 
 static bool keeper_isolate(struct live_log *log, struct isolation *isolation)

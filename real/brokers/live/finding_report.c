@@ -1,13 +1,14 @@
 /* Writes the text for a broker's maintainers about a run that has broken a promise: the version, the configuration, the
  * steps, the expected and the actual result, and log lines of the nodes. crashq only stores it in the result. */
 #include "analysis/story/story.h"
+#include "commands/study/experiment/experiment.h"
 #include "models/base/bits.h"
 #include "real/brokers/live/internal.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
 
-enum { STEPS_MAX = 40, QUOTED_STRIKES = 4 };
+enum { STEPS_MAX = 40, QUOTED_STRIKES = 4, OUTPUT_LINES = 20 };
 
 struct step {
     int64_t time_ns;
@@ -144,8 +145,17 @@ static char *outcome_text(const struct world_shape *shape, const struct run_resu
                            property_description(property), name);
 }
 
-void finding_report_add(const struct live_plan *plan, const struct live_log *log, struct run_result *result)
+static const char *last_lines(const char *output)
 {
+    const char *from = output + strlen(output);
+    for (int ends = 0; from > output && (from[-1] != '\n' || ends++ < OUTPUT_LINES);)
+        from--;
+    return from;
+}
+
+void finding_report_add(const struct live_plan *plan, const struct live_outcome *live, struct run_result *result)
+{
+    const struct live_log *log = live->log;
     const struct world_shape *shape = plan->shape;
     struct real_history *history = result->history;
     const struct real_finding *found = &history->finding;
@@ -155,18 +165,26 @@ void finding_report_add(const struct live_plan *plan, const struct live_log *log
     int64_t until_ns = MAX(run_breach(result, property)->time_ns, result->totals.simulated_ns);
     g_autofree char *outcome = outcome_text(shape, result, property);
     GString *report = g_string_new(NULL);
-    g_string_printf(report, "# %s %s breaks the property %s\n\n", plan->broker->title, plan->installation.version,
-                    property_name(property));
+    g_string_printf(report, "# %s %s ", plan->broker->title, plan->installation.version);
+    if (found->violated && property == PROPERTY_STATE_MACHINE && live->of_command != NULL)
+        g_string_append(report, "fails the test of a command\n\n"); /* the mistake can be its own */
+    else
+        g_string_append_printf(report, "breaks the property %s\n\n", property_name(property));
     g_string_append_printf(
         report,
         "crashq ran %u server%s in virtual time, with the seed %" G_GUINT64_FORMAT
         ". `crashq replay` repeats the run of this folder,\nand `logs/` has the output of the nodes.\n",
         shape->node_count, shape->node_count == 1 ? "" : "s", plan->seed);
-    history->script = found->violated ? script_new(shape, log, history->strikes) : NULL;
+    history->script = found->violated && live->of_command == NULL ? script_new(shape, log, history->strikes) : NULL;
     if (history->script != NULL)
         g_string_append(report,
                         "`python3 " REAL_SCRIPT_FILE " PATH/TO/nats-server` tries the same steps without crashq.\n");
     block_append(report, "Expected and seen", outcome);
+    if (live->of_command != NULL) {
+        block_append(report, "Command, which `crashq replay` needs as `--workload`",
+                     real_workload_command(shape->scenario));
+        block_append(report, "Its last output", last_lines(live->of_command));
+    }
     steps_append(report, shape, log, history, until_ns);
     block_append(report, "Damaged files", log->damages);
     block_append(report, "Configuration of the first node", log->config);

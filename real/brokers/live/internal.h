@@ -28,7 +28,8 @@ const struct world_shape *live_program_shape(const char *file, const char *text)
 
 /* Whether a fault can wait for this enum event_kind. */
 bool beside_sees(uint32_t event);
-/* For struct live_broker: `one` (or NULL) has the URL of the first node, and `all` has those of all nodes. */
+/* For struct live_broker: `one` (or NULL) has the URL of the first node, and `all` has those of all nodes. A
+ * workload gets their own addresses, because the hub forwards no ports. */
 char **beside_variables(const struct cluster *cluster, const char *one, const char *all, const char *scheme,
                         const char *path);
 
@@ -89,7 +90,7 @@ void damage_doubt(const struct cluster *cluster);
 /* ---- finding_report.c: the text for a broker's maintainers ---- */
 
 /* Sets `report` and `script` of the history, if the run has broken a promise. */
-void finding_report_add(const struct live_plan *plan, const struct live_log *log, struct run_result *result);
+void finding_report_add(const struct live_plan *plan, const struct live_outcome *live, struct run_result *result);
 
 /* ---- inspect.c: judges each node and each replica, in virtual time ---- */
 
@@ -232,6 +233,16 @@ void workload_node_starts(const struct cluster *cluster, uint32_t node);
 /* After the last fault: waits for its last tests. */
 void workload_finish(struct cluster *cluster, bool nodes_serve);
 
+/* ---- workload_command.c: a command of the user as the workload ---- */
+
+#define WORKLOAD_OUTPUT "workload.log" /* in the sandbox */
+
+void workload_command_start(struct cluster *cluster, const char *line);
+/* Judges its status of wait(). */
+void workload_command_ended(struct cluster *cluster, int wait_status);
+/* As workload_finish(). */
+void workload_command_finish(struct cluster *cluster, bool nodes_serve);
+
 /* ---- pace.c: client timing ---- */
 
 struct pace {
@@ -260,6 +271,8 @@ char *program_beside(const char *program, const char *relative);
 /* For a new process: the driver blocks the signals for which it waits. The second one also restores their actions. */
 void program_signals_unblock(void);
 void program_signals_reset(void *context);
+/* ... and makes it the leader of a process group. */
+void program_group_found(void *context);
 
 /* Starts it in a new process group, and appends all output to the file `log`. Returns 0 after an error. */
 pid_t program_start(const char *const *argv, char **environment, const char *log, GError **error);

@@ -97,6 +97,7 @@ char *live_probe(struct live_plan *plan);
 struct live_outcome {
     struct live_log *log;
     char *outputs[LIVE_ACTORS_MAX]; /* of each node, and of the clients of a library, as UTF-8; otherwise NULL */
+    char *of_command;               /* the output of a workload that is a command; or NULL */
     /* These two can continue with the last lines of a node. */
     char *problem; /* why the run has no result; NULL: it has one */
     char *death;   /* a node has ended by itself during the run; NULL: none has */

@@ -52,6 +52,8 @@ struct live_errand { /* of a run in virtual time: its plan, for the processes of
     bool has_program, discards_writes; /* see struct live_program, whose text replaces that of the scenario */
     uint32_t program_host;
     char file[PATH_MAX], broker[PATH_MAX], server[PATH_MAX], runtime[PATH_MAX], version[64];
+    bool has_command; /* the workload is one, and gets the caller's working directory, PATH and HOME */
+    char directory[PATH_MAX], path[8 * PATH_MAX], home[PATH_MAX];
     char recipe[LIVE_RECIPE_BYTES]; /* its text; empty: the broker is built in */
 };
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "commands/study/experiment/experiment.h"
 #include "real/brokers/live/internal.h"
 #include "real/brokers/live/recipe.h"
 #include "sim/scenario/load.h"
@@ -35,11 +36,16 @@ static void probe_inside(void *context)
 static void errand_write(struct live_errand *errand, const struct live_plan *plan, bool probes)
 {
     const struct installation *installation = &plan->installation;
-    g_autofree char *file = g_canonicalize_filename(plan->shape->scenario->file, NULL);
+    g_autofree char *file = g_canonicalize_filename(plan->shape->scenario->file, NULL),
+                    *directory = g_get_current_dir();
     *errand = (struct live_errand){.seed = plan->seed, .probes = probes};
     errand->has_program = plan->program != NULL;
     errand->program_host = plan->shape->node_count;
-    errand->discards_writes = plan->program != NULL && plan->program->discards_writes;
+    errand->has_command = plan->program == NULL && real_workload_command(plan->shape->scenario) != NULL;
+    errand->discards_writes = errand->has_command || (plan->program != NULL && plan->program->discards_writes);
+    g_strlcpy(errand->directory, directory, sizeof errand->directory);
+    g_strlcpy(errand->path, g_getenv("PATH") != NULL ? g_getenv("PATH") : "/usr/bin:/bin", sizeof errand->path);
+    g_strlcpy(errand->home, g_get_home_dir(), sizeof errand->home);
     g_strlcpy(errand->broker, plan->broker->name, sizeof errand->broker);
     g_strlcpy(errand->recipe, plan->broker->recipe != NULL ? plan->broker->recipe->text : "", sizeof errand->recipe);
     g_strlcpy(errand->file, file, sizeof errand->file);
@@ -90,11 +96,17 @@ char *live_probe(struct live_plan *plan)
 }
 
 /* The caller frees the text. */
-static char *output_read(const struct sandbox *sandbox, uint32_t actor)
+static char *file_read(const struct sandbox *sandbox, const char *name)
 {
-    g_autofree char *path = g_strdup_printf("%s/" CLUSTER_LOG, sandbox->directory, actor + 1), *bytes = NULL;
+    g_autofree char *path = g_build_filename(sandbox->directory, name, NULL), *bytes = NULL;
     gsize length = 0;
     return g_file_get_contents(path, &bytes, &length, NULL) ? g_utf8_make_valid(bytes, (gssize)length) : g_strdup("");
+}
+
+static char *output_read(const struct sandbox *sandbox, uint32_t actor)
+{
+    g_autofree char *name = g_strdup_printf(CLUSTER_LOG, actor + 1);
+    return file_read(sandbox, name);
 }
 
 /* Java continues an error with a line for each call. */
@@ -153,6 +165,7 @@ struct live_outcome live_perform(const struct live_plan *plan,
             wanted = goes_on == NULL || goes_on(context, outcome.log);
         for (uint32_t actor = 0; actor < (outcome.log->by_library ? shape->actor_count : shape->node_count); actor++)
             outcome.outputs[actor] = shape->actors[actor].lane == 0 ? output_read(&sandbox, actor) : NULL;
+        outcome.of_command = outcome.log->errand.has_command ? file_read(&sandbox, WORKLOAD_OUTPUT) : NULL;
         sandbox_close(&sandbox);
     }
     const struct live_log *log = outcome.log;
@@ -170,6 +183,7 @@ void live_outcome_clear(struct live_outcome *outcome)
     live_log_free(outcome->log);
     for (uint32_t actor = 0; actor < LIVE_ACTORS_MAX; actor++)
         g_free(outcome->outputs[actor]);
+    g_free(outcome->of_command);
     g_free(outcome->problem);
     g_free(outcome->death);
 }

@@ -46,7 +46,7 @@ void program_signals_reset(G_GNUC_UNUSED void *context)
         signal(number, SIG_DFL);
 }
 
-static void group_found(void *context)
+void program_group_found(void *context)
 {
     program_signals_reset(context);
     setpgid(0, 0);
@@ -60,7 +60,7 @@ pid_t program_start(const char *const *argv, char **environment, const char *log
         g_set_error_literal(error, G_SPAWN_ERROR, G_SPAWN_ERROR_FAILED, g_strerror(errno));
         return 0;
     }
-    struct launch launch = {.words = argv, .file = found, .environment = environment, .prepare = group_found};
+    struct launch launch = {.words = argv, .file = found, .environment = environment, .prepare = program_group_found};
     pid_t pid = launch_start(&launch, (int[]){-1, output, output, -1}, error);
     close(output);
     return pid;

@@ -171,7 +171,10 @@ static void history_complete(struct run_result *result, const struct world_shape
                                   record->number};
         result->totals.fingerprint = digest_fold(result->totals.fingerprint, digest_bytes(words, sizeof words, 0));
     }
-    if (live->log->has_workload)
+    if (live->of_command != NULL)
+        result->totals.fingerprint =
+            digest_fold(result->totals.fingerprint, digest_bytes(live->of_command, strlen(live->of_command), 0));
+    else if (live->log->has_workload)
         result->history->operations = workload_listed(&live->log->workload);
     g_autoptr(GDateTime) second = g_date_time_new_from_unix_utc(live->log->began_date_ns / NS_PER_S);
     g_autofree char *date = g_date_time_format(second, "%F %T");
@@ -181,6 +184,8 @@ static void history_complete(struct run_result *result, const struct world_shape
                         live->outputs[actor] != NULL
                             ? g_strdup_printf(REAL_LOG_BEGAN "%s.%06d\n%s", date, micro, live->outputs[actor])
                             : NULL);
+    if (live->of_command != NULL)
+        g_ptr_array_add(result->history->logs, g_strdup(live->of_command));
 }
 
 /* ---- failures ---- */
@@ -331,7 +336,7 @@ static struct run_result *engine_judge(const struct world_shape *shape, guint64 
     liveness_judge(&plan, outcome->live.log, result);
     finding_judge(outcome->live.log, result);
     damage_tell(shape, result);
-    finding_report_add(&plan, outcome->live.log, result);
+    finding_report_add(&plan, &outcome->live, result);
     return result;
 }
 

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "commands/study/experiment/experiment.h"
 #include "models/base/bits.h"
 #include "real/brokers/live/internal.h"
 #include "real/supervisor/supervisor.h"
@@ -33,6 +34,11 @@ static const char *workload_obstacle(const struct live_plan *plan)
     const struct scenario *scenario = plan->shape->scenario;
     if (!plan->is_virtual || plan->program != NULL || scenario->queue_count == 0)
         return "only run, compare and hunt with --broker have one. Set it to none";
+    const char *line = real_workload_command(scenario);
+    if (line != NULL && (workload_value(scenario)->items->len > 2 || line[strspn(line, " \t\n")] == '\0'))
+        return "write {command: LINE}, with a line for the shell and no other key";
+    if (line != NULL)
+        return NULL;
     if (plan->broker->workload_run == NULL || installation_is_before(&plan->installation, 2, 9))
         return "it needs NATS 2.9 or later. Set it to none";
     const struct scenario_queue *first = scenario->queues;
@@ -46,10 +52,13 @@ static const char *workload_obstacle(const struct live_plan *plan)
 
 void workload_check(const struct live_plan *plan, GPtrArray *lines)
 {
-    struct workload_plan own;
-    const struct tree_node *at = NULL;
-    g_autofree char *problem = plan_read(plan, &own, &at), *place = live_line_place(plan->shape->scenario, at);
-    const char *obstacle = problem != NULL || own.kind == WORKLOAD_NONE ? problem : workload_obstacle(plan);
+    const struct scenario *scenario = plan->shape->scenario;
+    struct workload_plan own = {0};
+    const struct tree_node *at = workload_value(scenario);
+    bool is_command = real_workload_command(scenario) != NULL;
+    g_autofree char *problem = is_command ? NULL : plan_read(plan, &own, &at), *place = live_line_place(scenario, at);
+    bool is_wanted = problem == NULL && (is_command || own.kind != WORKLOAD_NONE);
+    const char *obstacle = is_wanted ? workload_obstacle(plan) : problem;
     if (obstacle != NULL)
         live_line_add(lines, "%sbroker.workload: %s", place, obstacle);
     workload_plan_clear(&own);
@@ -59,9 +68,14 @@ void workload_begin(struct cluster *cluster)
 {
     struct workload_plan plan;
     const struct tree_node *at = NULL;
+    cluster->log->driver = getpid();
+    if (cluster->log->errand.has_command) {
+        cluster->log->has_workload = true;
+        workload_command_start(cluster, real_workload_command(cluster->scenario));
+        return;
+    }
     g_free(plan_read(cluster->plan, &plan, &at));
     cluster->log->has_workload = plan.kind != WORKLOAD_NONE;
-    cluster->log->driver = getpid();
     cluster->workload = cluster->log->has_workload ? fork() : 0;
     if (cluster->workload == 0 && cluster->log->has_workload) {
         program_signals_unblock();
@@ -78,7 +92,8 @@ void workload_tend(struct cluster *cluster, int64_t fault_ns)
 {
     struct live_log *log = cluster->log;
     log->workload.fault_ns = fault_ns;
-    if (cluster->workload <= 0 || (!log->workload.is_over && kill(cluster->workload, 0) == 0))
+    if (cluster->workload <= 0 || log->errand.has_command ||
+        (!log->workload.is_over && kill(cluster->workload, 0) == 0))
         return;
     struct real_finding finding = log->workload.finding;
     cluster->workload = 0;
@@ -107,6 +122,10 @@ void workload_node_starts(const struct cluster *cluster, uint32_t node)
 void workload_finish(struct cluster *cluster, bool nodes_serve)
 {
     struct live_log *log = cluster->log;
+    if (log->errand.has_command) {
+        workload_command_finish(cluster, nodes_serve);
+        return;
+    }
     log->workload.closes = true;
     while (cluster->workload > 0 && nodes_serve && !log->finding.violated && log->failure[0] == '\0') {
         cluster_has_patience(cluster, 0);

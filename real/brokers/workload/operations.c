@@ -119,7 +119,9 @@ char *workload_plan_read(struct workload_plan *plan, const struct tree_node *val
     if (value == NULL || value->kind != TREE_LIST) {
         g_autofree char *problem = value != NULL ? value_word(value->text ? value->text : "", KINDS, &kind) : NULL;
         plan->kind = kind;
-        return problem != NULL ? g_strdup("it takes any, stream, keys, queue, none or a list of operations") : NULL;
+        return problem != NULL
+                   ? g_strdup("it takes any, stream, keys, queue, none, a list of operations or {command: LINE}")
+                   : NULL;
     }
     g_autofree bool *is_published = g_new0(bool, WORKLOAD_RECORDS_MAX + 1);
     struct context context = {.is_published = is_published};
