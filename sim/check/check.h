@@ -47,6 +47,8 @@ struct check_options {
     bool rounds_only;     /* do not try to explore the whole world first */
     bool walks_off;       /* store every state (walk.h) */
     bool groups_off;      /* also interleave the nodes and clients that cannot reach each other (groups.c) */
+    bool forms_off;       /* states are equal only if their bytes are. Cycles still need the canonical forms */
+    bool cuts_off;        /* crash after each output of a step, also if disk and frames stay the same (memo_cuts()) */
     bool stop_at_finding; /* every broken property ends the search, not only a promised one */
 
     /* Callbacks; each may be NULL. `visited` is called at least once for each state, `progress` after about every

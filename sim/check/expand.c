@@ -108,7 +108,9 @@ static void note_no_state(struct worker *worker, const struct successor *success
 
 struct digest worker_key(const struct worker *worker, struct digest fingerprint, const uint32_t *tuple)
 {
-    uint32_t turn = tuple[worker->explorer->shape->part_count];
+    uint32_t parts = worker->explorer->shape->part_count, turn = tuple[parts];
+    if (worker->explorer->memo.forms_off)
+        fingerprint = digest_bytes(tuple, parts * sizeof *tuple, 0);
     fingerprint.low += turn * UINT64_C(0x9e3779b97f4a7c15);
     fingerprint.high ^= turn * UINT64_C(0xd6e8feb86659fd93);
     return visited_key(&worker->explorer->visited, fingerprint);

@@ -120,6 +120,8 @@ static void explorer_open(struct explorer *explorer, const struct world_shape *s
     catalogue_init(&explorer->catalogue, shape, memory);
     contents_init(&explorer->contents, &explorer->catalogue);
     memo_init(&explorer->memo, &explorer->contents, options->memo_off);
+    explorer->memo.forms_off = options->forms_off;
+    explorer->memo.cuts_off = options->cuts_off;
     explorer->worker_count = options->exact ? 1 : host_threads(options->jobs);
     explorer->workers = host_reserve(explorer->worker_count * sizeof *explorer->workers);
     for (uint32_t i = 0; i < explorer->worker_count; i++) {

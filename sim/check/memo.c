@@ -166,7 +166,7 @@ static void trial_step(void *context)
     else
         part_step(trial->context, stepper->block, catalogue_input_at(catalogue, trial->partial->input),
                   stepper->effects);
-    if (!trial->context->tape->ran_off && !stepper->effects->truncated)
+    if (!trial->context->tape->ran_off && !stepper->effects->truncated && !stepper->memo->forms_off)
         part_compact(trial->context->shape, trial->part, stepper->block, stepper->writer.scratch);
 }
 
@@ -357,7 +357,7 @@ uint64_t memo_cuts(struct stepper *stepper, const struct memo_query *query, uint
         }
         CHECK(memo_at(memo, stepped)->kind == STEP_DONE);
         uint32_t after = effects_on_others(memo, memo_at(memo, stepped), self);
-        if (after > before)
+        if (after > before || memo->cuts_off)
             cuts |= UINT64_C(1) << cut;
         before = after;
     }

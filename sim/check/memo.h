@@ -69,6 +69,8 @@ struct memo {
     struct contents *contents;
     struct catalogue *catalogue;
     bool always_execute; /* execute stored steps again and compare the results */
+    bool forms_off;      /* see struct check_options */
+    bool cuts_off;       /* ... */
     struct pairs edges;  /* those that no content holds */
     struct steady steps; /* units of STEP_UNIT_BYTES; the number of a step is the index of its first unit */
 };
