@@ -5,6 +5,7 @@
  * (Godefroid 1996), and a search without a usual order expands only them. The group must have an action that happens
  * before the world is quiet, and that no cycle repeats. Then the search reaches the same quiet states, and ignores no
  * other group for ever. The states add up instead of multiplying. */
+#include "models/base/check.h"
 #include "sim/check/expansion.h"
 
 /* A node without peers names no other node to its clients. */
@@ -60,14 +61,17 @@ static bool timer_is_finite(const struct explorer *explorer, const struct offer 
            consumer->ack_again_ppm == 0;
 }
 
-/* All groups share the budgets, so an action that spends one can take it from another group. */
+/* The groups share the budgets, so an action of one group can disable one of another. That loses no schedule: budgets
+ * only count, so a schedule that fits them fits in any order. And the action for which a group is chosen spends none,
+ * so no other group can disable it, and it disables no other group (a weak stubborn set, Valmari 1991). */
 uint32_t group_to_expand(const struct expansion *expansion)
 {
     const struct explorer *explorer = expansion->explorer;
     if (expansion->usual == NULL || !part_content(expansion, shape_part_budget(explorer->shape))->faultless)
         return GROUP_ALL;
     bool idle = expansion->usual->order == ORDER_TIMER;
-    uint32_t group = idle ? GROUP_ALL : offer_group(explorer, expansion->usual), spending = 0;
+    CHECK(idle || expansion->usual->budgets == 0);
+    uint32_t group = idle ? GROUP_ALL : offer_group(explorer, expansion->usual);
     for (uint32_t at = 0; at < expansion->active_count; at++) {
         const struct offers *content = part_content(expansion, expansion->active[at]);
         for (const struct offer *offer = content->list; offer < content->list + content->faults; offer++) {
@@ -76,10 +80,11 @@ uint32_t group_to_expand(const struct expansion *expansion)
             uint32_t own = offer_group(explorer, offer);
             if (own == GROUP_ALL)
                 return GROUP_ALL;
-            spending |= (uint32_t)(offer->budgets != 0) << own;
-            if (idle && own < group && timer_is_finite(explorer, offer))
+            if (idle && own < group && timer_is_finite(explorer, offer)) {
+                CHECK(offer->budgets == 0);
                 group = own;
+            }
         }
     }
-    return group != GROUP_ALL && (spending >> group & 1) == 0 ? group : GROUP_ALL;
+    return group;
 }

@@ -1,32 +1,8 @@
 /* The reduction over nodes and clients that cannot reach each other, compared with the full search. SEEDS in the
  * environment chooses more drawn scenarios. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <string.h>
-
-#include <cmocka.h>
-#include <glib.h>
-
-#include "analysis/engine/engine.h"
-#include "sim/check/check.h"
+#include "tests/sim/check/reductions.h"
 
 enum { STATES_MAX = 40000 };
-
-/* The caller clears the result. */
-static struct check_result searched(const char *text, struct check_options options)
-{
-    g_autoptr(GPtrArray) problems = NULL;
-    struct scenario *scenario = scenario_load_bytes("groups.yaml", text, strlen(text), NULL, &problems);
-    if (scenario == NULL)
-        fail_msg("%s%s", text, ((const struct scenario_problem *)problems->pdata[0])->message);
-    struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
-    struct check_result result;
-    check_run(shape, &options, &result);
-    shape_free(shape);
-    scenario_free(scenario);
-    return result;
-}
 
 /* Queue i has its clients at node i. The caller frees the text. */
 static char *queues_apart(unsigned count, const char *const settings[][3], const char *check)
@@ -78,8 +54,6 @@ static void a_client_that_knows_two_nodes_joins_their_groups(G_GNUC_UNUSED void 
     check_result_clear(&full);
 }
 
-#define DRAW(dice, list) (list)[g_rand_int_range(dice, 0, G_N_ELEMENTS(list))]
-
 static char *scenario_drawn(uint32_t seed)
 {
     static const char *const queues[] = {"",
@@ -107,19 +81,10 @@ static char *scenario_drawn(uint32_t seed)
     return queues_apart(2, (const char *const(*)[3])settings, DRAW(dice, checks));
 }
 
-static struct property_set tested_in(const struct check_result *result)
-{
-    struct property_set tested = {0};
-    for (uint32_t property = 0; property < PROPERTY_BITS; property++)
-        if (result->exercised[property] > 0)
-            properties_add(&tested, property);
-    return tested;
-}
-
 /* No fate ends these searches, so each one finds all that can happen. */
 static void the_reduced_search_finds_the_same_fates_and_goals(G_GNUC_UNUSED void **state)
 {
-    uint32_t seeds = g_getenv("SEEDS") != NULL ? (uint32_t)g_ascii_strtoull(g_getenv("SEEDS"), NULL, 10) : 30;
+    uint32_t seeds = seeds_wanted(30);
     uint32_t compared = 0, smaller = 0;
     struct property_set met = {0};
     for (uint32_t seed = 1; seed <= seeds; seed++) {
@@ -127,8 +92,7 @@ static void the_reduced_search_finds_the_same_fates_and_goals(G_GNUC_UNUSED void
         struct check_result full = searched(text, (struct check_options){.groups_off = true});
         struct check_result reduced = searched(text, (struct check_options){0});
         if (full.verdict != CHECK_TRUNCATED) {
-            if (reduced.verdict != full.verdict || !properties_equal(reduced.found, full.found) ||
-                !properties_equal(tested_in(&reduced), tested_in(&full)))
+            if (!answers_agree(&reduced, &full))
                 fail_msg("seed %u:\n%s", seed, text);
             compared++;
             smaller += reduced.states < full.states;
@@ -153,6 +117,25 @@ static void a_cycle_in_one_group_hides_nothing_in_another(G_GNUC_UNUSED void **s
     check_result_clear(&result);
 }
 
+/* A message expires only behind a stalled consumer, and a schedule has one stall. Only one queue counts its losses. */
+static void each_group_gets_the_budget_that_they_share(G_GNUC_UNUSED void **state)
+{
+    static const char *const settings[2][3] = {{"ttl: 1s", "messages: 1", ""}, {"ttl: 1s", "messages: 1", ""}};
+    for (unsigned queue = 1; queue <= 2; queue++) {
+        g_autofree char *apart = queues_apart(2, settings, "faults: 0");
+        g_autofree char *text = g_strdup_printf("%.*sexpect: {queues.q%u.lost: 0}\n",
+                                                (int)(strstr(apart, "expect:") - apart), apart, queue);
+        struct check_result reduced = searched(text, (struct check_options){0});
+        struct check_result full = searched(text, (struct check_options){.groups_off = true});
+        assert_int_equal(full.verdict, CHECK_COMPLETE);
+        assert_true(properties_has(reduced.found, PROPERTY_NONE_LOST));
+        assert_true(answers_agree(&reduced, &full));
+        assert_true(4 * reduced.states < full.states); /* a possible stall does not turn the reduction off */
+        check_result_clear(&reduced);
+        check_result_clear(&full);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -160,6 +143,7 @@ int main(void)
         cmocka_unit_test(a_client_that_knows_two_nodes_joins_their_groups),
         cmocka_unit_test(the_reduced_search_finds_the_same_fates_and_goals),
         cmocka_unit_test(a_cycle_in_one_group_hides_nothing_in_another),
+        cmocka_unit_test(each_group_gets_the_budget_that_they_share),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
