@@ -321,7 +321,7 @@ bench:
 	@tests/bench/virtual $(dir $(FASTEST))
 
 mutants: setup
-	@tests/mutants/run $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(LIMIT),--seconds $(LIMIT))
+	@tests/mutants/run $(if $(SAMPLE),--sample $(SAMPLE),--unreduced) $(if $(SEED),--seed $(SEED)) $(if $(LIMIT),--seconds $(LIMIT))
 
 fuzz:
 	@tests/setup fuzz
