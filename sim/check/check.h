@@ -48,6 +48,7 @@ struct check_options {
     bool walks_off;       /* store every state (walk.h) */
     bool groups_off;      /* also interleave the nodes and clients that cannot reach each other (groups.c) */
     bool forms_off;       /* states are equal only if their bytes are. Cycles still need the canonical forms */
+    bool disks_off;       /* also compare the disks of nodes that can never start again (keys.c) */
     bool cuts_off;        /* crash after each output of a step, also if disk and frames stay the same (memo_cuts()) */
     bool stop_at_finding; /* every broken property ends the search, not only a promised one */
 

@@ -106,16 +106,6 @@ static void note_no_state(struct worker *worker, const struct successor *success
         worker->chunk->bounds_hit |= 1u << successor->bound;
 }
 
-struct digest worker_key(const struct worker *worker, struct digest fingerprint, const uint32_t *tuple)
-{
-    uint32_t parts = worker->explorer->shape->part_count, turn = tuple[parts];
-    if (worker->explorer->memo.forms_off)
-        fingerprint = digest_bytes(tuple, parts * sizeof *tuple, 0);
-    fingerprint.low += turn * UINT64_C(0x9e3779b97f4a7c15);
-    fingerprint.high ^= turn * UINT64_C(0xd6e8feb86659fd93);
-    return visited_key(&worker->explorer->visited, fingerprint);
-}
-
 /* Records a successor, which lies in the spare tuple. */
 static void note_transition(struct worker *worker, const struct successor *successor, uint32_t state, uint32_t action)
 {

@@ -1,4 +1,4 @@
-/* One state while the model checker computes its transitions. Private to expand.c, quiet.c and groups.c. */
+/* One state while the model checker computes its transitions. Private to expand.c, quiet.c, groups.c and keys.c. */
 #ifndef CRASHQ_CHECK_EXPANSION_H
 #define CRASHQ_CHECK_EXPANSION_H
 

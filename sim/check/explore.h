@@ -215,7 +215,7 @@ bool worker_settle(struct worker *worker, uint32_t state, uint32_t *last_timer, 
 struct digest worker_fingerprint(struct worker *worker, uint32_t *tuple);
 /* Looks up the successors of the chunk that were not looked up yet. */
 void worker_look_up(struct worker *worker);
-/* The key of a state in the visited set: the fingerprint of the world, and the last number of the tuple. */
+/* keys.c: the key of a state in the visited set, from the fingerprint of the world and the turn. */
 struct digest worker_key(const struct worker *worker, struct digest fingerprint, const uint32_t *tuple);
 /* A world in the first state. */
 struct world *explorer_start_world(const struct explorer *explorer);

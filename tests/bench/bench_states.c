@@ -57,9 +57,10 @@ static guint distinct(GArray *numbers)
     return count;
 }
 
-/* `census` can be NULL. */
-static void search_print(const char *queue, const char *bounds, uint64_t states, struct census *census)
+/* The context of the options is a census, or NULL. */
+static void search_print(const char *queue, const char *bounds, uint64_t states, struct check_options options)
 {
+    struct census *census = options.context;
     g_autofree char *text = g_strdup_printf("cluster: {nodes: 3}\nqueues: {q: {replication: %s}}\nexpect: {lost: 0}\n"
                                             "producers: {p: {queue: q, every: 10ms}}\nconsumers: {c: {queue: q}}\n"
                                             "check: {messages: 1, states: %" PRIu64 ", %s}\n",
@@ -72,9 +73,10 @@ static void search_print(const char *queue, const char *bounds, uint64_t states,
     if (census != NULL)
         census->shape = shape;
     double begin = bench_seconds();
-    check_run(shape, &(struct check_options){.stored = census != NULL ? state_note : NULL, .context = census}, &result);
-    printf("  %-36s %9" PRIu64 " states, %5.1f s, %5.0f MB, %s\n", bounds, result.states, bench_seconds() - begin,
-           (double)result.bytes / 1e6, result.truncated_by != NULL ? "unfinished" : "finished");
+    check_run(shape, &options, &result);
+    printf("  %-36s %9" PRIu64 " states, %5.1f s, %5.0f MB, %s%s%s\n", bounds, result.states, bench_seconds() - begin,
+           (double)result.bytes / 1e6, result.truncated_by != NULL ? "unfinished" : "finished",
+           options.disks_off ? ", with all disks" : "", options.forms_off ? ", by bytes" : "");
     check_result_clear(&result);
     shape_free(shape);
     scenario_free(scenario);
@@ -85,20 +87,24 @@ int main(int argc, char **argv)
     static const char *const queues[] = {"active", "passive, confirm-after: all", "quorum"};
     uint64_t counted = argc > 1 ? strtoull(argv[1], NULL, 10) : 2000000;
     uint64_t of_rounds = argc > 2 ? strtoull(argv[2], NULL, 10) : 30000000;
+    const struct check_options plain = {0};
     engine_init();
     for (size_t i = 0; i < G_N_ELEMENTS(queues); i++) {
         struct census census;
         for (enum projection view = 0; view < VIEWS; view++)
             census.seen[view] = g_array_new(FALSE, FALSE, sizeof(uint64_t));
         printf("%s\n", queues[i]);
-        search_print(queues[i], "faults: 0, reorderings: unlimited", counted, NULL);
-        search_print(queues[i], "faults: 1, reorderings: unlimited", counted, &census);
+        search_print(queues[i], "faults: 0, reorderings: unlimited", counted, plain);
+        search_print(queues[i], "faults: 1, reorderings: unlimited", counted,
+                     (struct check_options){.stored = state_note, .context = &census});
         for (enum projection view = 0; view < VIEWS; view++) {
             printf("    %-34s %9u\n", view_names[view], distinct(census.seen[view]));
             g_array_unref(census.seen[view]);
         }
-        search_print(queues[i], "faults: 1, restarts: 0", of_rounds, NULL);
-        search_print(queues[i], "faults: 1", of_rounds, NULL);
+        search_print(queues[i], "faults: 1, restarts: 0", of_rounds, plain);
+        search_print(queues[i], "faults: 1, restarts: 0", of_rounds, (struct check_options){.disks_off = true});
+        search_print(queues[i], "faults: 1, restarts: 0", of_rounds, (struct check_options){.forms_off = true});
+        search_print(queues[i], "faults: 1", of_rounds, plain);
     }
     return 0;
 }

@@ -10,6 +10,6 @@ void unreduced_check_run(const struct world_shape *shape, const struct check_opt
                          struct check_result *ret_result)
 {
     struct check_options full = *options;
-    full.groups_off = full.forms_off = full.cuts_off = full.walks_off = true;
+    full.groups_off = full.forms_off = full.disks_off = full.cuts_off = full.walks_off = true;
     reduced_check_run(shape, &full, ret_result);
 }

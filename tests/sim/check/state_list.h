@@ -50,6 +50,7 @@ static inline struct check_result state_list_make_with(struct state_list *list, 
     *list = (struct state_list){0};
     options.visited = state_list_add;
     options.context = list;
+    options.disks_off = true; /* the list must have each fingerprint */
     check_run(shape, &options, &result);
     state_list_sort(list);
     return result;

@@ -25,6 +25,7 @@ static struct check_result toy_bounded(struct toy rules, struct scenario_check b
         .scenario = &scenario, .purpose = SHAPE_CHECK, .node_count = 1, .actor_count = 1, .part_count = PARTS};
     struct check_result result;
     toy = rules;
+    options.disks_off = true; /* the counts tell the images of a crash apart */
     check_run(&shape, &options, &result);
     return result;
 }

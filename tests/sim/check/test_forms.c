@@ -1,6 +1,6 @@
-/* Two reductions, compared with the full search: states that differ only in what no later step reads are one state
- * (canonical forms), and so are crashes that leave the same disk and frames. SEEDS in the environment chooses more
- * drawn scenarios. */
+/* Reductions, compared with the full search: states that differ only in what no later step reads are one state
+ * (keys.c), and so are crashes that leave the same disk and frames. SEEDS in the environment chooses more drawn
+ * scenarios. */
 #include "tests/sim/check/reductions.h"
 
 enum { STATES_MAX = 20000 };
@@ -14,7 +14,7 @@ static char *scenario_drawn(uint32_t seed)
     static const char *const producers[] = {"messages: 1", "messages: 2", "messages: 2, confirms: false",
                                             "messages: 1, retry: {attempts: 1}"};
     static const char *const consumers[] = {"", "prefetch: 1", "ack: auto", "dedupe: {}"};
-    static const char *const faults[] = {"faults: 0", "faults: 1, restarts: 0", "faults: 1, disconnects: 0",
+    static const char *const faults[] = {"faults: 0", "faults: 1, restarts: 0", "faults: 1, disconnects: 0, restarts: 1",
                                          "faults: 1, kills: 0, power-offs: 0, suspicions: 0"};
     g_autoptr(GRand) dice = g_rand_new_with_seed(seed);
     bool cluster = seed % 3 == 0;
@@ -71,11 +71,32 @@ static void the_omitted_crashes_reach_no_other_fate_or_goal(G_GNUC_UNUSED void *
     assert_true(4 * all.fewer_transitions >= all.ended);
 }
 
+static void the_disks_of_nodes_that_stay_down_decide_no_fate_or_goal(G_GNUC_UNUSED void **state)
+{
+    struct comparison all = compared_with((struct check_options){.disks_off = true});
+    assert_true(8 * all.fewer_states >= all.ended);
+}
+
+/* The crashes of this node differ only in its disk, and the restart reads it. */
+static void a_disk_counts_while_its_node_can_restart(G_GNUC_UNUSED void **state)
+{
+    static const char *const text = "queues: {q: {fsync: each}}\nproducers: {p: {queue: q, every: 1s}}\n"
+                                    "check: {messages: 2, faults: 1, restarts: 1, reorderings: unlimited}\n";
+    struct check_result reduced = searched(text, (struct check_options){0});
+    struct check_result full = searched(text, (struct check_options){.disks_off = true});
+    assert_int_equal(full.verdict, CHECK_COMPLETE);
+    assert_int_equal(reduced.states, full.states);
+    check_result_clear(&reduced);
+    check_result_clear(&full);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(canonical_forms_keep_all_fates_and_goals),
         cmocka_unit_test(the_omitted_crashes_reach_no_other_fate_or_goal),
+        cmocka_unit_test(the_disks_of_nodes_that_stay_down_decide_no_fate_or_goal),
+        cmocka_unit_test(a_disk_counts_while_its_node_can_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
