@@ -182,8 +182,8 @@ static void canonical_link(const struct client *client, uint32_t index, const st
     if (link->next_tag != 0) {
         copy->next_tag = lowered(link->next_tag, publish);
         copy->retry_tag = client->retry_armed ? lowered(link->retry_tag, publish) : 0;
-        copy->answered_tag = lowered(link->answered_tag, publish);
     }
+    copy->answered_tag = lowered(link->answered_tag, publish); /* the next connection reads it */
     canonical_held(client, index, anchor_lowest(anchors, count, ANCHOR_DELIVERY_TAG, link->slot), ret_client);
 }
 
