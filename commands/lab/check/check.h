@@ -24,6 +24,8 @@ struct checked {
 
 /* Whether the run before the check has had all strikes of a fault. */
 bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
+/* A fault that no search tests, so that the check can only fail or be unsure; NULL: none. */
+const struct scenario_fault *fault_preventing_pass(const struct world_shape *shape);
 /* Names a fault or a rule that the search has not exercised, with a remedy; NULL: none. Free it with g_free(). */
 char *checked_unexercised(const struct checked *checked);
 /* Raises the default numbers of messages and clients to those that the rules of the scenario need, if they are small.

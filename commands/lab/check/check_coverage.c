@@ -111,6 +111,20 @@ static uint64_t needs_sum(const struct world_shape *shape, uint32_t count, const
     return MIN(sum, CHECK_IN_ROUNDS);
 }
 
+static bool lacks_stand_in(const struct scenario_fault *fault)
+{
+    return fault_treatment(fault) <= STANDS_NOTHING || fault->wipe;
+}
+
+const struct scenario_fault *fault_preventing_pass(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    for (uint32_t i = 0; shape->goals.asked && i < scenario->fault_count; i++)
+        if (lacks_stand_in(&scenario->faults[i]) && !fault_precedes_check(scenario, &scenario->faults[i]))
+            return &scenario->faults[i];
+    return NULL;
+}
+
 /* A promise holds for any number of faults, so one of each kind tests it. Otherwise one schedule must have them all. */
 static char *fault_unexercised(const struct checked *checked, uint32_t number, bool promised)
 {
@@ -118,7 +132,7 @@ static char *fault_unexercised(const struct checked *checked, uint32_t number, b
     struct need need = fault_need(checked->shape, fault);
     if (fault_precedes_check(checked->scenario, fault))
         return NULL;
-    if (fault_treatment(fault) <= STANDS_NOTHING || fault->wipe)
+    if (lacks_stand_in(fault))
         return g_strdup_printf("the fault '%s' was not tested, because a check %s. Test it with 'crashq hunt', and "
                                "check without it",
                                fault->name, fault->wipe ? "never wipes a disk" : "has none like it");

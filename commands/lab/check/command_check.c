@@ -225,6 +225,11 @@ static int check_scenario(struct scenario *scenario, const struct world_shape *s
         return EXIT_VACUOUS;
     if (properties_any(checked.broken_before)) /* a counterexample would not show the cause */
         properties_drop(&checked.expected, PROPERTIES_OF_FATES);
+    const struct scenario_fault *untested = fault_preventing_pass(shape);
+    if (untested != NULL && !request->output.quiet)
+        cli_say(stderr, "crashq: this check cannot pass, because it cannot test the fault '%s'. It still looks for a "
+                        "failure\n",
+                untested->name);
     checked_run(&checked, options);
     checked_confirm(&checked);
     int stored = checked_write(&checked, &request->output, directory) ? EXIT_HELD : EXIT_IO;
