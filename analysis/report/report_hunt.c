@@ -4,6 +4,8 @@
 
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/tree.h"
 
 enum { REDUCED_MAX = 10 };
 
@@ -39,6 +41,14 @@ static void reduced_add(const struct subject *subject, const char *cause, guint 
     subject_close(&run);
 }
 
+static bool has_expectations(const struct subject *subject)
+{
+    if (subject->wishes.scenario != NULL)
+        return subject->wishes.scenario->expectation_count > 0;
+    const struct tree_node *expect = subject->tree != NULL ? tree_get(subject->tree, "expect") : NULL;
+    return expect != NULL && expect->items != NULL && expect->items->len > 0;
+}
+
 static void reason_add(const struct subject *subject, double failed, double undecided, const GPtrArray *causes)
 {
     struct report *report = subject->report;
@@ -46,6 +56,8 @@ static void reason_add(const struct subject *subject, double failed, double unde
     g_autofree char *count = g_strdup_printf("%.0f of %s seeds failed", failed, field_text(subject->result, "runs"));
     if (failed > 0)
         report_labelled(report, BLOCK_TEXT, "verdict", "%s: %s", count, list);
+    else if (result_outcome(subject->result) == OUTCOME_HELD && has_expectations(subject))
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s", count);
     else if (result_outcome(subject->result) == OUTCOME_HELD)
         pass_reason_add(report, count);
     else

@@ -187,7 +187,9 @@ static void story_of_group_add(struct report *report, const struct hunt *hunt, c
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
-    struct report *report = report_of_json(json, (struct page_wishes){.verbose = request->output.verbose});
+    const struct page_wishes wishes = {.verbose = request->output.verbose,
+                                       .scenario = hunt->swarm == NULL ? hunt->shape->scenario : NULL};
+    struct report *report = report_of_json(json, wishes);
     const struct group *reduced = NULL;
     for (guint i = 0; i < hunt->groups->len && reduced == NULL; i++)
         if (group_is_reduced(hunt, &g_array_index(hunt->groups, struct group, i)))
