@@ -14,7 +14,8 @@ static char *scenario_drawn(uint32_t seed)
     static const char *const producers[] = {"messages: 1", "messages: 2", "messages: 2, confirms: false",
                                             "messages: 1, retry: {attempts: 1}"};
     static const char *const consumers[] = {"", "prefetch: 1", "ack: auto", "dedupe: {}"};
-    static const char *const faults[] = {"faults: 0", "faults: 1, restarts: 0", "faults: 1, disconnects: 0, restarts: 1",
+    static const char *const faults[] = {"faults: 0", "faults: 1, restarts: 0",
+                                         "faults: 1, disconnects: 0, restarts: 1",
                                          "faults: 1, kills: 0, power-offs: 0, suspicions: 0"};
     g_autoptr(GRand) dice = g_rand_new_with_seed(seed);
     bool cluster = seed % 3 == 0;
@@ -69,6 +70,7 @@ static void the_omitted_crashes_reach_no_other_fate_or_goal(G_GNUC_UNUSED void *
 {
     struct comparison all = compared_with((struct check_options){.cuts_off = true});
     assert_true(4 * all.fewer_transitions >= all.ended);
+    assert_true(4 * all.fewer_states <= all.ended); /* most lead to states that other crashes reach */
 }
 
 static void the_disks_of_nodes_that_stay_down_decide_no_fate_or_goal(G_GNUC_UNUSED void **state)
