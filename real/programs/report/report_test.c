@@ -8,6 +8,7 @@
 #include "real/programs/report/undecided.h"
 
 enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
+enum { SEARCH_RUNS = 20 };  /* that the answer suggests */
 enum { DELAY_TOLD_S = 10 }; /* a shorter wait after a fault is the usual time to reconnect */
 
 #define SCORE_COLUMNS "n:lost|n:duplicated|n:unfinished|n:longest delay|t:fault"
@@ -106,8 +107,9 @@ static void findings_answer(const struct subject *subject, struct json_object *t
         standard += passed && !field_is(row, "name", "none");
     }
     double searched = field_number(test, "search.held");
-    g_autofree char *search =
-        searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched) : g_strdup(". There was no search");
+    g_autofree char *search = searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched)
+                                           : g_strdup_printf(". There was no search; --runs %u adds one",
+                                                             field_count(test, "failures") + SEARCH_RUNS);
     report_labelled(subject->report, BLOCK_TEXT, "verdict",
                     "%sthe program coped with the faults in %.0f run%s of the standard failures%s",
                     field_count(test, "accepted") > 0 ? "apart from accepted findings, " : "", standard,
@@ -174,9 +176,9 @@ static void delay_answer(const struct subject *subject, struct json_object *test
     g_autofree char *calm = delay_words(test);
     if (worst != NULL)
         report_add(subject->report, BLOCK_ANSWER,
-                   "In %s, jobs waited up to %.0f s while the broker served, against %s without faults.%s",
-                   field_text(worst, "name"), worst_s, calm,
-                   field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
+                   "In %s, jobs waited up to %.0f s while %s ran, against %s without faults.%s",
+                   field_text(worst, "name"), worst_s, field_number(test, "nodes") > 1 ? "most nodes" : "the broker",
+                   calm, field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
 }
 
 static void accepted_answer(const struct subject *subject, struct json_object *test)

@@ -222,7 +222,16 @@ static bool answer_lacks_role(struct json_object *answer)
     return field_is(answer, "key", "wanted_not_done") && field(field_item(answer, "problems", 0), "role") == NULL;
 }
 
-/* Beside a real broker, the end of all roles does not show which one has lost a job. So each is ended alone, first
+/* Whether the run of one role alone tells more. A worker that loses the job in hand may also lose those of its absence,
+ * which shows another cause. */
+static bool answer_improves(struct json_object *answer, struct json_object *narrow)
+{
+    const char *role = field_text(field_item(answer, "problems", 0), "role");
+    return outcome_is(narrow, OUTCOME_FAILED) && !answer_lacks_role(narrow) &&
+           (answer_lacks_role(answer) || field_is(field_item(narrow, "problems", 0), "role", role));
+}
+
+/* Beside a real broker, the end of all roles does not show how a job was lost. So each is ended alone, first
  * without the other faults, and the first plan that tells more replaces this one. Takes the answer. NULL: see
  * rig_run(). */
 static struct json_object *plan_narrow(struct rig *rig, const struct traits *traits, struct plan *plan,
@@ -230,7 +239,8 @@ static struct json_object *plan_narrow(struct rig *rig, const struct traits *tra
 {
     uint32_t roles = rig->scenario->program.role_count, last = MAX(plan->count, 1) - 1;
     if (rig->broker == NULL || roles < 2 || plan->count == 0 || !fault_ends_program(&plan->faults[last]) ||
-        plan->faults[last].role != 0 || !outcome_is(answer, OUTCOME_FAILED) || !answer_lacks_role(answer))
+        plan->faults[last].role != 0 || !outcome_is(answer, OUTCOME_FAILED) ||
+        !(answer_lacks_role(answer) || field_is(answer, "key", "acknowledged_not_done")))
         return answer;
     for (uint32_t turn = 0; turn < (last > 0 ? 2 : 1) * roles; turn++) {
         struct plan narrow = *plan;
@@ -238,7 +248,7 @@ static struct json_object *plan_narrow(struct rig *rig, const struct traits *tra
         narrow.faults[0] = narrow.faults[turn < roles ? last : 0];
         narrow.count = turn < roles ? 1 : plan->count;
         struct json_object *other = plan_run(rig, traits, &narrow);
-        if (other == NULL || (outcome_is(other, OUTCOME_FAILED) && !answer_lacks_role(other))) {
+        if (other == NULL || answer_improves(answer, other)) {
             json_object_put(answer);
             *plan = narrow;
             return other;

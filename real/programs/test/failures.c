@@ -12,10 +12,10 @@
 #define WATCHED_NS (15 * NS_PER_S)
 
 /* The moment of the program from which the delay of a fault counts. */
-enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_IDLE, AT_REJECTED, AT_RETURN };
+enum cue { AT_USUAL, AT_ANSWERED, AT_WORKING, AT_ACKNOWLEDGED, AT_IDLE, AT_BUFFERED, AT_REJECTED, AT_RETURN };
 
 /* The part of the program that a fault of AIM_PROGRAM hits. */
-enum whom { WHOLE, WORKER, COPY, SENDER };
+enum whom { WHOLE, WORKER, COPY, SENDER, SEPARATE_SENDER /* or else nothing */ };
 
 enum need {
     NEEDS_NOTHING,
@@ -32,6 +32,7 @@ enum need {
     NEEDS_MANDATORY,
     NEEDS_SILENCE,
     NEEDS_IDLENESS,
+    NEEDS_BUFFER,
     NEEDS_ROLES,
     NEEDS_COPIES,
 };
@@ -89,7 +90,7 @@ static const struct failure_row {
     /* A sender that reconnects at once would take all steps from the worker. */
     {"flapping", "its connections are reset, and again at each step of its reconnection",
      .faults = {{.action = "disconnect"},
-                {"pause", AIM_PROGRAM, 15, .whom = SENDER},
+                {"pause", AIM_PROGRAM, 15, .whom = SEPARATE_SENDER},
                 {"disconnect", .cue = AT_RETURN, .steps = RECONNECT_STEPS}},
      .one_type = true},
     {"program-dies", "the program is killed, and restarts after 1 s",
@@ -103,6 +104,8 @@ static const struct failure_row {
      .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_WORKING}}},
     {"deployment", "gets SIGTERM alone, and restarts after 5 s", NEEDS_ROLES,
      .faults = {{"stop", AIM_PROGRAM, 5, .cue = AT_WORKING, .whom = WORKER}}, .one_type = true},
+    {"sender-stops", "its sender gets SIGTERM while a job is in its buffer, and restarts after 1 s", NEEDS_BUFFER,
+     .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_BUFFERED, .whom = SENDER}}, .one_type = true},
     {"copy-dies", "is killed for 60 s, and the other copies go on", NEEDS_COPIES,
      .faults = {{"kill", AIM_PROGRAM, 60, .cue = AT_WORKING, .whom = COPY}}, .one_type = true},
     /* The program starts again when its node is back. */
@@ -180,6 +183,8 @@ static const char *need_unmet(enum need need, const struct rig *rig, const struc
                    : "a publisher with confirms and without heartbeats";
     case NEEDS_IDLENESS:
         return traits->idle.event != NULL ? NULL : "a consumer that waits for messages";
+    case NEEDS_BUFFER:
+        return traits->buffered.event != NULL ? NULL : "a real broker, and a sender that writes 'want' before it sends";
     case NEEDS_ROLES:
     case NEEDS_COPIES:
         for (uint32_t role = 1; role <= rig->scenario->program.role_count; role++)
@@ -199,6 +204,7 @@ static struct moment cue_moment(enum cue cue, const struct traits *traits)
                                      [AT_WORKING] = traits->works ? traits->working : traits->acknowledged,
                                      [AT_ACKNOWLEDGED] = traits->acknowledged,
                                      [AT_IDLE] = traits->idle,
+                                     [AT_BUFFERED] = traits->buffered,
                                      [AT_REJECTED] = traits->rejected,
                                      [AT_RETURN] = {.event = "reconnected", .nth = 1}};
     return moments[cue];
@@ -243,10 +249,10 @@ static struct plan plan_of(const struct failure_row *row, const struct rig *rig,
                         .apart = row->faults[0].aim == AIM_HOME};
     for (const struct fault_row *fault = row->faults; fault < row->faults + PLAN_FAULTS_MAX && fault->action != NULL;
          fault++) {
-        uint32_t roles = fault->whom == SENDER ? traits->senders : traits->workers;
+        uint32_t roles = fault->whom >= SENDER ? traits->senders : traits->workers;
         bool is_single =
             fault->whom != WHOLE && __builtin_popcount(roles) == 1 && rig->scenario->program.role_count > 1;
-        if (fault->whom == SENDER && !is_single)
+        if (fault->whom == SEPARATE_SENDER && !is_single)
             continue;
         plan.faults[plan.count] = (struct planned_fault){.action = fault->action,
                                                          .aim = fault->aim,

@@ -40,6 +40,7 @@ struct traits {
     GArray *moments;
     struct moment usual, answered;       /* with a message on its way; soon after a confirm */
     struct moment working, acknowledged; /* in the middle of a piece of work; after it */
+    struct moment buffered;              /* a sender has accepted a job, and not sent it; `event` can be NULL */
     struct moment idle;                  /* between two pieces of work; `event` can be NULL */
     uint32_t workers, senders;           /* bit per role that finishes work; that only sends it */
     int64_t pause_ns;                    /* the longest time in which jobs wait and none is done */

@@ -105,6 +105,18 @@ static void idle_find(struct traits *traits, struct json_object *times, bool is_
         traits->idle = idle;
 }
 
+/* No event marks the line `want`, so the moment counts from the last finished job. */
+static void buffered_find(struct traits *traits, struct json_object *survey)
+{
+    struct json_object *done;
+    int64_t wanted_ns = field(survey, "buffered") != NULL ? field_ns(survey, "buffered") : 0;
+    for (guint i = 0; (done = field_item(survey, "times.acknowledged", i)) != NULL && field_ns(done, "") < wanted_ns;
+         i++) {
+        int64_t after_ns = ((wanted_ns - field_ns(done, "")) / NS_PER_MS + 2) * NS_PER_MS;
+        traits->buffered = (struct moment){"acknowledged", i + 1, after_ns, field_ns(done, ""), true};
+    }
+}
+
 /* The first one of this event from a time on, or else its last one. `otherwise` if there is none. */
 static struct moment moment_find(const struct traits *traits, const char *event, int64_t from_ns,
                                  struct moment otherwise)
@@ -146,6 +158,7 @@ static void moments_find(struct traits *traits, struct json_object *survey)
     traits->answered.after_ns += CLAMP(last_ns - traits->answered.time_ns, 0, RHYTHM_NS) / 2 / NS_PER_MS * NS_PER_MS;
     (is_real ? ends_add : middles_add)(traits, times, from_ns);
     idle_find(traits, times, is_real);
+    buffered_find(traits, survey);
     for (guint i = field_count(survey, "rejected"); i-- > 0;) {
         uint32_t nth = (uint32_t)field_number(field_item(survey, "rejected", i), "");
         int64_t time_ns = field_ns(field_item(times, "acknowledged", nth - 1), "");

@@ -10,6 +10,7 @@
 #include "sim/scenario/yaml_tree.h"
 
 #define HEARTBEAT_BYTES_MAX 32     /* of the usual protocols; any message is longer */
+#define PROMPT_NS (20 * NS_PER_MS) /* a transfer so close to a line belongs to it */
 #define STARTING_NS (8 * NS_PER_S) /* after its first connection, a program may still create its queues */
 #define STEADY_NS (10 * NS_PER_S)  /* a steady program has worked so shortly before the end */
 #define LEARNT_TRANSFERS 20000U    /* a survey needs no more */
@@ -116,7 +117,36 @@ static void times_json(struct json *json, const char *event, const GArray *sight
     json_close(json, ']');
 }
 
-/* The members of survey.c that need no protocol, and three others. */
+/* How long a sender holds the job of its line `want` at this index before it sends any bytes. 0: it does not. */
+static int64_t job_buffered_ns(const GArray *sightings, guint index)
+{
+    const struct sighting *want = &g_array_index(sightings, struct sighting, index);
+    while (index > 0 && g_array_index(sightings, struct sighting, index - 1).time_ns >= want->time_ns - PROMPT_NS)
+        index--;
+    for (; index < sightings->len; index++) {
+        const struct sighting *it = &g_array_index(sightings, struct sighting, index);
+        if ((it->kind == SEEN_SENT || it->kind == SEEN_RECEIVED) && it->process == want->process)
+            return it->time_ns > want->time_ns + PROMPT_NS ? it->time_ns - want->time_ns : 0;
+    }
+    return 0;
+}
+
+/* The time of the early job that stays longest in the buffer of its sender, or null. */
+static void buffered_json(struct json *json, const GArray *sightings, int64_t from_ns)
+{
+    int64_t longest_ns = 0, wanted_ns = 0;
+    for (guint i = 0; i < sightings->len; i++) {
+        const struct sighting *it = &g_array_index(sightings, struct sighting, i);
+        bool is_early = it->time_ns >= from_ns && it->time_ns < from_ns + STARTING_NS;
+        int64_t held_ns =
+            is_early && it->kind == SEEN_LINE && it->flags == SIGN_WANT ? job_buffered_ns(sightings, i) : 0;
+        wanted_ns = held_ns > longest_ns ? it->time_ns : wanted_ns;
+        longest_ns = MAX(longest_ns, held_ns);
+    }
+    json_number(json, "buffered", longest_ns > 0 ? in_seconds(wanted_ns) : NAN);
+}
+
+/* The members of survey.c that need no protocol, and four others. */
 static void work_json(struct json *json, const struct run *run, const struct sights *sights,
                       const struct activity *activity)
 {
@@ -129,6 +159,7 @@ static void work_json(struct json *json, const struct run *run, const struct sig
     json_bool(json, "steady",
               program_is_steady(run, sights, activity) && !any_process_has_ended(sights, activity->settled_ns));
     json_bool(json, "leader", run->census.leader != LIVE_NO_NODE);
+    buffered_json(json, sights->sightings, activity->settled_ns);
     json_open(json, "times", '{');
     times_json(json, "connected", sights->sightings, SEEN_OPENED);
     times_json(json, "published", sights->sightings, SEEN_SENT);

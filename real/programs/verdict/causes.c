@@ -13,8 +13,6 @@
 #define OUTBOX                                                                                                         \
     "Accept work only after the answer of the broker. Or keep it on disk until that answer has come, and send the "    \
     "rest after each start."
-#define AWAY_ONE "message arrived before its consumer was back at work, and was never done"
-#define AWAY_MANY "messages arrived before their consumer was back at work, and were never done"
 #define KILLED_ONE "message was not done after a restart"
 #define KILLED_MANY "messages were not done after a restart"
 #define TAKEN_ONE "message was lost at the consumer after its connection had failed"
@@ -148,13 +146,13 @@ const struct cause_row cause_rows[CAUSES] = {
         {.mistake = "not durable",
          "The broker kept no job for the worker during its absence. A worker needs a subscription "
          "that outlasts it, under the same name at each start.",
-         AWAY_ONE,
-         AWAY_MANY},
+         "message arrived before its consumer was back at work, and was never done",
+         "messages arrived before their consumer was back at work, and were never done"},
     [CAUSE_AWAY_OR_UNANSWERED] = {.remedy =
                                       "The run does not show which role lost it. Publish in a mode that the broker "
                                       "acknowledges, and test again.",
-                                  AWAY_ONE,
-                                  AWAY_MANY},
+                                  "message had no answer of the broker, and was lost when its worker was gone",
+                                  "messages had no answer of the broker, and were lost when their worker was gone"},
     [CAUSE_IDS_BEGIN_AGAIN] = {.mistake = "ids begin again",
                                "Only the sender was restarted, and the broker answered it. Its new messages must not "
                                "count as duplicates: make their ids unique across starts.",
@@ -172,8 +170,8 @@ const struct cause_row cause_rows[CAUSES] = {
                      TAKEN_ONE,
                      TAKEN_MANY},
     [CAUSE_KILLED_AT_WORK] = {.mistake = NOT_DELIVERED_AGAIN,
-                              "Acknowledge or remove a job only after its work, and let an unfinished one return to "
-                              "a worker after a restart." REDELIVERY_TIMER,
+                              "The broker had answered the sender, so the job was lost with the worker. An unfinished "
+                              "job must return to a worker after a restart." REDELIVERY_TIMER,
                               KILLED_ONE,
                               KILLED_MANY},
     [CAUSE_EARLY_COMMIT] =

@@ -102,7 +102,7 @@ static void line_read(struct reading *reading, guint index)
     const struct sighting *line = sighting_at(sight, index);
     if (!ledger_count(&sight->verdict->ledger, line->flags, line->value))
         return;
-    struct job *job = job_line(sight->verdict, line->flags, line->value, line->time_ns, line->process);
+    struct job *job = job_line(sight->verdict, line->flags, line->value, line->time_ns);
     *(line->flags >= SIGN_DONE ? &sight->verdict->workers : &sight->verdict->senders) |=
         process_part(sight->verdict, line->process);
     if (line->flags == SIGN_WANT)

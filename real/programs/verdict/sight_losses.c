@@ -96,7 +96,9 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
                                    : (struct blame){SYMPTOM_NO_CONFIRM, CAUSE_KEPT_IN_MEMORY, errand->sender};
     if (!met.nodes_serve && sight->habit != WITHOUT_ANSWER && !is_safe)
         return (struct blame){SYMPTOM_BROKER, arrived ? CAUSE_BROKER : CAUSE_EITHER, 0};
-    if ((met.killed & worker) != 0 && (met.of_nodes || is_unsent || (is_later && (met.killed & sender) != 0)))
+    bool may_be_buffered = sight->habit == WITHOUT_ANSWER || (sight->habit == BEFORE_ANSWER && sender != worker);
+    if ((met.killed & worker) != 0 &&
+        (met.of_nodes || is_unsent || ((is_later || may_be_buffered) && (met.killed & sender) != 0)))
         return (struct blame){SYMPTOM_WANTED, CAUSE_RESTARTED, 0};
     if (is_unsent || ((met.hit & sender) != 0 && (met.hit & worker) == 0) ||
         (met.of_nodes && sight->habit == WITHOUT_ANSWER))
@@ -104,9 +106,12 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     if (!met.nodes_serve)
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED, 0};
     uint32_t receiver = receiver_find(sight, met.hit);
-    if (errand->job.wanted_ns > met.began_ns && !next_was_kept) /* a broker need not keep what it does not answer */
-        return sight->habit == WITHOUT_ANSWER ? (struct blame){SYMPTOM_TRANSIENT, CAUSE_AWAY_OR_UNANSWERED, 0}
-                                              : (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
+    bool was_away = errand->job.wanted_ns > met.began_ns && !next_was_kept;
+    if (sight->habit == WITHOUT_ANSWER && (was_away || !is_safe)) /* a broker need not keep what it does not answer */
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_AWAY_OR_UNANSWERED, 0};
+    if (was_away || sight->verdict->symptoms[SYMPTOM_TRANSIENT].first.cause ==
+                        CAUSE_SUBSCRIBER_AWAY) /* that also loses the job in hand */
+        return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
     if (met.killed == 0)
         return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY, receiver};
     bool commits = g_strcmp0(broker, "kafka") == 0;

@@ -15,7 +15,7 @@ struct job *job_at(const struct program_verdict *verdict, uint64_t number)
     return (struct job *)(void *)(verdict->jobs->data + number * g_array_get_element_size(verdict->jobs));
 }
 
-struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns, uint32_t process)
+struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns)
 {
     struct job *job = job_at(verdict, number);
     if (sign == SIGN_WANT || sign == SIGN_REFUSED) {
@@ -25,7 +25,7 @@ struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t nu
     }
     job->done_ns = job->done++ == 0 ? now_ns : job->done_ns;
     if (sign == SIGN_ONCE && ++job->once == 2)
-        symptom_add(verdict, SYMPTOM_DONE_TWICE, instance_of(OUTCOME_FAILED, now_ns, number, process));
+        symptom_add(verdict, SYMPTOM_DONE_TWICE, instance_of(OUTCOME_FAILED, now_ns, number, 0));
     return job;
 }
 

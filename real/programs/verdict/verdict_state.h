@@ -182,7 +182,7 @@ static inline const struct seen_fault *outage_at(const struct program_verdict *v
 
 /* verdict_jobs.c */
 struct job *job_at(const struct program_verdict *verdict, uint64_t number);
-struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns, uint32_t process);
+struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns);
 /* A fault begins or ends at `fault.began_ns`. */
 void outage_note(struct program_verdict *verdict, struct seen_fault fault, bool begins);
 void outage_node_serves(struct program_verdict *verdict, uint32_t node, int64_t now_ns);

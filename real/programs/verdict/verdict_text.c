@@ -73,7 +73,7 @@ static const struct symptom_row {
     [SYMPTOM_PERMITTED] = {"lost_as_permitted", "message was lost without harm", "messages were lost without harm",
                            "The ledger shows that the work was done or never wanted, or may-lose permits the loss."},
     [SYMPTOM_CONSUMER_STALLED] = {"stalled_consumers", "consumer has stopped acknowledging",
-                                  "consumers have stopped acknowledging", NULL},
+                                  "consumers have stopped acknowledging", "It holds deliveries, but finishes none."},
     [SYMPTOM_PUBLISHER_STALLED] = {"stalled_publishers", "publisher stopped with a fault and did not go on",
                                    "publishers stopped with a fault and did not go on", NULL},
     [SYMPTOM_POLLER_STALLED] = {"stalled_pollers", "loop of basic.get stopped with a fault and did not go on",
@@ -110,7 +110,8 @@ static const struct symptom_row {
                       "jobs waited longer than program.max-delay", NULL},
     [SYMPTOM_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
                             "pieces of work were promised once and done twice",
-                            "Store the id of each message together with its effect, and skip known ids."},
+                            "A redelivery or a retry of the sender repeats a message. Store the id of each job "
+                            "together with its effect, and skip known ids."},
     [SYMPTOM_EXHAUSTED] =
         {"removed_by_delivery_limit", "message returned to its queue until the delivery limit removed it",
          "messages returned to their queue until the delivery limit removed them",
@@ -251,7 +252,9 @@ static void symptom_describe(const struct program_verdict *verdict, enum symptom
         g_string_append_printf(text, "; %s", first->detail);
     bool has_stopped =
         symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_POLLER_STALLED && first->weight != OUTCOME_HELD;
-    if (has_stopped && record->error != NULL && record->error_ns >= first->time_ns)
+    bool is_stalled = symptom == SYMPTOM_CONSUMER_STALLED && verdict->outages->len > 0; /* since a later delivery */
+    if (has_stopped && record->error != NULL &&
+        record->error_ns >= (is_stalled ? outage_at(verdict, 0)->began_ns : first->time_ns))
         g_string_append_printf(text, "; its last error was '%s'", record->error);
 }
 
@@ -378,6 +381,7 @@ static void patterns_tell(struct program_verdict *verdict)
     for (enum guest_sign sign = SIGN_WANT; sign <= SIGN_ONCE; sign++) {
         const char *pattern = served_ledger_pattern(verdict->scenario, sign);
         if (pattern == NULL || sign == SIGN_REFUSED || ledger->by_word[sign] > 0 ||
+            (sign == SIGN_DONE && ledger->by_word[SIGN_ONCE] > 0) ||
             (verdict->struck && judgements_first(verdict->remarks, OUTCOME_FAILED) != NULL))
             continue;
         g_autofree char *shown = text_escaped(pattern, "");

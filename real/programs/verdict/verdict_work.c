@@ -91,7 +91,7 @@ static struct fate *fate_of(const struct work_book *book, const struct message *
 static void line_add(struct program_verdict *verdict, const struct guest_input *input, int64_t now_ns)
 {
     struct work_book *book = verdict->follow->book;
-    struct work_item *work = (struct work_item *)job_line(verdict, input->value, input->alike, now_ns, 0);
+    struct work_item *work = (struct work_item *)job_line(verdict, input->value, input->alike, now_ns);
     work->listed = true;
     work->settled_ns = work->job.done_ns;
     if (input->value != SIGN_WANT && input->value != SIGN_REFUSED)

@@ -230,7 +230,7 @@ static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
 static void the_fault_tells_who_has_lost_an_answered_message(void **state)
 {
     (void)state;
-    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED, "remove a job only after its work");
+    tale_ends((struct tale){.fault = KILL, .lost = LAST}, OUTCOME_FAILED, "the job was lost with the worker");
     tale_ends((struct tale){.fault = RESET, .lost = LAST}, OUTCOME_FAILED,
               "at the consumer after its connection had failed");
     tale_ends((struct tale){.fault = RESET, .lost = BACK_MS / GAP_MS + 1}, OUTCOME_FAILED,
@@ -280,6 +280,24 @@ static void a_job_before_the_first_finished_one_is_counted_apart(void **state)
     struct score later = tale_score((struct tale){.fault = KILL, .lost = LAST - 1, .more_lost = 1});
     assert_int_equal(later.before_start, 0);
     assert_int_equal(later.first_lost, LAST - 1);
+}
+
+static void a_message_without_an_answer_blames_no_worker(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .lost = LAST, .awaits_no_answer = true, .broker = "kafka"};
+    tale_ends(tale, OUTCOME_FAILED, "of the ledger). The run does not show which role");
+    tale.only = WORKER;
+    tale_ends(tale, OUTCOME_FAILED, "commits early");
+    tale.broker = "/mosquitto.yaml";
+    tale_ends(tale, OUTCOME_FAILED, "of the ledger). The run does not show which role");
+}
+
+static void a_subscription_that_does_not_last_also_loses_the_job_in_hand(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .only = WORKER, .others_serve = true, .lost = LAST, .more_lost = 3};
+    tale_ends(tale, OUTCOME_FAILED, "4 messages arrived before their consumer");
 }
 
 static void a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer(void **state)
@@ -371,6 +389,8 @@ int main(void)
         cmocka_unit_test(the_role_that_a_fault_spares_is_not_blamed),
         cmocka_unit_test(a_broker_that_kept_the_next_job_has_not_dropped_the_subscription),
         cmocka_unit_test(a_job_before_the_first_finished_one_is_counted_apart),
+        cmocka_unit_test(a_message_without_an_answer_blames_no_worker),
+        cmocka_unit_test(a_subscription_that_does_not_last_also_loses_the_job_in_hand),
         cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
         cmocka_unit_test(a_worker_that_polls_has_returned),
         cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
