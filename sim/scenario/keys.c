@@ -180,7 +180,7 @@ const struct key keys[] = {
     {IN_BROKER, "dir", KEY_OWN, .line = "it is installed below this folder, as --broker-dir (default: on PATH)"},
     {IN_BROKER, "config", KEY_OWN, .line = "list of lines that are added to the configuration file of each node"},
     {IN_BROKER, "workload", KEY_OWN,
-     .line = "{command: LINE} runs your own; NATS also has any, stream, keys, queue or a list of operations; or none"},
+     .line = "none, any or {command: LINE}; NATS: stream, keys, queue or a list of operations; Kafka: transactions"},
 
     {IN_PROGRAM, "patience", KEY_DURATION, FIELD(scenario, program.patience_ns), .min = MS, .fallback = "10s",
      .line = "time that the program may take to resume its work after the last fault"},

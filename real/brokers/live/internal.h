@@ -186,6 +186,10 @@ rd_kafka_t *kafka_handle_new(const struct cluster *cluster, rd_kafka_type_t type
 
 _Noreturn void kafka_client_run(const struct cluster *cluster, uint32_t actor);
 
+/* ---- kafka_workload.c: see struct live_broker ---- */
+
+void kafka_workload_run(const struct cluster *cluster, const struct workload_plan *plan);
+
 /* ---- live_runs.c: a series of runs ---- */
 
 /* Judges a complete log. The `history` of the result has only its events. */
@@ -225,6 +229,9 @@ void nats_workload_run(const struct cluster *cluster, const struct workload_plan
 
 /* Adds the obstacles of broker.workload. */
 void workload_check(const struct live_plan *plan, GPtrArray *lines);
+bool workload_has_transactions(const struct live_plan *plan);
+/* For its client: see struct workload_target. */
+int64_t workload_wait(const struct cluster *cluster, int64_t length_ns);
 /* The rest is for the driver, and does nothing without a workload. This one starts it, with the load. */
 void workload_begin(struct cluster *cluster);
 /* Tells it when a fault will next begin or end, and takes over its finding. */

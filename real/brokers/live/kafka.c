@@ -213,4 +213,5 @@ const struct live_broker live_kafka = {
     .in_sync = kafka_in_sync,
     .redelivers = kafka_redelivers,
     .client_run = kafka_client_run,
+    .workload_run = kafka_workload_run,
 };

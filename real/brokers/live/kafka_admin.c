@@ -4,6 +4,7 @@
 #include "real/brokers/live/internal.h"
 
 #define OFFSETS_TOPIC "__consumer_offsets"
+#define TRANSACTIONS_TOPIC "__transaction_state"
 #define OFFSETS_REPLICAS 3 /* in real time */
 #define PATIENCE_MS 10000
 #define GLANCE_MS 1000                 /* faults wait meanwhile */
@@ -124,12 +125,11 @@ static void number_set(rd_kafka_NewTopic_t *topic, const char *name, int64_t num
     rd_kafka_NewTopic_set_config(topic, name, text);
 }
 
-static rd_kafka_NewTopic_t *topic_of_queue(const struct live_plan *plan, uint32_t index)
+static rd_kafka_NewTopic_t *topic_of_queue(const struct live_plan *plan, const struct scenario_queue *queue,
+                                           const char *name)
 {
-    const struct scenario *scenario = plan->shape->scenario;
-    const struct scenario_queue *queue = &scenario->queues[index];
-    rd_kafka_NewTopic_t *topic = topic_new(kafka_name_of(index).text, queue->partitions, queue->replicas, queue->first,
-                                           scenario_brokers(scenario));
+    rd_kafka_NewTopic_t *topic =
+        topic_new(name, queue->partitions, queue->replicas, queue->first, scenario_brokers(plan->shape->scenario));
     number_set(topic, "min.insync.replicas", queue->min_in_sync);
     if (plan->is_virtual && fsync_before_confirm(queue->fsync))
         number_set(topic, "flush.messages", 1);
@@ -153,14 +153,41 @@ static rd_kafka_NewTopic_t *topic_of_offsets(const struct live_plan *plan)
     return topic;
 }
 
+/* The workload has its own topics, and then that of the coordinator of its transactions. */
+static uint32_t workload_topic_count(const struct live_plan *plan)
+{
+    return workload_has_transactions(plan) ? TRANSACTION_TOPICS + 1 : 0;
+}
+
+/* The caller frees it. */
+static char *workload_topic_name(uint32_t index)
+{
+    return index < TRANSACTION_TOPICS ? g_strdup_printf(TRANSACTION_TOPIC, index + 1) : g_strdup(TRANSACTIONS_TOPIC);
+}
+
+/* A transaction is only as durable as the log of its coordinator. So all have the settings and the replicas of the
+ * first queue, but each begins with another leader. */
+static rd_kafka_NewTopic_t *topic_of_workload(const struct live_plan *plan, uint32_t index)
+{
+    g_autofree char *name = workload_topic_name(index);
+    struct scenario_queue queue = plan->shape->scenario->queues[0];
+    queue.partitions = 1;
+    queue.first = (uint16_t)((queue.first + index) % scenario_brokers(plan->shape->scenario));
+    rd_kafka_NewTopic_t *topic = topic_of_queue(plan, &queue, name);
+    rd_kafka_NewTopic_set_config(topic, "cleanup.policy", index < TRANSACTION_TOPICS ? "delete" : "compact");
+    return topic;
+}
+
 static char *topics_create(const struct cluster *cluster)
 {
-    size_t count = cluster->scenario->queue_count + 1;
+    uint32_t queues = cluster->scenario->queue_count;
+    size_t count = queues + workload_topic_count(cluster->plan) + 1;
     g_autoptr(rd_kafka_t) admin = admin_new(cluster, RD_KAFKA_PRODUCER, KAFKA_ALL_BROKERS, "");
     g_autoptr(rd_kafka_queue_t) answers = rd_kafka_queue_new(admin);
     g_autofree rd_kafka_NewTopic_t **topics = g_new(rd_kafka_NewTopic_t *, count);
     for (uint32_t i = 0; i + 1 < count; i++)
-        topics[i] = topic_of_queue(cluster->plan, i);
+        topics[i] = i < queues ? topic_of_queue(cluster->plan, &cluster->scenario->queues[i], kafka_name_of(i).text)
+                               : topic_of_workload(cluster->plan, i - queues);
     topics[count - 1] = topic_of_offsets(cluster->plan);
     rd_kafka_CreateTopics(admin, topics, count, NULL, answers);
     rd_kafka_NewTopic_destroy_array(topics, count);
@@ -186,6 +213,10 @@ static char *topics_place(const struct cluster *cluster)
         bool placed = topic_is_in_sync(topic_find(metadata, OFFSETS_TOPIC), true);
         for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++)
             placed = placed && topic_is_in_sync(topic_find(metadata, kafka_name_of(queue).text), true);
+        for (uint32_t i = 0; i < workload_topic_count(cluster->plan); i++) {
+            g_autofree char *name = workload_topic_name(i);
+            placed = placed && topic_is_in_sync(topic_find(metadata, name), true);
+        }
         problem = placed ? NULL : g_strdup("the leaders are not on their first nodes");
     }
     return problem;

@@ -159,6 +159,8 @@ static bool properties_write(const struct cluster *cluster, uint32_t node, const
         settings_add(text, scenario);
     if (cluster->plan->program != NULL)
         program_settings_add(text, scenario);
+    if (workload_has_transactions(cluster->plan)) /* kafka_admin.c creates this topic */
+        g_string_append(text, "transaction.state.log.num.partitions=1\n");
     g_autofree char *own = live_config_text(scenario);
     return cluster_configure(cluster, node, path, g_string_append(text, own)->str);
 }

@@ -171,9 +171,7 @@ static void client_ask(void *context, const struct stream_operation *operation, 
 
 static int64_t client_wait(void *context, int64_t length_ns)
 {
-    if (length_ns > 0)
-        g_usleep((gulong)((length_ns + NS_PER_US - 1) / NS_PER_US));
-    return live_now_ns(((const struct client *)context)->cluster->log);
+    return workload_wait(((const struct client *)context)->cluster, length_ns);
 }
 
 /* The streams have the nodes of the first queue. */

@@ -1,5 +1,8 @@
 /* Runs the workload of a scenario (workload.h) beside its clients, in a process of the hub. So no fault of a link cuts
- * it off, and it sees each side of a partition. Its streams have the replicas and the `fsync` of the first queue. */
+ * it off, and it sees each side of a partition. Its streams have the replicas and the `fsync` of the first queue.
+ *
+ * Transactions are also about requests that come late. So they run on the host of the first producer, and share the
+ * faults of its links. */
 #include <errno.h>
 #include <unistd.h>
 
@@ -8,6 +11,8 @@
 #include "real/brokers/live/internal.h"
 #include "real/supervisor/supervisor.h"
 #include "sim/run/faults/kinds.h"
+
+#define FINISH_NS (3 * WORKLOAD_PATIENCE_S * NS_PER_S) /* far more than its patience and its last calls */
 
 static const struct tree_node *workload_value(const struct scenario *scenario)
 {
@@ -29,7 +34,27 @@ static char *plan_read(const struct live_plan *live, struct workload_plan *plan,
     return workload_plan_read(plan, workload_value(scenario), ret_at);
 }
 
-static const char *workload_obstacle(const struct live_plan *plan)
+bool workload_has_transactions(const struct live_plan *plan)
+{
+    const struct tree_node *value = workload_value(plan->shape->scenario);
+    return plan->broker == &live_kafka && value != NULL && value->kind == TREE_TEXT &&
+           !g_str_equal(value->text, "none");
+}
+
+static const char *broker_obstacle(const struct live_plan *plan, enum workload_kind kind)
+{
+    if (plan->broker == &live_kafka)
+        return kind != WORKLOAD_ANY && kind != WORKLOAD_TRANSACTIONS
+                   ? "these operations need NATS. Set it to transactions or none"
+                   : NULL;
+    if (kind == WORKLOAD_TRANSACTIONS)
+        return "transactions need Kafka. Set it to none";
+    if (plan->broker->workload_run == NULL || installation_is_before(&plan->installation, 2, 9))
+        return "it needs NATS 2.9 or later. Set it to none";
+    return NULL;
+}
+
+static const char *workload_obstacle(const struct live_plan *plan, enum workload_kind kind)
 {
     const struct scenario *scenario = plan->shape->scenario;
     if (!plan->is_virtual || plan->program != NULL || scenario->queue_count == 0)
@@ -39,11 +64,13 @@ static const char *workload_obstacle(const struct live_plan *plan)
         return "write {command: LINE}, with a line for the shell and no other key";
     if (line != NULL)
         return NULL;
-    if (plan->broker->workload_run == NULL || installation_is_before(&plan->installation, 2, 9))
-        return "it needs NATS 2.9 or later. Set it to none";
+    if (broker_obstacle(plan, kind) != NULL)
+        return broker_obstacle(plan, kind);
     const struct scenario_queue *first = scenario->queues;
     if (first->in_memory || live_is_active(scenario) || (bits_count(first->replicas) == 1 && scenario->node_count > 1))
-        return "the first queue must be in files, and alone on one node or 'replication: quorum'";
+        return plan->broker == &live_kafka
+                   ? "the first queue must be alone on one node, or have 'replication: passive'"
+                   : "the first queue must be in files, and alone on one node or 'replication: quorum'";
     if (!live_is_promised(plan->shape, plan->broker->unpromised, 0, PROPERTY_DURABILITY))
         return "the first queue does not promise durability under these faults, so no model holds. A power loss needs "
                "'fsync: each', and damage needs three replicas";
@@ -58,10 +85,25 @@ void workload_check(const struct live_plan *plan, GPtrArray *lines)
     bool is_command = real_workload_command(scenario) != NULL;
     g_autofree char *problem = is_command ? NULL : plan_read(plan, &own, &at), *place = live_line_place(scenario, at);
     bool is_wanted = problem == NULL && (is_command || own.kind != WORKLOAD_NONE);
-    const char *obstacle = is_wanted ? workload_obstacle(plan) : problem;
+    const char *obstacle = is_wanted ? workload_obstacle(plan, own.kind) : problem;
     if (obstacle != NULL)
         live_line_add(lines, "%sbroker.workload: %s", place, obstacle);
     workload_plan_clear(&own);
+}
+
+int64_t workload_wait(const struct cluster *cluster, int64_t length_ns)
+{
+    if (length_ns > 0)
+        g_usleep((gulong)((length_ns + NS_PER_US - 1) / NS_PER_US));
+    return live_now_ns(cluster->log);
+}
+
+static uint32_t workload_host(const struct live_plan *plan)
+{
+    for (uint32_t actor = plan->shape->node_count; actor < plan->shape->actor_count; actor++)
+        if (plan->shape->actors[actor].kind == CLIENT_PRODUCER && workload_has_transactions(plan))
+            return actor;
+    return LAN_HUB;
 }
 
 void workload_begin(struct cluster *cluster)
@@ -79,6 +121,8 @@ void workload_begin(struct cluster *cluster)
     cluster->workload = cluster->log->has_workload ? fork() : 0;
     if (cluster->workload == 0 && cluster->log->has_workload) {
         program_signals_unblock();
+        if (workload_host(cluster->plan) != LAN_HUB)
+            lan_enter(&cluster->lan, workload_host(cluster->plan));
         cluster->plan->broker->workload_run(cluster, &plan);
         kill(cluster->log->driver, LIVE_WAKE_SIGNAL);
         _exit(EXIT_SUCCESS);
@@ -127,12 +171,17 @@ void workload_finish(struct cluster *cluster, bool nodes_serve)
         return;
     }
     log->workload.closes = true;
-    while (cluster->workload > 0 && nodes_serve && !log->finding.violated && log->failure[0] == '\0') {
+    if (workload_host(cluster->plan) != LAN_HUB) /* the drain has paused it with the clients */
+        cluster_pause(cluster, workload_host(cluster->plan), false);
+    int64_t until_ns = workload_has_transactions(cluster->plan) ? live_clock_ns() + FINISH_NS : NS_NEVER;
+    while (cluster->workload > 0 && nodes_serve && !log->finding.violated && log->failure[0] == '\0' &&
+           live_clock_ns() < until_ns) {
         cluster_has_patience(cluster, 0);
         workload_tend(cluster, NS_NEVER);
     }
     if (cluster->workload > 0)
         kill(cluster->workload, SIGKILL);
     if (cluster->workload > 0 && !log->finding.violated)
-        live_doubt(log, "the workload has no verdict, because a node did not start again");
+        live_doubt(log, "the workload has no verdict, because %s",
+                   nodes_serve ? "a call of its client library does not return" : "a node did not start again");
 }

@@ -24,6 +24,11 @@ const char *verb_name(enum stream_verb kind);
 /* The caller frees it. */
 char *operation_text(const struct stream_operation *operation);
 
+/* ---- transactions.c ---- */
+
+/* As workload_record_text(), with the kind of its answer in words. */
+char *transaction_record_text(const struct workload_record *record, const char *answer);
+
 /* ---- model.c: one stream that performs one operation at a time ---- */
 
 enum entry_state {

@@ -3,7 +3,7 @@
 
 #include "sim/scenario/value.h"
 
-#define KINDS "none|any|stream|keys|queue"
+#define KINDS "none|any|stream|keys|queue|transactions"
 #define NAMES "create|create-queue|update|publish|set|delete|erase|purge|get|fetch|ack|nak|read"
 #define OF(kind) (1U << VERB_##kind)
 #define PUBLISHES (OF(PUBLISH) | OF(SET))
@@ -37,7 +37,7 @@ static uint32_t *number_in(struct stream_operation *operation, const struct numb
 
 const char *verb_name(enum stream_verb kind)
 {
-    g_autofree char *name = word_text(NAMES, (uint8_t)kind);
+    g_autofree char *name = word_text(NAMES "|send|commit|abort|rewind", (uint8_t)kind);
     return g_intern_string(name);
 }
 
@@ -119,9 +119,9 @@ char *workload_plan_read(struct workload_plan *plan, const struct tree_node *val
     if (value == NULL || value->kind != TREE_LIST) {
         g_autofree char *problem = value != NULL ? value_word(value->text ? value->text : "", KINDS, &kind) : NULL;
         plan->kind = kind;
-        return problem != NULL
-                   ? g_strdup("it takes any, stream, keys, queue, none, a list of operations or {command: LINE}")
-                   : NULL;
+        return problem != NULL ? g_strdup("it takes any, stream, keys, queue, transactions, none, a list of operations "
+                                          "or {command: LINE}")
+                               : NULL;
     }
     g_autofree bool *is_published = g_new0(bool, WORKLOAD_RECORDS_MAX + 1);
     struct context context = {.is_published = is_published};
@@ -205,6 +205,8 @@ char *operation_text(const struct stream_operation *operation)
 char *workload_record_text(const struct workload_record *record)
 {
     static const char *const answers[] = {"no answer", "not sent", "refused", "done"};
+    if (record->operation.kind >= VERBS)
+        return transaction_record_text(record, answers[record->answer]);
     g_autofree char *text = operation_text(&record->operation);
     unsigned bit = 1U << record->operation.kind;
     bool gets = (bit & (OF(GET) | OF(FETCH))) != 0;

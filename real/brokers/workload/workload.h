@@ -2,7 +2,8 @@
  *
  * As in Jepsen, it has a generator (generator.c), a client (struct workload_target) and a checker (checker.c). One
  * client sends one operation at a time, and stops at the first answer that the model cannot explain. The streams are
- * those of NATS JetStream, in three uses: a log with purges and limits, keys with compare-and-set, and a work queue. */
+ * those of NATS JetStream, in three uses: a log with purges and limits, keys with compare-and-set, and a work queue.
+ * Kafka has a workload of its own (transactions.c), with the same kind of client and history. */
 #ifndef CRASHQ_BROKERS_WORKLOAD_H
 #define CRASHQ_BROKERS_WORKLOAD_H
 
@@ -18,7 +19,15 @@
 #define WORKLOAD_PATIENCE_S 180
 #define WORKLOAD_DAMAGED UINT32_MAX /* the id of a body that no operation has sent */
 
-enum workload_kind { WORKLOAD_NONE, WORKLOAD_ANY, WORKLOAD_STREAM, WORKLOAD_KEYS, WORKLOAD_QUEUE, WORKLOAD_LISTED };
+enum workload_kind {
+    WORKLOAD_NONE,
+    WORKLOAD_ANY,
+    WORKLOAD_STREAM,
+    WORKLOAD_KEYS,
+    WORKLOAD_QUEUE,
+    WORKLOAD_TRANSACTIONS,
+    WORKLOAD_LISTED,
+};
 
 enum stream_verb {
     VERB_CREATE, /* a new stream, on which all later operations work */
@@ -35,6 +44,12 @@ enum stream_verb {
     VERB_NAK,
     VERB_READ, /* which messages the stream has */
     VERBS,
+    /* Those of transactions, which a list cannot have. `stream` is the transaction, and `subject` the topic. */
+    VERB_SEND = VERBS, /* begins a transaction unless one is open. The `number` of its answer is the offset */
+    VERB_COMMIT,
+    VERB_ABORT,
+    VERB_REWIND, /* the reader begins again */
+    VERB_POLL,   /* its next record, if one waits. The `number` of the answer is the topic */
 };
 
 struct stream_limits { /* 0: none, or all replicas. Beyond a limit, the oldest messages go */
@@ -118,7 +133,8 @@ struct workload_target {
  * the caller frees, with its place in *ret_at. Call workload_plan_clear() in both cases. */
 char *workload_plan_read(struct workload_plan *plan, const struct tree_node *value, const struct tree_node **ret_at);
 void workload_plan_clear(struct workload_plan *plan);
-/* A value of broker.workload that repeats the operations of a history. The caller frees it. */
+/* The operations of a history. Those of streams are a value of broker.workload that repeats them. The caller frees
+ * it. */
 struct tree_node *workload_listed(const struct workload_history *history);
 /* Such as "publish message 3 with 200 bytes to subject 1: sequence 2". The caller frees it. */
 char *workload_record_text(const struct workload_record *record);
@@ -131,6 +147,15 @@ uint32_t workload_body_id(const void *body, size_t bytes);
 /* Returns after a finding, or after the last tests, which wait for `closes`. */
 void workload_run(const struct workload_plan *plan, const struct workload_target *target,
                   struct workload_history *history);
+
+/* ---- transactions.c ---- */
+
+#define TRANSACTION_TOPICS 2
+#define TRANSACTION_TOPIC "w%u" /* from 1; each has one partition */
+
+/* As workload_run(). After an answer other than ANSWER_DONE, the client must not continue that transaction. */
+void transactions_run(const struct workload_plan *plan, const struct workload_target *target,
+                      struct workload_history *history);
 
 /* ---- jetstream.c ---- */
 
