@@ -306,6 +306,12 @@ static void rounds_densify(struct rounds *rounds, guint64 seed)
         rounds->damaged = node;
 }
 
+static bool has_model(const struct scenario *base)
+{
+    const struct tree_node *workload = tree_get(tree_get(base->tree, "broker"), "workload");
+    return workload != NULL && g_strcmp0(workload->text, "none") != 0 && real_workload_command(base) == NULL;
+}
+
 static struct scenario *faults_draw(const struct scenario *base, guint64 count, guint64 seed, bool is_dense)
 {
     struct tree_node *tree = tree_of_base(base);
@@ -313,7 +319,7 @@ static struct scenario *faults_draw(const struct scenario *base, guint64 count, 
     struct rounds rounds = {.base = base,
                             .tempo = &sparse,
                             .all_may_lose_power = queues_survive(base, "[{at: 0s, power-off: all}]"),
-                            .one_may_lose_power = true,
+                            .one_may_lose_power = !has_model(base), /* that needs a promise of durability */
                             .faults = tree_collection(TREE_LIST, nowhere)};
     for (uint32_t i = 0; i < base->queue_count; i++)
         rounds.one_may_lose_power &= bits_count(base->queues[i].replicas) >= 3;

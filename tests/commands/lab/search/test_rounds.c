@@ -150,6 +150,13 @@ static void a_workload_gets_dense_faults_that_its_queue_tolerates(G_GNUC_UNUSED 
     assert_true(one.during_boots > 0 && one.damages == 0 && one.powers == 0);
 }
 
+static void transactions_meet_a_power_loss_only_with_an_fsync(G_GNUC_UNUSED void **state)
+{
+    const char *workload = "broker: {name: kafka, workload: transactions}";
+    assert_int_equal(density_drawn(base_with("nodes: 3", "replication: quorum, fsync: never", workload)).powers, 0);
+    assert_true(density_drawn(base_with("nodes: 3", "replication: quorum, fsync: each", workload)).powers > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -159,6 +166,7 @@ int main(void)
         cmocka_unit_test(losses_are_forbidden_only_if_the_queues_survive_a_crash),
         cmocka_unit_test(each_queue_is_read_after_the_last_round),
         cmocka_unit_test(a_workload_gets_dense_faults_that_its_queue_tolerates),
+        cmocka_unit_test(transactions_meet_a_power_loss_only_with_an_fsync),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
