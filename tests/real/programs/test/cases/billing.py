@@ -1,4 +1,5 @@
-"""Kafka. 'send' reports a record after its answer. 'work' stores an offset after the work, and 'hasty' before it."""
+"""Kafka. 'send' reports a record after its answer. 'work' stores an offset after the work, and 'hasty' before it.
+'collect' reports a record at once, and ends without a flush."""
 import os
 import sys
 import time
@@ -22,6 +23,13 @@ if sys.argv[1] == "send":
         producer.produce("orders", uuid.uuid4().hex[:8], on_delivery=lambda error, record: error or print("sent", record.value().decode()))
         producer.poll(0)
         time.sleep(1)
+if sys.argv[1] == "collect":
+    producer = Producer({**servers, "linger.ms": 1000})
+    while True:
+        order = uuid.uuid4().hex[:8]
+        producer.produce("orders", order)
+        print("sent", order)
+        time.sleep(0.5)
 consumer = Consumer({**servers, "group.id": "billing", "auto.offset.reset": "earliest", "allow.auto.create.topics": True,
                      "enable.auto.offset.store": hasty})
 consumer.subscribe(["orders"])
