@@ -204,7 +204,7 @@ static void traffic_count(struct run_story *story, int64_t time_ns, enum count k
 
 void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign sign)
 {
-    traffic_count(story, time_ns, sign == SIGN_WANT ? WANTED : sign == SIGN_DONE || sign == SIGN_ONCE ? DONE : COUNTS);
+    traffic_count(story, time_ns, sign == SIGN_WANT ? WANTED : DONE);
 }
 
 void run_story_struck(struct run_story *story, int64_t time_ns)

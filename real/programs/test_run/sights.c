@@ -20,6 +20,7 @@ struct reading {
     struct work_ledger *ledger;
     int64_t began_ns, now_ns; /* NS_NEVER: its scenario has not begun */
     GHashTable *connections;  /* the program's port -> the struct sighting of its SEEN_DIALLED or SEEN_OPENED */
+    GHashTable *finished;     /* the numbers of jobs */
     uint32_t dials;
     int32_t writer; /* of the last bytes in the file of the ledger */
     /* The last fault, while more targets can follow */
@@ -64,7 +65,9 @@ static void line_take(void *context, enum guest_sign sign, uint64_t number, int3
                                    .process = roster_number(reading->roster, process != 0 ? process : reading->writer),
                                    .flags = sign,
                                    .value = number});
-    run_story_listed(reading->sights->story, reading->now_ns, sign);
+    if (sign == SIGN_WANT ||
+        ((sign == SIGN_DONE || sign == SIGN_ONCE) && g_hash_table_add(reading->finished, GSIZE_TO_POINTER(number))))
+        run_story_listed(reading->sights->story, reading->now_ns, sign);
 }
 
 /* ---- connections ---- */
@@ -250,6 +253,7 @@ struct sights sights_read(const struct scenario *scenario, const struct live_log
                               .roster = roster_new(sights.processes),
                               .began_ns = NS_NEVER,
                               .connections = g_hash_table_new_full(NULL, NULL, NULL, g_free),
+                              .finished = g_hash_table_new(NULL, NULL),
                               .line = g_string_new(NULL)};
     run_story_cast(sights.story, &scenario->program);
     reading.ledger = work_ledger_for(scenario, (struct ledger_sink){line_take, &reading, sights.work});
@@ -268,6 +272,7 @@ struct sights sights_read(const struct scenario *scenario, const struct live_log
     work_ledger_free(reading.ledger);
     roster_free(reading.roster);
     g_hash_table_unref(reading.connections);
+    g_hash_table_unref(reading.finished);
     g_string_free(reading.line, TRUE);
     return sights;
 }

@@ -61,7 +61,9 @@ const struct cause_row cause_rows[CAUSES] = {
                              "consumers have stopped working"},
     [CAUSE_BACK_BUT_IDLE] =
         {.mistake = "resubscribe",
-         "It connects again, but does no more work. A new connection needs its subscriptions again." LIBRARY},
+         "It connects again, but does no more work. A new connection needs its subscriptions again." LIBRARY,
+         "consumer has done no work since the fault",
+         "consumers have done no work since the fault"},
     [CAUSE_KEEPS_FAILING] = {.mistake = "keeps failing",
                              "It has a connection, but still reports this error.",
                              "process has stopped working",
@@ -148,9 +150,9 @@ const struct cause_row cause_rows[CAUSES] = {
          "that outlasts it, under the same name at each start.",
          "message arrived before its consumer was back at work, and was never done",
          "messages arrived before their consumer was back at work, and were never done"},
-    [CAUSE_AWAY_OR_UNANSWERED] = {.remedy =
-                                      "The run does not show which role lost it. Publish in a mode that the broker "
-                                      "acknowledges, and test again.",
+    [CAUSE_AWAY_OR_UNANSWERED] = {.mistake = AWAITS_NO_ANSWER,
+                                  "The run does not show which role lost it. Publish in a mode that the broker "
+                                  "acknowledges, and test again.",
                                   "message had no answer of the broker, and was lost when its worker was gone",
                                   "messages had no answer of the broker, and were lost when their worker was gone"},
     [CAUSE_IDS_BEGIN_AGAIN] = {.mistake = "ids begin again",
@@ -174,6 +176,10 @@ const struct cause_row cause_rows[CAUSES] = {
                               "job must return to a worker after a restart." REDELIVERY_TIMER,
                               KILLED_ONE,
                               KILLED_MANY},
+    [CAUSE_UNREPORTED] = {.remedy = "The kill can have come between the work and its line. Write 'done' for each job "
+                                    "that the worker skips as known, and test again.",
+                          "job has no line 'once' after a restart",
+                          "jobs have no line 'once' after a restart"},
     [CAUSE_EARLY_COMMIT] =
         {.mistake = NOT_DELIVERED_AGAIN,
          "The worker went on behind this record, so it commits early. Store an offset only after the "

@@ -109,7 +109,7 @@ static void line_read(struct reading *reading, guint index)
         want_read(reading, (struct errand *)job, index);
     if (line->flags < SIGN_DONE)
         return;
-    if (job->done > 1 && job->once != 2)
+    if (job_is_duplicated(job) && job->once != 2)
         symptom_add(sight->verdict, SYMPTOM_TWICE, instance_of(OUTCOME_HELD, line->time_ns, line->value, 0));
     sight->worker = line->process;
     sight->worked_ns = MAX(line->time_ns, 1);

@@ -114,6 +114,8 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
     if (met.killed == 0)
         return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY, receiver};
+    if (sight->verdict->ledger.by_word[SIGN_DONE] == 0)
+        return (struct blame){SYMPTOM_ACKNOWLEDGED, CAUSE_UNREPORTED, 0};
     bool commits = g_strcmp0(broker, "kafka") == 0;
     return (struct blame){SYMPTOM_ACKNOWLEDGED, commits ? CAUSE_EARLY_COMMIT : CAUSE_KILLED_AT_WORK, receiver};
 }
@@ -136,7 +138,8 @@ static void loss_add(const struct sight *sight, guint number, bool is_passed, bo
         return;
     const char *const *may_lose = (const char *const *)verdict->scenario->program.may_lose;
     bool is_permitted = blame.symptom == SYMPTOM_BROKER && may_lose != NULL && g_strv_contains(may_lose, "*");
-    bool is_certain = blame.symptom != SYMPTOM_BROKER && is_final && ledger_is_sound(&verdict->ledger);
+    bool is_certain = blame.symptom != SYMPTOM_BROKER && blame.cause != CAUSE_UNREPORTED && is_final &&
+                      ledger_is_sound(&verdict->ledger);
     struct instance loss = instance_of(is_permitted ? OUTCOME_HELD
                                        : is_certain ? OUTCOME_FAILED
                                                     : OUTCOME_UNTESTED,
@@ -202,9 +205,11 @@ void losses_judge(const struct sight *sight)
             symptom_add(verdict, SYMPTOM_WANTED, instance_of(OUTCOME_UNTESTED, job->wanted_ns, number, 0));
         if (is_in_turn)
             continue;
+        bool later_waits = waits_ns != NS_NEVER && sight->habit == AFTER_ANSWER; /* so this one may wait, too */
         if (!is_passed && message_has_arrived(sight, errand_at(sight, number)))
             waits_ns = MIN(waits_ns, job->wanted_ns);
-        loss_add(sight, number, is_passed, next_was_kept);
+        if (is_passed || !later_waits)
+            loss_add(sight, number, is_passed, next_was_kept);
     }
     bool overdue = MAX(sight->due_ns, ns_later(waits_ns, patience_ns(verdict))) <= end_ns;
     if (waits_ns != NS_NEVER && verdict->outages->len > 0)

@@ -164,7 +164,7 @@ void jobs_judge(struct program_verdict *verdict)
     struct score *score = &verdict->score;
     for (guint number = 1; number < verdict->jobs->len; number++) {
         const struct job *job = job_at(verdict, number);
-        score->duplicated += job->done > 1;
+        score->duplicated += job_is_duplicated(job);
         score->unfinished += job->waits;
         if (job->is_lost && score->lost++ == 0) {
             score->first_lost = number;

@@ -180,6 +180,12 @@ static inline const struct seen_fault *outage_at(const struct program_verdict *v
     return &g_array_index(verdict->outages, struct seen_fault, index);
 }
 
+/* A job can have both a line `once` and a line `done`. */
+static inline bool job_is_duplicated(const struct job *job)
+{
+    return job->once > 1 || job->done - job->once > 1;
+}
+
 /* verdict_jobs.c */
 struct job *job_at(const struct program_verdict *verdict, uint64_t number);
 struct job *job_line(struct program_verdict *verdict, uint32_t sign, uint64_t number, int64_t now_ns);

@@ -308,7 +308,7 @@ static void symptom_tell(struct program_verdict *verdict, enum symptom symptom)
     verdict->symptoms[symptom].mistake = mistake_name(verdict, symptom);
     if (open && doubts[symptom] != NULL) {
         g_string_append_printf(text, ", and %s", doubts[symptom]);
-    } else if (open) {
+    } else if (open && count->first.cause != CAUSE_UNREPORTED) {
         g_string_append(text, ", but the run cannot show that this is final");
         remedy = verdict->end->how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
     } else if (symptom == SYMPTOM_WANTED && verdict->symptoms[SYMPTOM_REPEATED].count > 0) {
@@ -318,7 +318,7 @@ static void symptom_tell(struct program_verdict *verdict, enum symptom symptom)
     if (weight == OUTCOME_FAILED && verdict->example.sequence == 0)
         verdict->example = count->first.message;
     struct judgement *remark = judgement_add(verdict->remarks, weight, key, g_string_free(text, FALSE));
-    remark->too_soon = open && doubts[symptom] == NULL;
+    remark->too_soon = open && doubts[symptom] == NULL && count->first.cause != CAUSE_UNREPORTED;
     remark->remedy = remedy;
 }
 

@@ -14,6 +14,9 @@ struct tale {
     enum worker worker;
     bool has_no_ledger, awaits_no_answer, sends_blindly, sender_hangs, sender_finishes;
     bool keeps_failing, notices_late, may_lose;
+    bool writes_once; /* the worker writes `once` for each job, and `done` only with `writes_both` */
+    bool writes_both;
+    uint32_t unanswered;  /* crashq sees no answer to this message */
     bool others_serve;    /* the sender goes on during the fault */
     bool reports_late;    /* the sender writes `want` only before its next message */
     bool skips_and_ends;  /* it writes `want` first, skips the messages of the outage, and ends after 8 s */
@@ -89,7 +92,7 @@ static void message_tell(const struct tale *tale, uint32_t number)
     see(tale, ms, SEEN_SENT, SENDER, offset + SENDER);
     if (number == LAST && tale->sender_hangs)
         return;
-    if (!tale->awaits_no_answer)
+    if (!tale->awaits_no_answer && number != tale->unanswered)
         see(tale, ms + 2, SEEN_RECEIVED, SENDER, offset + SENDER);
     note(tale,
          ms + (tale->skips_and_ends ? -1
@@ -105,7 +108,9 @@ static void message_tell(const struct tale *tale, uint32_t number)
     if (MS(ms + 4) > tale->end.time_ns)
         return;
     see(tale, ms + 3, SEEN_RECEIVED, WORKER, offset + WORKER);
-    note(tale, ms + 4, WORKER, tale->twice != 0 ? SIGN_ONCE : SIGN_DONE, number);
+    note(tale, ms + 4, WORKER, tale->twice != 0 || tale->writes_once ? SIGN_ONCE : SIGN_DONE, number);
+    if (tale->writes_both)
+        note(tale, ms + 4, WORKER, SIGN_DONE, number);
     if (number == tale->twice)
         note(tale, BACK_MS + 10, WORKER, SIGN_ONCE, number);
 }
@@ -300,6 +305,22 @@ static void a_subscription_that_does_not_last_also_loses_the_job_in_hand(void **
     tale_ends(tale, OUTCOME_FAILED, "4 messages arrived before their consumer");
 }
 
+static void a_job_behind_a_stopped_worker_is_not_lost_by_its_sender(void **state)
+{
+    (void)state;
+    assert_int_equal(tale_score((struct tale){.fault = RESET, .worker = FORGETS, .unanswered = 3 * LAST}).lost, 0);
+}
+
+static void an_idempotent_worker_needs_both_lines_and_has_no_duplicates(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = KILL, .only = WORKER, .lost = LAST, .writes_once = true};
+    tale_ends(tale, OUTCOME_UNTESTED, "between the work and its line");
+    tale.writes_both = true;
+    tale_ends(tale, OUTCOME_FAILED, "lost with the worker");
+    assert_int_equal(tale_score(tale).duplicated, 0);
+}
+
 static void a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer(void **state)
 {
     (void)state;
@@ -391,6 +412,8 @@ int main(void)
         cmocka_unit_test(a_job_before_the_first_finished_one_is_counted_apart),
         cmocka_unit_test(a_message_without_an_answer_blames_no_worker),
         cmocka_unit_test(a_subscription_that_does_not_last_also_loses_the_job_in_hand),
+        cmocka_unit_test(a_job_behind_a_stopped_worker_is_not_lost_by_its_sender),
+        cmocka_unit_test(an_idempotent_worker_needs_both_lines_and_has_no_duplicates),
         cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
         cmocka_unit_test(a_worker_that_polls_has_returned),
         cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
