@@ -160,7 +160,7 @@ const struct cause_row cause_rows[CAUSES] = {
                                "count as duplicates: make their ids unique across starts.",
                                "message was sent after a restart of its sender, and was never done",
                                "messages were sent after a restart of their sender, and were never done"},
-    [CAUSE_RESTARTED] = {.remedy = "The run does not show which role lost it.", KILLED_ONE, KILLED_MANY},
+    [CAUSE_ANY_ROLE] = {.remedy = "The run does not show which role lost it.", "job was lost", "jobs were lost"},
     [CAUSE_ON_ITS_WAY] = {.mistake = NOT_DELIVERED_AGAIN,
                           "The broker had answered the sender." REDELIVERY_TIMER,
                           TAKEN_ONE,

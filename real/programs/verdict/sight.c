@@ -3,7 +3,6 @@
  * The ledger is the program's own work log. */
 #include "real/programs/verdict/sight.h"
 
-#define BACKOFF_MAX_NS (30 * NS_PER_S)
 #define HABIT_PERCENT 80
 
 struct sender {

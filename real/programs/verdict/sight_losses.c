@@ -87,6 +87,7 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     uint32_t sender = process_part(sight->verdict, errand->sender),
              worker = process_part(sight->verdict, sight->worker);
     bool is_later = errand->job.wanted_ns > met.ended_ns, is_unsent = (met.hit & sender) != 0 && !arrived;
+    const struct blame unknown = {SYMPTOM_WANTED, CAUSE_ANY_ROLE, 0};
     if (met.began_ns == NS_NEVER)
         return (struct blame){SYMPTOM_WANTED, CAUSE_DROPPED, 0};
     if (is_unsent && sight->habit == AFTER_ANSWER)
@@ -99,10 +100,10 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     bool may_be_buffered = sight->habit == WITHOUT_ANSWER || (sight->habit == BEFORE_ANSWER && sender != worker);
     if ((met.killed & worker) != 0 &&
         (met.of_nodes || is_unsent || ((is_later || may_be_buffered) && (met.killed & sender) != 0)))
-        return (struct blame){SYMPTOM_WANTED, CAUSE_RESTARTED, 0};
+        return unknown;
     if (is_unsent || ((met.hit & sender) != 0 && (met.hit & worker) == 0) ||
         (met.of_nodes && sight->habit == WITHOUT_ANSWER))
-        return sender_blame(sight, errand);
+        return sight->habit == AFTER_ANSWER ? unknown : sender_blame(sight, errand);
     if (!met.nodes_serve)
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED, 0};
     uint32_t receiver = receiver_find(sight, met.hit);

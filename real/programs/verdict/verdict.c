@@ -237,11 +237,10 @@ void verdict_end(struct program_verdict *verdict, bool complete)
     }
     presence_end(verdict, progresses && senders_end(verdict));
     const struct follow *follow = verdict->follow;
-    verdict_end_judge(verdict, follow->due_ns <= follow->end->time_ns && !follow->program_down);
+    verdict_end_judge(verdict, follow->due_ns <= follow->end->time_ns && !verdict->left_down);
     causes_find(verdict);
     verdict->had_no_time = verdict->struck && program_content(follow) &&
                            (follow->active > 0 || follow->end->time_ns - follow->disturbed_ns <= MOMENT_NS);
-    verdict->left_down = verdict->follow->program_down;
     g_clear_pointer(&verdict->follow, follow_free);
     verdict_judge(verdict);
 }

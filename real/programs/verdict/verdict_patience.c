@@ -9,7 +9,6 @@
 #include "real/programs/verdict/verdict_state.h"
 
 #define PATIENCE_NS (10 * NS_PER_S)        /* the default of program.patience */
-#define BACKOFF_MAX_NS (30 * NS_PER_S)     /* an outage adds no more */
 #define LASTING_NS (2 * NS_PER_S)          /* a shorter connection replaces no lost one */
 #define OLD_PATIENCE_NS (2 * NS_PER_S)     /* for inputs without signs */
 #define HEARTBEAT_SLACK_NS (10 * NS_PER_S) /* pika checks twice, each time 5 s later than the timeout */
@@ -77,7 +76,7 @@ static void process_settle(const struct program_verdict *verdict, struct process
     if (process->is_back && process->refused_ns < follow->struck_ns)
         process->due_ns =
             MIN(process->due_ns, ns_later(MAX(comeback->back_ns, follow->struck_ns), patience_short_ns(verdict)));
-    if (comeback->deaf_ns != 0 && !follow->program_down)
+    if (comeback->deaf_ns != 0 && !verdict->left_down)
         process->due_ns = MIN(process->due_ns, ns_later(comeback->noticed_ns, patience_ns(verdict)));
 }
 

@@ -257,7 +257,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
     }
     if (event->actor == shape->guest && event->value == shape->guest) {
         bool ends = kind == &fault_kill || kind == &fault_stop || kind == &fault_power_off;
-        follow->program_down = ends ? begins : follow->program_down;
+        verdict->left_down = ends ? begins : verdict->left_down;
         if (begins)
             program_strike(verdict, ends, scenario_parts(&shape->scenario->program, &fault->target), event->time_ns);
     }
@@ -506,7 +506,7 @@ static enum outcome_kind consumer_weight(const struct program_verdict *verdict, 
     bool overdue = patience_due_ns(verdict, loss->session, loss->time_ns) <= follow->end->time_ns;
     bool served_on = verdict->detailed && queue->fed_ns > loss->time_ns + patience_short_ns(verdict);
     bool work_left = queue->waiting || queue->abandoned || served_on;
-    if ((loss->session->killed && follow->program_down) || (queue->of_replies && !queue->abandoned))
+    if ((loss->session->killed && verdict->left_down) || (queue->of_replies && !queue->abandoned))
         return OUTCOME_HELD;
     if (!program_content(follow))
         return overdue || program_finished(follow) ? OUTCOME_FAILED : OUTCOME_UNTESTED;
@@ -522,7 +522,7 @@ static enum outcome_kind consumer_weight(const struct program_verdict *verdict, 
 static enum outcome_kind connection_weight(const struct program_verdict *verdict, const struct change *loss, bool idle)
 {
     const struct follow *follow = verdict->follow;
-    if (program_content(follow) || verdict->connection.returns > 0 || (loss->session->killed && follow->program_down))
+    if (program_content(follow) || verdict->connection.returns > 0 || (loss->session->killed && verdict->left_down))
         return OUTCOME_HELD;
     if (program_finished(follow))
         return OUTCOME_FAILED;

@@ -317,7 +317,7 @@ static enum outcome_kind habit_weight(const struct program_verdict *verdict, con
     } else if (sequel.count > 1 && !habit_has_shrunk(habit, &sequel)) {
         return OUTCOME_HELD;
     }
-    if (work_is_finished(verdict) || (session->killed && follow->program_down) ||
+    if (work_is_finished(verdict) || (session->killed && verdict->left_down) ||
         (sequel.count <= 1 && habit_has_answered(follow, habit, sequel.last_ns)))
         return OUTCOME_HELD;
     if (patience_due_ns(verdict, session, since_ns) <= end_ns)

@@ -24,8 +24,9 @@
 #include "real/programs/verdict/verdict.h"
 #include "sim/world/guest_input.h"
 
-#define MOMENT_NS (1500 * NS_PER_MS) /* an immediate reaction of a program takes at most so long */
-#define UNDER_WAY_NS (2 * NS_PER_S)  /* if the scenario ends the run, younger work is still in progress */
+#define MOMENT_NS (1500 * NS_PER_MS)   /* an immediate reaction of a program takes at most so long */
+#define UNDER_WAY_NS (2 * NS_PER_S)    /* if the scenario ends the run, younger work is still in progress */
+#define BACKOFF_MAX_NS (30 * NS_PER_S) /* an outage adds no more to the patience */
 
 struct job { /* each element of verdict->jobs begins with one */
     int64_t wanted_ns, done_ns;
@@ -111,7 +112,6 @@ struct follow {
     int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;
     bool acknowledges; /* the program has sent an acknowledgement */
-    bool program_down; /* a fault has ended the program, and it has not been started again */
     int64_t due_ns;    /* at the end: the latest one of all processes */
 
     struct messages_seen *messages;

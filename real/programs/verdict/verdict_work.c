@@ -258,7 +258,7 @@ static void open_add(struct program_verdict *verdict, enum symptom symptom, stru
 {
     const struct follow *follow = verdict->follow;
     open.weight = OUTCOME_FAILED;
-    if (!program_finished(follow) && !follow->program_down) {
+    if (!program_finished(follow) && !verdict->left_down) {
         if (follow->end->time_ns - open.time_ns < UNDER_WAY_NS)
             return;
         if (due_ns > follow->end->time_ns)

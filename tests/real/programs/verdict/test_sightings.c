@@ -311,6 +311,12 @@ static void a_job_behind_a_stopped_worker_is_not_lost_by_its_sender(void **state
     assert_int_equal(tale_score((struct tale){.fault = RESET, .worker = FORGETS, .unanswered = 3 * LAST}).lost, 0);
 }
 
+static void an_answered_job_is_not_lost_by_a_reset_of_its_sender(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET, .only = SENDER, .lost = 2 * LAST}, OUTCOME_FAILED, "not show which role");
+}
+
 static void an_idempotent_worker_needs_both_lines_and_has_no_duplicates(void **state)
 {
     (void)state;
@@ -413,6 +419,7 @@ int main(void)
         cmocka_unit_test(a_message_without_an_answer_blames_no_worker),
         cmocka_unit_test(a_subscription_that_does_not_last_also_loses_the_job_in_hand),
         cmocka_unit_test(a_job_behind_a_stopped_worker_is_not_lost_by_its_sender),
+        cmocka_unit_test(an_answered_job_is_not_lost_by_a_reset_of_its_sender),
         cmocka_unit_test(an_idempotent_worker_needs_both_lines_and_has_no_duplicates),
         cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
         cmocka_unit_test(a_worker_that_polls_has_returned),
