@@ -290,7 +290,7 @@ static void a_job_before_the_first_finished_one_is_counted_apart(void **state)
 static void a_message_without_an_answer_blames_no_worker(void **state)
 {
     (void)state;
-    struct tale tale = {.fault = KILL, .lost = LAST, .awaits_no_answer = true, .broker = "kafka"};
+    struct tale tale = {.fault = KILL, .lost = LAST - 10, .awaits_no_answer = true, .broker = "kafka"};
     tale_ends(tale, OUTCOME_FAILED, "of the ledger). The run does not show which role");
     tale.only = WORKER;
     tale_ends(tale, OUTCOME_FAILED, "commits early");
