@@ -107,9 +107,11 @@ static void findings_answer(const struct subject *subject, struct json_object *t
         standard += passed && !field_is(row, "name", "none");
     }
     double searched = field_number(test, "search.held");
-    g_autofree char *search = searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched)
-                                           : g_strdup_printf(". There was no search; --runs %u adds one",
-                                                             field_count(test, "failures") + SEARCH_RUNS);
+    g_autofree char *search =
+        searched > 0 ? g_strdup_printf(", and in %.0f of the search", searched)
+        : field_count(test, "only") > 0
+            ? g_strdup(". There was no search")
+            : g_strdup_printf(". There was no search; --runs %u adds one", field_count(test, "failures") + SEARCH_RUNS);
     report_labelled(subject->report, BLOCK_TEXT, "verdict",
                     "%sthe program coped with the faults in %.0f run%s of the standard failures%s",
                     field_count(test, "accepted") > 0 ? "apart from accepted findings, " : "", standard,
@@ -148,7 +150,7 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
     double early = passed_maximum(test, "scorecard.before_start");
     if (early > 0)
         report_add(subject->report, BLOCK_ANSWER,
-                   "Not judged: up to %.0f job%s in a run that came before the first finished job, and %s never done. "
+                   "Not judged: up to %.0f job%s per run came before the first finished one, and %s never done. "
                    "The broker may drop jobs until the worker has subscribed.",
                    early, plural_ending(early), early == 1 ? "was" : "were");
     if (permitted > 0 && (field(test, "scorecard") == NULL || passed_maximum(test, "scorecard.lost") > 0))
@@ -179,6 +181,10 @@ static void delay_answer(const struct subject *subject, struct json_object *test
                    "In %s, jobs waited up to %.0f s while %s ran, against %s without faults.%s",
                    field_text(worst, "name"), worst_s, field_number(test, "nodes") > 1 ? "most nodes" : "the broker",
                    calm, field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
+    if (passed_maximum(test, "scorecard.longest_delay") > field_number(test, "max_delay"))
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Longer delays passed, because program.max-delay does not count the time of a partition, or in "
+                   "which the program or half of the nodes are down.");
 }
 
 static void accepted_answer(const struct subject *subject, struct json_object *test)
@@ -449,9 +455,12 @@ static void finding_add(const struct subject *subject, struct json_object *findi
         else if (field(item, "follows") != NULL ? !fails : !field_is(finding, "key", "command_failed"))
             report_add(report, BLOCK_TEXT, "%s: %s", has_failed ? "Also" : "Also unsure", sentence);
     }
-    g_autofree char *names = list_text(finding, "names");
-    if (*names != '\0')
-        report_add(report, BLOCK_TEXT, "To accept it as known, add to program.accept: %s", names);
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; (item = field_item(finding, "names", i)) != NULL; i++)
+        g_string_append_printf(names, "%s%s", i > 0 ? ", " : "", field_text(item, ""));
+    if (names->len > 0)
+        report_add(report, BLOCK_TEXT, "To accept it as known, add this to the section 'program': accept: [%s]",
+                   names->str);
     faults_add(report, finding, fails);
     struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");
     for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
@@ -463,7 +472,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
     if (field(finding, "folder") == NULL)
         return;
     g_autofree char *line = repeat_line(subject, finding);
-    report_add(report, BLOCK_TEXT, "%s %s, also after a change of the program:",
+    report_add(report, BLOCK_TEXT, "%s %s, also after a change of the program, until a test replaces this folder:",
                field_is(finding, "second_run", "same") ? "A second run had the same fingerprint."
                : field_is(finding, "second_run", "different")
                    ? "A second run had another fingerprint, so it may not repeat."

@@ -267,15 +267,24 @@ void run_story_recorded(struct run_story *story, const struct stage *stage, cons
         traffic_count(story, event->time_ns, count_of(seen));
 }
 
+static void job_tell(struct run_story *story, const struct program_verdict *verdict, uint32_t job, int64_t time_ns,
+                     const char *event)
+{
+    if (job == 0 || job > verdict->work->len)
+        return;
+    g_autofree char *text = g_strdup_printf("%s: '%s'", event, (const char *)verdict->work->pdata[job - 1]);
+    entry_add(story, time_ns, OF_LEDGER, text);
+}
+
 void run_story_judged(struct run_story *story, const struct program_verdict *verdict)
 {
     const struct instance *first = &verdict->symptoms[SYMPTOM_ACKNOWLEDGED].first;
+    const struct instance *twice = &verdict->symptoms[SYMPTOM_DONE_TWICE].first;
     const struct score *score = &verdict->score;
-    if (score->is_known && score->first_lost != 0 && score->first_lost <= verdict->work->len) {
-        g_autofree char *text = g_strdup_printf("the %slost job is wanted: '%s'", score->lost > 1 ? "first " : "",
-                                                (const char *)verdict->work->pdata[score->first_lost - 1]);
-        entry_add(story, score->first_lost_ns, OF_LEDGER, text);
-    }
+    if (score->is_known)
+        job_tell(story, verdict, score->first_lost, score->first_lost_ns,
+                 score->lost > 1 ? "the first lost job is wanted" : "the lost job is wanted");
+    job_tell(story, verdict, twice->work, twice->time_ns, "a job is done for the second time");
     if (first->cause != CAUSE_SKIPS_REDELIVERY)
         return;
     g_autofree char *name = message_name(verdict->shape, &first->message);

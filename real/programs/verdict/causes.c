@@ -30,7 +30,7 @@ const struct cause_row cause_rows[CAUSES] = {
                      "loop, without a limit on the attempts."},
     [CAUSE_NEVER_DIALS] = {.mistake = RECONNECT,
                            "It does not connect again after it has lost its connection. Do so in a loop, "
-                           "and then subscribe and send again." LIBRARY},
+                           "and then resume the work." LIBRARY},
     [CAUSE_SECOND_LOSS] = {.mistake = RECONNECT,
                            "It reconnected after an earlier loss, but not after this one." LIBRARY},
     [CAUSE_GIVES_UP] = {.mistake = RECONNECT,

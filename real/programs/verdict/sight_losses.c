@@ -110,8 +110,8 @@ static struct blame blame_find(const struct sight *sight, const struct errand *e
     bool was_away = errand->job.wanted_ns > met.began_ns && !next_was_kept;
     if (sight->habit == WITHOUT_ANSWER && (was_away || !is_safe)) /* a broker need not keep what it does not answer */
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_AWAY_OR_UNANSWERED, 0};
-    if (was_away || sight->verdict->symptoms[SYMPTOM_TRANSIENT].first.cause ==
-                        CAUSE_SUBSCRIBER_AWAY) /* that also loses the job in hand */
+    enum symptom_cause of_later_jobs = sight->verdict->symptoms[SYMPTOM_TRANSIENT].first.cause;
+    if (was_away || of_later_jobs == CAUSE_SUBSCRIBER_AWAY) /* that also loses the job in hand */
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_SUBSCRIBER_AWAY, receiver};
     if (met.killed == 0)
         return (struct blame){SYMPTOM_AUTO_ACK, next_was_kept ? CAUSE_TAKEN : CAUSE_ON_ITS_WAY, receiver};

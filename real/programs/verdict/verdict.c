@@ -187,7 +187,6 @@ void verdict_recorded(struct program_verdict *verdict, const struct history_even
             follow->session->told_ns = event->time_ns;
     } else if (event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS) {
         presence_fault(verdict, event);
-        follow->first_ns = follow->first_ns != 0 ? follow->first_ns : MAX(event->time_ns, 1);
     } else if (event->kind == HISTORY_OBSERVED) {
         messages_observed(verdict, event);
         presence_observed(verdict, event);

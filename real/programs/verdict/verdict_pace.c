@@ -97,10 +97,11 @@ void paces_end(struct program_verdict *verdict)
     const struct follow *follow = verdict->follow;
     for (uint32_t queue = 0; queue < verdict->scenario->queue_count && follow->active == 0; queue++) {
         const struct pace *pace = &follow->queues[queue].pace;
-        if (pace->finished_ns == NULL || pace->backlog_ns == 0 || follow->queues[queue].away)
+        if (verdict->outages->len == 0 || pace->finished_ns == NULL || pace->backlog_ns == 0 ||
+            follow->queues[queue].away)
             continue;
         int64_t from_ns = MAX(pace->backlog_ns, follow->disturbed_ns + patience_short_ns(verdict));
         pace_judge(verdict, pace->finished_ns, from_ns,
-                   instance_in(OUTCOME_FAILED, follow->first_ns, queue, pace->process));
+                   instance_in(OUTCOME_FAILED, outage_at(verdict, 0)->began_ns, queue, pace->process));
     }
 }

@@ -194,8 +194,17 @@ static int64_t stretch_hit_ns(const struct stretch *stretch)
     return stretch->since_refusal == 0 && !stretch->session->orderly ? stretch->refused_ns : NS_NEVER;
 }
 
+/* A frozen program cannot send, so a loss during the freeze counts from its beginning. */
+static int64_t running_until_ns(const struct program_verdict *verdict, int64_t lost_ns)
+{
+    for (guint i = 0; i < verdict->outages->len; i++)
+        if (outage_at(verdict, i)->nodes == 0 && outage_at(verdict, i)->ended_ns >= lost_ns)
+            return MIN(outage_at(verdict, i)->began_ns, lost_ns);
+    return lost_ns;
+}
+
 /* Finds the last hit of a sender at work. Sets *ret_idle if it was hit, but not at work. */
-static void hit_find(const struct follow *follow, struct habit *habit, bool *ret_idle)
+static void hit_find(const struct program_verdict *verdict, struct habit *habit, bool *ret_idle)
 {
     const struct stretch *hit = NULL;
     int64_t last_ns = 0;
@@ -205,13 +214,13 @@ static void hit_find(const struct follow *follow, struct habit *habit, bool *ret
             hit = stretch;
         last_ns = MAX(last_ns, stretch->last_ns);
     }
-    bar_find(follow, habit);
+    bar_find(verdict->follow, habit);
     if (hit == NULL || (habit->hit != NULL && habit->hit != hit))
         return;
     habit->hit = hit;
     habit->hit_ns = stretch_hit_ns(hit);
     rhythm_measure(habit, habit->hit_ns);
-    bool recent = habit->steady && hit->last_ns + habit->slack_ns >= habit->hit_ns;
+    bool recent = habit->steady && hit->last_ns + habit->slack_ns >= running_until_ns(verdict, habit->hit_ns);
     /* Without confirms, it can finish during a silence, before it knows of the loss. */
     bool unaware = !hit->polls && hit->last_ns > habit->hit_ns + habit->slack_ns &&
                    hit->last_ns + habit->slack_ns < MIN(hit->session->told_ns, hit->session->ended_ns) &&
@@ -339,8 +348,7 @@ static gint stretch_compare(gconstpointer one, gconstpointer other)
 
 bool senders_end(struct program_verdict *verdict)
 {
-    const struct follow *follow = verdict->follow;
-    GPtrArray *stretches = follow->senders->stretches;
+    GPtrArray *stretches = verdict->follow->senders->stretches;
     bool idle = false;
     g_ptr_array_sort(stretches, stretch_compare); /* it is stable */
     for (guint first = 0; first < stretches->len;) {
@@ -349,8 +357,8 @@ bool senders_end(struct program_verdict *verdict)
                stretch_compare(habit.stretches, habit.stretches + habit.count) == 0)
             habit.count++;
         first += habit.count;
-        hit_find(follow, &habit, &idle);
-        if (habit.hit == NULL || (!habit.steady && queue_is_gone(follow, habit.hit->queue)))
+        hit_find(verdict, &habit, &idle);
+        if (habit.hit == NULL || (!habit.steady && queue_is_gone(verdict->follow, habit.hit->queue)))
             continue;
         struct instance stall =
             instance_in(habit_weight(verdict, &habit), habit.hit_ns, habit.hit->queue, habit.hit->session->process);

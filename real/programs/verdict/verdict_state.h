@@ -108,7 +108,6 @@ struct follow {
 
     /* Faults up to the end of the guest, except those that only slow something */
     uint32_t active;
-    int64_t first_ns;                /* of any fault; 0: none yet */
     int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;
     bool acknowledges; /* the program has sent an acknowledgement */

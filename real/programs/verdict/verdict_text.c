@@ -108,10 +108,11 @@ static const struct symptom_row {
                               "messages were acknowledged, but their work was never done", NULL},
     [SYMPTOM_LATE] = {"late_jobs", "job waited longer than program.max-delay",
                       "jobs waited longer than program.max-delay", NULL},
-    [SYMPTOM_DONE_TWICE] = {"done_twice", "piece of work was promised once and done twice",
-                            "pieces of work were promised once and done twice",
-                            "A redelivery or a retry of the sender repeats a message. Store the id of each job "
-                            "together with its effect, and skip known ids."},
+    [SYMPTOM_DONE_TWICE] =
+        {"done_twice", "piece of work was promised once and done twice",
+         "pieces of work were promised once and done twice",
+         "A redelivery or a retry of the sender repeats a message. The worker must store the id of each job "
+         "together with its effect, and skip known ids."},
     [SYMPTOM_EXHAUSTED] =
         {"removed_by_delivery_limit", "message returned to its queue until the delivery limit removed it",
          "messages returned to their queue until the delivery limit removed them",

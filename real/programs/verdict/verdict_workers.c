@@ -69,27 +69,13 @@ struct workers {
     int64_t *first_fed_ns; /* by queue; 0: never */
 };
 
-static void holder_free(gpointer holder)
-{
-    g_tree_unref(((struct holder *)holder)->deliveries);
-    g_free(holder);
-}
-
-static void source_free(gpointer source)
-{
-    g_array_unref(((struct source *)source)->queues);
-    g_free(source);
-}
-
 void workers_begin(struct program_verdict *verdict)
 {
     struct follow *follow = verdict->follow;
     struct workers *workers = follow->workers = follow_new(follow, struct workers, 1);
     uint32_t queues = scenario_queue_room(verdict->scenario);
-    workers->holders =
-        follow_own(follow, g_ptr_array_new_with_free_func(holder_free), (GDestroyNotify)g_ptr_array_unref);
-    workers->sources =
-        follow_own(follow, g_ptr_array_new_with_free_func(source_free), (GDestroyNotify)g_ptr_array_unref);
+    workers->holders = follow_own(follow, g_ptr_array_new_with_free_func(g_free), (GDestroyNotify)g_ptr_array_unref);
+    workers->sources = follow_own(follow, g_ptr_array_new_with_free_func(g_free), (GDestroyNotify)g_ptr_array_unref);
     workers->by_channel = follow_table(follow);
     workers->by_source = follow_table(follow);
     workers->reached = follow_table(follow);
@@ -120,6 +106,7 @@ static void delivery_add(const struct follow *follow, const struct observation *
         *holder = (struct holder){.session = follow->session,
                                   .deliveries = g_tree_new_full(tag_compare, NULL, NULL, g_free),
                                   .closed_ns = NS_NEVER};
+        follow_own(follow, holder->deliveries, (GDestroyNotify)g_tree_unref);
         g_ptr_array_add(workers->holders, holder);
         g_hash_table_insert(workers->by_channel, channel_key(follow), holder);
     }
@@ -166,13 +153,14 @@ static void delivery_answer(const struct follow *follow, const struct observatio
 
 /* ---- sources ---- */
 
-static struct source *source_find(struct workers *workers, uint32_t producer, uint32_t address)
+static struct source *source_find(const struct follow *follow, uint32_t producer, uint32_t address)
 {
+    struct workers *workers = follow->workers;
     struct source *source = g_hash_table_lookup(workers->by_source, key_of(producer, address));
     if (source != NULL)
         return source;
     source = g_new0(struct source, 1);
-    source->queues = g_array_new(FALSE, FALSE, sizeof(uint16_t));
+    source->queues = follow_array(follow, sizeof(uint16_t));
     g_ptr_array_add(workers->sources, source);
     g_hash_table_insert(workers->by_source, key_of(producer, address), source);
     return source;
@@ -185,12 +173,14 @@ static void source_send(struct source *source, int64_t now_ns)
     source->recent_ns[0] = now_ns;
 }
 
-static void source_reach(struct workers *workers, uint32_t producer, uint32_t address, uint16_t queue, int64_t now_ns)
+static void source_reach(const struct follow *follow, uint32_t producer, uint32_t address, uint16_t queue,
+                         int64_t now_ns)
 {
+    struct workers *workers = follow->workers;
     if (workers->first_fed_ns[queue] == 0)
         workers->first_fed_ns[queue] = now_ns;
     if (g_hash_table_add(workers->reached, key_of((uint64_t)producer << 32 | address, queue)))
-        g_array_append_val(source_find(workers, producer, address)->queues, queue);
+        g_array_append_val(source_find(follow, producer, address)->queues, queue);
 }
 
 static void search_extend(const struct program_verdict *verdict, uint64_t method, int64_t now_ns)
@@ -223,11 +213,11 @@ void workers_input(struct program_verdict *verdict, int64_t now_ns)
     } else if (input->kind == GUEST_SIGN && input->value == SIGN_ERROR && input->frame.count == CODE_NOT_FOUND) {
         search_extend(verdict, input->frame.tag, now_ns);
     } else if (input->kind == GUEST_PUBLISH && input->address != 0) {
-        struct source *source = source_find(workers, verdict->shape->guest, input->address);
+        struct source *source = source_find(follow, verdict->shape->guest, input->address);
         source->direct = (input->value & PUBLISH_DIRECT) != 0;
         source_send(source, now_ns);
         for (uint32_t i = 0; i < input->queue_count; i++)
-            source_reach(workers, verdict->shape->guest, input->address, (uint16_t)input->queues[i], now_ns);
+            source_reach(follow, verdict->shape->guest, input->address, (uint16_t)input->queues[i], now_ns);
     }
 }
 
@@ -258,13 +248,13 @@ void workers_observed(struct program_verdict *verdict, const struct history_even
         removal_add(verdict, event);
     } else if (seen->actor != guest) {
         if (seen->kind == OBSERVE_ATTEMPTED)
-            source_send(source_find(follow->workers, producer, 0), event->time_ns);
+            source_send(source_find(follow, producer, 0), event->time_ns);
     } else if (follow->session == NULL || follow->session->ended_ns != NS_NEVER) {
         return;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         delivery_add(follow, seen, event->time_ns);
         if (producer != guest)
-            source_reach(follow->workers, producer, 0, seen->queue, event->time_ns);
+            source_reach(follow, producer, 0, seen->queue, event->time_ns);
     } else if (seen->kind == OBSERVE_COMPLETED || seen->kind == OBSERVE_ACKED) {
         delivery_answer(follow, seen, event->time_ns);
     }

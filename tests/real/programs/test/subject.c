@@ -25,6 +25,7 @@
  *   retries      rejects each message once, into a queue that returns it after 2 s, which is correct
  *   volatile     ... and that queue is not durable
  *   named        gives its temporary queue a name, which is correct    locked    ... and gives up if that is locked
+ *   sulks        sleeps for ever after a loss
  *   crashes      ends with status 1 after each loss
  *   naps         never returns from an outage that begins while it waits for a message
  *   mandatory    sends a returned message again, which is correct    ignores   ... does not */
@@ -300,7 +301,7 @@ int main(int count, char **arguments)
         }
         if ((has("quits") || has("crashes")) && logins > 0)
             return has("crashes");
-        if ((has("tires") && in_vain == 250) || (has("weary") && logins == 2))
+        if ((has("tires") && in_vain == 250) || (has("weary") && logins == 2) || (has("sulks") && logins == 1))
             pause();
         fprintf(stderr, "attempt %d is over\n", attempt);
         amqp_destroy_connection(connection);
