@@ -100,8 +100,8 @@ static bool only_sort(struct rig *rig, char **ret_variant)
         bool is_variant = variant_exists(rig, g_strstrip(*word));
         if (!is_variant && failure_is_standard(*word)) {
             g_ptr_array_add(rig->only, g_strdup(*word));
-        } else if (*ret_variant == NULL && (is_variant || rig->file != NULL)) {
-            *ret_variant = g_strdup(*word); /* the loader says why it is none */
+        } else if (*ret_variant == NULL && (is_variant || !variant_exists(rig, NULL))) {
+            *ret_variant = g_strdup(*word); /* the loader reports a file that cannot be read */
         } else {
             g_autofree char *names = failures_text();
             cli_say(stderr, "crashq: --only takes one variant of a scenario and these failures, but not '%s': %s\n",

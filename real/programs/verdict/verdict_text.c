@@ -457,6 +457,9 @@ static void gaps_tell(struct program_verdict *verdict)
 
 void verdict_judge(struct program_verdict *verdict)
 {
+    const struct instance *stall = &verdict->symptoms[SYMPTOM_PUBLISHER_STALLED].first;
+    if (stall->weight == OUTCOME_FAILED) /* its next job has been due since then */
+        verdict->score.delay_ns = MAX(verdict->score.delay_ns, verdict->end->time_ns - stall->time_ns);
     verdict->remarks = judgements_new();
     enum symptom order[SYMPTOMS];
     symptoms_order(order);

@@ -218,6 +218,7 @@ static void a_silent_worker_is_no_finding_if_its_sender_has_finished(void **stat
 static void a_sender_that_never_gets_its_answer_has_stalled(void **state)
 {
     (void)state;
+    assert_true(tale_score((struct tale){.fault = RESET, .sender_hangs = true}).delay_ns > MS(END_MS - FAULT_MS));
     tale_ends((struct tale){.fault = RESET, .sender_hangs = true}, OUTCOME_FAILED,
               "role sender). It connects again, but its pub");
 }
