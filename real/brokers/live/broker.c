@@ -66,16 +66,30 @@ struct message live_body_read(const void *body, size_t bytes, uint32_t queue)
     return memcmp(body, intact, bytes) == 0 ? message : phantom;
 }
 
-void live_body_guess(const void *body, size_t bytes, uint32_t queue, GArray *messages)
+struct message live_body_name(const void *body, uint32_t queue)
 {
     struct body_head head;
-    if (bytes < sizeof head)
-        return;
     memcpy(&head, body, sizeof head);
-    struct message named = {.producer = head.producer, .sequence = head.sequence, .route = (uint16_t)queue};
+    return (struct message){.producer = head.producer, .sequence = head.sequence, .route = (uint16_t)queue};
+}
+
+void live_replica_add(const struct live_replica *replica, uint64_t position, const void *body, size_t bytes)
+{
+    struct live_copy copy = {.position = position, .message = live_body_read(body, bytes, 0)};
+    uint32_t id = workload_body_id(body, bytes);
+    if (replica->stream != 0)
+        copy.message = (struct message){.producer = UINT32_MAX, .sequence = id != WORKLOAD_DAMAGED ? id : 0};
+    g_array_append_val(replica->copies, copy);
+}
+
+void live_body_guess(const void *body, size_t bytes, uint32_t queue, GArray *messages)
+{
+    if (bytes < LIVE_BODY_MIN)
+        return;
+    struct message named = live_body_name(body, queue);
     g_array_append_val(messages, named);
     g_autofree uint8_t *mended = g_memdup2(body, bytes);
-    for (size_t bit = 0; bit < 8 * sizeof head; bit++) {
+    for (size_t bit = 0; bit < 8 * sizeof(struct body_head); bit++) {
         mended[bit / 8] ^= (uint8_t)(1U << bit % 8);
         struct message message = live_body_read(mended, bytes, queue);
         if (message.sequence != 0)

@@ -39,10 +39,14 @@ struct live_copy { /* of a message on one replica */
 };
 
 struct live_replica {
-    uint32_t stream; /* of the workload; 0: the queue itself */
-    uint64_t from;   /* the first position to read; 0: the broker chooses it */
-    GArray *copies;  /* struct live_copy, by rising position */
+    uint32_t stream; /* or topic of the workload; 0: the queue itself */
+    uint32_t partition;
+    uint64_t from;  /* the first position to read; 0: the broker chooses it */
+    GArray *copies; /* struct live_copy, by rising position */
 };
+
+/* Adds the message with this payload. */
+void live_replica_add(const struct live_replica *replica, uint64_t position, const void *body, size_t bytes);
 
 struct session { /* a connection of a client; the first member of the broker's own struct */
     const struct cluster *cluster;
@@ -101,8 +105,9 @@ struct live_broker {
     /* Passes each message that the queue can still deliver to cluster_kept(), or that of the witness to
      * cluster_died(). All clients are gone. */
     char *(*list)(const struct cluster *cluster, uint32_t queue);
-    /* Adds the messages that this node has of a replicated queue. NULL: only the leader can be read. */
+    /* Adds the messages that this node has of a replicated queue, once it has caught up with its leader. */
     char *(*replica_read)(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica);
+    bool list_takes;    /* `list` removes the messages from all replicas */
     const char *absent; /* a problem of `list` contains these words if the queue does not exist; NULL: unknown */
     /* The leader of a replicated queue as this node sees it, or LIVE_NO_NODE. */
     uint32_t (*leader)(const struct cluster *cluster, uint32_t node, uint32_t queue);
@@ -160,6 +165,8 @@ int live_heartbeat_s(const struct scenario *scenario);
 void *live_body(const struct message *message, size_t *ret_bytes);
 /* The message that has this payload. Its sequence is 0 if no producer can have written it. */
 struct message live_body_read(const void *body, size_t bytes, uint32_t queue);
+/* The message that the first LIVE_BODY_MIN bytes of a payload name. */
+struct message live_body_name(const void *body, uint32_t queue);
 /* Appends each struct message that a damaged payload may stem from: the one that it names, and those whose payload
  * differs in one bit of that name. */
 void live_body_guess(const void *body, size_t bytes, uint32_t queue, GArray *messages);

@@ -139,7 +139,7 @@ char *replicas_difference(const struct world_shape *shape, const GArray *const c
 
 struct inspection { /* of one queue, or of a stream of the workload on its nodes */
     struct cluster *cluster;
-    uint32_t queue, stream;
+    uint32_t queue, partition, stream;
     uint32_t nodes; /* bit per replica that runs */
     /* Of the first problem. */
     enum property property;
@@ -179,7 +179,7 @@ static bool replica_read(struct inspection *inspection, uint32_t node, struct li
 static void replicas_compare(struct inspection *inspection)
 {
     g_autoptr(GArray) first = g_array_new(FALSE, FALSE, sizeof(struct live_copy)), other = g_array_copy(first);
-    struct live_replica replica = {.stream = inspection->stream, .copies = first};
+    struct live_replica replica = {.stream = inspection->stream, .partition = inspection->partition, .copies = first};
     uint32_t pair[2] = {0};
     for (uint32_t nodes = inspection->nodes; nodes != 0 && inspection->seen == NULL; nodes &= nodes - 1) {
         pair[1] = (uint32_t)__builtin_ctz(nodes);
@@ -194,37 +194,29 @@ static void replicas_compare(struct inspection *inspection)
     }
 }
 
-static void replicas_await(struct inspection *inspection)
+/* The caller frees it. */
+static char *inspection_name(const struct inspection *inspection)
 {
-    struct cluster *cluster = inspection->cluster;
-    uint32_t leader;
-    int64_t since_ns = live_clock_ns();
-    do {
-        leader = cluster_leader(cluster, inspection->queue);
-        if (leader != LIVE_NO_NODE && cluster->plan->broker->in_sync(cluster, leader, inspection->queue))
-            return;
-    } while (attempt_await(cluster, since_ns));
-    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
-        if (refusal_note(cluster, node, false))
-            return;
-    inspection->property = PROPERTY_REDUNDANCY_RETURNS;
-    inspection->culprits = inspection->nodes;
-    inspection->seen =
-        g_strdup_printf(leader == LIVE_NO_NODE ? "the queue has no leader for %d s"
-                                               : "a replica has not caught up with its leader after %d s",
-                        CLUSTER_PATIENCE_S);
+    const struct scenario_queue *queue = &inspection->cluster->scenario->queues[inspection->queue];
+    if (inspection->stream != 0 && workload_has_transactions(inspection->cluster->plan))
+        return g_strdup_printf("the topic " TRANSACTION_TOPIC, inspection->stream);
+    if (inspection->stream != 0)
+        return g_strdup_printf("the stream " JETSTREAM_NAME, inspection->stream);
+    return queue_partitions(queue) > 1 ? g_strdup_printf("partition %u of %s", inspection->partition, queue->name)
+                                       : g_strdup(queue->name);
 }
 
 /* A new leader can commit a message that was under way, so only a difference that a second reading shows counts. */
-static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t stream, uint32_t serving)
+static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t partition, uint32_t stream)
 {
-    const struct scenario_queue *declared = &cluster->scenario->queues[queue];
-    struct inspection inspection = {cluster, queue, stream, .nodes = declared->replicas & serving};
+    const struct scenario *scenario = cluster->scenario;
+    uint32_t replicas = scenario->queues[scenario_partition(scenario, queue, partition)].replicas;
     uint32_t death = cluster->log->death.node;
-    bool reads = cluster->plan->broker->replica_read != NULL;
-    if (reads ? 2 * bits_count(inspection.nodes) > bits_count(declared->replicas)
-              : inspection.nodes == declared->replicas)
-        (reads ? replicas_compare : replicas_await)(&inspection);
+    struct inspection inspection = {.cluster = cluster, .queue = queue, .partition = partition, .stream = stream};
+    for (uint32_t node = 0; node < scenario->node_count; node++)
+        inspection.nodes |= replicas & (uint32_t)cluster->members[node].serves << node;
+    if (!cluster->log->finding.violated && 2 * bits_count(inspection.nodes) > bits_count(replicas))
+        replicas_compare(&inspection);
     if (inspection.seen != NULL && inspection.property == PROPERTY_REPLICAS_AGREE) {
         g_clear_pointer(&inspection.seen, g_free);
         replicas_compare(&inspection);
@@ -232,8 +224,7 @@ static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t stre
     g_autofree char *seen = inspection.seen;
     if (seen == NULL || cluster->log->death.node != death)
         return;
-    g_autofree char *name =
-        stream != 0 ? g_strdup_printf("the stream " JETSTREAM_NAME, stream) : g_strdup(declared->name);
+    g_autofree char *name = inspection_name(&inspection);
     g_autofree char *expected =
         g_strdup_printf("all replicas of %s %s after the last fault", name,
                         inspection.property == PROPERTY_REPLICAS_AGREE ? "have the same messages" : "work again");
@@ -245,17 +236,16 @@ static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t stre
 /* A mirror of RabbitMQ 3 need not catch up, and a replica on an empty disk may need an operator. */
 void inspect_replicas(struct cluster *cluster)
 {
-    uint32_t serving = 0;
-    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
-        serving |= (uint32_t)cluster->members[node].serves << node;
-    for (uint32_t queue = 0; queue < cluster->scenario->queue_count && !cluster->log->finding.violated; queue++) {
+    for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++) {
         const struct scenario_queue *declared = &cluster->scenario->queues[queue];
         bool catches_up = declared->replication == REPLICATION_PASSIVE &&
                           (declared->quorum || cluster->plan->broker->mirrors == NULL);
         if (!catches_up || bits_count(declared->replicas) == 1 || cluster->wiped != 0 || cluster->log->uncounted)
             continue;
-        for (uint32_t stream = queue == 0 ? cluster->log->workload.streams + 1 : 1; stream-- > 0;)
-            if ((stream == 0 || cluster->log->workload.is_whole[stream]) && !cluster->log->finding.violated)
-                queue_inspect(cluster, queue, stream, serving);
+        for (uint32_t stream = queue == 0 ? cluster->log->workload.streams : 0; stream > 0; stream--)
+            if (cluster->log->workload.is_whole[stream])
+                queue_inspect(cluster, queue, 0, stream);
+        for (uint32_t partition = 0; partition < queue_partitions(declared); partition++)
+            queue_inspect(cluster, queue, partition, 0);
     }
 }

@@ -159,6 +159,8 @@ static inline struct kafka_name kafka_name_of(uint32_t queue)
 
 bool kafka_find(const char *directory, struct installation *installation);
 bool kafka_start(struct cluster *cluster, uint32_t node, const char *home);
+/* Whether each broker is a rack of its own, so that a reader can choose its replica. */
+bool kafka_has_racks(const struct live_plan *plan);
 int64_t kafka_waited_ns(uint32_t node);
 /* The time from the first attempt of the last process to register with the controller until its success. 0: the output
  * of the node does not have both. */
@@ -166,6 +168,7 @@ int64_t kafka_registration_ns(const char *output);
 
 char *kafka_declare(const struct cluster *cluster);
 char *kafka_list(const struct cluster *cluster, uint32_t queue);
+char *kafka_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica);
 uint32_t kafka_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
 bool kafka_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
 bool kafka_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);
@@ -329,6 +332,7 @@ bool live_config_sets(const struct scenario *scenario, const char *names);
 bool rabbitmq_find(const char *directory, struct installation *installation);
 void rabbitmq_settings_check(const struct live_plan *plan, GPtrArray *lines);
 bool rabbitmq_start(struct cluster *cluster, uint32_t node, const char *home);
+char *rabbitmq_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica);
 uint32_t rabbitmq_leader(const struct cluster *cluster, uint32_t node, uint32_t queue);
 bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t queue);
 bool rabbitmq_census(const struct cluster *cluster, uint32_t node, struct live_census *ret_census);

@@ -208,6 +208,7 @@ const struct live_broker live_kafka = {
     .census = kafka_census,
     .declare = kafka_declare,
     .list = kafka_list,
+    .replica_read = kafka_replica_read,
     .absent = KAFKA_ABSENT,
     .leader = kafka_leader,
     .in_sync = kafka_in_sync,

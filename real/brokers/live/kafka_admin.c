@@ -398,3 +398,63 @@ char *kafka_list(const struct cluster *cluster, uint32_t queue)
     }
     return NULL;
 }
+
+/* ---- one replica ---- */
+
+static bool ids_have(const int32_t *ids, int count, uint32_t node)
+{
+    while (count > 0 && ids[count - 1] != (int32_t)node + 1)
+        count--;
+    return count > 0;
+}
+
+/* Groups and transactions need Kafka's own topics, so the node must be in sync there, too. */
+static char *lag_find(const struct cluster *cluster, uint32_t node, const char *name)
+{
+    g_autoptr(rd_kafka_t) admin = NULL;
+    g_autoptr(metadata_t) metadata = metadata_ask(cluster, node, &admin);
+    if (topic_find(metadata, name) == NULL)
+        return g_strdup(metadata == NULL ? "it does not answer" : "it does not know the topic");
+    for (const rd_kafka_metadata_topic_t *topic = metadata->topics; topic < metadata->topics + metadata->topic_cnt;
+         topic++)
+        for (int i = 0; i < topic->partition_cnt; i++) {
+            const rd_kafka_metadata_partition_t *partition = &topic->partitions[i];
+            if ((g_str_equal(topic->topic, name) || g_str_has_prefix(topic->topic, "__")) &&
+                ids_have(partition->replicas, partition->replica_cnt, node) &&
+                !ids_have(partition->isrs, partition->isr_cnt, node))
+                return g_strdup_printf("it is not in sync for %s-%d", topic->topic, partition->id);
+        }
+    return NULL;
+}
+
+/* The leader sends a reader to the follower in its rack. That follower also decides which records were aborted. */
+char *kafka_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica)
+{
+    g_autofree char *name =
+        replica->stream != 0 ? workload_topic_name(replica->stream - 1) : g_strdup(kafka_name_of(queue).text);
+    char *problem = lag_find(cluster, node, name);
+    if (problem != NULL || !kafka_has_racks(cluster->plan))
+        return problem;
+    g_autofree char *settings = g_strdup_printf("group.id=replicas\nenable.auto.commit=false\nfetch.wait.max.ms=10\n"
+                                                "enable.partition.eof=true\nclient.rack=%u\n",
+                                                node + 1);
+    g_autoptr(rd_kafka_t) reader = admin_new(cluster, RD_KAFKA_CONSUMER, node, settings);
+    g_autoptr(rd_kafka_topic_partition_list_t) list = rd_kafka_topic_partition_list_new(1);
+    int32_t partition = (int32_t)replica->partition;
+    int64_t next = 0, end = 0;
+    rd_kafka_resp_err_t error = rd_kafka_query_watermark_offsets(reader, name, partition, &next, &end, PATIENCE_MS);
+    rd_kafka_topic_partition_list_add(list, name, partition)->offset = next;
+    if (error != 0 || (error = rd_kafka_assign(reader, list)) != 0)
+        return g_strdup_printf("its leader does not tell the last offset: %s", rd_kafka_err2str(error));
+    while (next < end) {
+        g_autoptr(rd_kafka_message_t) record = rd_kafka_consumer_poll(reader, PATIENCE_MS);
+        bool is_record = record != NULL && record->err == 0;
+        if (is_record ? rd_kafka_message_broker_id(record) != (int32_t)node + 1
+                      : record == NULL || record->err != RD_KAFKA_RESP_ERR__PARTITION_EOF)
+            return g_strdup_printf("it delivers nothing from offset %" G_GINT64_FORMAT " on", next);
+        if (is_record && record->len > 0) /* see ends_mark() */
+            live_replica_add(replica, (uint64_t)record->offset, record->payload, record->len);
+        next = record->offset + is_record;
+    }
+    return NULL;
+}

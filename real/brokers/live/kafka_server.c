@@ -131,14 +131,22 @@ static void program_settings_add(GString *text, const struct scenario *scenario)
                            replicas, in_sync, replicas, in_sync);
 }
 
-static bool properties_write(const struct cluster *cluster, uint32_t node, const char *data, const char *path)
+bool kafka_has_racks(const struct live_plan *plan)
+{
+    g_autofree char *own = live_config_text(plan->shape->scenario);
+    return plan->is_virtual && plan->program == NULL && first_replicated(plan->shape->scenario) != NULL &&
+           !g_regex_match_simple("^\\s*(broker\\.rack|replica\\.selector)", own, G_REGEX_MULTILINE, 0);
+}
+
+/* The caller frees the text. */
+static char *properties_text(const struct cluster *cluster, uint32_t node, const char *data)
 {
     const struct scenario *scenario = cluster->scenario;
     const struct scenario_queue *replicated = first_replicated(scenario);
     const char *address = cluster->lan.address[node];
     int port = scenario->controllers == 0 ? CONTROLLER_PORT : KAFKA_PORT;
     bool broker = node < scenario_brokers(scenario), controller = node_is_controller(scenario, node);
-    g_autoptr(GString) text = g_string_new("controller.quorum.voters=");
+    GString *text = g_string_new("controller.quorum.voters=");
     for (uint32_t peer = 0; peer < scenario->node_count; peer++)
         if (node_is_controller(scenario, peer))
             g_string_append_printf(text, "%u@%s:%d%s", peer + 1, cluster->lan.address[peer], port,
@@ -157,12 +165,17 @@ static bool properties_write(const struct cluster *cluster, uint32_t node, const
                                replicated->lag_timeout_ns > 0 ? replicated->lag_timeout_ns / NS_PER_MS : LAG_NEVER_MS);
     if (cluster->plan->is_virtual)
         settings_add(text, scenario);
+    if (broker && kafka_has_racks(cluster->plan))
+        g_string_append_printf(text,
+                               "broker.rack=%u\n"
+                               "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector\n",
+                               node + 1);
     if (cluster->plan->program != NULL)
         program_settings_add(text, scenario);
     if (workload_has_transactions(cluster->plan)) /* kafka_admin.c creates this topic */
         g_string_append(text, "transaction.state.log.num.partitions=1\n");
     g_autofree char *own = live_config_text(scenario);
-    return cluster_configure(cluster, node, path, g_string_append(text, own)->str);
+    return g_string_free(g_string_append(text, own), FALSE);
 }
 
 static bool tool_run(const struct cluster *cluster, const char *const *words)
@@ -197,12 +210,12 @@ static bool controller_format(const struct cluster *cluster)
     const char *eligible = replicated != NULL && replicated->elects_eligible ? "eligible.leader.replicas.version=1"
                                                                              : "eligible.leader.replicas.version=0";
     const char *path = FORMATTED ".properties";
+    g_autofree char *properties = properties_text(cluster, cluster->scenario->node_count - 1, FORMATTED);
     g_auto(GStrv) words = java_words(
         cluster->plan, (const char *[]){"kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config",
                                         path, has_features ? "--feature" : NULL, eligible, NULL});
     return sandbox_write(cluster->log, LOGGING, logging) && sandbox_write(cluster->log, OLD_LOGGING, old_logging) &&
-           properties_write(cluster, cluster->scenario->node_count - 1, FORMATTED, path) &&
-           tool_run(cluster, (const char *const *)words);
+           sandbox_write(cluster->log, path, properties) && tool_run(cluster, (const char *const *)words);
 }
 
 /* The node chooses the identity of its directory when it starts. */
@@ -234,11 +247,12 @@ bool kafka_start(struct cluster *cluster, uint32_t node, const char *home)
 {
     g_autofree char *path = g_build_filename(home, "server.properties", NULL);
     g_autofree char *data = g_build_filename(home, "data", NULL);
+    g_autofree char *properties = properties_text(cluster, node, data);
     g_auto(GStrv) words = java_words(cluster->plan, (const char *[]){"kafka.Kafka", path, NULL});
     if (cluster->plan->is_virtual && cluster->log->stage == STAGE_BOOT)
         boot_lanes_set(cluster, node);
     return (g_file_test(data, G_FILE_TEST_EXISTS) || data_create(cluster, node, data)) &&
-           properties_write(cluster, node, data, path) &&
+           cluster_configure(cluster, node, path, properties) &&
            cluster_spawn(cluster, node, (const char *const *)words, (char *[]){NULL});
 }
 

@@ -306,15 +306,20 @@ static bool queue_list(struct run *run, uint32_t queue)
     }
 }
 
-static bool cluster_recover(struct run *run)
+static bool cluster_returns(struct run *run)
 {
     struct cluster *cluster = &run->cluster;
     schedule_heal(run->schedule);
     for (uint32_t node = 0; node < cluster->scenario->node_count;
          node++) /* it may not know that its clients are dead */
         lan_reset(&cluster->lan, node, cluster->plan->broker->port);
-    return nodes_await(run) || inspect_boots(cluster) ||
-           live_doubt(cluster->log, "lost and kept messages are unknown, because a node did not start again");
+    return nodes_await(run) || inspect_boots(cluster);
+}
+
+static bool cluster_recover(struct run *run)
+{
+    return cluster_returns(run) ||
+           live_doubt(run->cluster.log, "lost and kept messages are unknown, because a node did not start again");
 }
 
 /* Dead letters still move, so this ends only when all queues and the witness were empty in one pass. */
@@ -353,21 +358,32 @@ static bool run_count_rest(struct run *run)
     return true;
 }
 
+static void run_inspect(struct run *run)
+{
+    const struct live_log *log = run->cluster.log;
+    bool is_worth_it = log->has_workload || (run->cluster.shaken && run->cluster.scenario->heal);
+    if (log->is_virtual && is_worth_it && !run_is_cut(run) && cluster_returns(run))
+        inspect_replicas(&run->cluster);
+}
+
 static void run_stages(struct run *run)
 {
     struct live_log *log = run->cluster.log;
+    /* Replicas can be compared only while they have messages, and no rule of their queue removes any. */
+    bool inspects_first = run->cluster.plan->broker->list_takes && !live_has_witness(run->cluster.scenario);
     run->tally = tally_new(run->cluster.plan->shape);
     run->schedule = schedule_new(&run->cluster);
     run_load(run);
     run_drain(run);
     if (run->cluster.plan->broker != &live_nats && !log->is_virtual)
         log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
+    if (inspects_first)
+        run_inspect(run);
     log->uncounted = run_is_cut(run) || !run_count_rest(run) || log->count > log->capacity;
     if (log->has_workload)
         workload_finish(&run->cluster, !run_is_cut(run) && cluster_recover(run));
-    bool is_worth_it = log->has_workload || (run->cluster.shaken && run->cluster.scenario->heal);
-    if (log->is_virtual && is_worth_it && !run_is_cut(run) && (nodes_await(run) || inspect_boots(&run->cluster)))
-        inspect_replicas(&run->cluster);
+    if (!inspects_first)
+        run_inspect(run);
     if (!run_is_cut(run))
         damage_doubt(&run->cluster);
     if (log->count > log->capacity)

@@ -253,12 +253,7 @@ static char *nats_list(const struct cluster *cluster, uint32_t queue)
 
 static void copy_note(void *context, const struct nats_stored *stored)
 {
-    const struct live_replica *replica = context;
-    struct live_copy copy = {.position = stored->sequence, .message = live_body_read(stored->body, stored->bytes, 0)};
-    uint32_t id = workload_body_id(stored->body, stored->bytes);
-    if (replica->stream != 0)
-        copy.message = (struct message){.producer = UINT32_MAX, .sequence = id != WORKLOAD_DAMAGED ? id : 0};
-    g_array_append_val(replica->copies, copy);
+    live_replica_add(context, stored->sequence, stored->body, stored->bytes);
 }
 
 /* Only a leader answers. Without damage, the messages that the consumer has passed are not worth their requests. */

@@ -259,6 +259,39 @@ bool rabbitmq_in_sync(const struct cluster *cluster, uint32_t leader, uint32_t q
     return g_str_equal(value, all);
 }
 
+/* A follower answers the request of `rabbitmq-queues peek` from its own state and log. That walks the queue from its
+ * head for each message, so of more than 2,000 only the last ones are read. A missing message shifts all later ones.
+ * The answer has the first position, and the head of each payload. */
+char *rabbitmq_replica_read(const struct cluster *cluster, uint32_t queue, uint32_t node, struct live_replica *replica)
+{
+    static const char heads[] = LOOKUP
+        "Own = {element(1, amqqueue:get_pid(Q)), node()}, Ask = fun(Member) -> "
+        "{ok, {{Index, _}, State}, _} = ra:local_query(Member, fun rabbit_fifo:overview/1, 500), {Index, State} end, "
+        "{ok, _, Leader} = ra:members(Own, 500), {Goal, _} = Ask(Leader), timer:sleep(20), "
+        "Head = fun(At) -> {ok, Fields} = rabbit_quorum_queue:peek(At, amqqueue:set_pid(Q, Own)), "
+        "binary:part(proplists:get_value(<<\"payload (max 64 bytes)\">>, Fields), 0, 16) end, "
+        "case Ask(Own) of {Applied, _} when Applied < Goal -> behind; "
+        "{_, #{num_checked_out := 0, num_ready_messages := Count}} -> "
+        "From = case Given of 0 -> max(1, Count - 4000000 div max(Count, 1)); _ -> Given end, "
+        "Heads = << <<(Head(At))/binary>> || At <- lists:seq(From, max(From - 1, min(Count, From + 2500))) >>, "
+        "base64:encode_to_string(<<From:64/native, Heads/binary>>); _ -> held end";
+    g_autofree char *expression = g_strdup_printf("Given = %" G_GUINT64_FORMAT ", %s", replica->from, heads);
+    g_autofree char *value = queue_evaluate(cluster, node, queue, expression);
+    gsize bytes = 0;
+    const guchar *answer =
+        g_str_has_prefix(value, "{ok, \"") ? g_base64_decode_inplace(strchr(value, '"'), &bytes) : NULL;
+    if (bytes < sizeof replica->from)
+        return g_strdup(g_str_equal(value, "{ok, behind}") ? "it has not caught up with its leader"
+                        : g_str_equal(value, "{ok, held}") ? "it keeps messages for a consumer that has ended"
+                                                           : "its replica does not answer, or has no leader");
+    memcpy(&replica->from, answer, sizeof replica->from);
+    for (gsize at = sizeof replica->from; at + LIVE_BODY_MIN <= bytes; at += LIVE_BODY_MIN)
+        g_array_append_vals(replica->copies,
+                            &(struct live_copy){replica->from + replica->copies->len, live_body_name(answer + at, 0)},
+                            1);
+    return NULL;
+}
+
 char *rabbitmq_alarm(const struct cluster *cluster, uint32_t node, uint8_t alarms)
 {
     g_autofree char *expression = rabbitmq_alarms_expression(cluster->scenario, alarms);

@@ -249,8 +249,11 @@ void transactions_run(const struct workload_plan *plan, const struct workload_ta
                       .records = g_new0(struct sent_record, WORKLOAD_RECORDS_MAX + 2),
                       .reading = 1};
     generator_init(&run.generator, plan);
-    for (uint32_t topic = 1; topic <= TRANSACTION_TOPICS; topic++)
+    history->streams = TRANSACTION_TOPICS;
+    for (uint32_t topic = 1; topic <= TRANSACTION_TOPICS; topic++) {
         run.owners[topic] = g_hash_table_new(g_int64_hash, g_int64_equal);
+        history->is_whole[topic] = true;
+    }
     while (!run_has_stopped(&run) && run_wait(&run, 0) < plan->duration_ns)
         if (transaction_perform(&run, false))
             run_pause(&run);
