@@ -167,7 +167,8 @@ static bool disk_has_room(struct live_log *log)
 static void driver_supervise(struct live_log *log, const struct isolation *isolation, int64_t prepared_ns)
 {
     g_auto(GStrv) command = g_strsplit("/proc/self/exe cluster --drive", " ", -1);
-    g_auto(GStrv) environment = g_strsplit("PATH=/usr/bin:/bin TZ=UTC", " ", -1);
+    /* The allocator of GLib before 2.76 reads the clock at moments that depend on all texts, such as paths. */
+    g_auto(GStrv) environment = g_strsplit("PATH=/usr/bin:/bin TZ=UTC G_SLICE=always-malloc", " ", -1);
     struct supervisor *supervisor = supervisor_new(&(struct supervisor_options){
         .command = command,
         .environment = environment,
