@@ -244,12 +244,8 @@ bool call_begin(struct tree *tree, struct thread *thread)
     bool idles = step == STEP_IDLES || step == STEP_YIELDS;
     thread->free_calls = step == STEP_FREE ? thread->free_calls + 1 : 0;
     thread->idle_calls = idles ? thread->idle_calls : 0;
-    if (step != STEP_FREE || thread->free_calls > FREE_CALLS_MAX) {
-        int64_t took_ns = idles && !tree->options->alone ? idle_ns(tree, thread) : CALL_NS;
-        tree->now_ns += took_ns;
-        tree->computed_ns += took_ns;
-        tree->hosts[thread->process->host].computed_ns += took_ns;
-    }
+    if (step != STEP_FREE || thread->free_calls > FREE_CALLS_MAX)
+        effort_spend(tree, thread, idles && !tree->options->alone ? idle_ns(tree, thread) : CALL_NS);
     if (step == STEP_PARKS && thread->wait.timed == TIMED_BY_TRACER && thread->wait.until_ns != NS_NEVER)
         dozes_end(tree, thread);
     if (idles && tree->options->alone)

@@ -4,12 +4,26 @@
  *
  * The scheduler (schedule.c) therefore keeps an account. Processor time adds to the debt, and virtual time pays it.
  * Beyond a limit, the program gets no turn until the clock catches up. With the option `alone` (supervisor.h) there is
- * no account: the boot of a broker is much work in little virtual time, and its busy loops nap instead. */
+ * no account: the boot of a broker is much work in little virtual time, and its busy loops nap instead. A
+ * loop that does more than poll meets the quota of its host (hosts.h). */
 #include "real/supervisor/handlers.h"
 
 #define SAMPLE_US (10 * G_TIME_SPAN_MILLISECOND)
 #define DEBT_MAX_NS (20 * NS_PER_S) /* more than the start of a large program */
 #define SLOWDOWN_MAX 4              /* a run may take this multiple of its real time, and still repeat */
+
+int64_t effort_slowdown(const struct tree *tree, const struct thread *thread)
+{
+    const struct tree_host *host = &tree->hosts[thread->process->host];
+    return host->quota_ns != 0 && host->computed_ns > host->quota_ns ? HOST_SLOWDOWN : 1;
+}
+
+void effort_spend(struct tree *tree, const struct thread *thread, int64_t took_ns)
+{
+    tree->now_ns += took_ns * effort_slowdown(tree, thread);
+    tree->computed_ns += took_ns;
+    tree->hosts[thread->process->host].computed_ns += took_ns;
+}
 
 /* Returns the processor time since the last call. That of a process after its last sample is missed. */
 static int64_t used_since(pid_t id, int64_t *used_ns)

@@ -67,6 +67,11 @@ int64_t host_computed_ns(uint32_t host)
     return host_order_give(HOST_COMPUTED, host, 0, 0, 0);
 }
 
+void host_quota_set(uint32_t host, int64_t computed_ns)
+{
+    host_order_give(HOST_QUOTA_SET, host, computed_ns, 0, 0);
+}
+
 void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_ns)
 {
     host_order_give(HOST_LANE_SET, from, to, loss_ppm, delay_ns);

@@ -40,6 +40,9 @@ struct crew_state host_parts_signal(uint32_t host, struct crew_signal signal);
 void host_clock_set(uint32_t host, int64_t jump_ns, int64_t gain_ppm);
 /* The virtual time that the system calls and clock readings of its processes have taken so far, without their waits. */
 int64_t host_computed_ns(uint32_t host);
+/* While that sum is above this one, each of them takes HOST_SLOWDOWN times as long. 0: there is no quota. */
+void host_quota_set(uint32_t host, int64_t computed_ns);
+#define HOST_SLOWDOWN 100
 
 /* The network needs `own_network` of the isolation (links.h). Its faults concern TCP. */
 

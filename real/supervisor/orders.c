@@ -67,13 +67,20 @@ static long order_computed(struct tree *tree, struct thread *thread, uint32_t ho
     return tree->hosts[host].computed_ns;
 }
 
+static long order_quota_set(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
+{
+    (void)thread;
+    tree->hosts[host].quota_ns = values[0];
+    return 0;
+}
+
 static obeyer *const obeyers[HOST_ORDERS] = {
     [HOST_ENTER] = order_enter,           [HOST_PAUSE] = order_pause,           [HOST_POWER] = order_power,
     [HOST_LANE_SET] = order_lane_set,     [HOST_RESET] = order_reset,           [HOST_CLOCK_SET] = order_clock_set,
     [HOST_COMPUTED] = order_computed,     [HOST_DISK_SET] = order_disk_set,     [HOST_DISK_SYNC] = order_disk_sync,
     [HOST_DISK_SLOW] = order_disk_slow,   [HOST_DISK_WATCH] = order_disk_watch, [HOST_SIGNAL] = order_signal,
     [HOST_WATCH] = order_watch,           [HOST_FORWARD] = order_forward,       [HOST_TELL] = order_tell,
-    [HOST_PART_ENTER] = order_part_enter,
+    [HOST_PART_ENTER] = order_part_enter, [HOST_QUOTA_SET] = order_quota_set,
 };
 
 enum step call_order(struct tree *tree, struct thread *thread)

@@ -14,6 +14,7 @@ enum host_order {
     HOST_POWER,
     HOST_CLOCK_SET,
     HOST_COMPUTED,
+    HOST_QUOTA_SET,
     HOST_LANE_SET,
     HOST_RESET,
     HOST_DISK_SET,

@@ -93,10 +93,7 @@ static void thread_step(struct tree *tree, struct thread *thread, int64_t until_
     thread_continue(tree, thread);
     if (thread->wait.may_print)
         tree_output_forward(tree, thread);
-    int64_t took_ns = vdso_reclaim(tree, thread);
-    tree->now_ns += took_ns;
-    tree->computed_ns += took_ns;
-    tree->hosts[thread->process->host].computed_ns += took_ns;
+    effort_spend(tree, thread, vdso_reclaim(tree, thread));
     if (thread_has_child(thread))
         stop_serve(tree, thread);
     threads_settle(tree);

@@ -136,6 +136,7 @@ struct tree_host {
     struct node_clock clock; /* it counts from the time 0 */
     int64_t jump_ns;
     int64_t computed_ns; /* the virtual time that its threads have taken */
+    int64_t quota_ns;    /* see host_quota_set() */
     struct disk *disk;   /* or NULL */
     struct watch *watch; /* or NULL; see traffic.c */
 };
@@ -226,6 +227,9 @@ struct holder descriptor_find(const struct tree *tree, const struct stat *file,
 
 /* After each step of a thread. */
 void effort_count(struct tree *tree, const struct thread *last);
+/* Moves the clock by the virtual time of a thread's calls, times the slowdown of its host. */
+void effort_spend(struct tree *tree, const struct thread *thread, int64_t took_ns);
+int64_t effort_slowdown(const struct tree *tree, const struct thread *thread);
 
 /* ---- schedule.c ---- */
 

@@ -272,11 +272,12 @@ void cluster_tend(struct cluster *cluster)
     }
     for (uint32_t node = 0; cluster->scenario->has_alarms && node < cluster->scenario->node_count; node++)
         node_alarm(cluster, node);
+    quota_tend(cluster);
 }
 
 int64_t cluster_due_ns(const struct cluster *cluster)
 {
-    int64_t due_ns = NS_NEVER;
+    int64_t due_ns = quota_due_ns(cluster);
     for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++) {
         const struct member *member = &cluster->members[actor];
         if (member->boots_ns != 0)

@@ -29,6 +29,12 @@ struct member_clock { /* as in host_clock_set() */
     int64_t jump_ns, gain_ppm;
 };
 
+struct cluster_quota { /* see quota.c */
+    int64_t tended_ns, events;
+    int64_t limits_ns[NODES_MAX]; /* of host_computed_ns() */
+    uint32_t starts[NODES_MAX];
+};
+
 struct cluster {
     const struct live_plan *plan;
     const struct scenario *scenario;
@@ -43,6 +49,7 @@ struct cluster {
     bool shaken;                     /* a fault has hit a node or a link between nodes */
     uint8_t alarms[LIVE_ACTORS_MAX]; /* that the faults want */
     struct member_clock clocks[NODES_MAX];
+    struct cluster_quota quota;
     bool has_damage;
     uint32_t met_damage; /* bit per node that has started with damaged files */
     GSList *damages;     /* that no node has met yet: see damage.c */

@@ -89,6 +89,13 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     strikes_add(steps, shape, history->strikes, until_ns);
     if (log->workload.finding.seen[0] != '\0' || log->workload.count < STEPS_MAX) /* or they would hide the faults */
         operations_add(steps, &log->workload);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        if (log->slowed_ns[node] != 0 && log->slowed_ns[node] <= until_ns)
+            g_array_append_vals(
+                steps,
+                &(struct step){log->slowed_ns[node], g_strdup_printf("%s computes without a pause, so crashq slows it",
+                                                                     shape->actors[node].name)},
+                1);
     g_array_sort(steps, steps_compare);
     guint first = steps->len - MIN(steps->len, STEPS_MAX);
     if (first > 0)

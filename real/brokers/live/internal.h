@@ -290,6 +290,12 @@ pid_t program_start(const char *const *argv, char **environment, const char *log
  * and the caller frees it. */
 bool program_run(const char *const *argv, const char *input, int patience_ms, char **ret_output);
 
+/* ---- quota.c: slows nodes in busy loops ---- */
+
+void quota_tend(struct cluster *cluster);
+/* As cluster_due_ns(). */
+int64_t quota_due_ns(const struct cluster *cluster);
+
 /* ---- triggers.c: events that start faults ---- */
 
 struct happening {

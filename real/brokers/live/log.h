@@ -76,6 +76,8 @@ struct live_log {
     uint32_t culprit;             /* the node that `failure` is about, from 1; 0: none */
     char doubt[600];              /* why the result is incomplete */
     char limit[200];              /* the first limit of the supervisor that the run met. It is also a doubt */
+    int64_t slowed_ns[NODES_MAX]; /* when each node first exceeded its quota; 0: never */
+    bool refuses_damage;          /* a node has refused its damaged files. It is also a doubt */
     struct live_death_note death; /* also a doubt or a finding */
     struct real_finding finding;
     struct live_errand errand;

@@ -558,6 +558,28 @@ static void each_host_counts_the_time_of_its_calls_but_not_of_its_waits(void)
     MUST(host_computed_ns(SERVER) >= NS_PER_MS && host_computed_ns(SERVER) < 2 * NS_PER_MS);
 }
 
+/* The virtual time of 1,000 readings of the clock on a host. */
+static int64_t readings_ns(uint32_t host)
+{
+    int64_t began_ns = g_get_monotonic_time() * NS_PER_US;
+    host_enter(host);
+    pid_t child = fork();
+    for (int i = 0; child == 0 && i < 1000; i++)
+        MUST(getppid() > 0 && g_get_monotonic_time() > 0);
+    if (child == 0)
+        _exit(0);
+    MUST(child_status(child, 0) == 0);
+    return g_get_monotonic_time() * NS_PER_US - began_ns;
+}
+
+static void only_a_host_beyond_its_quota_is_slow(void)
+{
+    host_quota_set(SERVER, 1);
+    host_quota_set(CLIENT, NS_PER_S);
+    MUST(readings_ns(SERVER) >= 1000 * HOST_SLOWDOWN * NS_PER_US);
+    MUST(readings_ns(CLIENT) < 100 * HOST_SLOWDOWN * NS_PER_US);
+}
+
 /* ---- the runs ---- */
 
 struct driver {
@@ -598,6 +620,7 @@ static const struct driver drivers[] = {
     DRIVER(keepalive_gets_a_reset_from_a_host_that_is_back),
     DRIVER(only_the_hub_learns_that_a_host_is_off),
     DRIVER(each_host_counts_the_time_of_its_calls_but_not_of_its_waits),
+    DRIVER(only_a_host_beyond_its_quota_is_slow),
 };
 
 static void limit_fail(void *context, const char *reason)
