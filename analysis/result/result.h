@@ -51,6 +51,7 @@ GPtrArray *field_keys(struct json_object *object, const char *path);
 /* Causes of a hunt that have no folder, because they are no failures. */
 #define HUNT_LIMIT "a limit of the simulator was reached"
 #define HUNT_NODE_ENDED "a node ended by itself; 'crashq run' shows its last lines"
+#define HUNT_REFUSED "a node refused its damaged files, which is no bug"
 #define HUNT_NO_VERDICT "the run had no verdict; 'crashq run' tells why"
 #define HUNT_NOT_DRAWN "no drawn scenario suited the fixed keys"
 enum outcome_kind hunt_cause_outcome(const char *cause);

@@ -125,6 +125,7 @@ struct real_history { /* of a run on a real broker in virtual time */
     char *death;      /* a node has ended by itself, with its last lines; NULL: none has, or this was read */
     /* A history that was read lacks the rest, too. */
     struct real_finding finding;
+    bool refuses_damage;          /* a node has refused its damaged files */
     struct tree_node *operations; /* of a workload, as workload_listed() has them; or NULL */
     char *report, *script;        /* for the broker's maintainers; each can be NULL */
 };

@@ -68,6 +68,8 @@ static struct outcome outcome_of_real_run(const struct world_shape *shape, guint
         outcome.risk[0] = '\0';
     if (outcome.named)
         outcome.cause = mixes_faults ? shrink_drawn_cause(&failure) : failure_text(&failure);
+    else if (result->history->refuses_damage)
+        outcome.cause = g_strdup(HUNT_REFUSED);
     else
         outcome.cause = g_strdup(result->history->death != NULL ? HUNT_NODE_ENDED : open ? HUNT_NO_VERDICT : "");
     failure_clear(&failure);

@@ -60,6 +60,7 @@ static bool refusal_note(const struct cluster *cluster, uint32_t node, bool has_
     gsize bytes = 0;
     bool refuses = (cluster->met_damage >> node & 1) != 0 && g_file_get_contents(path, &output, &bytes, NULL) &&
                    output_refuses_damage(output + MIN(cluster->members[node].output_from, bytes), has_ended);
+    cluster->log->refuses_damage |= refuses;
     if (refuses)
         live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is no bug",
                    cluster->scenario->nodes[node].name);

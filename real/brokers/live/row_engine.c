@@ -331,6 +331,7 @@ static struct run_result *engine_judge(const struct world_shape *shape, guint64 
     }
     struct run_result *result = live_result(&plan, outcome->live.log);
     history_complete(result, shape, &outcome->live);
+    result->history->refuses_damage = outcome->live.log->refuses_damage;
     result->history->death = g_strdup(outcome->live.death);
     loss_date(result);
     liveness_judge(&plan, outcome->live.log, result);
