@@ -137,12 +137,38 @@ static bool counts_lower(struct shrinking *shrinking, const char *key)
     return changed;
 }
 
-/* They serve the load beside the workload. */
-static void keys_remove(struct shrinking *shrinking)
+/* Each compare-and-set needs the one before, but a publish can go alone. */
+static void sets_simplify(struct shrinking *shrinking)
 {
     struct tree_node *tree = tree_copy(shrinking->tree);
-    tree_remove(tree, "consumers");
-    tree_remove(tree, "drain");
+    bool has_sets = false;
+    for (guint i = 0; i < operations_of(tree)->len; i++) {
+        struct tree_node *operation = operations_of(tree)->pdata[i];
+        if (!g_str_equal(tree_get(operation, "do")->text, "set"))
+            continue;
+        has_sets = true;
+        tree_put(operation, "do", tree_text("publish", tree->at));
+        tree_remove(operation, "after");
+    }
+    if (has_sets)
+        candidate_try(shrinking, tree);
+    else
+        tree_free(tree);
+}
+
+/* After a power loss, the load beside the workload can wait minutes for a timeout. */
+static void drain_shorten(struct shrinking *shrinking)
+{
+    struct tree_node *tree = tree_copy(shrinking->tree), *drain = tree_collection(TREE_MAP, tree->at);
+    time_put(drain, "for", NS_PER_S);
+    tree_put(tree, "drain", drain);
+    candidate_try(shrinking, tree);
+}
+
+static void key_remove(struct shrinking *shrinking, const char *key)
+{
+    struct tree_node *tree = tree_copy(shrinking->tree);
+    tree_remove(tree, key);
     candidate_try(shrinking, tree);
 }
 
@@ -158,11 +184,14 @@ bool workload_reduce(struct shrinking *shrinking)
     run_result_free(result);
     shape_unref(shape);
     shrinking->real_runs_max *= is_listed;
+    if (is_listed)
+        drain_shorten(shrinking);
     bool changed = is_listed, is_separate = false;
     for (guint pass = 0; changed && pass < PASSES_MAX && !cli_interrupted(); pass++) {
         changed = steps_thin(shrinking, faults_of, 0);
         if (pass == 0)
-            keys_remove(shrinking);
+            key_remove(shrinking, "consumers");
+        sets_simplify(shrinking);
         changed = steps_thin(shrinking, operations_of, 1) || changed;
         for (const char *const *key = (const char *const[]){"keep", "messages", "history", NULL}; *key != NULL; key++)
             changed = counts_lower(shrinking, *key) || changed;
@@ -170,6 +199,10 @@ bool workload_reduce(struct shrinking *shrinking)
         bool separates = steps_separate(shrinking);
         changed = changed || (separates && !is_separate);
         is_separate |= separates;
+    }
+    if (is_listed) {
+        shrinking->real_runs_max = shrinking->runs + 1;
+        key_remove(shrinking, "drain");
     }
     return is_listed;
 }

@@ -148,6 +148,12 @@ static void stream_read(struct run *run, bool thorough)
     }
 }
 
+static void restart_follow(struct run *run)
+{
+    if (run->history->starts != run->starts_read)
+        stream_read(run, false);
+}
+
 /* ---- operations ---- */
 
 /* A wrong answer often follows from a lost or returned message, which says more. So one read looks for that. */
@@ -207,8 +213,7 @@ static void replicas_note(struct run *run, const struct stream_operation *update
 /* It leaves out an operation on a message that has no known sequence. */
 static void operation_perform(struct run *run, struct stream_operation operation, bool is_own)
 {
-    if (run->checker != NULL && run->history->starts != run->starts_read)
-        stream_read(run, false);
+    restart_follow(run);
     if (operation_creates(&operation) && !run_has_stopped(run))
         stream_create(run, &operation);
     if (operation_creates(&operation) || run->checker == NULL || run_has_stopped(run))
@@ -279,8 +284,10 @@ static void queue_drain(struct run *run)
 
 static void run_close(struct run *run)
 {
-    while (!run_has_stopped(run) && run->closing_ns == NS_NEVER)
+    while (!run_has_stopped(run) && run->closing_ns == NS_NEVER) {
         run_wait(run, RETRY_NS);
+        restart_follow(run);
+    }
     if (run->checker != NULL && !run->history->is_whole[run->history->streams]) {
         struct stream_operation update = {.kind = VERB_UPDATE, .limits = checker_model(run->checker)->limits};
         update.limits.replicas = 0;
