@@ -299,7 +299,8 @@ static struct scenario *scenario_open(const struct request *request, int *ret_st
     for (const char **set = request->input.sets; *set != NULL; set++)
         broker = g_str_has_prefix(*set, SET_BROKER) ? *set + strlen(SET_BROKER) : broker;
     g_autofree char *text =
-        g_str_equal(broker, "kafka") ? g_strdup_printf(USUAL_CLUSTER, "a replicated topic", "passive", "20/s", "")
+        g_str_equal(broker, "kafka")
+            ? g_strdup_printf(USUAL_CLUSTER, "a replicated topic", "passive", "20/s", "broker: {workload: any}\n")
         : g_str_equal(broker, "nats")
             ? g_strdup_printf(USUAL_CLUSTER, "a replicated stream", "quorum", "1/s", "broker: {workload: any}\n")
             : g_strdup_printf(USUAL_CLUSTER, "a quorum queue", "quorum", "20/s", "");
@@ -445,6 +446,7 @@ static const char about[] =
     "With --broker, each seed boots a real cluster in virtual time. If the scenario has no faults, the seed strikes\n"
     "rounds of drawn faults, and reads all messages after each. FILE is optional: crashq hunt --broker nats\n"
     "Without it, a hunt on NATS also judges drawn operations by a model, on one server and on three.\n"
+    "On Kafka, each second seed has transactions.\n"
     "\n"
     "The results are written to out/NAME-hunt-SEED: result.json, and a directory for each cause. After Ctrl-C,\n"
     "--resume continues the search.";

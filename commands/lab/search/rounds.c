@@ -10,7 +10,7 @@
  *
  * A workload judges the broker after each fault, so its rounds are dense: faults are short, some strike a node while it
  * boots, and in some seeds one node meets damaged files. A single server costs little and needs no election, so with
- * `workload: any` most seeds have only one. Each of these seeds draws one kind of crash. */
+ * `workload: any` most seeds of NATS have only one. Each of these seeds draws one kind of crash. */
 #include "commands/lab/search/internal.h"
 
 #include "models/base/bits.h"
@@ -290,7 +290,13 @@ static struct tree_node *tree_of_base(const struct scenario *base)
     return tree_copy(base->variant == NULL && base->source != NULL ? base->source : base->tree);
 }
 
-/* A model needs a promise of durability, so without an fsync no node loses its power. */
+static bool is_kafka(const struct scenario *base)
+{
+    return g_strcmp0(base->broker.name, "kafka") == 0;
+}
+
+/* A model needs a promise of durability, so without an fsync no node loses its power. Kafka boots too slowly for a
+ * series of crashes, and repairs no damaged record. */
 static void rounds_densify(struct rounds *rounds, guint64 seed)
 {
     static const char *const crashes[] = {"kill", "power-off", "kill", "power-off", "stop"};
@@ -300,6 +306,8 @@ static void rounds_densify(struct rounds *rounds, guint64 seed)
     g_autofree char *damage = g_strdup_printf("[{at: 0s, corrupt: %s}, {at: 0s, kill: all}]", node);
     rounds->tempo = &dense;
     rounds->one_may_lose_power = false;
+    if (is_kafka(base))
+        return;
     if (base->node_count == 1)
         rounds->crash = rounds->all_may_lose_power || !g_str_equal(crash, "power-off") ? crash : "kill";
     else if (roll(rounds, 3) == 0 && queues_survive(base, damage))
@@ -359,6 +367,12 @@ static void boots_shorten(struct tree_node *tree)
     default_put(tree_get(tree, "cluster"), "boot-time", "1ms");
 }
 
+/* With Kafka's own session of 9 s, few dense faults would move a leader. */
+static void detector_shorten(struct tree_node *tree)
+{
+    default_put(tree_get(tree, "cluster"), "detector", "{kind: freshness, interval: 300ms, alpha: 700ms}");
+}
+
 static void fsyncs_add(struct tree_node *tree)
 {
     for (guint i = 0; tree_entry(tree, "queues", i) != NULL; i++)
@@ -390,21 +404,29 @@ struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64
 {
     const struct tree_node *workload = tree_get(tree_get(base->tree, "broker"), "workload");
     bool is_command = real_workload_command(base) != NULL;
-    if (workload == NULL || g_strcmp0(workload->text, "none") == 0 || g_strcmp0(base->broker.name, "nats") != 0)
+    if (!has_model(base) && !(is_command && g_strcmp0(base->broker.name, "nats") == 0))
         return faults_draw(base, count, seed, false);
     if (g_strcmp0(workload->text, "any") != 0 && !is_command)
         return faults_draw(base, count, seed, true);
+    /* A coordinator of transactions spins during a long fault, so those seeds have none. */
+    bool is_dense = !is_kafka(base) || seed % 2 == 1;
     struct tree_node *tree = tree_of_base(base);
     tree_remove(tree, "variants");
-    boots_shorten(tree);
+    if (is_dense)
+        boots_shorten(tree);
+    else
+        tree_remove(tree_get(tree, "broker"), "workload");
     struct scenario *own = tree_load(base->file, tree);
     tree_free(tree);
     if (own == NULL)
         return NULL;
-    own = scenario_vary(own, fsyncs_add);
-    if (seed % CLUSTER_ONE_IN != 1 && !is_command) /* a command may need its replicas */
+    if (is_dense)
+        own = scenario_vary(own, fsyncs_add);
+    if (is_dense && is_kafka(base))
+        own = scenario_vary(own, detector_shorten);
+    if (!is_kafka(base) && seed % CLUSTER_ONE_IN != 1 && !is_command) /* a command may need its replicas */
         own = scenario_vary(own, cluster_shrink);
-    struct scenario *drawn = faults_draw(own, count, seed, true);
+    struct scenario *drawn = faults_draw(own, count, seed, is_dense);
     scenario_free(own);
     return drawn;
 }

@@ -157,6 +157,20 @@ static void transactions_meet_a_power_loss_only_with_an_fsync(G_GNUC_UNUSED void
     assert_true(density_drawn(base_with("nodes: 3", "replication: quorum, fsync: each", workload)).powers > 0);
 }
 
+static void on_kafka_dense_seeds_with_transactions_alternate_with_long_faults(G_GNUC_UNUSED void **state)
+{
+    struct scenario *base = base_with("nodes: 3", "replication: passive", "broker: {name: kafka, workload: any}");
+    for (guint64 seed = 1; seed <= SEEDS; seed++) {
+        struct scenario *drawn = rounds_draw(base, ROUNDS, seed);
+        bool has_workload = tree_get(tree_get(drawn->tree, "broker"), "workload") != NULL;
+        assert_int_equal(has_workload, seed % 2);
+        assert_int_equal(drawn->duration_ns < ROUNDS * 20 * NS_PER_S, has_workload);
+        assert_int_equal(drawn->node_count, 3);
+        scenario_free(drawn);
+    }
+    assert_int_equal(density_drawn(base).damages, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -167,6 +181,7 @@ int main(void)
         cmocka_unit_test(each_queue_is_read_after_the_last_round),
         cmocka_unit_test(a_workload_gets_dense_faults_that_its_queue_tolerates),
         cmocka_unit_test(transactions_meet_a_power_loss_only_with_an_fsync),
+        cmocka_unit_test(on_kafka_dense_seeds_with_transactions_alternate_with_long_faults),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
