@@ -367,16 +367,23 @@ static void boots_shorten(struct tree_node *tree)
     default_put(tree_get(tree, "cluster"), "boot-time", "1ms");
 }
 
-/* With Kafka's own session of 9 s, few dense faults would move a leader. */
-static void detector_shorten(struct tree_node *tree)
-{
-    default_put(tree_get(tree, "cluster"), "detector", "{kind: freshness, interval: 300ms, alpha: 700ms}");
-}
-
 static void fsyncs_add(struct tree_node *tree)
 {
     for (guint i = 0; tree_entry(tree, "queues", i) != NULL; i++)
         default_put(tree_entry(tree, "queues", i), "fsync", "each");
+}
+
+/* With Kafka's own session of 9 s, few dense faults would move a leader. */
+static void transactions_prepare(struct tree_node *tree)
+{
+    boots_shorten(tree);
+    fsyncs_add(tree);
+    default_put(tree_get(tree, "cluster"), "detector", "{kind: freshness, interval: 300ms, alpha: 700ms}");
+}
+
+static void workload_remove(struct tree_node *tree)
+{
+    tree_remove(tree_get(tree, "broker"), "workload");
 }
 
 static void cluster_shrink(struct tree_node *tree)
@@ -408,22 +415,17 @@ struct scenario *rounds_draw(const struct scenario *base, guint64 count, guint64
         return faults_draw(base, count, seed, false);
     if (g_strcmp0(workload->text, "any") != 0 && !is_command)
         return faults_draw(base, count, seed, true);
-    /* A coordinator of transactions spins during a long fault, so those seeds have none. */
+    /* Kafka also needs long faults. A coordinator of transactions would spin during them. */
     bool is_dense = !is_kafka(base) || seed % 2 == 1;
     struct tree_node *tree = tree_of_base(base);
     tree_remove(tree, "variants");
-    if (is_dense)
-        boots_shorten(tree);
-    else
-        tree_remove(tree_get(tree, "broker"), "workload");
+    (!is_kafka(base) ? boots_shorten : is_dense ? transactions_prepare : workload_remove)(tree);
     struct scenario *own = tree_load(base->file, tree);
     tree_free(tree);
     if (own == NULL)
         return NULL;
-    if (is_dense)
+    if (!is_kafka(base))
         own = scenario_vary(own, fsyncs_add);
-    if (is_dense && is_kafka(base))
-        own = scenario_vary(own, detector_shorten);
     if (!is_kafka(base) && seed % CLUSTER_ONE_IN != 1 && !is_command) /* a command may need its replicas */
         own = scenario_vary(own, cluster_shrink);
     struct scenario *drawn = faults_draw(own, count, seed, is_dense);

@@ -576,6 +576,7 @@ static void only_a_host_beyond_its_quota_is_slow(void)
 {
     host_quota_set(SERVER, 1);
     host_quota_set(CLIENT, NS_PER_S);
+    readings_ns(SERVER); /* it begins within its quota */
     MUST(readings_ns(SERVER) >= 1000 * HOST_SLOWDOWN * NS_PER_US);
     MUST(readings_ns(CLIENT) < 100 * HOST_SLOWDOWN * NS_PER_US);
 }
