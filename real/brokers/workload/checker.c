@@ -11,6 +11,8 @@
 
 enum { OPEN_MAX = 6, OPEN_CROWDED = 4, STATES_MAX = 2000, SEQUENCE_MAX = 2 * WORKLOAD_RECORDS_MAX };
 
+#define SEQUENCE_UNKNOWN UINT64_MAX /* of a publish without an answer */
+
 struct fate { /* of a sequence */
     uint32_t id;
     const char *removal; /* the cause of its removal, or NULL */
@@ -174,7 +176,13 @@ static void sequence_learn(struct checker *checker, uint32_t id, uint64_t sequen
 {
     g_array_set_size(checker->sequences, MAX(checker->sequences->len, id + 1));
     g_array_index(checker->sequences, uint64_t, id) = sequence;
-    fate_of(checker, sequence)->id = id;
+    if (sequence != SEQUENCE_UNKNOWN)
+        fate_of(checker, sequence)->id = id;
+}
+
+static uint64_t sequence_of(const struct checker *checker, uint32_t id)
+{
+    return id < checker->sequences->len ? g_array_index(checker->sequences, uint64_t, id) : 0;
 }
 
 static void fates_learn(struct checker *checker, const struct stream_operation *operation,
@@ -217,6 +225,8 @@ static enum verdict_of_answer operation_open(struct checker *checker, const stru
         if (checker->open_count == OPEN_MAX)
             return ANSWER_EXCEEDS_LIMITS;
         checker->open[checker->open_count++] = *operation;
+        if (operation_publishes(operation))
+            sequence_learn(checker, operation->id, SEQUENCE_UNKNOWN);
         return ANSWER_FITS;
     }
 }
@@ -272,11 +282,14 @@ static void mistakes_tell(const struct checker *checker, const struct stream_ope
     g_autofree char *more = mistakes->alike > 1 ? g_strdup_printf(", and %u more", mistakes->alike - 1) : g_strdup("");
     char *expected = finding->expected, *seen = finding->seen;
     const gulong bytes = sizeof finding->seen;
+    bool was_stored = fate->id != 0 ? fate->id == message->id
+                                    : sequence_of(checker, id) == SEQUENCE_UNKNOWN &&
+                                          message->sequence <= checker_model(checker)->last;
     if (mistakes->kind == MISTAKE_LOST) {
         finding->property = PROPERTY_DURABILITY;
         g_snprintf(expected, bytes, "the stream keeps %s", name);
         g_snprintf(seen, bytes, "it lacks that message%s", more);
-    } else if (mistakes->kind == MISTAKE_RETURNED && fate->id != 0 && fate->id == message->id) {
+    } else if (mistakes->kind == MISTAKE_RETURNED && was_stored) {
         finding->property = PROPERTY_SETTLED_STAYS_SETTLED;
         g_strlcpy(finding->detail, fate->removal != NULL ? fate->removal : "removal", sizeof finding->detail);
         g_snprintf(expected, bytes, "%s is gone after its %s", name, finding->detail);
@@ -349,5 +362,5 @@ const struct stream_model *checker_model(const struct checker *checker)
 
 uint64_t checker_sequence(const struct checker *checker, uint32_t id)
 {
-    return id < checker->sequences->len ? g_array_index(checker->sequences, uint64_t, id) : 0;
+    return sequence_of(checker, id) != SEQUENCE_UNKNOWN ? sequence_of(checker, id) : 0;
 }

@@ -141,6 +141,24 @@ static void a_purge_without_an_answer_may_happen_late_or_in_part_but_only_once(G
     checker_free(checker);
 }
 
+static void a_purged_message_that_returns_is_no_phantom_although_it_had_no_confirm(G_GNUC_UNUSED void **state)
+{
+    struct checker *checker = checker_with(0);
+    struct workload_answer answer = {.kind = ANSWER_DONE, .number = 1, .count = 1, .messages = {{1, 7}}}, right;
+    struct real_finding finding = {0};
+    stays_open(checker, (struct stream_operation){.kind = VERB_PUBLISH, .id = 7, .subject = 1});
+    assert_int_equal(checker_sequence(checker, 7), 0);
+    assert_int_equal(checker_judge(checker, &(struct stream_operation){.kind = VERB_PURGE},
+                                   &(struct workload_answer){.kind = ANSWER_DONE, .number = 1}),
+                     ANSWER_FITS);
+    checker_explain(checker, &a_read, &answer, &finding, &right);
+    assert_int_equal(finding.property, PROPERTY_SETTLED_STAYS_SETTLED);
+    answer.messages[0].id = 8;
+    checker_explain(checker, &a_read, &answer, &finding, &right);
+    assert_int_equal(finding.property, PROPERTY_NO_PHANTOM);
+    checker_free(checker);
+}
+
 static void a_request_cannot_happen_after_its_server_has_ended(G_GNUC_UNUSED void **state)
 {
     struct checker *checker = checker_with(2);
@@ -225,6 +243,7 @@ int main(void)
         cmocka_unit_test(a_correct_broker_passes_although_requests_are_lost_or_late),
         cmocka_unit_test(each_planted_mistake_breaks_its_rule),
         cmocka_unit_test(a_purge_without_an_answer_may_happen_late_or_in_part_but_only_once),
+        cmocka_unit_test(a_purged_message_that_returns_is_no_phantom_although_it_had_no_confirm),
         cmocka_unit_test(a_request_cannot_happen_after_its_server_has_ended),
         cmocka_unit_test(too_many_open_operations_give_no_verdict),
         cmocka_unit_test(the_list_of_a_history_finds_its_mistake_again),
