@@ -102,6 +102,9 @@ static void next_add(struct report *report, const struct hunt *hunt, const struc
         return;
     }
     const struct group *first = &g_array_index(hunt->groups, struct group, 0);
+    for (guint i = hunt->groups->len; i-- > 0;)
+        if (hunt_cause_outcome(g_array_index(hunt->groups, struct group, i).cause) == OUTCOME_FAILED)
+            first = &g_array_index(hunt->groups, struct group, i);
     if (reduced == NULL && !hunt_draws(hunt)) {
         struct request one = *hunt->request;
         one.seeds.runs = 1;
