@@ -67,6 +67,14 @@ static bool refusal_note(const struct cluster *cluster, uint32_t node, bool has_
     return refuses;
 }
 
+bool inspect_lacks_node(const struct cluster *cluster)
+{
+    bool lacks = cluster->log->death.node != 0;
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        lacks = lacks || refusal_note(cluster, node, false);
+    return lacks;
+}
+
 /* A node with an empty disk may need an operator. */
 static bool node_is_judged(const struct cluster *cluster, uint32_t node)
 {

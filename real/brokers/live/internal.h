@@ -100,6 +100,8 @@ void inspect_found(struct live_log *log, const struct real_finding *finding);
 bool inspect_is_demanded(const struct cluster *cluster, uint32_t queue);
 /* A node has ended by itself with this status of wait(), as `text` says. That is a finding or a doubt. */
 void inspect_end(const struct cluster *cluster, uint32_t node, int status, const char *text);
+/* Whether a node has ended by itself, or has refused its damaged files. The run has a finding or a doubt then. */
+bool inspect_lacks_node(const struct cluster *cluster);
 /* Some nodes have not booted in their time. Gives them up; false: that is no finding. */
 bool inspect_boots(struct cluster *cluster);
 /* After all faults and clients have ended. */

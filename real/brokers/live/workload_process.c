@@ -142,6 +142,8 @@ void workload_tend(struct cluster *cluster, int64_t fault_ns)
     struct real_finding finding = log->workload.finding;
     cluster->workload = 0;
     finding.violated = inspect_is_demanded(cluster, 0);
+    if (log->workload.needs_all_nodes && inspect_lacks_node(cluster))
+        finding.seen[0] = '\0';
     if (!log->workload.is_over)
         live_fail(log, "the process of the workload has died");
     else if (log->workload.doubt[0] != '\0')

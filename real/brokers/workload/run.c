@@ -196,10 +196,11 @@ static void stream_create(struct run *run, struct stream_operation *create)
     run_ask(run, create, false);
     while (run->answer.kind != ANSWER_DONE && run_retries(run))
         run_ask(run, create, true);
+    history->needs_all_nodes = run->answer.kind != ANSWER_DONE;
     run->checker = checker_new(create, run->plan->replicas > 1);
     run->create = *create;
     run->may_shrink = false;
-    history->is_whole[history->streams] = true;
+    history->is_whole[history->streams] = !history->needs_all_nodes;
 }
 
 static void replicas_note(struct run *run, const struct stream_operation *update)

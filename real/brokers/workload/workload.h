@@ -105,6 +105,7 @@ struct workload_history { /* it has no pointers, so processes can share it */
     struct workload_answer expected; /* ... instead of the last answer */
     char doubt[200];                 /* why it has stopped without a verdict */
     uint32_t streams;
+    bool needs_all_nodes;                    /* its finding is about a new stream */
     bool is_whole[WORKLOAD_STREAMS_MAX + 1]; /* by stream: it surely has all replicas */
     uint32_t count;
     struct workload_record records[WORKLOAD_RECORDS_MAX];
