@@ -6,6 +6,7 @@
  * their errand from the log, which is descriptor 3 of the keeper. */
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
@@ -42,12 +43,16 @@ static const struct live_broker *errand_broker(const struct live_errand *errand)
 
 /* ---- the driver ---- */
 
-/* NULL: the run has failed. */
+/* NULL: the run has failed. The calls of a client library can depend on the layout of the heap, so the path of the
+ * scenario stays out of it. Only recordings need its directory, and the loader tells if they are missing. */
 static const struct world_shape *shape_read(struct live_log *log)
 {
     const char *text = live_log_scenario(log);
+    char directory[sizeof log->errand.file];
+    g_strlcpy(directory, log->errand.file, sizeof directory);
+    G_GNUC_UNUSED int entered = chdir(dirname(directory));
     g_autoptr(GPtrArray) problems = NULL;
-    struct scenario *scenario = scenario_load_bytes(log->errand.file, text, strlen(text), NULL, &problems);
+    struct scenario *scenario = scenario_load_bytes("run.yaml", text, strlen(text), NULL, &problems);
     if (scenario != NULL)
         return shape_new(scenario, SHAPE_RUN);
     const struct scenario_problem *first = problems->pdata[0];
