@@ -7,11 +7,17 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/tree.h"
 
-enum { REDUCED_MAX = 10 };
+enum { REDUCED_MAX = 10, NAMED_MAX = 3 };
 
 static bool hunt_is_swarm(const struct subject *subject)
 {
     return field(subject->result, "marks_before_round") != NULL;
+}
+
+/* Drawn rounds of faults always cause outages, and a seed ends at its first finding. Neither matters beside it. */
+static bool rounds_have_failed(const struct subject *subject)
+{
+    return field(subject->result, "rounds") != NULL && result_outcome(subject->result) == OUTCOME_FAILED;
 }
 
 static void reduced_add(const struct subject *subject, const char *cause, guint number)
@@ -54,7 +60,9 @@ static void reason_add(const struct subject *subject, double failed, double unde
     struct report *report = subject->report;
     g_autofree char *list = list_words(causes);
     g_autofree char *count = g_strdup_printf("%.0f of %s seeds failed", failed, field_text(subject->result, "runs"));
-    if (failed > 0)
+    if (causes->len > NAMED_MAX)
+        report_labelled(report, BLOCK_TEXT, "verdict", "%s, with %u causes", count, causes->len);
+    else if (failed > 0)
         report_labelled(report, BLOCK_TEXT, "verdict", "%s: %s", count, list);
     else if (result_outcome(subject->result) == OUTCOME_HELD && has_expectations(subject))
         report_labelled(report, BLOCK_TEXT, "verdict", "%s", count);
@@ -84,7 +92,8 @@ static void answers_add(const struct subject *subject)
                        mismatch);
     }
     double testing = field_number(subject->result, "runs_testing_all");
-    if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject))
+    if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject) &&
+        !rounds_have_failed(subject))
         report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
                    field_text(subject->result, "struck.of_runs"));
 }
@@ -123,7 +132,7 @@ static void harms_add(const struct subject *subject)
 {
     struct json_object *risk = field(subject->result, "at_risk");
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
-        if (harm_seeds(risk, kind) > 0)
+        if (harm_seeds(risk, kind) > 0 && (kind->severity > SEVERITY_UNFINISHED || !rounds_have_failed(subject)))
             report_harm(subject->report, kind->severity, "%s in %.0f of %s seeds.", kind->sentence,
                         harm_seeds(risk, kind), field_text(risk, "runs"));
 }
@@ -225,7 +234,8 @@ void report_of_hunt(struct subject *subject)
     /* The seeds of a swarm are not independent. */
     if (report_verdict(report) == &outcome_rows[OUTCOME_HELD] && !hunt_is_swarm(subject))
         report_add(report, BLOCK_ANSWER, "%s", bound);
-    idle_answer_add(subject);
+    if (!rounds_have_failed(subject))
+        idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");
     GString *line = command_begin(subject, "hunt", subject_variant(subject));

@@ -98,6 +98,8 @@ static char *reason_words(const struct subject *subject)
     char *reason = verdict_reason(result);
     if (reason != NULL || result_outcome(result) == OUTCOME_HELD || report_find(subject->report, "verdict") != NULL)
         return reason;
+    if (result_outcome(result) == OUTCOME_UNTESTED && workload_is_command(subject))
+        return g_strdup("the replay differs from the stored run; 'crashq hunt' tests a changed workload anew");
     if (result_outcome(result) == OUTCOME_UNTESTED)
         return g_strdup("the replay differs from the stored run; the build that wrote it would decide");
     return field(result, "stopped") != NULL ? actions_words(field_text(result, "stopped"))
@@ -120,8 +122,14 @@ static void answers_add(const struct subject *subject)
         change_add(subject);
     for (guint i = first; i < report->blocks->len; i++)
         ((struct page_block *)report->blocks->pdata[i])->leads = true;
+    struct json_object *found =
+        field(subject->result, "real") != NULL ? field_item(subject->result, "broken", 0) : NULL;
+    g_autofree char *mismatch = mismatch_words(field_is(found, "violation", "true") ? found : NULL);
+    if (*mismatch != '\0')
+        report_add(report, BLOCK_ANSWER, "%s", mismatch);
+    guint taken = *mismatch != '\0' ? RUN_SENTENCES_MAX : report->blocks->len - first; /* as in the report of a run */
     if (field(subject->result, "harm") != NULL)
-        run_answers_add(subject, RUN_SENTENCES_MAX - MIN(report->blocks->len - first, RUN_SENTENCES_MAX));
+        run_answers_add(subject, RUN_SENTENCES_MAX - MIN(taken, RUN_SENTENCES_MAX));
     else if (broken.severity != SEVERITY_NONE)
         report_harm(report, broken.severity, "%s.", broken.sentence);
 }
@@ -193,5 +201,7 @@ void report_of_replay(struct subject *subject)
     if (!field_is(subject->result, "identical", "true"))
         events_add(subject, "recorded");
     events_add(subject, "replayed");
-    next_command_add(subject, "trace", "", run_telling_message(subject->result));
+    /* The trace of a real broker tells the stored run. */
+    if (field(subject->result, "real") == NULL || field_is(subject->result, "identical", "true"))
+        next_command_add(subject, "trace", "", run_telling_message(subject->result));
 }

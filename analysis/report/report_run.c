@@ -3,7 +3,6 @@
 #include "analysis/report/reasons.h"
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
-#include "analysis/story/story.h"
 
 /* The reasons share a line if it fits the screen. The last line has all further ones. */
 static void reasons_add(const struct subject *subject)
@@ -21,6 +20,26 @@ static void reasons_add(const struct subject *subject)
     }
 }
 
+/* NULL: no workload has held. */
+static char *workload_words(const struct subject *subject)
+{
+    struct json_object *result = subject->result;
+    if (field(result, "real") == NULL || result_outcome(result) != OUTCOME_HELD)
+        return NULL;
+    if (workload_is_command(subject))
+        return g_strdup("The workload held: its command ended with status 0.");
+    if (field(result, "workload_operations") == NULL)
+        return NULL;
+    double all = field_number(result, "workload_operations"), open = field_number(result, "workload_unanswered");
+    g_autofree char *seed =
+        field_number(result, "runs") > 1 ? g_strconcat(" in seed ", field_text(result, "seed"), NULL) : g_strdup("");
+    return open > 0 ? g_strdup_printf("The model explains the answers to %.0f of the workload's %.0f operations%s; "
+                                      "%.0f had no answer.",
+                                      all - open, all, seed, open)
+                    : g_strdup_printf("The workload held: the model explains each answer to its %.0f operation%s%s.",
+                                      all, plural_ending(all), seed);
+}
+
 /* The first broken promise takes two sentences, and the others may be its consequences. A real program takes one. */
 static void answers_add(const struct subject *subject)
 {
@@ -29,7 +48,10 @@ static void answers_add(const struct subject *subject)
     if (program_failures_add != NULL)
         program_failures_add(subject);
     reasons_add(subject);
-    guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL);
+    g_autofree char *held = workload_words(subject);
+    guint taken = (*mismatch != '\0' ? 2U : 0U) + (field(result, "program") != NULL) + (held != NULL);
+    if (held != NULL)
+        report_add(subject->report, BLOCK_ANSWER, "%s", held)->leads = true;
     if (*mismatch != '\0' && field(result, "real") != NULL) /* the harm of the load says nothing about this defect */
         taken = RUN_SENTENCES_MAX;
     run_answers_add(subject, RUN_SENTENCES_MAX - taken);
@@ -38,10 +60,6 @@ static void answers_add(const struct subject *subject)
     if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
-    if (field(result, "workload_operations") != NULL && result_outcome(result) == OUTCOME_HELD)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "The model explains each answer to the workload: %s operations in seed %s.",
-                   field_text(result, "workload_operations"), field_text(result, "seed"));
     run_notes_add(subject);
     precision_answer_add(subject);
     if (program_notes_add != NULL)
@@ -111,7 +129,7 @@ void report_of_run(struct subject *subject)
     struct json_object *first = field_item(result, "broken", 0);
     if (field(result, "real") != NULL && field_is(first, "violation", "true") && field(first, "seen") != NULL &&
         subject->wishes.directory != NULL)
-        report_labelled(subject->report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE, subject->wishes.directory);
+        next_finding_add(subject->report, subject->wishes.directory);
     if (live != NULL)
         live_commands_add(subject);
     else if (*run_telling_message(result) != '\0' || result_outcome(result) == OUTCOME_FAILED)

@@ -10,6 +10,7 @@
 #include "analysis/result/expect_migration.h"
 #include "analysis/result/result.h"
 #include "analysis/result/scorecard.h"
+#include "analysis/story/story.h"
 #include "models/base/check.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/profile.h"
@@ -162,6 +163,21 @@ void next_command_add(const struct subject *subject, const char *command, const 
     if (*argument != '\0')
         command_add(line, g_str_equal(command, "report") ? "-o" : "", argument);
     report_labelled(subject->report, BLOCK_CODE, "next", "%s", line->str);
+}
+
+void next_finding_add(struct report *report, const char *directory)
+{
+    g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, REAL_REPORT_FILE, NULL);
+    g_autoptr(GString) line = g_string_new("cat");
+    command_add(line, "", path);
+    report_labelled(report, BLOCK_CODE, "next", "%s", line->str);
+}
+
+bool workload_is_command(const struct subject *subject)
+{
+    const struct tree_node *tree = subject->wishes.scenario != NULL ? subject->wishes.scenario->tree : subject->tree;
+    const struct tree_node *workload = tree_get(tree_get(tree, "broker"), "workload");
+    return workload != NULL && workload->kind == TREE_MAP;
 }
 
 void answers_copy(const struct subject *subject, const char *path, enum statement_role role, const char *before)

@@ -98,6 +98,10 @@ void repeat_add(const struct subject *subject, GString *line);
 /* Adds the line "next  crashq COMMAND DIRECTORY/INSIDE ARGUMENT", unless the report has one or wishes.directory is
  * NULL. `inside` and `argument` can be "". Without this line, a report ends with the command for its report. */
 void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument);
+/* The next step is the report of a real broker's finding in this folder. A trace lacks the steps of a workload. */
+void next_finding_add(struct report *report, const char *directory);
+/* Whether a program of the user is the workload beside a real broker. */
+bool workload_is_command(const struct subject *subject);
 /* The reason why a search has held. After a statement about lost or undelivered messages, PASS would seem to deny it.
  * The reason then becomes a note, and the report shows no verdict. */
 void pass_reason_add(struct report *report, const char *reason);

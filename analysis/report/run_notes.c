@@ -67,6 +67,8 @@ void run_notes_add(const struct subject *subject)
     backlog_note_add(subject);
     guint first = blocks->len, shown = 0;
     upgrade_notes_add(subject);
+    if (field(result, "node_slowed") != NULL)
+        note_add(subject, "A node computed without a pause, so crashq slowed it. That can change the measures.");
     warm_up_note_add(subject);
     drain_note_add(subject);
     if (field(result, "untested") != NULL && field(result, "stopped") == NULL)

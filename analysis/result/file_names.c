@@ -19,7 +19,7 @@ char *hunt_cause_folder(const char *cause, gboolean swarm)
             g_string_append_c(name, *at);
         else if (name->len > 0 && name->str[name->len - 1] != '-')
             g_string_append_c(name, '-');
-    if (swarm && g_str_has_suffix(name->str, "-"))
+    if ((swarm || g_str_has_suffix(cause, ")")) && g_str_has_suffix(name->str, "-"))
         g_string_truncate(name, name->len - 1);
     g_string_truncate(name, MIN(name->len, NAME_BYTES_MAX));
     return g_strdup(name->str);

@@ -135,7 +135,10 @@ bool option_workload(const char *name, const char *text, void *member)
         cli_say(stderr, "crashq: --%s takes a command in UTF-8: put it into a script\n", name);
         return false;
     }
-    g_autofree char *quoted = scenario_quoted(text), *set = g_strconcat(SET_WORKLOAD, quoted, "}", NULL);
+    static const char *const built_in[] = {"any", "stream", "keys", "queue", "transactions", "none", NULL};
+    g_autofree char *quoted = scenario_quoted(text);
+    g_autofree char *set = g_strv_contains(built_in, text) ? g_strconcat(SET_WORKLOAD, text, NULL)
+                                                           : g_strconcat(SET_WORKLOAD "{command: ", quoted, "}", NULL);
     return option_append(name, set, member);
 }
 

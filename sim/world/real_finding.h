@@ -11,6 +11,7 @@
 struct real_finding {
     enum property property;
     bool violated; /* false: the settings or the faults of the scenario permit it */
+    bool is_late;  /* the data was still right after the last restart, so no single fault is its cause */
     int64_t time_ns;
     char detail[16];               /* tells defects apart that break the same property, such as "purge"; or empty */
     char expected[240], seen[240]; /* clauses without a full stop; empty: nothing was found */

@@ -172,6 +172,7 @@ static void quotes_print(const struct trace_source *source, int64_t from_ns, int
 static int trace_source_print(const struct trace_request *request, const struct trace_source *source)
 {
     struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed)};
+    const char *result = request->options->files->pdata[0];
     bool arrows = request->format == TRACE_SVG || request->format == TRACE_PERFETTO;
     g_autofree char *failure =
         trace_play(source, &request->filter,
@@ -189,6 +190,8 @@ static int trace_source_print(const struct trace_request *request, const struct 
     }
     if (printer.events == 0 && request->options->around != NULL)
         cli_say(stderr, "crashq: nothing happened at that time\n");
+    else if (source->history != NULL && request->format == TRACE_TEXT && directory_has(result, REAL_REPORT_FILE))
+        cli_say(stderr, "crashq: the steps of the finding are in %s/" REAL_REPORT_FILE "\n", result);
     else if (printer.events == 0)
         cli_say(stderr, "crashq: there were no faults, and no message was lost in a crash; --all prints all events\n");
     if (!complete)

@@ -22,15 +22,16 @@ struct hunt_options {
     guint64 rounds;      /* 0: not given */
     guint64 check_every; /* CHECK_EVERY_UNSET: not given */
 };
+#define SET_NODES "cluster.nodes="
 #define CHECK_EVERY_UNSET G_MAXUINT64
 
 enum { REAL_RUNS = 5, ROUNDS_USUAL = 10, ROUNDS_MAX = 200 };
 
-/* For --broker without a file: the broker's word for the queue, its replication, the rate, and further keys. */
+/* For --broker without a file: the name, the keys of the queue, the rate, and further keys. */
 #define USUAL_CLUSTER                                                                                                  \
-    "name: %s on three nodes\n"                                                                                        \
+    "name: %s\n"                                                                                                       \
     "cluster: {nodes: 3}\n"                                                                                            \
-    "queues: {orders: {replication: %s}}\n"                                                                            \
+    "queues: {orders: {%s}}\n"                                                                                         \
     "producers: {web: {queue: orders, rate: %s}}\n"                                                                    \
     "consumers: {worker: {queue: orders}}\n%s"
 
@@ -117,7 +118,13 @@ static void next_add(struct report *report, const struct hunt *hunt, const struc
     g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)
                                             : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
                                                               first->first);
+    if (reduced != NULL && directory_has(path, REAL_REPORT_FILE)) {
+        next_finding_add(report, path);
+        return;
+    }
     command_add(line, "", path);
+    if (reduced == NULL && hunt_is_real(hunt) && real_workload_command(hunt->shape->scenario) != NULL)
+        command_add(line, "--workload", real_workload_command(hunt->shape->scenario));
     if (reduced != NULL && !group_is_of_check(reduced))
         message_add(line, path);
     report_labelled(report, BLOCK_CODE, "next", "%s", line->str);
@@ -187,6 +194,22 @@ static void story_of_group_add(struct report *report, const struct hunt *hunt, c
     stored_run_close(&run);
 }
 
+static void written_add(struct report *report, const struct hunt *hunt)
+{
+    guint failed = 0, reduced = 0;
+    for (guint i = 0; i < hunt->groups->len; i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        failed += hunt_cause_outcome(group->cause) == OUTCOME_FAILED;
+        reduced += group_is_reduced(hunt, group) != 0;
+    }
+    if (reduced > 0 && reduced < failed)
+        report_labelled(report, BLOCK_CODE, "written", "%s, with a short scenario for %u of %u causes", hunt->directory,
+                        reduced, failed);
+    else
+        report_labelled(report, BLOCK_CODE, "written", "%s%s", hunt->directory,
+                        reduced > 0 ? ", with a short scenario for each cause" : "");
+}
+
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
@@ -206,8 +229,7 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
     if (hunt->for_ns > 0)
         report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
                          hunt->runs);
-    report_labelled(report, BLOCK_CODE, "written", "%s%s", hunt->directory,
-                     reduced != NULL ? ", with a short scenario for each cause" : "");
+    written_add(report, hunt);
     for (guint i = 0; i < hunt->groups->len; i++) {
         g_autofree char *directory = group_directory(hunt, &g_array_index(hunt->groups, struct group, i));
         if (directory_has(directory, REAL_REPORT_FILE))
@@ -298,15 +320,19 @@ static struct scenario *scenario_open(const struct request *request, int *ret_st
     if (request->input.files->len > 0)
         return cli_load(request->input.files->pdata[0], &request->input, ret_status);
     g_autoptr(GPtrArray) problems = NULL;
-    const char *broker = "";
-    for (const char **set = request->input.sets; *set != NULL; set++)
+    const char *broker = "", *nodes = "3";
+    for (const char **set = request->input.sets; *set != NULL; set++) {
         broker = g_str_has_prefix(*set, SET_BROKER) ? *set + strlen(SET_BROKER) : broker;
+        nodes = g_str_has_prefix(*set, SET_NODES) ? *set + strlen(SET_NODES) : nodes;
+    }
+    bool is_kafka = g_str_equal(broker, "kafka"), is_nats = g_str_equal(broker, "nats");
+    bool is_alone = g_str_equal(nodes, "1");
+    const char *queue = is_kafka ? "a replicated topic" : is_nats ? "a replicated stream" : "a quorum queue";
+    g_autofree char *name = g_strconcat(queue, g_str_equal(nodes, "3") ? " on three nodes" : "", NULL);
+    const char *replication = is_kafka ? "replication: passive" : "replication: quorum";
     g_autofree char *text =
-        g_str_equal(broker, "kafka")
-            ? g_strdup_printf(USUAL_CLUSTER, "a replicated topic", "passive", "20/s", "broker: {workload: any}\n")
-        : g_str_equal(broker, "nats")
-            ? g_strdup_printf(USUAL_CLUSTER, "a replicated stream", "quorum", "1/s", "broker: {workload: any}\n")
-            : g_strdup_printf(USUAL_CLUSTER, "a quorum queue", "quorum", "20/s", "");
+        g_strdup_printf(USUAL_CLUSTER, is_alone ? "one node" : name, is_alone ? "" : replication,
+                        is_nats ? "1/s" : "20/s", is_kafka || is_nats ? "broker: {workload: any}\n" : "");
     struct scenario *scenario = scenario_load_bytes("crashq", text, strlen(text), request->input.sets, &problems);
     cli_problems_print(problems);
     *ret_status = scenario != NULL ? EXIT_HELD : EXIT_USAGE;

@@ -106,8 +106,10 @@ static struct failure failure_of_property(const struct experiment *experiment, c
         failure.broke_ns = result->totals.simulated_ns;
     failure.action = action_before(scenario, result, failure.broke_ns);
     const struct real_finding *found = result->history != NULL ? &result->history->finding : NULL;
-    if (found != NULL && found->property == property && found->detail[0] != '\0')
-        failure.detail = g_intern_string(found->detail);
+    if (found != NULL && found->property == property) {
+        failure.detail = found->detail[0] != '\0' ? g_intern_string(found->detail) : NULL;
+        failure.is_late = found->is_late && failure.action != NULL;
+    }
     return failure;
 }
 
@@ -182,7 +184,7 @@ gboolean failure_repeats(const struct failure *failure, const struct world_shape
         found = now.detail == failure->detail;
     }
     *ret_broke_ns = now.broke_ns;
-    found = found && !run_was_cut(shape, result) && g_strcmp0(now.action, failure->action) == 0;
+    found = found && !run_was_cut(shape, result) && (failure->is_late || g_strcmp0(now.action, failure->action) == 0);
     failure_clear(&now);
     return found;
 }
@@ -192,7 +194,7 @@ char *failure_text(const struct failure *failure)
     const char *after = failure->action != NULL ? "after " : "without a fault";
     const char *action = failure->action != NULL ? failure->action : "";
     g_autofree char *cause = shrink_drawn_cause(failure);
-    return g_strdup_printf("%s %s%s", cause, after, action);
+    return failure->is_late ? g_steal_pointer(&cause) : g_strdup_printf("%s %s%s", cause, after, action);
 }
 
 void failure_clear(struct failure *failure)

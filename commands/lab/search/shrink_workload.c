@@ -89,6 +89,23 @@ static bool steps_list(struct shrinking *shrinking, const GPtrArray *operations,
     return candidates_try(shrinking, candidates) >= 0;
 }
 
+/* Removes each operation on a message that is no longer published. */
+static struct tree_node *orphans_remove(struct tree_node *tree)
+{
+    g_autoptr(GHashTable) published = g_hash_table_new(g_str_hash, g_str_equal);
+    GPtrArray *operations = operations_of(tree);
+    for (guint i = 0; i < operations->len; i++) {
+        const char *verb = tree_get(operations->pdata[i], "do")->text;
+        bool publishes = g_str_equal(verb, "publish") || g_str_equal(verb, "set");
+        const struct tree_node *target = tree_get(operations->pdata[i], publishes ? "after" : "id");
+        if (target != NULL && !g_hash_table_contains(published, target->text))
+            g_ptr_array_remove_index(operations, i--);
+        else if (publishes)
+            g_hash_table_add(published, tree_get(operations->pdata[i], "id")->text);
+    }
+    return tree;
+}
+
 /* Removes halves of the steps behind the first `kept`, then quarters, and so on. Later ones go first, because they may
  * depend on earlier ones. */
 static bool steps_thin(struct shrinking *shrinking, steps_getter *steps_of, guint kept)
@@ -100,7 +117,7 @@ static bool steps_thin(struct shrinking *shrinking, steps_getter *steps_of, guin
             struct tree_node *tree = tree_copy(shrinking->tree);
             end -= count;
             g_ptr_array_remove_range(steps_of(tree), end, count);
-            candidate_try(shrinking, duration_fit(tree));
+            candidate_try(shrinking, duration_fit(orphans_remove(tree)));
         }
     return steps_of(shrinking->tree)->len < before;
 }

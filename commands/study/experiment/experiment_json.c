@@ -132,6 +132,18 @@ static void broken_json(struct json *json, const struct experiment *experiment, 
     json_close(json, '}');
 }
 
+static void history_json(struct json *json, const struct real_history *history)
+{
+    if (history->death != NULL)
+        json_string(json, "node_ended", history->death);
+    if (history->was_slowed)
+        json_bool(json, "node_slowed", true);
+    if (history->operations == NULL)
+        return;
+    json_unsigned(json, "workload_operations", history->operations->items->len);
+    json_unsigned(json, "workload_unanswered", history->unanswered);
+}
+
 /* Violations come first, in the order in which they happened, and then the findings. */
 void failures_json(struct json *json, const struct experiment *experiment)
 {
@@ -225,10 +237,8 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_string(&json, "vacuous", rank->outcome == OUTCOME_UNTESTED ? judgements_untested(judged) : NULL);
     json_string(&json, "untested", rank->outcome != OUTCOME_UNTESTED ? judgements_untested(judged) : NULL);
     json_string(&json, "stopped", result->history == NULL ? result->failure : NULL);
-    if (result->history != NULL && result->history->death != NULL)
-        json_string(&json, "node_ended", result->history->death);
-    if (result->history != NULL && result->history->operations != NULL)
-        json_unsigned(&json, "workload_operations", result->history->operations->items->len);
+    if (result->history != NULL)
+        history_json(&json, result->history);
     json_unsigned(&json, "runs", experiment->results->len);
     json_unsigned(&json, "asked", experiment->asked); /* larger than the number of runs if interrupted */
     if (result->program_verdict != NULL)

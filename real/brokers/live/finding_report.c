@@ -31,7 +31,7 @@ static const struct fault_kind *strike_kind(const struct world_shape *shape, con
     return fault_applied(&shape->scenario->faults[strike->fault]);
 }
 
-/* Links that change together share a line. Those of clients say nothing about the nodes. */
+/* Links that change together share a line. */
 static void strikes_add(GArray *steps, const struct world_shape *shape, const GArray *strikes, int64_t until_ns)
 {
     const struct history_event *last = NULL;
@@ -39,7 +39,7 @@ static void strikes_add(GArray *steps, const struct world_shape *shape, const GA
         const struct history_event *strike = &g_array_index(strikes, struct history_event, i);
         bool begins = strike->kind == HISTORY_FAULT_BEGINS;
         const struct fault_kind *kind = strike_kind(shape, strike);
-        if (strike->time_ns > until_ns || MAX(strike->actor, strike->value) >= shape->node_count ||
+        if (strike->time_ns > until_ns || MAX(strike->actor, strike->value) >= shape->actor_count ||
             !(begins || (strike->kind == HISTORY_FAULT_ENDS && kind->ends_with != NULL)))
             continue;
         bool of_link = strike->value != strike->actor;
@@ -62,8 +62,11 @@ static void operations_add(GArray *steps, const struct workload_history *history
 {
     for (uint32_t i = 0; i < history->count; i++) {
         const struct workload_record *record = &history->records[i];
-        if (record->operation.kind != VERB_READ || i + 1 == history->count)
-            g_array_append_vals(steps, &(struct step){record->operation.at_ns, workload_record_text(record)}, 1);
+        if (record->operation.kind == VERB_READ && i + 1 < history->count)
+            continue;
+        g_autofree char *text = workload_record_text(record);
+        struct step step = {record->operation.at_ns, g_strconcat(text, record->is_wrong ? " (wrong)" : "", NULL)};
+        g_array_append_val(steps, step);
     }
 }
 
@@ -172,11 +175,11 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     int64_t until_ns = MAX(run_breach(result, property)->time_ns, result->totals.simulated_ns);
     g_autofree char *outcome = outcome_text(shape, result, property);
     GString *report = g_string_new(NULL);
-    g_string_printf(report, "# %s %s ", plan->broker->title, plan->installation.version);
+    const char *title = plan->broker->title, *version = plan->installation.version;
     if (found->violated && property == PROPERTY_STATE_MACHINE && live->of_command != NULL)
-        g_string_append(report, "fails the test of a command\n\n"); /* the mistake can be its own */
+        g_string_printf(report, "# A command fails beside %s %s\n\n", title, version); /* the mistake can be its own */
     else
-        g_string_append_printf(report, "breaks the property %s\n\n", property_name(property));
+        g_string_printf(report, "# %s %s breaks the property %s\n\n", title, version, property_name(property));
     g_string_append_printf(
         report,
         "crashq ran %u server%s in virtual time, with the seed %" G_GUINT64_FORMAT

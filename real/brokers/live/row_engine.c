@@ -176,6 +176,9 @@ static void history_complete(struct run_result *result, const struct world_shape
             digest_fold(result->totals.fingerprint, digest_bytes(live->of_command, strlen(live->of_command), 0));
     else if (live->log->has_workload)
         result->history->operations = workload_listed(&live->log->workload);
+    result->history->unanswered = workload_unanswered(&live->log->workload);
+    for (uint32_t node = 0; node < shape->node_count; node++)
+        result->history->was_slowed |= live->log->slowed_ns[node] != 0;
     g_autoptr(GDateTime) second = g_date_time_new_from_unix_utc(live->log->began_date_ns / NS_PER_S);
     g_autofree char *date = g_date_time_format(second, "%F %T");
     int micro = (int)(live->log->began_date_ns % NS_PER_S / NS_PER_US);

@@ -64,6 +64,15 @@ static char *last_line(void)
     return *head != '\0' ? text_escaped(g_strchug(head), "") : g_strdup("it has written nothing");
 }
 
+static bool fault_has_struck(const struct live_log *log)
+{
+    struct history_event event;
+    for (uint64_t i = 0; i < live_log_count(log); i++)
+        if (live_log_at(log, i, &event) && event.kind == HISTORY_FAULT_BEGINS)
+            return true;
+    return false;
+}
+
 /* SIGKILL can come from the machine's lack of memory. */
 void workload_command_ended(struct cluster *cluster, int wait_status)
 {
@@ -75,7 +84,8 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
                                    .time_ns = live_now_ns(log),
                                    .detail = "command",
                                    .expected = "the command of the workload ends with status 0"};
-    g_snprintf(finding.seen, sizeof finding.seen, "status %d: %s", status, line);
+    g_snprintf(finding.seen, sizeof finding.seen, "status %d%s: %s", status,
+               fault_has_struck(log) ? "" : " before any fault, so check the command first", line);
     const char *valid_end = NULL;
     g_utf8_validate(finding.seen, -1, &valid_end);
     finding.seen[valid_end - finding.seen] = '\0';

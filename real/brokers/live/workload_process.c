@@ -147,7 +147,7 @@ void workload_tend(struct cluster *cluster, int64_t fault_ns)
     if (!log->workload.is_over)
         live_fail(log, "the process of the workload has died");
     else if (log->workload.doubt[0] != '\0')
-        live_doubt(log, "the workload has stopped, because %s", log->workload.doubt);
+        live_doubt(log, "the workload has no verdict, because %s", log->workload.doubt);
     else if (finding.seen[0] != '\0')
         inspect_found(log, &finding);
     if (finding.seen[0] != '\0' && !finding.violated)

@@ -76,7 +76,7 @@ def replay(program: str, home: str) -> int:
             if "signal" in step:
                 server.end(signal.Signals[step["signal"]])
                 server = Server(program, home)
-            elif (seen := server.perform(step)) != step["expected"]:
+            elif (seen := server.perform(step)) != step.get("expected", seen):
                 print(f"expected: {step['expected']}\nseen:     {seen}")
                 return 1 if step is PLAN["steps"][-1] else 2
         print("All answers were right.")

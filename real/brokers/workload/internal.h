@@ -18,6 +18,12 @@ static inline bool operation_publishes(const struct stream_operation *operation)
     return operation->kind == VERB_PUBLISH || operation->kind == VERB_SET;
 }
 
+/* The id of the earlier message that it needs, or 0. */
+static inline uint32_t operation_target(const struct stream_operation *operation)
+{
+    return operation_publishes(operation) ? operation->after : operation->id;
+}
+
 /* ---- operations.c ---- */
 
 const char *verb_name(enum stream_verb kind);

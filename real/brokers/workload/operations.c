@@ -82,14 +82,14 @@ static char *operation_read(const struct tree_node *map, struct stream_operation
 struct context { /* of the next operation */
     const struct stream_operation *create;
     bool has_sets, limits_bytes;
-    bool *is_published; /* by id */
+    const struct stream_operation **streams; /* by id: the creation of the stream that has got this message, or NULL */
 };
 
 /* The model does not know the bytes of a header, or when a work queue removes a message. */
 static const char *conflict_find(struct context *context, const struct stream_operation *operation)
 {
     if (operation_creates(operation))
-        *context = (struct context){.create = operation, .is_published = context->is_published};
+        *context = (struct context){.create = operation, .streams = context->streams};
     if (context->create == NULL)
         return "the first operation must be 'create' or 'create-queue'";
     const struct stream_limits *limits = &operation->limits;
@@ -106,9 +106,12 @@ static const char *conflict_find(struct context *context, const struct stream_op
         return "a stream cannot have both 'set' and a limit of 'bytes'. Remove one";
     if (operation->id != 0 && operation->keep != 0)
         return "a purge takes 'id' or 'keep', not both";
-    if (operation_publishes(operation) && context->is_published[operation->id])
+    if (operation_publishes(operation) && context->streams[operation->id] != NULL)
         return "an earlier message has this 'id'. Choose another one";
-    context->is_published[operation->id] |= operation_publishes(operation);
+    if (operation_target(operation) != 0 && context->streams[operation_target(operation)] != context->create)
+        return "no operation since the last 'create' publishes this message. Correct the number";
+    if (operation_publishes(operation))
+        context->streams[operation->id] = context->create;
     return NULL;
 }
 
@@ -123,8 +126,9 @@ char *workload_plan_read(struct workload_plan *plan, const struct tree_node *val
                                           "or {command: LINE}")
                                : NULL;
     }
-    g_autofree bool *is_published = g_new0(bool, WORKLOAD_RECORDS_MAX + 1);
-    struct context context = {.is_published = is_published};
+    g_autofree const struct stream_operation **streams =
+        g_new0(const struct stream_operation *, WORKLOAD_RECORDS_MAX + 1);
+    struct context context = {.streams = streams};
     char *problem = NULL;
     plan->kind = value->items->len > 0 ? WORKLOAD_LISTED : WORKLOAD_NONE;
     plan->operations = g_array_set_size(g_array_new(FALSE, TRUE, sizeof(struct stream_operation)), value->items->len);
@@ -172,6 +176,14 @@ struct tree_node *workload_listed(const struct workload_history *history)
     return list;
 }
 
+uint32_t workload_unanswered(const struct workload_history *history)
+{
+    uint32_t count = 0;
+    for (const struct workload_record *record = history->records; record < history->records + history->count; record++)
+        count += !record->is_own && (record->answer == ANSWER_UNKNOWN || record->answer == ANSWER_UNSENT);
+    return count;
+}
+
 static void limits_append(GString *text, const struct stream_limits *limits)
 {
     const char *const names[] = {"max_msgs", "max_bytes", "max_msgs_per_subject", "num_replicas"};
@@ -210,6 +222,9 @@ char *workload_record_text(const struct workload_record *record)
     g_autofree char *text = operation_text(&record->operation);
     unsigned bit = 1U << record->operation.kind;
     bool gets = (bit & (OF(GET) | OF(FETCH))) != 0;
+    if (operation_creates(&record->operation) && record->operation.stream > 1)
+        return g_strdup_printf("%s, in place of " JETSTREAM_NAME ": %s", text, record->operation.stream - 1,
+                               answers[record->answer]);
     if (record->answer != ANSWER_DONE || (!gets && (bit & (PUBLISHES | OF(PURGE))) == 0))
         return g_strdup_printf("%s: %s", text, answers[record->answer]);
     if (gets && (record->number == 0 || record->number == WORKLOAD_DAMAGED))

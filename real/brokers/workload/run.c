@@ -19,8 +19,11 @@ struct run {
     bool may_shrink;                /* an update of its replicas had no answer */
     uint32_t own_ids;               /* that the run has published */
     uint32_t starts_read;           /* `starts` before the last read */
+    uint32_t starts_right;          /* ... and before the last one that the model has explained */
     uint32_t starts_unanswered;     /* `starts` after the last operation without an answer */
     int64_t closing_ns;             /* since then the cluster has had no fault; NS_NEVER: it may still have one */
+    bool has_confirm;               /* of a publish of the plan */
+    char failure[120];              /* why the last one without an answer had none; empty: there was none */
     struct workload_answer answer;
 };
 
@@ -37,23 +40,36 @@ static bool run_has_stopped(const struct run *run)
     return run->history->finding.seen[0] != '\0' || run->history->doubt[0] != '\0';
 }
 
-static void run_ask(struct run *run, struct stream_operation *operation, bool is_own)
+static void record_add(struct run *run, const struct workload_record *record)
 {
     struct workload_history *history = run->history;
-    struct workload_answer *answer = &run->answer;
-    operation->stream = history->streams;
-    operation->at_ns = run_wait(run, 0) / NS_PER_MS * NS_PER_MS;
-    *answer = (struct workload_answer){0};
-    run->target->ask(run->target->context, operation, answer);
-    if (answer->kind == ANSWER_UNKNOWN)
-        run->starts_unanswered = history->starts;
-    bool gets = operation->kind == VERB_GET || operation->kind == VERB_FETCH;
     if (history->count == WORKLOAD_RECORDS_MAX)
         g_snprintf(history->doubt, sizeof history->doubt, "its history is full after %d operations: lower 'duration'",
                    WORKLOAD_RECORDS_MAX);
-    else if (!is_own || (answer->kind != ANSWER_UNSENT && (answer->kind == ANSWER_DONE || operation->id != 0)))
-        history->records[history->count++] =
-            (struct workload_record){*operation, answer->kind, gets ? answer->messages[0].id : answer->number, is_own};
+    else
+        history->records[history->count++] = *record;
+}
+
+static void operation_place(struct run *run, struct stream_operation *operation)
+{
+    operation->stream = run->history->streams;
+    operation->at_ns = run_wait(run, 0) / NS_PER_MS * NS_PER_MS;
+}
+
+static void run_ask(struct run *run, struct stream_operation *operation, bool is_own)
+{
+    struct workload_answer *answer = &run->answer;
+    operation_place(run, operation);
+    *answer = (struct workload_answer){0};
+    run->target->ask(run->target->context, operation, answer);
+    if (answer->kind == ANSWER_UNKNOWN)
+        run->starts_unanswered = run->history->starts;
+    bool gets = operation->kind == VERB_GET || operation->kind == VERB_FETCH;
+    if (!is_own || (answer->kind != ANSWER_UNSENT && (answer->kind == ANSWER_DONE || operation->id != 0)))
+        record_add(run, &(struct workload_record){.operation = *operation,
+                                                  .answer = answer->kind,
+                                                  .number = gets ? answer->messages[0].id : answer->number,
+                                                  .is_own = is_own});
 }
 
 static void finding_set(struct run *run, enum property property, const char *expected, const char *seen)
@@ -97,6 +113,7 @@ static void answer_explain(struct run *run, const struct stream_operation *opera
 {
     checker_explain(run->checker, operation, &run->answer, &run->history->finding, &run->history->expected);
     run->history->finding.time_ns = run_wait(run, 0);
+    run->history->finding.is_late = run->history->starts == run->starts_right;
 }
 
 /* ---- reads ---- */
@@ -137,14 +154,16 @@ static void stream_read(struct run *run, bool thorough)
 {
     struct stream_operation read = {.kind = VERB_READ, .thorough = thorough};
     for (uint32_t chances = run->plan->replicas > 1; run->checker != NULL && !run_has_stopped(run);) {
-        if (!read_try(run, &read))
+        if (!read_try(run, &read)) {
             run_retries(run);
-        else if (answer_judge(run, &read))
+        } else if (answer_judge(run, &read)) {
+            run->starts_right = run->starts_read;
             return;
-        else if (read.thorough && chances-- == 0)
+        } else if (read.thorough && chances-- == 0) {
             answer_explain(run, &read);
-        else
+        } else {
             read.thorough = true;
+        }
     }
 }
 
@@ -166,7 +185,7 @@ static void mistake_examine(struct run *run, const struct stream_operation *oper
     if (history->finding.property != PROPERTY_STATE_MACHINE ||
         checker_judge(run->checker, operation, &(struct workload_answer){.kind = ANSWER_UNKNOWN}) != ANSWER_FITS)
         return;
-    struct real_finding finding = {.time_ns = history->finding.time_ns};
+    struct real_finding finding = {.time_ns = history->finding.time_ns, .is_late = history->finding.is_late};
     struct workload_answer expected;
     run_ask(run, &read, true);
     if (run->plan->replicas == 1 && run->answer.kind == ANSWER_DONE &&
@@ -177,6 +196,7 @@ static void mistake_examine(struct run *run, const struct stream_operation *oper
     if (finding.seen[0] != '\0') {
         history->finding = finding;
         history->expected = expected;
+        history->records[count - 1].is_wrong = true;
     } else {
         history->count = count;
     }
@@ -192,7 +212,7 @@ static void stream_create(struct run *run, struct stream_operation *create)
         return;
     }
     history->streams++;
-    run->starts_read = history->starts;
+    run->starts_read = run->starts_right = history->starts;
     run_ask(run, create, false);
     while (run->answer.kind != ANSWER_DONE && run_retries(run))
         run_ask(run, create, true);
@@ -211,7 +231,6 @@ static void replicas_note(struct run *run, const struct stream_operation *update
     *was_whole = (run->answer.kind == ANSWER_DONE ? is_whole : *was_whole) && !run->may_shrink;
 }
 
-/* It leaves out an operation on a message that has no known sequence. */
 static void operation_perform(struct run *run, struct stream_operation operation, bool is_own)
 {
     restart_follow(run);
@@ -219,12 +238,19 @@ static void operation_perform(struct run *run, struct stream_operation operation
         stream_create(run, &operation);
     if (operation_creates(&operation) || run->checker == NULL || run_has_stopped(run))
         return;
-    uint32_t named = operation_publishes(&operation) ? operation.after : operation.id;
-    operation.sequence = checker_sequence(run->checker, named);
-    if (named != 0 && operation.sequence == 0)
+    operation.sequence = checker_sequence(run->checker, operation_target(&operation));
+    if (operation_target(&operation) != 0 && operation.sequence == 0) {
+        if (run->plan->kind != WORKLOAD_LISTED || is_own)
+            return;
+        operation_place(run, &operation); /* its author must learn that it was left out */
+        record_add(run, &(struct workload_record){.operation = operation, .answer = ANSWER_UNSENT});
         return;
+    }
     run_ask(run, &operation, is_own || operation.id > WORKLOAD_RECORDS_MAX);
     bool is_answered = run->answer.kind == ANSWER_DONE || run->answer.kind == ANSWER_REFUSED;
+    run->has_confirm |= operation_publishes(&operation) && run->answer.kind == ANSWER_DONE;
+    if (operation_publishes(&operation) && !is_answered)
+        g_snprintf(run->failure, sizeof run->failure, "\"%.110s\"", run->answer.problem);
     if (operation.kind == VERB_UPDATE)
         replicas_note(run, &operation);
     if (operation.kind == VERB_FETCH)
@@ -297,6 +323,9 @@ static void run_close(struct run *run)
     stream_read(run, true);
     if (run->create.kind == VERB_CREATE_QUEUE)
         queue_drain(run);
+    if (!run_has_stopped(run) && !run->has_confirm && run->failure[0] != '\0')
+        g_snprintf(run->history->doubt, sizeof run->history->doubt, "none of its publishes was confirmed: %s",
+                   run->failure);
 }
 
 void workload_run(const struct workload_plan *plan, const struct workload_target *target,

@@ -34,16 +34,19 @@ static char *outcome_text(const struct stream_operation *operation, const struct
     return g_string_free(text, FALSE);
 }
 
+/* `expected` NULL: any answer will do. */
 static void request_add(json_object *steps, const struct stream_operation *operation,
                         const struct workload_answer *expected)
 {
     struct jetstream_request request = jetstream_request_of(operation, &(struct jetstream_stream){0});
-    g_autofree char *say = operation_text(operation), *outcome = outcome_text(operation, expected);
+    g_autofree char *say = operation_text(operation);
+    g_autofree char *outcome = expected != NULL ? outcome_text(operation, expected) : NULL;
     g_autofree char *name = g_strdup_printf(JETSTREAM_NAME, operation->stream);
     g_autofree char *head = g_strdup_printf("%u/%u", operation->id, operation->size);
     g_autofree char *header = g_strdup_printf(JETSTREAM_AFTER ": %" G_GUINT64_FORMAT, operation->sequence);
     json_object *step = step_add(steps, say);
-    text_add(step, "expected", outcome);
+    if (outcome != NULL)
+        text_add(step, "expected", outcome);
     if (operation->kind == VERB_READ) {
         text_add(step, "read", name);
         return;
@@ -74,9 +77,8 @@ static bool steps_add(json_object *steps, const struct workload_history *history
                 text_add(step_add(steps, kills ? "kill -9 the server, and start it again" : "restart the server"),
                          "signal", kills ? "SIGKILL" : "SIGINT");
         }
-        request_add(steps, operation,
-                    is_last ? &history->expected
-                            : &(struct workload_answer){.kind = record->answer, .number = record->number});
+        const struct workload_answer answer = {.kind = record->answer, .number = record->number};
+        request_add(steps, operation, is_last ? &history->expected : record->is_wrong ? NULL : &answer);
     }
     return true;
 }

@@ -159,8 +159,10 @@ static bool run_ask(struct run *run, struct stream_operation operation)
     run->target->ask(run->target->context, &operation, &run->answer);
     if (operation.kind == VERB_POLL)
         return run->answer.count > 0;
-    history->records[history->count++] =
-        (struct workload_record){operation, run->answer.kind, run->answer.number, operation.kind == VERB_REWIND};
+    history->records[history->count++] = (struct workload_record){.operation = operation,
+                                                                  .answer = run->answer.kind,
+                                                                  .number = run->answer.number,
+                                                                  .is_own = operation.kind == VERB_REWIND};
     if (history->count == WORKLOAD_RECORDS_MAX)
         g_snprintf(history->doubt, sizeof history->doubt, "its history is full after %d operations: lower 'duration'",
                    WORKLOAD_RECORDS_MAX);

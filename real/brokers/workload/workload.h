@@ -30,7 +30,7 @@ enum workload_kind {
 };
 
 enum stream_verb {
-    VERB_CREATE, /* a new stream, on which all later operations work */
+    VERB_CREATE, /* a new stream, which replaces the one before */
     VERB_CREATE_QUEUE,
     VERB_UPDATE,
     VERB_PUBLISH,
@@ -92,6 +92,7 @@ struct workload_record {
     enum answer_kind answer;
     uint64_t number; /* as in the answer; of a get or a fetch, the id of its message */
     bool is_own;     /* the run has added it, to learn the state */
+    bool is_wrong;   /* its answer, after which a read has found the damage */
 };
 
 struct workload_history { /* it has no pointers, so processes can share it */
@@ -137,6 +138,8 @@ void workload_plan_clear(struct workload_plan *plan);
 /* The operations of a history. Those of streams are a value of broker.workload that repeats them. The caller frees
  * it. */
 struct tree_node *workload_listed(const struct workload_history *history);
+/* How many of them have no answer. */
+uint32_t workload_unanswered(const struct workload_history *history);
 /* Such as "publish message 3 with 200 bytes to subject 1: sequence 2". The caller frees it. */
 char *workload_record_text(const struct workload_record *record);
 /* The payload of a publish, which the caller frees, and the id in a payload. */

@@ -215,6 +215,10 @@ static void a_wrong_list_is_refused_with_a_remedy(G_GNUC_UNUSED void **state)
         {"[{do: create}, {do: update, replicas: 1}]", "need not survive"},
         {"[{do: create, bytes: 60000}, {do: set, id: 1, subject: 1, size: 20}]", "cannot have both"},
         {"[{do: create}, &a {do: publish, id: 1, subject: 1, size: 20}, *a]", "has this 'id'"},
+        {"[{do: create}, {do: publish, id: 3, subject: 1, size: 20}, {do: delete, id: 33}]", "publishes this message"},
+        {"[{do: create}, {do: set, id: 3, subject: 1, size: 20, after: 3}]", "publishes this message"},
+        {"[{do: create}, {do: publish, id: 3, subject: 1, size: 20}, {do: create}, {do: purge, id: 3}]",
+         "since the last 'create'"},
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         struct workload_plan plan = {.replicas = 3, .keeps_replicas = true};
