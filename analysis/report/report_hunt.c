@@ -14,10 +14,11 @@ static bool hunt_is_swarm(const struct subject *subject)
     return field(subject->result, "marks_before_round") != NULL;
 }
 
-/* Drawn rounds of faults always cause outages, and a seed ends at its first finding. Neither matters beside it. */
-static bool rounds_have_failed(const struct subject *subject)
+/* Drawn rounds always disturb the scenario's clients. That says little beside a finding, or the user's own program. */
+static bool load_is_aside(const struct subject *subject)
 {
-    return field(subject->result, "rounds") != NULL && result_outcome(subject->result) == OUTCOME_FAILED;
+    return field(subject->result, "rounds") != NULL &&
+           (result_outcome(subject->result) == OUTCOME_FAILED || workload_is_command(subject));
 }
 
 static void reduced_add(const struct subject *subject, const char *cause, guint number)
@@ -93,7 +94,7 @@ static void answers_add(const struct subject *subject)
     }
     double testing = field_number(subject->result, "runs_testing_all");
     if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject) &&
-        !rounds_have_failed(subject))
+        !load_is_aside(subject))
         report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
                    field_text(subject->result, "struck.of_runs"));
 }
@@ -132,9 +133,11 @@ static void harms_add(const struct subject *subject)
 {
     struct json_object *risk = field(subject->result, "at_risk");
     for (const struct harm_kind *kind = harm_kinds; kind < harm_kinds + HARM_KINDS; kind++)
-        if (harm_seeds(risk, kind) > 0 && (kind->severity > SEVERITY_UNFINISHED || !rounds_have_failed(subject)))
+        if (harm_seeds(risk, kind) > 0) {
             report_harm(subject->report, kind->severity, "%s in %.0f of %s seeds.", kind->sentence,
                         harm_seeds(risk, kind), field_text(risk, "runs"));
+            report_last(subject->report)->detail = kind->severity < SEVERITY_STUCK && load_is_aside(subject);
+        }
 }
 
 /* The settings of a swarm are drawn, so its harm says little: it takes one line, behind the findings. */
@@ -234,7 +237,7 @@ void report_of_hunt(struct subject *subject)
     /* The seeds of a swarm are not independent. */
     if (report_verdict(report) == &outcome_rows[OUTCOME_HELD] && !hunt_is_swarm(subject))
         report_add(report, BLOCK_ANSWER, "%s", bound);
-    if (!rounds_have_failed(subject))
+    if (!load_is_aside(subject))
         idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");

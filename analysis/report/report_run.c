@@ -30,14 +30,28 @@ static char *workload_words(const struct subject *subject)
         return g_strdup("The workload held: its command ended with status 0.");
     if (field(result, "workload_operations") == NULL)
         return NULL;
-    double all = field_number(result, "workload_operations"), open = field_number(result, "workload_unanswered");
+    double all = field_number(result, "workload_operations"), open = field_number(result, "workload_unanswered.count");
     g_autofree char *seed =
         field_number(result, "runs") > 1 ? g_strconcat(" in seed ", field_text(result, "seed"), NULL) : g_strdup("");
     return open > 0 ? g_strdup_printf("The model explains the answers to %.0f of the workload's %.0f operations%s; "
-                                      "%.0f had no answer.",
-                                      all - open, all, seed, open)
+                                      "the first without an answer was '%s'.",
+                                      all - open, all, seed, field_text(result, "workload_unanswered.first"))
                     : g_strdup_printf("The workload held: the model explains each answer to its %.0f operation%s%s.",
                                       all, plural_ending(all), seed);
+}
+
+static void replicas_add(const struct subject *subject)
+{
+    struct json_object *result = subject->result, *property;
+    if (field(result, "real") == NULL || result_outcome(result) != OUTCOME_HELD)
+        return;
+    for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++)
+        if (field_is(property, "name", property_name(PROPERTY_REPLICAS_AGREE)) && field_number(property, "steps") > 0 &&
+            field_number(property, "breaches") == 0)
+            report_labelled(subject->report, BLOCK_TEXT, "replicas", "agree on %s message%s after the faults%s%s",
+                            field_text(property, "steps"), plural_ending(field_number(property, "steps")),
+                            field_number(result, "runs") > 1 ? ", in seed " : "",
+                            field_number(result, "runs") > 1 ? field_text(result, "seed") : "");
 }
 
 /* The first broken promise takes two sentences, and the others may be its consequences. A real program takes one. */
@@ -60,6 +74,7 @@ static void answers_add(const struct subject *subject)
     if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
+    replicas_add(subject);
     run_notes_add(subject);
     precision_answer_add(subject);
     if (program_notes_add != NULL)

@@ -35,6 +35,7 @@ void real_history_free(struct real_history *history)
     g_array_unref(history->strikes);
     g_free(history->death);
     tree_free(history->operations);
+    g_free(history->first_unanswered);
     g_free(history->report);
     g_free(history->script);
     g_free(history);
@@ -147,7 +148,7 @@ static GArray *quotes_new(void)
 static void quotes_fill(GArray *quotes, GArray *candidates, guint most)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GRegex) numbers = g_regex_new("\\d+", 0, 0, NULL);
+    g_autoptr(GRegex) numbers = g_regex_new("\\b\\d+", 0, 0, NULL); /* those in names stay */
     g_array_sort(candidates, quotes_compare);
     for (guint i = 0; i < candidates->len && quotes->len < most; i++) {
         struct quote *quote = &g_array_index(candidates, struct quote, i);

@@ -128,6 +128,7 @@ struct real_history { /* of a run on a real broker in virtual time */
     bool refuses_damage;          /* a node has refused its damaged files */
     struct tree_node *operations; /* of a workload, as workload_listed() has them; or NULL */
     uint32_t unanswered;          /* of these */
+    char *first_unanswered;       /* in words, or NULL */
     bool was_slowed;              /* a node was in a busy loop */
     char *report, *script;        /* for the broker's maintainers; each can be NULL */
 };

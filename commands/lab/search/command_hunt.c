@@ -78,6 +78,16 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
     return !wanted || text != NULL || cli_interrupted();
 }
 
+static bool groups_reduce(const struct hunt *hunt, bool of_clusters)
+{
+    for (guint i = 0; i < hunt->groups->len && !cli_interrupted(); i++) {
+        const struct group *group = &g_array_index(hunt->groups, struct group, i);
+        if (g_str_has_suffix(group->cause, HUNT_IN_CLUSTER) == of_clusters && !group_reduce(hunt, group, hunt->request))
+            return false;
+    }
+    return true;
+}
+
 /* ---- the report ---- */
 
 /* The trace of a whole run shows the losses of queues, and broken properties. A duplicate, or a message without a
@@ -208,6 +218,10 @@ static void written_add(struct report *report, const struct hunt *hunt)
     else
         report_labelled(report, BLOCK_CODE, "written", "%s%s", hunt->directory,
                         reduced > 0 ? ", with a short scenario for each cause" : "");
+    if (reduced < failed && !hunt->first && !hunt->unfinished && cli_interrupted())
+        report_labelled(report, BLOCK_TEXT, "note",
+                        "The reductions were interrupted. To finish them, add --resume --runs %" G_GUINT64_FORMAT ".",
+                        hunt->runs);
 }
 
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
@@ -254,9 +268,8 @@ static int hunt_in_directory(struct hunt *hunt, const struct request *request)
     if (status != EXIT_HELD)
         return status;
     double runs_per_s = (double)(hunt->runs - began) * 1e6 / (double)MAX(g_get_monotonic_time() - began_us, 1);
-    for (guint i = 0; !hunt->first && i < hunt->groups->len && !cli_interrupted(); i++)
-        if (!group_reduce(hunt, &g_array_index(hunt->groups, struct group, i), request))
-            return EXIT_IO;
+    if (!hunt->first && !(groups_reduce(hunt, false) && groups_reduce(hunt, true))) /* the cheap ones first */
+        return EXIT_IO;
     g_autofree char *json = hunt_json(hunt);
     if (request->output.json)
         cli_print(json);
@@ -327,8 +340,8 @@ static struct scenario *scenario_open(const struct request *request, int *ret_st
     }
     bool is_kafka = g_str_equal(broker, "kafka"), is_nats = g_str_equal(broker, "nats");
     bool is_alone = g_str_equal(nodes, "1");
-    const char *queue = is_kafka ? "a replicated topic" : is_nats ? "a replicated stream" : "a quorum queue";
-    g_autofree char *name = g_strconcat(queue, g_str_equal(nodes, "3") ? " on three nodes" : "", NULL);
+    const char *queue = is_kafka ? "a replicated topic" : is_nats ? "streams of NATS" : "a quorum queue";
+    g_autofree char *name = g_strconcat(queue, g_str_equal(nodes, "3") && !is_nats ? " on three nodes" : "", NULL);
     const char *replication = is_kafka ? "replication: passive" : "replication: quorum";
     g_autofree char *text =
         g_strdup_printf(USUAL_CLUSTER, is_alone ? "one node" : name, is_alone ? "" : replication,

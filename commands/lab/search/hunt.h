@@ -13,6 +13,8 @@
 #include "commands/study/experiment/experiment.h"
 #include "sim/world/shape.h"
 
+#define HUNT_IN_CLUSTER " in a cluster" /* ends a cause, if other seeds can have a single server */
+
 struct group {
     char *cause;
     guint64 seeds, first;

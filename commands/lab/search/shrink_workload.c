@@ -173,6 +173,28 @@ static void sets_simplify(struct shrinking *shrinking)
         tree_free(tree);
 }
 
+/* A script can repeat a kill, but no power loss. */
+static void power_losses_simplify(struct shrinking *shrinking)
+{
+    struct tree_node *tree = tree_copy(shrinking->tree);
+    bool has_any = false;
+    for (guint i = 0; i < faults_of(tree)->len; i++) {
+        const GPtrArray *items = ((struct tree_node *)faults_of(tree)->pdata[i])->items;
+        for (guint at = 0; at < items->len; at += 2) {
+            struct tree_node *key = items->pdata[at];
+            if (!g_str_equal(key->text, "power-off"))
+                continue;
+            has_any = true;
+            g_free(key->text);
+            key->text = g_strdup("kill");
+        }
+    }
+    if (has_any)
+        candidate_try(shrinking, tree);
+    else
+        tree_free(tree);
+}
+
 /* After a power loss, the load beside the workload can wait minutes for a timeout. */
 static void drain_shorten(struct shrinking *shrinking)
 {
@@ -208,6 +230,7 @@ bool workload_reduce(struct shrinking *shrinking)
         changed = steps_thin(shrinking, faults_of, 0);
         if (pass == 0)
             key_remove(shrinking, "consumers");
+        power_losses_simplify(shrinking);
         sets_simplify(shrinking);
         changed = steps_thin(shrinking, operations_of, 1) || changed;
         for (const char *const *key = (const char *const[]){"keep", "messages", "history", NULL}; *key != NULL; key++)

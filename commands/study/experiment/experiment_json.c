@@ -141,7 +141,10 @@ static void history_json(struct json *json, const struct real_history *history)
     if (history->operations == NULL)
         return;
     json_unsigned(json, "workload_operations", history->operations->items->len);
-    json_unsigned(json, "workload_unanswered", history->unanswered);
+    json_open(json, "workload_unanswered", '{');
+    json_unsigned(json, "count", history->unanswered);
+    json_string(json, "first", history->first_unanswered);
+    json_close(json, '}');
 }
 
 /* Violations come first, in the order in which they happened, and then the findings. */

@@ -2,6 +2,7 @@
  * body is in one of the node's files. As in the simulator, a running node works from its memory, so the damage appears
  * when it next starts. With `file`, the file and the place are drawn only then, because files come and go. */
 #include <fcntl.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -117,15 +118,31 @@ static void file_choose(const struct cluster *cluster, struct damage *damage)
     *damage = search.chosen;
 }
 
-static void damage_note(struct cluster *cluster, const struct damage *damage)
+/* A run without a finding has no report, but a trace quotes this line. */
+static void output_tell(uint32_t node, const char *words)
 {
-    static const char *const kinds[] = {
-        [DAMAGE_BIT] = "a flipped bit in", [DAMAGE_BLOCK] = "512 zeros from", [DAMAGE_END] = "a lost end from"};
-    g_autofree char *line =
-        g_strdup_printf("%8.3f s  %s: %s byte %" G_GINT64_FORMAT "\n", (double)live_now_ns(cluster->log) / 1e9,
-                        damage->path + strlen(SANDBOX_HOME "/"), kinds[damage->kind],
+    g_autofree char *path = g_strdup_printf(CLUSTER_LOG, node + 1);
+    g_autoptr(GDateTime) now = g_date_time_new_now_utc();
+    g_autofree char *date = g_date_time_format(now, "%F %T.%f");
+    FILE *output = fopen(path, "ae");
+    if (output == NULL)
+        return;
+    fprintf(output, "%s (crashq corrupts %s)\n", date, words);
+    fclose(output);
+}
+
+static void damage_note(struct cluster *cluster, const struct damage *damage, bool is_cut)
+{
+    static const char *const kinds[] = {[DAMAGE_BIT] = "a flipped bit in",
+                                        [DAMAGE_BLOCK] = "512 zeros from",
+                                        [DAMAGE_END] = "zeros up to its former end, from"};
+    g_autofree char *words =
+        g_strdup_printf("%s: %s byte %" G_GINT64_FORMAT, damage->path + strlen(SANDBOX_HOME "/"),
+                        is_cut ? "truncated at" : kinds[damage->kind],
                         (int64_t)damage->from + (damage->kind == DAMAGE_BIT ? (int64_t)damage->bit / 8 : 0));
+    g_autofree char *line = g_strdup_printf("%8.3f s  %s\n", (double)live_now_ns(cluster->log) / 1e9, words);
     g_strlcat(cluster->log->damages, line, sizeof cluster->log->damages);
+    output_tell(damage->node, words);
     cluster->met_damage |= 1U << damage->node;
 }
 
@@ -158,7 +175,7 @@ void damage_expose(struct cluster *cluster, uint32_t node)
             file_choose(cluster, damage);
         int file = damage->path != NULL ? open(damage->path, O_RDWR | O_CLOEXEC) : -1;
         if (file >= 0 && file_damage(file, damage))
-            damage_note(cluster, damage);
+            damage_note(cluster, damage, damage->kind == DAMAGE_END && lseek(file, 0, SEEK_END) == damage->from);
         if (file >= 0)
             close(file);
         g_free(damage->path);

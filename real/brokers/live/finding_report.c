@@ -52,7 +52,8 @@ static void strikes_add(GArray *steps, const struct world_shape *shape, const GA
         bool joins = last != NULL && last->fault == strike->fault && last->time_ns == strike->time_ns &&
                      last->kind == strike->kind;
         const char *before = joins ? g_array_index(steps, struct step, steps->len - 1).text : action;
-        struct step step = {strike->time_ns, g_strconcat(before, joins ? ", " : " ", target, NULL)};
+        const char *when = kind == &fault_corrupt ? " just before its next start" : NULL;
+        struct step step = {strike->time_ns, g_strconcat(before, joins ? ", " : " ", target, when, NULL)};
         g_array_append_val(g_array_set_size(steps, steps->len - joins), step);
         last = strike;
     }
@@ -106,6 +107,30 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     for (const struct step *step = &g_array_index(steps, struct step, first); first < steps->len; first++, step++)
         g_string_append_printf(text, "%8.3f s  %s\n", (double)step->time_ns / 1e9, step->text);
     block_append(report, "Steps", text->str);
+}
+
+/* A maintainer knows neither the scenario nor crashq's names. */
+static void load_append(GString *report, const struct live_plan *plan)
+{
+    const struct scenario *scenario = plan->shape->scenario;
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        uint32_t replicas = bits_count(scenario->queues[i].replicas);
+        g_string_append_printf(text, "the queue %s has %u replica%s", scenario->queues[i].name, replicas,
+                               replicas == 1 ? "" : "s");
+        if (plan->broker != &live_rabbitmq)
+            g_string_append_printf(text, ", and the name q%u on the server", i + 1);
+        g_string_append_c(text, '\n');
+    }
+    for (const struct scenario_producer *producer = scenario->producers;
+         producer < scenario->producers + scenario->producer_count; producer++)
+        if (producer->queue != SCENARIO_UNROUTABLE)
+            g_string_append_printf(text, "%s publishes to %s; its first message is %s.1/1\n", producer->name,
+                                   scenario->queues[producer->queue].name, producer->name);
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        g_string_append_printf(text, "%s consumes from %s\n", scenario->consumers[i].name,
+                               scenario->queues[scenario->consumers[i].queue].name);
+    block_append(report, "Load during these steps", text->str);
 }
 
 static void quotes_append(GString *report, const struct world_shape *shape, const struct real_history *history,
@@ -189,6 +214,7 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     if (history->script != NULL)
         g_string_append(report,
                         "`python3 " REAL_SCRIPT_FILE " PATH/TO/nats-server` tries the same steps without crashq.\n");
+    g_string_append(report, "It may be known: crashq lists such defects in `scenarios/real-bugs/README.md`.\n");
     block_append(report, "Expected and seen", outcome);
     if (live->of_command != NULL) {
         block_append(report, "Command, which `crashq replay` needs as `--workload`",
@@ -197,6 +223,7 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     }
     steps_append(report, shape, log, history, until_ns);
     block_append(report, "Damaged files", log->damages);
+    load_append(report, plan);
     block_append(report, "Configuration of the first node", log->config);
     quotes_append(report, shape, history, until_ns);
     history->report = g_string_free(report, FALSE);

@@ -130,26 +130,37 @@ static char *copy_name(const struct world_shape *shape, const struct live_copy *
                : g_strdup_printf("message %" G_GUINT64_FORMAT, (uint64_t)copy->message.sequence);
 }
 
+static char *difference_words(const struct world_shape *shape, const struct live_copy *const both[2],
+                              const uint32_t nodes[2])
+{
+    bool has = both[1]->position < both[0]->position;
+    g_autofree char *own = copy_name(shape, both[has]);
+    g_autofree char *other =
+        both[0]->position == both[1]->position ? copy_name(shape, both[!has]) : g_strdup("no message");
+    return g_strdup_printf("at position %" G_GUINT64_FORMAT ", %s has %s and %s has %s", both[has]->position,
+                           shape->actors[nodes[has]].name, own, shape->actors[nodes[!has]].name, other);
+}
+
 char *replicas_difference(const struct world_shape *shape, const GArray *const copies[2], const uint32_t nodes[2])
 {
-    for (guint i = 0; i < MAX(copies[0]->len, copies[1]->len); i++) {
-        const struct live_copy *both[] = {copy_at(copies[0], i), copy_at(copies[1], i)};
-        if (both[0]->position == both[1]->position && message_same(&both[0]->message, &both[1]->message))
-            continue;
-        bool has = both[1]->position < both[0]->position;
-        g_autofree char *own = copy_name(shape, both[has]);
-        g_autofree char *other =
-            both[0]->position == both[1]->position ? copy_name(shape, both[!has]) : g_strdup("no message");
-        return g_strdup_printf("at position %" G_GUINT64_FORMAT ", %s has %s and %s has %s", both[has]->position,
-                               shape->actors[nodes[has]].name, own, shape->actors[nodes[!has]].name, other);
+    g_autofree char *first = NULL;
+    guint count = 0;
+    for (guint at[2] = {0}; at[0] < copies[0]->len || at[1] < copies[1]->len;) {
+        const struct live_copy *both[] = {copy_at(copies[0], at[0]), copy_at(copies[1], at[1])};
+        bool same = both[0]->position == both[1]->position && message_same(&both[0]->message, &both[1]->message);
+        if (!same && count++ == 0)
+            first = difference_words(shape, both, nodes);
+        at[0] += both[0]->position <= both[1]->position;
+        at[1] += both[1]->position <= both[0]->position;
     }
-    return NULL;
+    return count > 1 ? g_strdup_printf("%s; they differ at %u positions", first, count) : g_steal_pointer(&first);
 }
 
 struct inspection { /* of one queue, or of a stream of the workload on its nodes */
     struct cluster *cluster;
     uint32_t queue, partition, stream;
     uint32_t nodes; /* bit per replica that runs */
+    guint messages; /* of the first one */
     /* Of the first problem. */
     enum property property;
     uint32_t culprits; /* bit per node */
@@ -201,6 +212,7 @@ static void replicas_compare(struct inspection *inspection)
             replicas_difference(inspection->cluster->plan->shape, (const GArray *[]){first, replica.copies}, pair);
         replica.copies = other;
     }
+    inspection->messages = first->len;
 }
 
 /* The caller frees it. */
@@ -231,6 +243,10 @@ static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t part
         replicas_compare(&inspection);
     }
     g_autofree char *seen = inspection.seen;
+    if (seen == NULL && inspection.nodes == replicas && !cluster->log->finding.violated) {
+        cluster->log->inspected.queues++;
+        cluster->log->inspected.messages += inspection.messages;
+    }
     if (seen == NULL || cluster->log->death.node != death)
         return;
     g_autofree char *name = inspection_name(&inspection);
@@ -245,6 +261,9 @@ static void queue_inspect(struct cluster *cluster, uint32_t queue, uint32_t part
 /* A mirror of RabbitMQ 3 need not catch up, and a replica on an empty disk may need an operator. */
 void inspect_replicas(struct cluster *cluster)
 {
+    for (uint32_t node = 0; node < cluster->scenario->node_count; node++)
+        cluster->log->inspected.nodes +=
+            node_is_judged(cluster, node) && cluster->members[node].serves && cluster->log->starts[node] > 1;
     for (uint32_t queue = 0; queue < cluster->scenario->queue_count; queue++) {
         const struct scenario_queue *declared = &cluster->scenario->queues[queue];
         bool catches_up = declared->replication == REPLICATION_PASSIVE &&

@@ -63,6 +63,12 @@ struct live_death_note { /* of the first node that ended by itself after the loa
     char text[200];
 };
 
+struct live_inspected { /* what was right after the last fault */
+    uint64_t nodes;     /* that had started again */
+    uint64_t queues;    /* whose replicas had all caught up */
+    uint64_t messages;  /* that all these replicas had */
+};
+
 struct live_log {
     _Atomic int stage; /* enum live_stage */
     _Atomic int64_t began_ns;
@@ -80,6 +86,7 @@ struct live_log {
     bool refuses_damage;          /* a node has refused its damaged files. It is also a doubt */
     struct live_death_note death; /* also a doubt or a finding */
     struct real_finding finding;
+    struct live_inspected inspected;
     struct live_errand errand;
     uint64_t gone;       /* bit for each of the first 64 queues that no longer existed at the end */
     bool uncounted;      /* the messages that the queues have kept are unknown */

@@ -176,7 +176,7 @@ static void history_complete(struct run_result *result, const struct world_shape
             digest_fold(result->totals.fingerprint, digest_bytes(live->of_command, strlen(live->of_command), 0));
     else if (live->log->has_workload)
         result->history->operations = workload_listed(&live->log->workload);
-    result->history->unanswered = workload_unanswered(&live->log->workload);
+    result->history->unanswered = workload_unanswered(&live->log->workload, &result->history->first_unanswered);
     for (uint32_t node = 0; node < shape->node_count; node++)
         result->history->was_slowed |= live->log->slowed_ns[node] != 0;
     g_autoptr(GDateTime) second = g_date_time_new_from_unix_utc(live->log->began_date_ns / NS_PER_S);
@@ -291,6 +291,9 @@ static void liveness_judge(const struct live_plan *plan, const struct live_log *
 static void finding_judge(const struct live_log *log, struct run_result *result)
 {
     const struct real_finding *found = &log->finding;
+    result->totals.exercised[PROPERTY_RECOVERY] += log->inspected.nodes;
+    result->totals.exercised[PROPERTY_REDUNDANCY_RETURNS] += log->inspected.queues;
+    result->totals.exercised[PROPERTY_REPLICAS_AGREE] += log->inspected.messages;
     if (found->seen[0] == '\0' || properties_has(result->totals.violated, found->property))
         return;
     result->history->finding = *found;

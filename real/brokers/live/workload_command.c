@@ -84,8 +84,7 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
                                    .time_ns = live_now_ns(log),
                                    .detail = "command",
                                    .expected = "the command of the workload ends with status 0"};
-    g_snprintf(finding.seen, sizeof finding.seen, "status %d%s: %s", status,
-               fault_has_struck(log) ? "" : " before any fault, so check the command first", line);
+    g_snprintf(finding.seen, sizeof finding.seen, "status %d: %s", status, line);
     const char *valid_end = NULL;
     g_utf8_validate(finding.seen, -1, &valid_end);
     finding.seen[valid_end - finding.seen] = '\0';
@@ -95,6 +94,11 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
         live_fail(log, "cannot start the workload: %s", line);
     else if (status == SHELL_SIGNALS + SIGKILL)
         live_doubt(log, "the workload has no verdict, because SIGKILL has ended its command");
+    else if (status != 0 && cluster->scenario->fault_count > 0 && !fault_has_struck(log)) /* mostly a mistake in it */
+        live_fail(log,
+                  "the workload has ended before the first fault, with status %d: %s. Mend its command, or run a "
+                  "scenario without faults to get a finding",
+                  status, line);
     else if (status != 0)
         inspect_found(log, &finding);
     else if (!log->workload.closes)

@@ -64,7 +64,7 @@ class Server:
             return self.read(step["read"])
         answer = self.ask(step["subject"], step["body"].ljust(step["size"], "."), step["header"])
         if "error" in answer:
-            return "refused"
+            return "no message" if ".MSG.GET." in step["subject"] else "refused"
         return str(answer.get("message", answer).get("seq", answer.get("purged", 0)))
 
 

@@ -81,7 +81,7 @@ static char *operation_read(const struct tree_node *map, struct stream_operation
 
 struct context { /* of the next operation */
     const struct stream_operation *create;
-    bool has_sets, limits_bytes;
+    bool has_sets, has_fetches, limits_bytes;
     const struct stream_operation **streams; /* by id: the creation of the stream that has got this message, or NULL */
 };
 
@@ -100,6 +100,9 @@ static const char *conflict_find(struct context *context, const struct stream_op
         return "a work queue takes only publish, fetch, ack, nak, read and an update of 'replicas'. Use 'create'";
     if (context->create->kind == VERB_CREATE && (bit & OF_QUEUES) != 0)
         return "only a work queue has a consumer. Use 'create-queue'";
+    context->has_fetches |= operation->kind == VERB_FETCH;
+    if ((bit & OF_QUEUES) != 0 && !context->has_fetches)
+        return "only a delivered message can be settled. Add a 'fetch' before it";
     context->has_sets |= operation->kind == VERB_SET;
     context->limits_bytes |= limits->bytes != 0;
     if (context->has_sets && context->limits_bytes)
@@ -138,7 +141,7 @@ char *workload_plan_read(struct workload_plan *plan, const struct tree_node *val
         problem = operation_read(*ret_at, operation);
         problem = problem != NULL ? problem : g_strdup(conflict_find(&context, operation));
         if (problem == NULL && operation->limits.replicas > plan->replicas)
-            problem = g_strdup_printf("the first queue has only %u. Lower 'replicas'", plan->replicas);
+            problem = g_strdup_printf("'replicas' can be at most %u, as many as the first queue has", plan->replicas);
         else if (problem == NULL && plan->keeps_replicas && operation->limits.replicas % plan->replicas != 0)
             problem = g_strdup("fewer replicas need not survive a damaged or wiped disk. Remove 'replicas'");
     }
@@ -176,11 +179,15 @@ struct tree_node *workload_listed(const struct workload_history *history)
     return list;
 }
 
-uint32_t workload_unanswered(const struct workload_history *history)
+uint32_t workload_unanswered(const struct workload_history *history, char **ret_first)
 {
     uint32_t count = 0;
+    *ret_first = NULL;
     for (const struct workload_record *record = history->records; record < history->records + history->count; record++)
-        count += !record->is_own && (record->answer == ANSWER_UNKNOWN || record->answer == ANSWER_UNSENT);
+        if (!record->is_own && record->answer <= ANSWER_UNSENT && count++ == 0) {
+            *ret_first = workload_record_text(record);
+            *strrchr(*ret_first, ':') = '\0'; /* the answer follows it */
+        }
     return count;
 }
 

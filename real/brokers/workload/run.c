@@ -194,6 +194,8 @@ static void mistake_examine(struct run *run, const struct stream_operation *oper
     if (finding.property != PROPERTY_DURABILITY && finding.property != PROPERTY_SETTLED_STAYS_SETTLED)
         finding.seen[0] = '\0';
     if (finding.seen[0] != '\0') {
+        if (finding.detail[0] == '\0' && operation->kind == VERB_PURGE)
+            g_strlcpy(finding.detail, verb_name(operation->kind), sizeof finding.detail);
         history->finding = finding;
         history->expected = expected;
         history->records[count - 1].is_wrong = true;

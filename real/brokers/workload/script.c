@@ -23,7 +23,7 @@ static json_object *step_add(json_object *steps, const char *say)
 static char *outcome_text(const struct stream_operation *operation, const struct workload_answer *answer)
 {
     if (answer->kind == ANSWER_REFUSED || (operation->kind == VERB_GET && answer->count == 0))
-        return g_strdup("refused");
+        return g_strdup(operation->kind == VERB_GET ? "no message" : "refused");
     if (operation->kind != VERB_READ)
         return g_strdup_printf("%" G_GUINT64_FORMAT,
                                operation->kind == VERB_GET ? answer->messages[0].sequence : answer->number);

@@ -138,8 +138,8 @@ void workload_plan_clear(struct workload_plan *plan);
 /* The operations of a history. Those of streams are a value of broker.workload that repeats them. The caller frees
  * it. */
 struct tree_node *workload_listed(const struct workload_history *history);
-/* How many of them have no answer. */
-uint32_t workload_unanswered(const struct workload_history *history);
+/* How many of them have no answer. The caller frees the words for the first one, which are NULL without one. */
+uint32_t workload_unanswered(const struct workload_history *history, char **ret_first);
 /* Such as "publish message 3 with 200 bytes to subject 1: sequence 2". The caller frees it. */
 char *workload_record_text(const struct workload_record *record);
 /* The payload of a publish, which the caller frees, and the id in a payload. */

@@ -1,7 +1,7 @@
 name: "NATS 2.15.3: a deleted message returns after a power loss"
 description: >
   The last message of a file is deleted, with sync_interval: always. The server removes the file, and confirms without an fsync of its
-  directory. The seed decides whether the power loss brings the file back.
+  directory. The seed decides whether the power loss brings the file back, so use hunt with --first --runs 30.
 duration: 2s
 queues: {orders: {fsync: each}}
 producers: {web: {queue: orders, every: 1s}}

@@ -49,6 +49,7 @@ static void replicas_differ_by_a_hole_an_end_or_a_body(G_GNUC_UNUSED void **stat
 {
     assert_difference("1-3", "1-3", "");
     assert_difference("123", "1-3", "at position 2, n1 has p.1/2 and n3 has no message");
+    assert_difference("12345", "1--4", "at position 2, n1 has p.1/2 and n3 has no message; they differ at 3 positions");
     assert_difference("12", "123", "at position 3, n3 has p.1/3 and n1 has no message");
     assert_difference("123", "124", "at position 3, n1 has p.1/3 and n3 has p.1/4");
     assert_difference("123", "?23", "at position 1, n1 has p.1/1 and n3 has a damaged message");
