@@ -10,6 +10,11 @@ static void reasons_add(const struct subject *subject)
     enum { LINE_WIDTH = 92, LINES_MAX = 4 };
     g_auto(GStrv) reasons = verdict_reasons(subject->result);
     g_autoptr(GString) line = g_string_new(NULL);
+    if (reasons[0] != NULL && workload_is_command(subject) &&
+        field_is(field_item(subject->result, "broken", 0), "property", property_name(PROPERTY_STATE_MACHINE))) {
+        g_free(reasons[0]); /* the mistake can be its own */
+        reasons[0] = g_strdup("the command of the workload failed");
+    }
     for (guint i = 0, lines = 1; reasons[i] != NULL; i++) {
         g_string_append_printf(line, "%s%s", line->len > 0 ? "; " : "", reasons[i]);
         if (reasons[i + 1] != NULL && (lines == LINES_MAX || line->len + strlen(reasons[i + 1]) < LINE_WIDTH))
@@ -18,6 +23,11 @@ static void reasons_add(const struct subject *subject)
         g_string_truncate(line, 0);
         lines++;
     }
+}
+
+static char *seed_clause(struct json_object *result)
+{
+    return field_number(result, "runs") > 1 ? g_strconcat(" in seed ", field_text(result, "seed"), NULL) : g_strdup("");
 }
 
 /* NULL: no workload has held. */
@@ -31,27 +41,29 @@ static char *workload_words(const struct subject *subject)
     if (field(result, "workload_operations") == NULL)
         return NULL;
     double all = field_number(result, "workload_operations"), open = field_number(result, "workload_unanswered.count");
-    g_autofree char *seed =
-        field_number(result, "runs") > 1 ? g_strconcat(" in seed ", field_text(result, "seed"), NULL) : g_strdup("");
-    return open > 0 ? g_strdup_printf("The model explains the answers to %.0f of the workload's %.0f operations%s; "
-                                      "the first without an answer was '%s'.",
-                                      all - open, all, seed, field_text(result, "workload_unanswered.first"))
-                    : g_strdup_printf("The workload held: the model explains each answer to its %.0f operation%s%s.",
-                                      all, plural_ending(all), seed);
+    g_autofree char *seed = seed_clause(result);
+    if (open > 0)
+        return g_strdup_printf(
+            "The model explains each answer, but %.0f of %.0f operations had no result%s. The first: %s.", open, all,
+            seed, field_text(result, "workload_unanswered.first"));
+    return g_strdup_printf("The workload held: the model explains each answer to its %.0f operation%s%s.", all,
+                           plural_ending(all), seed);
 }
 
+/* A command has data of its own, which is not compared. */
 static void replicas_add(const struct subject *subject)
 {
     struct json_object *result = subject->result, *property;
-    if (field(result, "real") == NULL || result_outcome(result) != OUTCOME_HELD)
+    if (field(result, "real") == NULL || result_outcome(result) != OUTCOME_HELD || workload_is_command(subject))
         return;
-    for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++)
-        if (field_is(property, "name", property_name(PROPERTY_REPLICAS_AGREE)) && field_number(property, "steps") > 0 &&
+    g_autofree char *seed = seed_clause(result);
+    for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++) {
+        double count = field_number(property, "steps");
+        if (field_is(property, "name", property_name(PROPERTY_REPLICAS_AGREE)) && count > 0 &&
             field_number(property, "breaches") == 0)
-            report_labelled(subject->report, BLOCK_TEXT, "replicas", "agree on %s message%s after the faults%s%s",
-                            field_text(property, "steps"), plural_ending(field_number(property, "steps")),
-                            field_number(result, "runs") > 1 ? ", in seed " : "",
-                            field_number(result, "runs") > 1 ? field_text(result, "seed") : "");
+            report_labelled(subject->report, BLOCK_TEXT, "replicas", "agree on %.0f message%s after the faults%s",
+                            count, plural_ending(count), seed);
+    }
 }
 
 /* The first broken promise takes two sentences, and the others may be its consequences. A real program takes one. */

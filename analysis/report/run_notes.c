@@ -60,12 +60,22 @@ static void backlog_note_add(const struct subject *subject)
         note_add(subject, "Late deliveries count as an outage. The longest time without any delivery was %s.", length);
 }
 
+static void workload_note_add(const struct subject *subject)
+{
+    if (workload_is_command(subject))
+        note_add(subject, "crashq measures and compares only the scenario's queues, not the data of your program.");
+    else
+        note_add(subject, "The measures are those of the scenario's clients, not of the workload.");
+}
+
 void run_notes_add(const struct subject *subject)
 {
     struct json_object *result = subject->result;
     GPtrArray *blocks = subject->report->blocks;
     backlog_note_add(subject);
     guint first = blocks->len, shown = 0;
+    bool has_workload =
+        field(result, "workload_operations") != NULL || (field(result, "real") != NULL && workload_is_command(subject));
     upgrade_notes_add(subject);
     if (field(result, "node_slowed") != NULL)
         note_add(subject, "A node computed without a pause, so crashq slowed it. That can change the measures.");
@@ -75,7 +85,10 @@ void run_notes_add(const struct subject *subject)
         note_add(subject, "Besides, %s.", field_text(result, "untested"))->detail = true;
     if (result_outcome(result) == OUTCOME_HELD && !run_has_loss(result)) {
         near_loss_note_add(subject);
-        idle_answer_add(subject);
+        if (has_workload)
+            workload_note_add(subject);
+        else
+            idle_answer_add(subject);
     }
     for (guint i = first; i < blocks->len; i++) {
         struct page_block *note = blocks->pdata[i];

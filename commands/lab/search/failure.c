@@ -108,7 +108,7 @@ static struct failure failure_of_property(const struct experiment *experiment, c
     const struct real_finding *found = result->history != NULL ? &result->history->finding : NULL;
     if (found != NULL && found->property == property) {
         failure.detail = found->detail[0] != '\0' ? g_intern_string(found->detail) : NULL;
-        failure.is_late = found->is_late && failure.action != NULL;
+        failure.is_late = found->is_late;
     }
     return failure;
 }

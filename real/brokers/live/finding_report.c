@@ -93,6 +93,10 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     strikes_add(steps, shape, history->strikes, until_ns);
     if (log->workload.finding.seen[0] != '\0' || log->workload.count < STEPS_MAX) /* or they would hide the faults */
         operations_add(steps, &log->workload);
+    else
+        g_string_printf(text,
+                        "(the workload's %u operations are left out; 'crashq shrink' finds those that are needed)\n",
+                        log->workload.count);
     for (uint32_t node = 0; node < shape->node_count; node++)
         if (log->slowed_ns[node] != 0 && log->slowed_ns[node] <= until_ns)
             g_array_append_vals(
@@ -103,7 +107,7 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     g_array_sort(steps, steps_compare);
     guint first = steps->len - MIN(steps->len, STEPS_MAX);
     if (first > 0)
-        g_string_printf(text, "(%u earlier steps; 'crashq shrink' removes those that are not needed)\n", first);
+        g_string_append_printf(text, "(%u earlier steps; 'crashq shrink' removes those that are not needed)\n", first);
     for (const struct step *step = &g_array_index(steps, struct step, first); first < steps->len; first++, step++)
         g_string_append_printf(text, "%8.3f s  %s\n", (double)step->time_ns / 1e9, step->text);
     block_append(report, "Steps", text->str);
@@ -214,7 +218,8 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     if (history->script != NULL)
         g_string_append(report,
                         "`python3 " REAL_SCRIPT_FILE " PATH/TO/nats-server` tries the same steps without crashq.\n");
-    g_string_append(report, "It may be known: crashq lists such defects in `scenarios/real-bugs/README.md`.\n");
+    if (live->of_command == NULL)
+        g_string_append(report, "It may be known: crashq lists such defects in `scenarios/real-bugs/README.md`.\n");
     block_append(report, "Expected and seen", outcome);
     if (live->of_command != NULL) {
         block_append(report, "Command, which `crashq replay` needs as `--workload`",

@@ -269,8 +269,9 @@ static char *answer_text(const struct stream_operation *operation, const struct 
     if (operation->kind == VERB_READ)
         return g_strdup_printf("the last sequence of the stream is %" G_GUINT64_FORMAT, answer->number);
     uint64_t number = operation->kind == VERB_GET ? answer->messages[0].id : answer->number;
-    return workload_record_text(
-        &(struct workload_record){.operation = *operation, .answer = answer->kind, .number = number});
+    struct workload_record record = {.operation = *operation, .answer = answer->kind, .number = number};
+    g_strlcpy(record.problem, answer->problem, sizeof record.problem);
+    return workload_record_text(&record);
 }
 
 static void mistakes_tell(const struct checker *checker, const struct stream_operation *operation,

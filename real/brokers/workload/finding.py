@@ -64,6 +64,7 @@ class Server:
             return self.read(step["read"])
         answer = self.ask(step["subject"], step["body"].ljust(step["size"], "."), step["header"])
         if "error" in answer:
+            print(f"  the server says: {answer['error']}")
             return "no message" if ".MSG.GET." in step["subject"] else "refused"
         return str(answer.get("message", answer).get("seq", answer.get("purged", 0)))
 

@@ -184,10 +184,8 @@ uint32_t workload_unanswered(const struct workload_history *history, char **ret_
     uint32_t count = 0;
     *ret_first = NULL;
     for (const struct workload_record *record = history->records; record < history->records + history->count; record++)
-        if (!record->is_own && record->answer <= ANSWER_UNSENT && count++ == 0) {
+        if (!record->is_own && record->answer <= ANSWER_UNSENT && count++ == 0)
             *ret_first = workload_record_text(record);
-            *strrchr(*ret_first, ':') = '\0'; /* the answer follows it */
-        }
     return count;
 }
 
@@ -229,6 +227,9 @@ char *workload_record_text(const struct workload_record *record)
     g_autofree char *text = operation_text(&record->operation);
     unsigned bit = 1U << record->operation.kind;
     bool gets = (bit & (OF(GET) | OF(FETCH))) != 0;
+    if (record->answer != ANSWER_DONE && record->problem[0] != '\0')
+        return g_strdup_printf("%s: %s with \"%s\"", text, record->answer == ANSWER_REFUSED ? "refused" : "failed",
+                               record->problem);
     if (operation_creates(&record->operation) && record->operation.stream > 1)
         return g_strdup_printf("%s, in place of " JETSTREAM_NAME ": %s", text, record->operation.stream - 1,
                                answers[record->answer]);

@@ -65,11 +65,13 @@ static void run_ask(struct run *run, struct stream_operation *operation, bool is
     if (answer->kind == ANSWER_UNKNOWN)
         run->starts_unanswered = run->history->starts;
     bool gets = operation->kind == VERB_GET || operation->kind == VERB_FETCH;
+    struct workload_record record = {.operation = *operation,
+                                     .answer = answer->kind,
+                                     .number = gets ? answer->messages[0].id : answer->number,
+                                     .is_own = is_own};
+    g_strlcpy(record.problem, answer->problem, sizeof record.problem);
     if (!is_own || (answer->kind != ANSWER_UNSENT && (answer->kind == ANSWER_DONE || operation->id != 0)))
-        record_add(run, &(struct workload_record){.operation = *operation,
-                                                  .answer = answer->kind,
-                                                  .number = gets ? answer->messages[0].id : answer->number,
-                                                  .is_own = is_own});
+        record_add(run, &record);
 }
 
 static void finding_set(struct run *run, enum property property, const char *expected, const char *seen)

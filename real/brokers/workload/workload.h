@@ -90,9 +90,10 @@ struct workload_answer {
 struct workload_record {
     struct stream_operation operation;
     enum answer_kind answer;
-    uint64_t number; /* as in the answer; of a get or a fetch, the id of its message */
-    bool is_own;     /* the run has added it, to learn the state */
-    bool is_wrong;   /* its answer, after which a read has found the damage */
+    uint64_t number;  /* as in the answer; of a get or a fetch, the id of its message */
+    bool is_own;      /* the run has added it, to learn the state */
+    bool is_wrong;    /* its answer, after which a read has found the damage */
+    char problem[80]; /* as in the answer */
 };
 
 struct workload_history { /* it has no pointers, so processes can share it */
