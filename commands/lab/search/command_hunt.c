@@ -224,6 +224,25 @@ static void written_add(struct report *report, const struct hunt *hunt)
                         hunt->runs);
 }
 
+/* A cause names the last fault of its seed, but the reduction may have found that less is enough. */
+static void finding_add(struct report *report, const struct hunt *hunt, const struct group *group)
+{
+    g_autofree char *directory = group_directory(hunt, group);
+    g_autofree char *file = g_build_filename(directory, "scenario.yaml", NULL);
+    if (!directory_has(directory, REAL_REPORT_FILE))
+        return;
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    struct tree_node *reduced = scenario_read_tree(file, NULL, NULL, &problems, &io_error);
+    const struct tree_node *faults = tree_get(reduced, "faults");
+    g_autofree char *text = faults != NULL ? tree_inline(faults) : g_strdup("");
+    bool is_milder = g_str_has_suffix(group->cause, "after power-off") && strstr(text, "kill: ") != NULL &&
+                     strstr(text, "power-off: ") == NULL;
+    report_labelled(report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE "%s", directory,
+                    g_str_equal(text, "[]") ? " (it needs no fault)" : is_milder ? " (a kill is enough)" : "");
+    tree_free(reduced);
+}
+
 static void hunt_print(const struct hunt *hunt, const char *json, double runs_per_s)
 {
     const struct request *request = hunt->request;
@@ -244,11 +263,8 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
         report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
                          hunt->runs);
     written_add(report, hunt);
-    for (guint i = 0; i < hunt->groups->len; i++) {
-        g_autofree char *directory = group_directory(hunt, &g_array_index(hunt->groups, struct group, i));
-        if (directory_has(directory, REAL_REPORT_FILE))
-            report_labelled(report, BLOCK_CODE, "finding", "%s/" REAL_REPORT_FILE, directory);
-    }
+    for (guint i = 0; i < hunt->groups->len; i++)
+        finding_add(report, hunt, &g_array_index(hunt->groups, struct group, i));
     next_add(report, hunt, reduced);
     report_print(report);
 }

@@ -462,8 +462,7 @@ static struct shrunk *shrunk_new(struct shrinking *shrinking)
 
 struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet)
 {
-    struct shrinking shrinking = {
-        .file = scenario->file, .seed = seed, .profile = scenario->profile, .runs = 1};
+    struct shrinking shrinking = {.file = scenario->file, .seed = seed, .profile = scenario->profile, .runs = 1};
     struct world_shape *shape = failure_shape(scenario);
     struct shrunk *shrunk = NULL;
     int64_t cut_ns;
@@ -471,7 +470,6 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
     shrinking.runner = runner_new(jobs, quiet);
     struct run_result *result = run_one(shape, seed, TRUE, &cut_ns);
     if (result != NULL && failure_find(shape, result, findings, &shrinking.failure)) {
-        /* A workload reads after each restart, so it can see only then what went wrong without one. */
         shrinking.failure.is_late |= result->history != NULL && result->history->operations != NULL;
         shrinking.tree = tree_of_failure(scenario, &shrinking.failure);
         struct scenario *named = tree_load(scenario->file, shrinking.tree);

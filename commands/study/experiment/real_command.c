@@ -50,7 +50,7 @@ bool real_command_is_admitted(const struct scenario *scenario, bool is_stored)
     if (missing != NULL)
         cli_say(stderr,
                 "%s: broker.workload: there is no program '%s'. Name one on PATH, or an executable file from the "
-                "working directory, such as ./model\n",
+                "working directory, such as ./model. Built in are any, stream, keys, queue and transactions\n",
                 scenario->file, missing);
     return missing == NULL;
 }

@@ -7,8 +7,9 @@
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml_tree.h"
 
-enum { STEPS_MAX = 40, QUOTED_STRIKES = 4, OUTPUT_LINES = 20 };
+enum { STEPS_MAX = 40, FAULTS_TOLD = 8, QUOTED_STRIKES = 4, OUTPUT_LINES = 20 };
 
 struct step {
     int64_t time_ns;
@@ -114,7 +115,7 @@ static void steps_append(GString *report, const struct world_shape *shape, const
 }
 
 /* A maintainer knows neither the scenario nor crashq's names. */
-static void load_append(GString *report, const struct live_plan *plan)
+static void load_append(GString *report, const struct live_plan *plan, const struct live_log *log)
 {
     const struct scenario *scenario = plan->shape->scenario;
     g_autoptr(GString) text = g_string_new(NULL);
@@ -124,7 +125,7 @@ static void load_append(GString *report, const struct live_plan *plan)
                                replicas == 1 ? "" : "s");
         if (plan->broker != &live_rabbitmq)
             g_string_append_printf(text, ", and the name q%u on the server", i + 1);
-        g_string_append_c(text, '\n');
+        g_string_append(text, i == 0 && log->workload.count > 0 ? "; w1, w2, ... begin with as many replicas\n" : "\n");
     }
     for (const struct scenario_producer *producer = scenario->producers;
          producer < scenario->producers + scenario->producer_count; producer++)
@@ -135,6 +136,23 @@ static void load_append(GString *report, const struct live_plan *plan)
         g_string_append_printf(text, "%s consumes from %s\n", scenario->consumers[i].name,
                                scenario->queues[scenario->consumers[i].queue].name);
     block_append(report, "Load during these steps", text->str);
+}
+
+/* A defect can need any of them, such as a slow disk. Many faults would only repeat the steps. */
+static void settings_append(GString *report, const struct scenario *scenario)
+{
+    static const char *const others[] = {"name", "description", "seed", "broker", "expect", "variants", NULL};
+    const GPtrArray *entries =
+        (scenario->variant == NULL && scenario->source != NULL ? scenario->source : scenario->tree)->items;
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (guint i = 0; i < entries->len; i += 2) {
+        const char *key = ((const struct tree_node *)entries->pdata[i])->text;
+        if (g_strv_contains(others, key) || (g_str_equal(key, "faults") && scenario->fault_count > FAULTS_TOLD))
+            continue;
+        g_autofree char *value = tree_inline(entries->pdata[i + 1]);
+        g_string_append_printf(text, "%s: %s\n", key, value);
+    }
+    block_append(report, "Settings of crashq", text->str);
 }
 
 static void quotes_append(GString *report, const struct world_shape *shape, const struct real_history *history,
@@ -228,7 +246,8 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     }
     steps_append(report, shape, log, history, until_ns);
     block_append(report, "Damaged files", log->damages);
-    load_append(report, plan);
+    load_append(report, plan, log);
+    settings_append(report, shape->scenario);
     block_append(report, "Configuration of the first node", log->config);
     quotes_append(report, shape, history, until_ns);
     history->report = g_string_free(report, FALSE);

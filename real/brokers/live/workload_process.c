@@ -151,7 +151,10 @@ void workload_tend(struct cluster *cluster, int64_t fault_ns)
     else if (finding.seen[0] != '\0')
         inspect_found(log, &finding);
     if (finding.seen[0] != '\0' && !finding.violated)
-        live_doubt(log, "the workload has stopped after more damage than its streams tolerate");
+        live_doubt(log,
+                   "the workload has stopped after more damage than its streams tolerate (expected: %s; seen: %s). "
+                   "Damage only one of three replicas",
+                   finding.expected, finding.seen);
 }
 
 /* A killed server can show a write that has neither a confirm nor an fsync. The model would take it for certain, and

@@ -205,7 +205,10 @@ char *operation_text(const struct stream_operation *operation)
     if (operation_creates(operation) || (bit & (OF(UPDATE) | OF(READ))) != 0)
         g_string_append_printf(text, " the %s " JETSTREAM_NAME, bit == OF(CREATE_QUEUE) ? "work queue" : "stream",
                                operation->stream);
-    limits_append(text, &operation->limits);
+    const struct stream_limits *limits = &operation->limits;
+    if (bit == OF(UPDATE) && (limits->messages | limits->bytes | limits->history) == 0)
+        g_string_append(text, " to no limits");
+    limits_append(text, limits);
     if (operation->id != 0)
         g_string_append_printf(text, "%s message %u", bit == OF(PURGE) ? " up to and with" : "", operation->id);
     else if (bit == OF(PURGE))
