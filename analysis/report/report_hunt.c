@@ -94,7 +94,7 @@ static void answers_add(const struct subject *subject)
     }
     double testing = field_number(subject->result, "runs_testing_all");
     if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject) &&
-        !load_is_aside(subject))
+        !(load_is_aside(subject) && result_outcome(subject->result) == OUTCOME_FAILED))
         report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
                    field_text(subject->result, "struck.of_runs"));
 }
