@@ -79,7 +79,7 @@ char *request_point_line(const struct request *request, const char *file);
     {"broker-dir", "DIR", "the real broker is installed below DIR (default: on PATH)", \
      REPEATED(option_broker_dir, sets)}
 #define OPTION_WORKLOAD(sets) \
-    {"workload", "COMMAND", "run this line for the shell beside the real broker, or a built-in workload such as keys", \
+    {"workload", "COMMAND", "a shell command that must end with status 0, or a built-in workload such as keys", \
      REPEATED(option_workload, sets)}
 #define OPTIONS_NO_BROKER(sets) \
     {"broker", "NAME", "only none, because this command has only the simulator", REPEATED(option_broker, sets)}

@@ -66,11 +66,11 @@ static struct outcome outcome_of_real_run(const struct world_shape *shape, guint
     bool mixes_faults = drawn && (shape->node_count > 1 || !has_workload);
     if (has_workload && result->history->finding.violated) /* the run ended at once, with its load unfinished */
         outcome.risk[0] = '\0';
-    bool has_both = has_workload && g_strcmp0(shape->scenario->broker.name, "nats") == 0; /* see rounds.c */
+    bool sizes_vary = has_workload && g_strcmp0(shape->scenario->broker.name, "nats") == 0; /* one node or three */
     g_autofree char *cause = outcome.named && mixes_faults ? shrink_drawn_cause(&failure) : NULL;
     if (outcome.named)
         outcome.cause =
-            mixes_faults ? g_strconcat(cause, has_both ? HUNT_IN_CLUSTER : "", NULL) : failure_text(&failure);
+            mixes_faults ? g_strconcat(cause, sizes_vary ? HUNT_IN_CLUSTER : "", NULL) : failure_text(&failure);
     else if (result->history->refuses_damage)
         outcome.cause = g_strdup(HUNT_REFUSED);
     else

@@ -28,7 +28,7 @@ struct failure {
     char *check;          /* see run_stopped() */
     gboolean promised;    /* the property was promised; otherwise it is a finding */
     const char *action;   /* such as "power-off"; NULL: no fault began before */
-    bool is_late;         /* that fault need not matter: a workload can see late what went wrong without it */
+    bool is_late;         /* `action` is left out of the cause, because that fault may be unrelated */
     int64_t broke_ns;
 };
 

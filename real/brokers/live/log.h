@@ -63,10 +63,11 @@ struct live_death_note { /* of the first node that ended by itself after the loa
     char text[200];
 };
 
-struct live_inspected { /* what was right after the last fault */
-    uint64_t nodes;     /* that had started again */
-    uint64_t queues;    /* whose replicas had all caught up */
-    uint64_t messages;  /* that all these replicas had */
+/* Counts the tests of inspect.c that passed after the last fault. */
+struct live_inspected {
+    uint64_t nodes;    /* restarted nodes that accept connections */
+    uint64_t queues;   /* queues and streams whose replicas have all caught up */
+    uint64_t messages; /* messages that are equal on all replicas */
 };
 
 struct live_log {

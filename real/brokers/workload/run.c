@@ -23,7 +23,7 @@ struct run {
     uint32_t starts_unanswered;     /* `starts` after the last operation without an answer */
     int64_t closing_ns;             /* since then the cluster has had no fault; NS_NEVER: it may still have one */
     bool has_confirm;               /* of a publish of the plan */
-    char failure[120];              /* why the last one without an answer had none; empty: there was none */
+    char failure[120];              /* the error of the last publish that failed; empty: none has failed */
     struct workload_answer answer;
 };
 

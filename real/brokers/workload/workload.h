@@ -92,7 +92,7 @@ struct workload_record {
     enum answer_kind answer;
     uint64_t number;  /* as in the answer; of a get or a fetch, the id of its message */
     bool is_own;      /* the run has added it, to learn the state */
-    bool is_wrong;    /* its answer, after which a read has found the damage */
+    bool is_wrong;    /* the answer was wrong, and the next read gave the finding */
     char problem[80]; /* as in the answer */
 };
 
